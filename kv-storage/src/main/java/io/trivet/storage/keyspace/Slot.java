@@ -9,6 +9,9 @@ public final class Slot {
   /// Persistent: never change. Clients compute it too.
   public static final int COUNT = 16384;
 
+  private static final long EACH_BYTE = 0x0101010101010101L;
+
+  /// At `256 * n + b` the sum of the byte b and n zeros behind it.
   private static final char[] CRC = crcTable();
 
   private Slot() {}
@@ -16,7 +19,15 @@ public final class Slot {
   /// The slot of the `length` bytes at `address`.
   public static int of(long address, int length) {
     int crc = 0;
-    for (int i = 0; i < length; i++) {
+    int i = 0;
+    for (; i <= length - Long.BYTES; i += Long.BYTES) {
+      long word = Native.getLong(address + i);
+      if (hasBrace(word)) {
+        break;
+      }
+      crc = nextEight(crc, word);
+    }
+    for (; i < length; i++) {
       byte b = Native.getByte(address + i);
       if (b == '{') {
         return ofTagged(address, length, i);
@@ -65,6 +76,22 @@ public final class Slot {
     return ((crc << 8) & 0xFFFF) ^ CRC[((crc >>> 8) ^ b) & 0xFF];
   }
 
+  /// Slicing by eight: no look-up waits for the one before it.
+  private static int nextEight(int crc, long word) {
+    long bytes = word ^ Character.reverseBytes((char) crc);
+    int sum = 0;
+    for (int i = 0; i < Long.BYTES; i++) {
+      sum ^= CRC[256 * (7 - i) + ((int) (bytes >>> (8 * i)) & 0xFF)];
+    }
+    return sum;
+  }
+
+  /// Braces become zeros, and only a zero gets its top bit from taking one away.
+  private static boolean hasBrace(long word) {
+    long bytes = word ^ ('{' * EACH_BYTE);
+    return ((bytes - EACH_BYTE) & ~bytes & (0x80 * EACH_BYTE)) != 0;
+  }
+
   private static int indexOf(char wanted, long address, int from, int to) {
     for (int i = from; i < to; i++) {
       if (Native.getByte(address + i) == wanted) {
@@ -84,9 +111,9 @@ public final class Slot {
   }
 
   private static char[] crcTable() {
-    char[] table = new char[256];
+    char[] table = new char[256 * Long.BYTES];
     for (int i = 0; i < table.length; i++) {
-      int crc = i << 8;
+      int crc = i < 256 ? i << 8 : table[i - 256];
       for (int bit = 0; bit < 8; bit++) {
         crc = (crc & 0x8000) != 0 ? (crc << 1) ^ 0x1021 : crc << 1;
       }

@@ -1,0 +1,42 @@
+package io.trivet.storage.keyspace;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.storage.memory.Native;
+import java.util.HexFormat;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+final class SlotTest {
+
+  @Test
+  void theCheckValueOfTheSumIsThatOfXmodem() {
+    byte[] key = "123456789".getBytes(US_ASCII);
+    assertThat(Slot.of(key)).isEqualTo(0x31C3);
+    assertThat(inNativeMemory(key)).isEqualTo(0x31C3);
+  }
+
+  @Test
+  void aKeyHasOneSlotWhereverItLiesAndWhereverItsBracesStand() {
+    SplittableRandom random = new SplittableRandom(1);
+    for (int round = 0; round < 20_000; round++) {
+      byte[] key = new byte[random.nextInt(1, 50)];
+      random.nextBytes(key);
+      for (int braces = random.nextInt(5); braces > 0; braces--) {
+        key[random.nextInt(key.length)] = (byte) (random.nextBoolean() ? '{' : '}');
+      }
+      assertThat(inNativeMemory(key)).as(HexFormat.of().formatHex(key)).isEqualTo(Slot.of(key));
+    }
+  }
+
+  private static int inNativeMemory(byte[] key) {
+    long address = Native.allocate(key.length);
+    try {
+      Native.copyIn(key, 0, key.length, address);
+      return Slot.of(address, key.length);
+    } finally {
+      Native.free(address, key.length);
+    }
+  }
+}
