@@ -29,6 +29,7 @@ import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.keyspace.WrongTypeException;
+import io.trivet.storage.time.Clock;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -80,6 +81,11 @@ public final class Dispatcher implements AutoCloseable {
     this.offload = new Offload(shared, exec);
     this.residence = new Residence(txn.keyspace());
     this.coldWaits = new ColdWaits(shared.coldLoader(), residence);
+  }
+
+  /// The clock that requests go by.
+  public Clock clock() {
+    return shared.clock();
   }
 
   /// Begins a batch of requests: they share one reading of the clock.

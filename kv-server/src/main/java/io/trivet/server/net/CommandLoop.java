@@ -64,8 +64,9 @@ final class CommandLoop {
       all.clear();
       return;
     }
+    long nowNs = dispatcher.clock().monotonicNs();
     for (Connection connection : all) {
-      connection.endTurn();
+      connection.endTurn(nowNs);
     }
     all.clear();
     gate.release();

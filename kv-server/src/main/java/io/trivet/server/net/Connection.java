@@ -98,7 +98,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     this.limitsSeen = limits.get();
     this.decoder = new RequestDecoder(limitsSeen.requests());
     this.outbox = new Outbox(channel.alloc(), loop.gate(), this);
-    this.writer = new SocketWriter(channel);
+    this.writer = new SocketWriter(channel, entrance != Entrance.PEER);
     this.address = (InetSocketAddress) channel.remoteAddress();
     this.localAddress = (InetSocketAddress) channel.localAddress();
     this.session = sessions.apply(this);
@@ -299,10 +299,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   }
 
   /// Replies of this turn may leave, or wait at the gate.
-  void endTurn() {
+  void endTurn(long nowNs) {
     isTouched = false;
     outbox.seal();
-    session.endTurn();
+    session.endTurn(nowNs);
     if (session.closesAfterReply()) {
       closeBehindReplies();
     }

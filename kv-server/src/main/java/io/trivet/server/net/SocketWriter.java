@@ -5,7 +5,11 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.unix.Socket;
+import java.io.IOException;
 import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
 
 /// The way of replies into a socket. What the client does not take yet waits here in blocks, so
 /// that many small replies to one that never reads cost little more than their bytes.
@@ -17,13 +21,17 @@ final class SocketWriter {
   private static final int BLOCK_BYTES = 1 << 16;
 
   private final Channel channel;
+  private final @Nullable Socket bareSocket; // null if all has to go through the channel
   private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>(0);
   private long waitingBytes;
   private boolean closesWhenSent;
   private boolean isClosed;
 
-  SocketWriter(Channel channel) {
+  /// @param isBare whether no handler of the channel has to see what leaves, as TLS would
+  SocketWriter(Channel channel, boolean isBare) {
     this.channel = channel;
+    this.bareSocket =
+        isBare && channel instanceof EpollSocketChannel epoll ? (Socket) epoll.fd() : null;
   }
 
   /// Sends bytes behind all that was given before.
@@ -78,7 +86,32 @@ final class SocketWriter {
   }
 
   private void send(ByteBuf bytes) {
-    var _ = channel.writeAndFlush(bytes, channel.voidPromise());
+    bytes.skipBytes(sendAtOnce(bytes));
+    if (bytes.isReadable()) {
+      var _ = channel.writeAndFlush(bytes, channel.voidPromise());
+    } else {
+      bytes.release();
+    }
+  }
+
+  /// Most replies fit into the socket and need no place in the channel's queue.
+  ///
+  /// @return how many bytes the socket took
+  private int sendAtOnce(ByteBuf bytes) {
+    // A channel gives up its queue before its descriptor, which may be another client's then.
+    ChannelOutboundBuffer handedOver = channel.unsafe().outboundBuffer();
+    if (bareSocket == null
+        || handedOver == null
+        || !handedOver.isEmpty()
+        || !bytes.hasMemoryAddress()) {
+      return 0;
+    }
+    try {
+      return bareSocket.sendAddress(
+          bytes.memoryAddress(), bytes.readerIndex(), bytes.writerIndex());
+    } catch (IOException e) {
+      return 0; // the channel meets it again, and closes
+    }
   }
 
   private void queue(ByteBuf bytes) {

@@ -466,15 +466,21 @@ public final class Session implements SessionAccess, Subscriber {
   }
 
   /// The connection has been served for this turn of its loop.
-  public void endTurn() {
-    activity.at(server.clock().monotonicNs());
-    checkMemory();
+  ///
+  /// @param nowNs on the monotonic clock: one reading serves all connections of the turn
+  public void endTurn(long nowNs) {
+    activity.at(nowNs);
+    checkMemory(nowNs);
   }
 
   /// Notes what the client takes, and has clients closed if that is too much.
   public void checkMemory() {
+    checkMemory(server.clock().monotonicNs());
+  }
+
+  private void checkMemory(long nowNs) {
     activity.holds(link.inputBytes() + outbox.askedBytes(), link.inputRoomBytes(), outputBytes());
-    checkOutput();
+    checkOutput(nowNs);
     memoryPart.takes(isGone ? 0 : memory().totalBytes());
   }
 
@@ -506,13 +512,17 @@ public final class Session implements SessionAccess, Subscriber {
 
   /// Closes the client if it leaves too much unread.
   void checkOutput() {
+    checkOutput(server.clock().monotonicNs());
+  }
+
+  private void checkOutput(long nowNs) {
     OutputBufferLimits.Limit limit = outputLimit();
     long bytes = outputBytes();
     if (!isGone && !isAuthenticated && bytes > UNAUTHENTICATED_OUTPUT_BYTES) {
       LOG.warn("client closed for unread replies before authentication id={}", id);
       traffic.countClosedForOutput();
       abort();
-    } else if (!isGone && outputGuard.isBeyond(bytes, limit, server.clock().monotonicNs())) {
+    } else if (!isGone && outputGuard.isBeyond(bytes, limit, nowNs)) {
       LOG.warn(
           "client closed for unread replies id={} address={} class={} bytes={}",
           id,

@@ -178,7 +178,7 @@ public final class NodeClient implements Client, LocalLink, Outbox.Sender {
     isTouched = false;
     node.writeLog();
     outbox.seal();
-    session.endTurn();
+    session.endTurn(session.server().clock().monotonicNs());
     if (session.closesAfterReply() && !isClosed) {
       outbox.whenEmpty(this::abort);
     }
