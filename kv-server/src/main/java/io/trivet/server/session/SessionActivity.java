@@ -40,8 +40,11 @@ final class SessionActivity {
   }
 
   /// A command came.
+  @SuppressWarnings("ReferenceEquality") // storing a reference costs the collector's fence
   void came(String name) {
-    COMMAND.setOpaque(this, name);
+    if (command != name) {
+      COMMAND.setOpaque(this, name);
+    }
   }
 
   /// Something came or went.

@@ -543,7 +543,9 @@ public final class KeyspaceTxn implements AutoCloseable {
   }
 
   private boolean findString(Entry entry) {
-    current = entry;
+    if (current != entry) { // storing a reference costs the collector's fence
+      current = entry;
+    }
     if (!read(entry)) {
       return false;
     }
