@@ -38,7 +38,7 @@ public final class ClusterOptions {
               "Port on which the other nodes of the cluster reach this one. 0 is port and 10000"
                   + " more, as port was when the cluster was made: it cannot change after that."
                   + " Whoever comes there is believed unless tls-replication is yes.");
-  public static final Option<String> CLUSTER_ANNOUNCE_IP =
+  private static final Option<String> CLUSTER_ANNOUNCE_IP =
       text("cluster-announce-ip")
           .atRunTime()
           .byDefault("")
@@ -46,6 +46,22 @@ public final class ClusterOptions {
               "Address or name under which clients reach this node of a cluster, where that is"
                   + " another one than the other nodes use, as behind published ports. All nodes take"
                   + " a change within seconds.");
+  private static final Option<String> CLUSTER_ANNOUNCE_HOSTNAME =
+      text("cluster-announce-hostname")
+          .atRunTime()
+          .byDefault("")
+          .means(
+              "Name under which clients reach this node of a cluster. They are told it only if"
+                  + " cluster-preferred-endpoint-type is hostname.");
+  private static final Option<String> CLUSTER_PREFERRED_ENDPOINT_TYPE =
+      OptionDraft.of(
+              "cluster-preferred-endpoint-type",
+              new WordKind(List.of("ip", "hostname", "unknown-endpoint"), false))
+          .atRunTime()
+          .byDefault("ip")
+          .means(
+              "With hostname all nodes name this one to clients by its cluster-announce-hostname, if"
+                  + " it has one, in the place of its address. unknown-endpoint is taken as ip.");
   public static final Option<Integer> CLUSTER_ANNOUNCE_PORT =
       integer("cluster-announce-port", 0, LAST_PORT)
           .atRunTime()
@@ -79,9 +95,18 @@ public final class ClusterOptions {
             ZONE,
             CLUSTER_PORT,
             CLUSTER_ANNOUNCE_IP,
+            CLUSTER_ANNOUNCE_HOSTNAME,
+            CLUSTER_PREFERRED_ENDPOINT_TYPE,
             CLUSTER_ANNOUNCE_PORT,
             CLUSTER_ANNOUNCE_BUS_PORT,
             FORWARD_TIMEOUT_MS));
+  }
+
+  /// The host to which clients are sent for this node; empty if the configuration names none.
+  public static String announcedHost(Config config) {
+    String name = config.get(CLUSTER_ANNOUNCE_HOSTNAME);
+    boolean isPreferred = config.get(CLUSTER_PREFERRED_ENDPOINT_TYPE).equals("hostname");
+    return isPreferred && !name.isEmpty() ? name : config.get(CLUSTER_ANNOUNCE_IP);
   }
 
   /// The port for the other nodes.
@@ -96,18 +121,13 @@ public final class ClusterOptions {
   static OptionSection sectionWithoutEffect() {
     return OptionSection.withoutEffect(
         "Redis Cluster",
-        "A cluster here has no bus of its own and moves no slots.",
+        "A cluster here has no bus of its own and moves no slots. Each shard fails over by itself,"
+            + " and serves whether the others do or not.",
         List.of(
             text("cluster-config-file").byDefault("nodes.conf"),
             longInteger("cluster-node-timeout", 0, Long.MAX_VALUE).atRunTime().byDefault(15_000L),
-            text("cluster-announce-hostname").atRunTime().byDefault(""),
             text("cluster-announce-human-nodename").atRunTime().byDefault(""),
             integer("cluster-announce-tls-port", 0, LAST_PORT).atRunTime().byDefault(0),
-            OptionDraft.of(
-                    "cluster-preferred-endpoint-type",
-                    new WordKind(List.of("ip", "hostname", "unknown-endpoint"), false))
-                .atRunTime()
-                .byDefault("ip"),
             memory("cluster-link-sendbuf-limit", 0, Long.MAX_VALUE).atRunTime().byDefault(0L),
             integer("cluster-migration-barrier", 0, Integer.MAX_VALUE).atRunTime().byDefault(1),
             yesNo("cluster-allow-replica-migration").atRunTime().byDefault(true),

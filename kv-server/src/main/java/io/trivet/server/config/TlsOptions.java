@@ -104,7 +104,8 @@ public final class TlsOptions {
   static OptionSection sectionWithoutEffect() {
     return OptionSection.withoutEffect(
         "TLS for clients",
-        "Clients are not served over TLS, and the JDK chooses the ciphers between members.",
+        "Clients are not served over TLS. Between nodes, also those of a cluster, only"
+            + " tls-replication turns it on, and the JDK chooses the ciphers.",
         List.of(
             integer("tls-port", 0, 65_535)
                 .atRunTime()

@@ -216,7 +216,7 @@ final class ClusterNode implements ServingPart, MapAccess {
 
   @Override
   public String self() {
-    String client = config.get(ClusterOptions.CLUSTER_ANNOUNCE_IP).isEmpty() ? "*" : "";
+    String client = ClusterOptions.announcedHost(config).isEmpty() ? "*" : "";
     return (self
             + " "
             + client
@@ -237,7 +237,7 @@ final class ClusterNode implements ServingPart, MapAccess {
 
   /// `HOST:PORT` of the clients; no host if the configuration names none.
   private String announced() {
-    String host = config.get(ClusterOptions.CLUSTER_ANNOUNCE_IP);
+    String host = ClusterOptions.announcedHost(config);
     boolean isBare = host.contains(":") && !host.startsWith("[");
     return (isBare ? "[" + host + "]" : host) + ":" + clientPort();
   }

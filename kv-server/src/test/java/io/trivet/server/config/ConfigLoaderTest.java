@@ -335,6 +335,17 @@ final class ConfigLoaderTest {
         .isEqualTo(20);
   }
 
+  @Test
+  void aNodeGoesByItsHostnameWhereThatIsPreferred() throws Exception {
+    String ip = "cluster-announce-ip 10.0.0.1\n";
+    String name = "cluster-announce-hostname kv1.example\n";
+    String preferred = "cluster-preferred-endpoint-type hostname\n";
+    assertThat(ClusterOptions.announcedHost(load(ip + name + preferred))).isEqualTo("kv1.example");
+    assertThat(ClusterOptions.announcedHost(load(ip + name))).isEqualTo("10.0.0.1");
+    assertThat(ClusterOptions.announcedHost(load(ip + preferred))).isEqualTo("10.0.0.1");
+    assertThat(load(name + preferred).warnings()).isEmpty();
+  }
+
   private static InputStream input(String text) {
     return new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
   }
