@@ -52,7 +52,10 @@ public final class JoinRule {
         return new TakeImage(sequence);
       }
       LogPosition floor = committed.floor();
-      check(!own.has(floor) || sequence >= floor.sequence(), "committed frames cut", sequence, own);
+      // A log that is pruned cannot go on at the start: nothing is cut, an image replaces the copy.
+      boolean isReplaced = sequence == 0 && (own.isPruned() || primaryLog.isPruned());
+      boolean keepsFloor = !own.has(floor) || sequence >= floor.sequence();
+      check(isReplaced || keepsFloor, "committed frames cut", sequence, own);
     }
     return new FollowFrom(sequence);
   }

@@ -48,12 +48,22 @@ public record Lineage(List<EpochStart> starts, long endSequence) {
     return 0;
   }
 
-  /// Whether this log has the frame of that name (I20).
+  /// Whether epochs are missing at its beginning: they go with the last of their frames, once a
+  /// checkpoint covers those.
+  public boolean isPruned() {
+    return !starts.isEmpty() && starts.getFirst().startSequence > 0;
+  }
+
+  /// Whether this copy has the committed frame of that name (I20). It has one of an epoch that is
+  /// pruned, because the primary of a later one began with all that was committed (I2).
   public boolean has(LogPosition position) {
+    if (isPruned() && position.sequence() <= starts.getFirst().startSequence) {
+      return position.epoch() < starts.getFirst().epoch;
+    }
     return position.sequence() <= endSequence && epochOf(position.sequence()) == position.epoch();
   }
 
-  /// The last sequence up to which this log and the other are the same.
+  /// The last sequence up to which this log and the other are known to be the same.
   public long commonSequence(Lineage other) {
     for (EpochStart start : starts.reversed()) {
       if (other.starts.stream().anyMatch(theirs -> theirs.epoch == start.epoch)) {

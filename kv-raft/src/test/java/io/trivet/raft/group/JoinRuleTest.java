@@ -115,6 +115,27 @@ final class JoinRuleTest {
     assertThat(log.has(new LogPosition(2, 501))).isFalse();
   }
 
+  /// The floor is raised every few seconds, and the log may be pruned sooner.
+  @Test
+  void logHasWhatItHasPrunedWithItsEpoch() {
+    Lineage pruned = log(900, new EpochStart(3, 300));
+    assertThat(pruned.has(new LogPosition(1, 200))).isTrue();
+    assertThat(pruned.has(new LogPosition(2, 300))).isTrue();
+    assertThat(pruned.has(new LogPosition(2, 301))).isFalse();
+    assertThat(pruned.has(new LogPosition(4, 200))).isFalse();
+  }
+
+  @Test
+  void logsThatHavePrunedWhatTheyHadInCommonPartAtTheStart() {
+    GroupConfig config = seen(3, new LogPosition(1, 200), 0);
+    Lineage prunedPrimary = log(900, new EpochStart(3, 300));
+    assertThat(JoinRule.meet(log(300, FIRST), FENCE, config, 3, prunedPrimary))
+        .isEqualTo(new FollowFrom(0));
+    Lineage primary = log(900, FIRST, new EpochStart(3, 300));
+    assertThat(JoinRule.meet(log(800, new EpochStart(2, 300)), FENCE, config, 3, primary))
+        .isEqualTo(new FollowFrom(0));
+  }
+
   private static JoinRule.Join meet(Lineage own, int primaryEpoch, Lineage primary) {
     return JoinRule.meet(
         own, FENCE, seen(primaryEpoch, LogPosition.START, 0), primaryEpoch, primary);
