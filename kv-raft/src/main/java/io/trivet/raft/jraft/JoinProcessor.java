@@ -43,6 +43,7 @@ final class JoinProcessor implements RpcProcessor<StringValue> {
     switch (request) {
       case JoinRequest.Ask ask -> call.sendResponse(door.standing(ask).encode());
       case JoinRequest.Reads _ -> answer(call, Status.OK());
+      case JoinRequest.Reaches _ -> door.tryLeader(status -> answer(call, status));
       case JoinRequest.Admit admit -> door.admit(admit.member(), status -> answer(call, status));
     }
     return door;
@@ -68,5 +69,11 @@ final class JoinProcessor implements RpcProcessor<StringValue> {
     /// Takes a member in, if this one leads; `done` is told once. Neither throws nor blocks for
     /// long.
     void admit(PeerAddress member, Consumer<Status> done);
+
+    /// Asks the leader, and tells as [JoinRequest.Reaches] says. Neither throws nor blocks for
+    /// long.
+    default void tryLeader(Consumer<Status> done) {
+      done.accept(new Status(RaftError.EPERM, "no member yet"));
+    }
   }
 }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// ASK GROUP HOST PORT ATTEMPT
 /// ADMIT GROUP HOST PORT GENERATION PRIORITY
 /// READS GROUP WHAT
+/// REACHES GROUP
 /// ```
 ///
 /// On the wire: never change, never reuse a word.
@@ -37,6 +38,9 @@ sealed interface JoinRequest {
     static final String LEASE = "LEASE";
   }
 
+  /// Does your leader answer what you ask it? EHOSTDOWN says no; another error says nothing.
+  record Reaches(String groupId) implements JoinRequest {}
+
   /// As it is on the wire.
   default StringValue encode() {
     return StringValue.of(
@@ -46,6 +50,7 @@ sealed interface JoinRequest {
               "ADMIT %s %s %d %d %d"
                   .formatted(groupId, it.host(), it.port(), it.generation(), it.priority());
           case Reads reads -> "READS %s %s".formatted(reads.groupId, reads.what);
+          case Reaches reaches -> "REACHES " + reaches.groupId;
         });
   }
 
@@ -64,6 +69,9 @@ sealed interface JoinRequest {
                 Integer.parseInt(words[3]),
                 Integer.parseInt(words[4]),
                 Integer.parseInt(words[5])));
+      }
+      if (words.length == 2 && words[0].equals("REACHES")) {
+        return new Reaches(words[1]);
       }
       boolean isKnown = words.length == 3 && words[0].equals("READS");
       return isKnown && words[2].equals(Reads.LEASE) ? new Reads(words[1], words[2]) : null;

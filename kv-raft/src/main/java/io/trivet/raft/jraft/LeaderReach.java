@@ -1,9 +1,9 @@
 package io.trivet.raft.jraft;
 
-import io.trivet.raft.NodeAddress;
-import io.trivet.raft.peer.PeerPulse;
 import io.trivet.raft.peer.PeerPulse.Contact;
+import java.util.Collections;
 import java.util.List;
+import java.util.function.Function;
 
 /// Whether a Raft leader has to go because the others cannot ask it.
 ///
@@ -19,19 +19,16 @@ final class LeaderReach {
   /// Looks at which it was out of reach: one may fall on the moment in which others connect.
   private static final int PATIENCE_LOOKS = 2;
 
-  private final List<NodeAddress> others;
-  private final PeerPulse pulse;
+  private final List<PeerAddress> others;
+  private final Function<PeerAddress, Contact> contacts;
   private int patienceLooks = PATIENCE_LOOKS;
   private int missed;
 
-  /// @param pulse tells who reaches whom
-  LeaderReach(QuorumSettings settings, PeerPulse pulse) {
-    this.pulse = pulse;
+  /// @param contacts tells how it stands with another member; asked once a look at most
+  LeaderReach(QuorumSettings settings, Function<PeerAddress, Contact> contacts) {
+    this.contacts = contacts;
     this.others =
-        settings.members().stream()
-            .filter(member -> !member.isAt(settings.self()))
-            .map(PeerAddress::node)
-            .toList();
+        settings.members().stream().filter(member -> !member.isAt(settings.self())).toList();
   }
 
   /// Whether it has to go now; asked again and again while it leads.
@@ -39,12 +36,13 @@ final class LeaderReach {
   /// @param isNeeded whether it must stay all the same
   boolean isOver(boolean isNeeded) {
     int majority = (others.size() + 1) / 2 + 1;
-    if (isNeeded || 1 + count(Contact.MUTUAL) >= majority) {
+    List<Contact> now = isNeeded ? List.of() : others.stream().map(contacts).toList();
+    if (isNeeded || 1 + Collections.frequency(now, Contact.MUTUAL) >= majority) {
       missed = 0;
       patienceLooks = PATIENCE_LOOKS;
       return false;
     }
-    if (count(Contact.ONE_WAY) >= majority) { // they can do without it
+    if (Collections.frequency(now, Contact.ONE_WAY) >= majority) { // they can do without it
       missed++;
     }
     if (missed < patienceLooks) {
@@ -53,9 +51,5 @@ final class LeaderReach {
     missed = 0;
     patienceLooks *= 2;
     return true;
-  }
-
-  private long count(Contact contact) {
-    return others.stream().filter(other -> pulse.contact(other) == contact).count();
   }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A member that has votes answers those that have none.
+/// A member that has votes answers those that have none, and its leader.
 ///
 /// Invariants: one change of the membership at a time, and each is made from the newest one. What
 /// the leader takes in catches up first, so a request that is late, of an identity that is gone,
@@ -28,13 +28,21 @@ final class MemberDoor implements JoinProcessor.Door {
   private final Founders founders;
   private final RaftLogFile log;
   private final Node node;
+  private final RaftMember local;
   private final AtomicBoolean isAdmitting = new AtomicBoolean();
 
-  MemberDoor(PeerAddress self, Founders founders, RaftLogFile log, Node node) {
+  MemberDoor(PeerAddress self, Founders founders, RaftLogFile log, Node node, RaftMember local) {
     this.self = self;
     this.founders = founders;
     this.log = log;
     this.node = node;
+    this.local = local;
+  }
+
+  @Override
+  public void tryLeader(Consumer<Status> done) {
+    local.readIndex(status ->
+        done.accept(status.isOk() ? status : new Status(RaftError.EHOSTDOWN, "%s", status)));
   }
 
   /// A member that was not taken in yet stands in no founder's way: it knows of no vote.

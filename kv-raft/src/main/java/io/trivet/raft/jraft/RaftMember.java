@@ -82,7 +82,7 @@ final class RaftMember implements ProposeProcessor.LocalLog, AutoCloseable {
     Node node = node(settings.groupId(), settings.self().peerId(), options);
     RaftMember member = new RaftMember(directory, port, settings.groupId(), machine, node, isNew);
     port.take(settings.groupId(), member);
-    port.enter(settings.groupId(), new MemberDoor(settings.self(), founders, log, node));
+    port.enter(settings.groupId(), new MemberDoor(settings.self(), founders, log, node, member));
     return member;
   }
 

@@ -86,7 +86,10 @@ final class RaftQuorum<S, O> implements AutoCloseable {
       callbacks.execute(admission::ask);
     }
     pulse = port.pulse();
-    reach = new LeaderReach(settings, pulse);
+    AskedContacts asked = new AskedContacts(settings.groupId(), peers);
+    reach =
+        new LeaderReach(
+            settings, other -> pulse.isKept() ? pulse.contact(other.node()) : asked.ask(other));
     pace = new ElectionPace(settings.electionTimeoutMs(), pulse, member::electionTimeout);
     isStarted = true;
     pulse.watch(pulseWatcher);

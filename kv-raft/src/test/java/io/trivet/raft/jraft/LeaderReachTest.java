@@ -20,7 +20,8 @@ final class LeaderReachTest {
 
   @TempDir private Path parent;
   private final PeerPulse pulse = new PeerPulse();
-  private final LeaderReach reach = new LeaderReach(settings(), pulse);
+  private final LeaderReach reach =
+      new LeaderReach(settings(), other -> pulse.contact(other.node()));
 
   private static QuorumSettings settings() {
     List<PeerAddress> members =
@@ -44,6 +45,18 @@ final class LeaderReachTest {
     }
   }
 
+  /// Without a cluster nobody tells it who reaches whom.
+  @Test
+  void leaderOfAGroupFindsOutThatNobodyReachesIt() throws Exception {
+    try (ThreePeers peers = ThreePeers.create(parent, 2 * ELECTION_TIMEOUT_MS, 1_000).startAll()) {
+      QuorumPeer alone = followed(peers);
+      QuorumPeer other = peers.following();
+      alone.reach(false);
+      Await.until("it hands over", () -> !alone.quorum.raft().isLeader());
+      Await.until("the others read", other::isConfirmed);
+    }
+  }
+
   /// It can do without the others, and the shard cannot do without it: nobody follows it any more.
   @Test
   void leaderThatIsPrimaryStays() throws Exception {
@@ -63,6 +76,10 @@ final class LeaderReachTest {
   /// Starts them; returns the leader when all follow it, patiently.
   private static QuorumPeer settled(ThreePeers peers) throws IOException {
     peers.keepPulse().startAll().pulse(State.BEATS);
+    return followed(peers);
+  }
+
+  private static QuorumPeer followed(ThreePeers peers) {
     for (QuorumPeer peer : peers.running.values()) {
       Await.until("all follow", peer::isConfirmed);
     }
