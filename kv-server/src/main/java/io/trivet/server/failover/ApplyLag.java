@@ -2,12 +2,14 @@ package io.trivet.server.failover;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.trivet.server.view.GroupFacts.Lag;
+import java.util.ArrayDeque;
+import java.util.Deque;
 
 /// How far a standby's keyspace is behind its primary, in bytes and in time.
 ///
 /// Under load the primary is always a little ahead, so a comparison with its newest end would say
-/// nothing of time. Instead one of the ends that it told is kept with the time it came, until it is
-/// applied; then the next one is.
+/// nothing of time. Instead some of the ends that it told are kept with the time they came, until
+/// they are applied: so many that the age is too high by a sixteenth of the lag at most.
 ///
 /// What was on its way while this process stood still counts from when it was read.
 ///
@@ -15,6 +17,12 @@ import io.trivet.server.view.GroupFacts.Lag;
 final class ApplyLag {
 
   private static final long NEVER = Long.MIN_VALUE;
+  private static final int PROBES_PER_LAG = 16;
+  private static final long LEAST_APART_NS = 1_000_000;
+
+  /// They are ever further apart while nothing is applied, and last for hours. Then no more are
+  /// kept.
+  private static final int MAX_PROBES = 256;
 
   private final Object lock = new Object();
 
@@ -25,19 +33,20 @@ final class ApplyLag {
   private long firstToldNs = NEVER;
 
   @GuardedBy("lock")
-  private boolean isProbing;
-
-  @GuardedBy("lock")
   private long endSequence;
 
   @GuardedBy("lock")
-  private long probeSequence;
+  private long endNs = NEVER;
 
+  /// Oldest first.
   @GuardedBy("lock")
-  private long probeNs;
+  private final Deque<Probe> probes = new ArrayDeque<>();
 
   /// All that the primary had told by then is shown.
   private volatile long shownNs = NEVER;
+
+  /// An end that was told, and when.
+  private record Probe(long sequence, long toldNs) {}
 
   /// The log of the primary of an epoch reaches to `end`. What an older one told is not waited for:
   /// its log may have been longer.
@@ -49,22 +58,38 @@ final class ApplyLag {
       if (firstToldNs == NEVER) {
         firstToldNs = nowNs;
       }
-      endSequence = end;
-      if (!isProbing || tellingEpoch > epoch) {
-        isProbing = true;
-        probeSequence = end;
-        probeNs = nowNs;
+      if (tellingEpoch > epoch) {
+        probes.clear();
+      } else if (endNs != shownNs && isProbeDue()) {
+        probes.add(new Probe(endSequence, endNs));
       }
       epoch = tellingEpoch;
+      endSequence = end;
+      endNs = nowNs;
     }
+  }
+
+  /// Whether the newest end is worth keeping when another one comes.
+  @GuardedBy("lock")
+  private boolean isProbeDue() {
+    if (probes.isEmpty()) {
+      return true;
+    }
+    long apartNs = Math.max(LEAST_APART_NS, (endNs - probes.getFirst().toldNs) / PROBES_PER_LAG);
+    return probes.size() < MAX_PROBES && endNs - probes.getLast().toldNs >= apartNs;
   }
 
   /// The keyspace shows the log to this sequence, and that is the log of the primary of an epoch.
   void applied(int metEpoch, long sequence) {
     synchronized (lock) {
-      if (isProbing && metEpoch == epoch && sequence >= probeSequence) {
-        isProbing = false;
-        shownNs = probeNs;
+      if (metEpoch != epoch) {
+        return;
+      }
+      while (!probes.isEmpty() && sequence >= probes.getFirst().sequence) {
+        shownNs = probes.removeFirst().toldNs;
+      }
+      if (sequence >= endSequence) {
+        shownNs = endNs;
       }
     }
   }

@@ -36,6 +36,30 @@ final class ApplyLagTest {
   }
 
   @Test
+  void ageOfAStandbyThatStaysBehindIsHardlyMoreThanItsLag() {
+    for (int ms = 1; ms < 60_000; ms++) {
+      lag.told(1, 100L * ms, ms * MS);
+      lag.applied(1, 100L * (ms - 3_000));
+      if (ms > 3_000) {
+        assertThat(lag.ageMs(ms * MS)).isBetween(3_000L, 3_250L);
+      }
+    }
+  }
+
+  @Test
+  void standbyThatHasCaughtUpAfterDaysIsAsOldAsTheLastWord() {
+    long lastMs = 1L << 30;
+    for (long ms = 1; ms < lastMs; ms += 1 + ms / 100) {
+      lag.told(1, ms, ms * MS);
+    }
+    lag.told(1, lastMs, lastMs * MS);
+    lag.applied(1, 1);
+    assertThat(lag.ageMs(lastMs * MS)).isEqualTo(lastMs - 1);
+    lag.applied(1, lastMs);
+    assertThat(lag.ageMs(lastMs * MS)).isZero();
+  }
+
+  @Test
   void whatAFormerPrimaryToldIsNotWaitedFor() {
     lag.told(1, 900, 10 * MS);
     lag.told(2, 100, 500 * MS);
