@@ -294,8 +294,10 @@ public final class GroupAgent {
     Reign current = reign;
     if (current != null && !current.isStopped()) {
       current.tick(nowNs);
-      if (lease.isValidAt(nowNs)) {
-        beaconUntilNs = nowNs + AgentTimes.ns(world.times().beaconMs());
+      // From the end of the last lease: a short one may have begun and ended since the last look.
+      long leftNs = AgentTimes.ns(world.times().beaconMs()) - lease.lapsedNs(nowNs);
+      if (leftNs > 0) {
+        beaconUntilNs = nowNs + leftNs;
       }
     } else if (isStarted) {
       listen();

@@ -45,6 +45,14 @@ final class GroupSimulationTest {
     }
   }
 
+  /// At rest a short lease begins and ends between two looks at it.
+  @Test
+  void primaryAtRestKeepsItsRoleHoweverShortItsLease() {
+    for (int leaseMs : new int[] {50, 100, 250, 2_500}) {
+      new SimGroup(1, Plant.NONE, _ -> leaseMs).runIdly();
+    }
+  }
+
   /// The positive control.
   @ParameterizedTest
   @EnumSource(mode = Mode.EXCLUDE, names = "NONE")

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 
 /// Two nodes with a copy and a quorum, faults, and clients: one history from one seed.
 final class SimGroup {
@@ -37,10 +38,15 @@ final class SimGroup {
   private boolean areFaultsOver;
 
   SimGroup(long seed, Plant plant) {
+    this(seed, plant, SimGroup::someLeaseMs);
+  }
+
+  /// @param leaseMs draws the lease that a node wants
+  SimGroup(long seed, Plant plant, ToIntFunction<SimWorld> leaseMs) {
     this.world = new SimWorld(seed);
     this.plant = plant;
     this.hasOperator = seed % 3 == 0;
-    this.nodes = List.of(node(0), node(1));
+    this.nodes = List.of(node(0, leaseMs), node(1, leaseMs));
     this.observer = new SimObserver(nodes);
     this.quorum = new SimQuorum(world, this::sent);
     AckLevel level = world.chance(50) ? AckLevel.SYNCED : AckLevel.WRITTEN;
@@ -48,10 +54,12 @@ final class SimGroup {
     this.isConfirming = world.chance(50);
   }
 
-  private SimNode node(int index) {
-    boolean isUsual = world.chance(60);
-    return new SimNode(
-        world, index, 0.01, isUsual ? GroupConfig.USUAL_LEASE_MS : (int) world.between(50, 2500));
+  private SimNode node(int index, ToIntFunction<SimWorld> leaseMs) {
+    return new SimNode(world, index, 0.01, leaseMs.applyAsInt(world));
+  }
+
+  private static int someLeaseMs(SimWorld world) {
+    return world.chance(60) ? GroupConfig.USUAL_LEASE_MS : (int) world.between(50, 2500);
   }
 
   AgentSettings settings(SimNode node) {
@@ -107,6 +115,19 @@ final class SimGroup {
       old.later(0, old::handOver);
     }
     awaitWhole(HAND_OVERS + 1);
+  }
+
+  /// Runs without faults and without clients; the first primary stays.
+  void runIdly() {
+    areFaultsOver = true;
+    quorum.keepPromises(MS);
+    nodes.forEach(this::start);
+    while (world.nowNs() < 30_000 * MS) {
+      SimNode primary = awaitWhole(1);
+      GroupAgent agent = Objects.requireNonNull(primary.process()).agent();
+      SimObserver.check(agent.beaconsAt(primary.clockNs()), "it says that it is ill: " + this);
+      world.runUntil(world.nowNs() + 100 * MS, this::look);
+    }
   }
 
   /// The node that serves in that epoch, with both copies in sync.

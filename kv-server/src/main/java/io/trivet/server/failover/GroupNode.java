@@ -257,9 +257,11 @@ public final class GroupNode implements AutoCloseable {
   }
 
   private static LinkSettings link(GroupSettings settings, PeerSide peers) {
-    return peers.raft().pulse().isKept()
-        ? LinkSettings.ofNodesThatBeat(settings.groupId())
-        : LinkSettings.of(settings.groupId());
+    LinkSettings usual =
+        peers.raft().pulse().isKept()
+            ? LinkSettings.ofNodesThatBeat(settings.groupId())
+            : LinkSettings.of(settings.groupId());
+    return usual.heardWithin(settings.promiseMs());
   }
 
   private static PrimaryWay way(GroupSettings settings, PeerSide peers, NodeSurroundings node) {

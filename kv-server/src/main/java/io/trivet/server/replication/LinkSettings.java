@@ -50,6 +50,18 @@ public record LinkSettings(
     return of(groupId, SLOW_BEAT_MS);
   }
 
+  /// These with two beats at least in the silence after which a member is given up.
+  public LinkSettings heardWithin(int promiseMs) {
+    return new LinkSettings(
+        groupId,
+        Math.min(beatMs, promiseMs / 2),
+        silenceMs,
+        helloMs,
+        stallMs,
+        windowBytes,
+        imageBytesPerSecond);
+  }
+
   private static LinkSettings of(String groupId, int beatMs) {
     return new LinkSettings(groupId, beatMs, 2_000, HELLO_MS, 2_000, 8 << 20, 64L << 20);
   }

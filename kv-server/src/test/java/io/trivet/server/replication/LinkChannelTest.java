@@ -22,6 +22,12 @@ final class LinkChannelTest {
   }
 
   @Test
+  void beatsComeSoonerThanTheShortestPromiseEnds() {
+    assertThat(SETTINGS.heardWithin(100).beatMs()).isEqualTo(50);
+    assertThat(SETTINGS.heardWithin(500)).isEqualTo(SETTINGS);
+  }
+
+  @Test
   void otherEndThatSaysNothingIsGone() {
     assertThat(looksFor(SETTINGS.silenceMs())).isNull();
     assertThat(looksFor(SETTINGS.beatMs())).isEqualTo(Fault.SAYS_NOTHING);
