@@ -37,9 +37,6 @@ final class DataMember implements LogListener {
 
   private static final Logger LOG = LoggerFactory.getLogger(DataMember.class);
 
-  /// Log that an image may keep on the disk while it is sent.
-  private static final long MAX_PINNED_BYTES = 16L << 30;
-
   private static final int LEAVES_WITHIN_S = 5;
 
   private final GroupLog log;
@@ -98,7 +95,7 @@ final class DataMember implements LogListener {
             door,
             node.clients(),
             sessions,
-            new Images(storage, node.random(), MAX_PINNED_BYTES),
+            new Images(storage, node.random(), ReaderFeed.MAX_PINNED_BYTES),
             following,
             disk,
             clockNs,

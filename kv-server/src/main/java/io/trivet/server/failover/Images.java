@@ -8,6 +8,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,7 +26,7 @@ final class Images {
   private final Storage storage;
   private final RandomGenerator random;
   private final long maxPinnedBytes;
-  private @Nullable ImageSource kept;
+  private volatile @Nullable ImageSource kept;
 
   /// @param maxPinnedBytes of log that an image may keep on the disk
   Images(Storage storage, RandomGenerator random, long maxPinnedBytes) {
@@ -47,6 +48,25 @@ final class Images {
           present.manifest().redoSequence());
     }
     return new Sent(present);
+  }
+
+  /// Has an image deleted that is of no use any more: its standby may never come back. Waits for
+  /// nothing.
+  void look(Executor disk) {
+    if (isVoid()) {
+      disk.execute(this::letGoIfVoid);
+    }
+  }
+
+  private synchronized void letGoIfVoid() {
+    if (isVoid()) {
+      letGo();
+    }
+  }
+
+  private boolean isVoid() {
+    ImageSource present = kept;
+    return present != null && present.isVoid();
   }
 
   /// No standby needs it any more.

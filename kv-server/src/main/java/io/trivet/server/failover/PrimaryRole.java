@@ -164,6 +164,7 @@ final class PrimaryRole implements AgentListener, SessionListener {
     storage.log().demandSync(config.ackLevel() == AckLevel.SYNCED);
     sessions.primaryIs(config.epoch(), config.primary());
     view.observed(config);
+    images.look(disk); // the floor is raised every few seconds while the log grows
   }
 
   @Override

@@ -21,11 +21,10 @@ import org.jspecify.annotations.Nullable;
 /// It shares its files with the storage's own store and holds what a checkpoint holds: nothing that
 /// is not committed and durable (I9). While it is open, the log stays from the redo sequence on, up
 /// to a bound: beyond that the image is void, and the log may go (I36, H32). Keep it open until the
-/// other node reads the log, and [#logSent] from then on; files that nobody reads any more cost
-/// disk space too, as soon as the storage has replaced them.
+/// other node reads the log under a pin of its own; files that nobody reads any more cost disk
+/// space too, as soon as the storage has replaced them.
 ///
-/// Threads: [#isVoid] and [#logSent] by any, the rest by one at a time. Nothing here belongs on an
-/// event loop.
+/// Threads: [#isVoid] by any, the rest by one at a time. Nothing here belongs on an event loop.
 public final class ImageSource implements AutoCloseable {
 
   private final Storage storage;
@@ -107,11 +106,6 @@ public final class ImageSource implements AutoCloseable {
       into.limit(limit);
     }
     return into.position() - start;
-  }
-
-  /// The other node has been sent the log up to `sequence`: what is below need not stay.
-  public void logSent(long sequence) {
-    pin.moveTo(sequence);
   }
 
   /// True if the image is of no use any more, because it kept too much of the log, or because the

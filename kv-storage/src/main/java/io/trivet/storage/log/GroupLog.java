@@ -381,6 +381,11 @@ public final class GroupLog implements AutoCloseable {
     }
   }
 
+  /// What must not be pruned.
+  public LogPins pins() {
+    return pins;
+  }
+
   /// Drops the whole segments that end at or below `sequence`, but keeps the retained bytes, and
   /// what is pinned.
   public void pruneBefore(long sequence) throws IOException {

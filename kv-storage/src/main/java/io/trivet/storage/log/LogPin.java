@@ -38,8 +38,8 @@ public final class LogPin implements AutoCloseable {
     pins.remove(this);
   }
 
-  /// Expires, if the log that ends at `endSequence` has grown too far.
-  void look(long endSequence) {
-    isExpired |= endSequence - sequence > maxBytes;
+  /// Expires, if the log that ends at `endSequence` has grown too far, or the disk is short.
+  void look(long endSequence, boolean isDiskShort) {
+    isExpired |= isDiskShort || endSequence - sequence > maxBytes;
   }
 }

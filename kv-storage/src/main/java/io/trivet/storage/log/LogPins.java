@@ -6,11 +6,21 @@ import java.util.List;
 /// What must not be pruned from a log.
 ///
 /// Threads: any.
-final class LogPins {
+public final class LogPins {
 
   private final List<LogPin> pins = new ArrayList<>();
+  private volatile long spareBytes = Long.MAX_VALUE;
 
-  synchronized LogPin add(long sequence, long maxBytes) {
+  LogPins() {}
+
+  /// So much more may be put on the disk before writes are refused. A pin expires when it keeps
+  /// more than that beyond what stays anyway.
+  public void spareBytes(long bytes) {
+    spareBytes = bytes;
+  }
+
+  /// As [GroupLog#pin], but never waits for the disk: a prune that is under way does not see it.
+  public synchronized LogPin add(long sequence, long maxBytes) {
     LogPin pin = new LogPin(this, sequence, maxBytes);
     pins.add(pin);
     return pin;
@@ -25,7 +35,7 @@ final class LogPins {
   synchronized long limit(long sequence, long endSequence) {
     long limit = sequence;
     for (LogPin pin : pins) {
-      pin.look(endSequence);
+      pin.look(endSequence, sequence - pin.sequence() > spareBytes);
       if (!pin.isExpired()) {
         limit = Math.min(limit, pin.sequence());
       }

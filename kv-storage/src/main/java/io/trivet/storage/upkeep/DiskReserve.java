@@ -19,6 +19,7 @@ public final class DiskReserve {
   private final Listener listener;
   private volatile long reserveBytes;
   private volatile boolean isTouched;
+  private volatile long spareBytes = Long.MAX_VALUE;
   private long lookedNs;
   private boolean hasLooked;
 
@@ -41,6 +42,11 @@ public final class DiskReserve {
     return isTouched;
   }
 
+  /// What was free beyond the reserve at the last look.
+  long spareBytes() {
+    return spareBytes;
+  }
+
   /// Changes what is to stay free; counts from the next look on.
   public void bytes(long bytes) {
     reserveBytes = bytes;
@@ -55,6 +61,7 @@ public final class DiskReserve {
     hasLooked = true;
     lookedNs = nowNs;
     long usableBytes = disk.usableBytes();
+    spareBytes = Math.max(0, usableBytes - reserveBytes);
     boolean isBelow = usableBytes < reserveBytes;
     if (isBelow != isTouched) {
       isTouched = isBelow;

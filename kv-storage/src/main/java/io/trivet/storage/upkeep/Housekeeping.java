@@ -59,6 +59,7 @@ public final class Housekeeping {
   public boolean turn() throws StoreException, LogFailedException {
     long nowMs = clock.wallMs();
     reserve.look();
+    log.pins().spareBytes(reserve.spareBytes());
     boolean isPrimary = mayWrite.getAsBoolean();
     boolean deletes = isPrimary && evictor.policy().deletes();
     boolean hasMore = !deletes && evictor.step(random, nowMs);
