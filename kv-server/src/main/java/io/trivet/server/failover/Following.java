@@ -293,7 +293,7 @@ final class Following implements StandbyCopy, LinkListener {
                 case JoinRule.FollowFrom(long sequence) ->
                     disk.execute(() -> prepare(epoch, sequence, firstSequence, answer));
                 case JoinRule.TakeImage(long sequence) ->
-                    disk.execute(() -> keepAside(sequence, answer));
+                    disk.execute(() -> keepAside("forced", sequence, answer));
                 case JoinRule.NotKnownYet() ->
                     answer.accept(new Failed("how epoch " + epoch + " began is not known here"));
               }
@@ -395,16 +395,17 @@ final class Following implements StandbyCopy, LinkListener {
     watermark.advance(epoch, Math.min(committed, applied));
   }
 
-  private void prepare(int epoch, long sequence, long firstSequence, Consumer<Meeting> answer) {
+  /// Makes the copy ready to follow behind `sequence`, or has it ask for an image. On the disk's
+  /// thread.
+  ///
+  /// @param firstSequence where the primary's log begins
+  void prepare(int epoch, long sequence, long firstSequence, Consumer<Meeting> answer) {
     if (epoch != followedEpoch) {
       answer.accept(new Failed("epoch " + epoch + " is not followed any more"));
       return;
     }
     if (files.difference() != null || sequence < firstSequence || !received.mayGoOnAt(sequence)) {
-      if (sequence < storage.log().appendedSequence()) {
-        var _ = door.close();
-      }
-      fetchImage(answer);
+      replace(sequence, answer);
       return;
     }
     try {
@@ -420,7 +421,7 @@ final class Following implements StandbyCopy, LinkListener {
       answer.accept(new Follow(sequence));
     } catch (StoreException e) {
       LOG.warn("frames cannot be taken back, an image is wanted reason={}", e.getMessage());
-      fetchImage(answer);
+      replace(sequence, answer);
     } catch (IOException | InterruptedException | RuntimeException e) {
       onFailure.accept(e);
     }
@@ -439,10 +440,25 @@ final class Following implements StandbyCopy, LinkListener {
     door.open();
   }
 
-  /// An operator has begun an epoch without what this node has beyond `sequence`. Whatever of that
-  /// was acknowledged is lost to the group, so it is kept in a file, once, before an image takes
-  /// the place of this node's data.
-  private void keepAside(long sequence, Consumer<Meeting> answer) {
+  /// Asks for an image in the place of a log that is the primary's up to `sequence`. At 0 nobody
+  /// knows whether they part at all: the epochs that they had in common are pruned.
+  private void replace(long sequence, Consumer<Meeting> answer) {
+    if (sequence < storage.log().appendedSequence()) {
+      var _ = door.close();
+      if (sequence > 0) {
+        keepAside("begun", sequence, answer);
+        return;
+      }
+    }
+    fetchImage(answer);
+  }
+
+  /// The group went on without what this node has beyond `sequence`. After a forced epoch, or with
+  /// `write-policy primary`, that may have been acknowledged. So it is kept in a file, once, before
+  /// an image takes the place of this node's data.
+  ///
+  /// @param how the epoch came about, for the log
+  private void keepAside(String how, long sequence, Consumer<Meeting> answer) {
     try {
       if (!isKeptAside) {
         received.close();
@@ -450,12 +466,15 @@ final class Following implements StandbyCopy, LinkListener {
         String file = storage.log().exportAfter(sequence);
         isKeptAside = true;
         LOG.warn(
-            "an epoch was forced without frames that are here file={} from={} to={}",
+            "an epoch was {} without frames that are here file={} from={} to={}",
+            how,
             file,
             sequence,
             storage.log().appendedSequence());
       }
       fetchImage(answer);
+    } catch (DiskFullException e) {
+      answer.accept(new Failed(String.valueOf(e.getMessage())));
     } catch (IOException | RuntimeException e) {
       onFailure.accept(e);
     }
