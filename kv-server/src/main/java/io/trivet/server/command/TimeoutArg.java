@@ -3,6 +3,11 @@ package io.trivet.server.command;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
+import io.trivet.storage.value.Bytes;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// How long a command may wait; 0 is for ever. Reading it by [Call#get(TimeoutArg)] gives
@@ -22,6 +27,23 @@ public final class TimeoutArg extends WordArgument<TimeoutArg> {
   TimeoutArg(String name, @Nullable Keyword token, boolean isOptional, Unit unit) {
     super(name, token, isOptional);
     this.unit = unit;
+  }
+
+  /// The request of a call that has waited already, and goes on elsewhere. One that waits for ever
+  /// stays as it is; no other comes to do so.
+  ///
+  /// @param leftMs what is left of a timeout of so many milliseconds
+  public static Request shortened(Call call, LongUnaryOperator leftMs) {
+    Request request = call.request();
+    List<Bytes> words = new ArrayList<>(request.words(0, request.count()));
+    for (Argument argument : call.spec().scope().members()) {
+      if (argument instanceof TimeoutArg timeout && call.has(timeout) && call.get(timeout) > 0) {
+        long ms = Math.max(1, leftMs.applyAsLong(call.get(timeout)));
+        BigDecimal number = BigDecimal.valueOf(ms, timeout.unit == Unit.SECONDS ? 3 : 0);
+        words.set(call.word(timeout), Bytes.utf8(number.toPlainString()));
+      }
+    }
+    return Request.of(words);
   }
 
   @Override

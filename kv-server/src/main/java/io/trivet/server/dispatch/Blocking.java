@@ -28,9 +28,6 @@ final class Blocking {
 
   private record Answer(BlockedCall call, Reply reply) {}
 
-  /// About as long as an attempt takes at most.
-  private static final long ATTEMPT_NS = 1_000_000;
-
   private final Shared shared;
   private final Dispatcher dispatcher;
   private final List<Answer> answers = new ArrayList<>();
@@ -54,13 +51,17 @@ final class Blocking {
     client.session().blockedCall(blocked);
     if (deadlineNs != BlockedCall.NEVER) {
       long delayNs = deadlineNs - shared.clock().monotonicNs();
-      scheduleTimeout(client, blocked, delayNs);
+      blocked.timeout(
+          client.loop().schedule(() -> timeOut(client, blocked), delayNs, TimeUnit.NANOSECONDS));
     }
   }
 
-  /// A call that is between two attempts and registered nowhere.
+  /// A call that is between two attempts and waits for no key; it can be cancelled like any.
   BlockedCall suspended(Client client, Call call, BlockingHandler handler, long deadlineNs) {
-    return new BlockedCall(new Wait(client), call, handler, List.of(), deadlineNs);
+    BlockedCall blocked = new BlockedCall(new Wait(client), call, handler, List.of(), deadlineNs);
+    shared.blockedCalls().add(blocked);
+    client.session().blockedCall(blocked);
+    return blocked;
   }
 
   /// When a call that starts to wait now gives up.
@@ -83,16 +84,15 @@ final class Blocking {
     return true;
   }
 
-  /// Ends a wait without an answer from the keyspace: timeout, CLIENT UNBLOCK. On the client's
-  /// loop.
-  boolean end(Client client, BlockedCall blocked, Reply reply) {
+  /// Ends a wait, for the caller to answer it or to attempt it again. On the client's loop.
+  ///
+  /// @return false if it is over already
+  boolean take(Client client, BlockedCall blocked) {
     if (!blocked.claim()) {
       return false;
     }
     shared.blockedCalls().remove(blocked);
     client.session().blockedCall(null);
-    client.session().reply(reply, KeyspaceTxn.INITIAL_STATE);
-    client.resume();
     return true;
   }
 
@@ -136,18 +136,8 @@ final class Blocking {
   }
 
   private boolean serve(KeyspaceTxn txn, BlockedCall blocked) {
-    if (!blocked.claim()) {
-      return false;
-    }
-    Reply reply = null;
-    if (txn.hasRoomToMove(Dispatcher.frameBytes(blocked.call().request()))
-        && lockKeys(txn, blocked)) {
-      reply = attempt(txn, blocked);
-    } else {
-      blocked.waiter().retry(blocked);
-    }
+    Reply reply = blocked.claimBy(() -> attempt(txn, blocked));
     if (reply == null) {
-      blocked.unclaim();
       return false;
     }
     shared.blockedCalls().remove(blocked);
@@ -165,6 +155,11 @@ final class Blocking {
   }
 
   private static @Nullable Reply attempt(KeyspaceTxn txn, BlockedCall blocked) {
+    if (!txn.hasRoomToMove(Dispatcher.frameBytes(blocked.call().request()))
+        || !lockKeys(txn, blocked)) {
+      blocked.waiter().retry(blocked);
+      return null;
+    }
     txn.useDatabase(blocked.databaseIndex());
     try {
       for (Bytes key : blocked.keys()) {
@@ -181,15 +176,11 @@ final class Blocking {
     }
   }
 
-  private void scheduleTimeout(Client client, BlockedCall blocked, long delayNs) {
-    var _ = client.loop().schedule(() -> timeOut(client, blocked), delayNs, TimeUnit.NANOSECONDS);
-  }
-
   private void timeOut(Client client, BlockedCall blocked) {
-    if (client.session().blockedCall() == blocked
-        && !end(client, blocked, blocked.handler().atTimeout().apply(blocked.call()))) {
-      // Somebody is attempting it right now; if that comes to nothing, the time is still up.
-      scheduleTimeout(client, blocked, ATTEMPT_NS);
+    if (take(client, blocked)) {
+      Reply reply = blocked.handler().atTimeout().apply(blocked.call());
+      client.session().reply(reply, KeyspaceTxn.INITIAL_STATE);
+      client.resume();
     }
   }
 
@@ -227,9 +218,7 @@ final class Blocking {
       client
           .loop()
           .execute(() -> {
-            if (call.claim()) {
-              shared.blockedCalls().remove(call);
-              client.session().blockedCall(null);
+            if (take(client, call)) {
               dispatcher.retry(client, call);
             }
           });

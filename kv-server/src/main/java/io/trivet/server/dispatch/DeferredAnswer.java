@@ -3,10 +3,12 @@ package io.trivet.server.dispatch;
 import io.trivet.server.command.Answer;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The one answer to a command that answers later, for a client that is parked meanwhile.
 ///
@@ -19,6 +21,7 @@ final class DeferredAnswer implements Answer {
   private final Client client;
   private final Consumer<Reply> told;
   private final AtomicBoolean isGiven = new AtomicBoolean();
+  private volatile @Nullable Future<?> timeout;
 
   /// @param told hears of the answer, on the loop
   DeferredAnswer(Client client, Consumer<Reply> told) {
@@ -35,7 +38,7 @@ final class DeferredAnswer implements Answer {
 
   @Override
   public void giveAfter(long delayMs, Supplier<Reply> reply) {
-    var _ =
+    timeout =
         client
             .loop()
             .schedule(
@@ -66,6 +69,10 @@ final class DeferredAnswer implements Answer {
   }
 
   private void answer(Reply reply) {
+    Future<?> task = timeout;
+    if (task != null) {
+      task.cancel(false); // else the loop keeps it until its time
+    }
     told.accept(reply);
     client.session().waiting(null);
     client.session().reply(reply, 0);

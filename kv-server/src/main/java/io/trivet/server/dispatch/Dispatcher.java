@@ -420,7 +420,9 @@ public final class Dispatcher implements AutoCloseable {
 
   private void retry(
       Client client, BlockedCall again, ColdReads reads, @Nullable IOException failure) {
-    if (failure == null) {
+    if (!blocking.take(client, again)) {
+      reads.end();
+    } else if (failure == null) {
       retry(client, again, reads);
     } else {
       fail(client, reads, Failure.coldRead(failure));

@@ -7,7 +7,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.unix.UnixChannel;
-import io.netty.util.internal.OutOfDirectMemoryError;
 import io.trivet.server.dispatch.Client;
 import io.trivet.server.dispatch.Elsewhere;
 import io.trivet.server.dispatch.Outcome;
@@ -19,19 +18,19 @@ import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestDecoder;
 import io.trivet.server.resp.RequestEncoder;
 import io.trivet.server.session.BlockedCall;
+import io.trivet.server.session.BufferShortage;
 import io.trivet.server.session.Entrance;
 import io.trivet.server.session.Outbox;
 import io.trivet.server.session.Session;
 import io.trivet.server.thread.ThreadRoots;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// One client's socket: decodes in place what arrives, has it executed, and sends what may leave.
 ///
@@ -46,8 +45,6 @@ import org.slf4j.LoggerFactory;
 ///
 /// Threads: its event loop.
 final class Connection extends ChannelInboundHandlerAdapter implements Client, Outbox.Sender {
-
-  private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
   /// Replies of one turn beyond this are handed on before its end.
   private static final int LARGE_BATCH_BYTES = 1 << 20;
@@ -75,6 +72,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   private ConnectionLimits limitsSeen;
   private ByteBuf input = Unpooled.EMPTY_BUFFER;
   private @Nullable LargeInput largeInput; // the memory of the input, if it is large
+  private @Nullable Future<?> lastAnswerTimeout;
   private boolean isParked;
   private boolean isExecuting; // elsewhere, or when others have done something
   private boolean isSated;
@@ -222,6 +220,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     }
     isParked = false;
     isExecuting = false;
+    if (lastAnswerTimeout != null) {
+      lastAnswerTimeout.cancel(false); // each request has that time anew
+    }
     goOn();
     adjustReading();
   }
@@ -268,8 +269,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   /// of sockets, which others may have used up. Everything else ends the process.
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    if (cause instanceof OutOfDirectMemoryError) {
-      closeForBuffers();
+    if (cause instanceof OutOfMemoryError error && BufferShortage.isOne(error)) {
+      session.closeForBuffers(error);
       return;
     }
     if (!(cause instanceof IOException)) {
@@ -278,20 +279,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     abort();
   }
 
-  /// There is no memory left for its bytes. What its last request did is done; its replies are
-  /// lost.
-  private void closeForBuffers() {
-    LOG.warn("client closed, no memory is left for its buffers id={}", session.id());
-    abort();
-  }
-
   @Override
   public void send(ByteBuf bytes) {
     session.traffic().sent(bytes.readableBytes());
     try {
       writer.write(bytes);
-    } catch (OutOfDirectMemoryError e) {
-      closeForBuffers();
+    } catch (OutOfMemoryError e) {
+      session.closeForBuffers(e);
     }
     if (isSated) {
       touch();
@@ -358,8 +352,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   private void goOn() {
     try {
       process();
-    } catch (OutOfDirectMemoryError e) {
-      closeForBuffers();
+    } catch (OutOfMemoryError e) {
+      session.closeForBuffers(e);
     }
   }
 
@@ -468,7 +462,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
       loop.dispatcher().disconnected(this);
       closeBehindReplies();
     } else if (isWaiting && wait != null) {
-      putBack(wait.call().request());
+      putBack(wait.restAt(session.server().clock().monotonicNs()));
       resume();
     }
   }
@@ -503,7 +497,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
       session.closeAfterReply();
       touch();
     } else if (isParked) {
-      var _ = loop.eventLoop().schedule(this::abortWait, LAST_ANSWER_MS, TimeUnit.MILLISECONDS);
+      lastAnswerTimeout =
+          loop.eventLoop().schedule(this::abortWait, LAST_ANSWER_MS, TimeUnit.MILLISECONDS);
     }
   }
 

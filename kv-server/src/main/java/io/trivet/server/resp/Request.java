@@ -25,15 +25,21 @@ public final class Request {
 
   private byte @Nullable [] heap;
   private long base;
-  private int[] spans = new int[FIRST_SPANS];
+  private int[] spans;
   private int count;
 
   /// A request without words, to be filled by a decoder.
-  Request() {}
+  Request() {
+    this(FIRST_SPANS);
+  }
+
+  private Request(int spanCount) {
+    spans = new int[spanCount];
+  }
 
   /// A request that owns its words.
   public static Request of(List<Bytes> words) {
-    Request request = new Request();
+    Request request = new Request(2 * words.size());
     int total = 0;
     for (Bytes word : words) {
       total = Math.addExact(total, word.length());

@@ -1,25 +1,27 @@
 package io.trivet.server.session;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.Call;
+import io.trivet.server.command.TimeoutArg;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.resp.Request;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// A blocking command that waits for one of its keys.
 ///
 /// Exactly one of those who may end the wait wins it by [#claim]: a transaction that made a key
 /// ready, the timeout, the client's disconnection, CLIENT UNBLOCK.
 ///
-/// Threads: claim and unclaim from any, the rest is immutable.
+/// Threads: any, but for the timeout, which is the client's loop's. A claim waits for an attempt
+/// under way, which waits for no slot: so a claim that fails means that the wait is over.
 public final class BlockedCall {
-
-  private enum State {
-    WAITING,
-    CLAIMED
-  }
 
   /// Who is told how the wait ended; called on any thread.
   public interface Waiter {
@@ -35,13 +37,16 @@ public final class BlockedCall {
     void retry(BlockedCall call);
   }
 
-  private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
   private final Waiter waiter;
   private final Call call;
   private final BlockingHandler handler;
   private final List<Bytes> keys;
   private final int databaseIndex;
   private final long deadlineNs;
+  private @Nullable Future<?> timeout;
+
+  @GuardedBy("this")
+  private boolean isClaimed;
 
   /// No deadline.
   public static final long NEVER = Long.MAX_VALUE;
@@ -78,18 +83,41 @@ public final class BlockedCall {
     return deadlineNs;
   }
 
+  /// The request that waits for the rest of its time.
+  public Request restAt(long nowNs) {
+    return TimeoutArg.shortened(call, _ -> TimeUnit.NANOSECONDS.toMillis(deadlineNs - nowNs) + 1);
+  }
+
   public int databaseIndex() {
     return databaseIndex;
   }
 
   /// Takes the right to end the wait; false if somebody else has it.
-  public boolean claim() {
-    return state.compareAndSet(State.WAITING, State.CLAIMED);
+  public synchronized boolean claim() {
+    boolean wasFree = !isClaimed;
+    isClaimed = true;
+    return wasFree;
   }
 
-  /// Gives the right back: the key was not ready after all.
-  public void unclaim() {
-    state.set(State.WAITING);
+  /// Makes an attempt unless the wait is over, and claims it if that gives an answer.
+  ///
+  /// @return null if there is none
+  public synchronized @Nullable Reply claimBy(Supplier<@Nullable Reply> attempt) {
+    Reply reply = isClaimed ? null : attempt.get();
+    isClaimed |= reply != null;
+    return reply;
+  }
+
+  /// Notes the task that ends the wait at its deadline.
+  public void timeout(Future<?> task) {
+    timeout = task;
+  }
+
+  /// The wait is over: the loop would keep the task, and this call with it, until the deadline.
+  void dropTimeout() {
+    if (timeout != null) {
+      timeout.cancel(false);
+    }
   }
 
   /// Ends the wait from outside: CLIENT UNBLOCK.

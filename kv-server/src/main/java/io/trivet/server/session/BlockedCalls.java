@@ -68,7 +68,7 @@ public final class BlockedCalls {
   /// All who wait.
   public Set<BlockedCall> all() {
     Set<BlockedCall> found = new HashSet<>();
-    byKey.values().forEach(found::addAll);
+    byKey.keySet().forEach(key -> found.addAll(waitingFor(key.database(), key.key())));
     return found;
   }
 }

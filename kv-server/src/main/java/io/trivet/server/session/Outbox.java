@@ -67,6 +67,7 @@ public final class Outbox implements ReplyGate.Held {
   private final ReplyGate gate;
   private final Sender sender;
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(0);
+  private final ArrayDeque<Awaited> actions = new ArrayDeque<>(0);
   private @Nullable Batch atGate; // the first that has not passed
   private @Nullable ByteBuf open;
   private @Nullable ByteBuf leaving; // while a release is at work
@@ -75,7 +76,6 @@ public final class Outbox implements ReplyGate.Held {
   private long heldBytes;
   private long askedBytes;
   private int lastBatchBytes = FIRST_BYTES;
-  private int uncommittedActions;
   private boolean isClosed;
   private @Nullable Runnable whenEmpty;
 
@@ -124,14 +124,16 @@ public final class Outbox implements ReplyGate.Held {
   }
 
   /// Runs an action when a sequence is committed, before a reply leaves that is put later and needs
-  /// the same; never if the client is gone by then.
+  /// the same; never if the client is gone by then. Actions run in the order in which they are
+  /// given, so their sequences must not fall.
   public void whenCommitted(long sequence, Runnable action) {
     long asked = gate.ask(sequence);
+    Awaited awaited = new Awaited(sequence, asked, action);
+    actions.add(awaited);
     if (gate.isOpen(sequence, asked)) {
-      action.run();
+      awaited.release();
     } else {
-      uncommittedActions++;
-      gate.hold(new Awaited(sequence, asked, action));
+      gate.hold(awaited);
     }
   }
 
@@ -139,6 +141,7 @@ public final class Outbox implements ReplyGate.Held {
     private final long sequence;
     private final long asked;
     private final Runnable action;
+    private boolean isOver;
 
     Awaited(long sequence, long asked, Runnable action) {
       this.sequence = sequence;
@@ -158,16 +161,19 @@ public final class Outbox implements ReplyGate.Held {
 
     @Override
     public void release() {
-      uncommittedActions--;
-      if (!isClosed) {
-        action.run();
+      while (!isOver) { // the commit may have come after the gate looked at earlier ones
+        Awaited first = actions.remove();
+        first.isOver = true;
+        if (!isClosed) {
+          first.action.run();
+        }
       }
     }
   }
 
   /// Whether anything depends on data and has not passed the gate.
   public boolean holdsData() {
-    return neededByOpen > 0 || uncommittedActions > 0 || atGate != null;
+    return neededByOpen > 0 || !actions.isEmpty() || atGate != null;
   }
 
   /// Closes the batch: sends it if it may leave, else leaves it to the gate.

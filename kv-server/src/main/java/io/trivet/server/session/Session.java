@@ -371,7 +371,11 @@ public final class Session implements SessionAccess, Subscriber {
   public void reply(Reply reply, long sequence) {
     ReplyMode mode = traits.replyMode();
     if (mode.replies() || isMessage(reply)) {
-      encoder.write(reply, outbox.open(), protocol);
+      try {
+        encoder.write(reply, outbox.open(), protocol);
+      } catch (OutOfMemoryError e) {
+        closeForBuffers(e);
+      }
       outbox.need(sequence);
     }
     traits.replyMode(mode.afterReply());
@@ -382,6 +386,16 @@ public final class Session implements SessionAccess, Subscriber {
     if (!publications.isEmpty()) {
       deliver(sequence);
     }
+  }
+
+  /// Closes the client if it is memory for its bytes that lacks. What its last request did is done;
+  /// its replies are lost.
+  ///
+  /// @throws OutOfMemoryError the same, if it is other memory
+  public void closeForBuffers(OutOfMemoryError error) {
+    BufferShortage.require(error);
+    LOG.warn("client closed, no memory is left for its buffers id={}", id);
+    abort();
   }
 
   /// Whether the last answer was an error.
@@ -416,8 +430,8 @@ public final class Session implements SessionAccess, Subscriber {
   public void publish(Publication publication) {
     if (link.entrance() == Entrance.PEER && !transaction.isOpen()) {
       publication.keep(); // another node tells this one, and all others
-    }
-    if (publication.isWanted()) {
+      publication.deliver(loop(), 0); // what it may speak of is committed there
+    } else if (publication.isWanted()) {
       publications.add(publication);
     }
   }
@@ -430,7 +444,9 @@ public final class Session implements SessionAccess, Subscriber {
       publications.forEach(publication -> publication.deliver(loop(), known));
     } else {
       List<Publication> all = List.copyOf(publications);
-      outbox.need(known);
+      if (outbox.openBytes() > 0) {
+        outbox.need(known);
+      }
       outbox.whenCommitted(known, () -> all.forEach(publication -> publication.deliver(loop(), 0)));
     }
     publications.clear();
@@ -454,11 +470,16 @@ public final class Session implements SessionAccess, Subscriber {
   }
 
   private void put(byte first, byte[] rest, int from, long sequence) {
-    ByteBuf out = outbox.open();
-    out.writeByte(first);
-    out.writeBytes(rest, from, rest.length - from);
+    try {
+      ByteBuf out = outbox.open();
+      out.writeByte(first);
+      out.writeBytes(rest, from, rest.length - from);
+    } catch (OutOfMemoryError e) {
+      closeForBuffers(e);
+      return;
+    }
     outbox.need(sequence);
-    if (out.readableBytes() > LARGE_BATCH_BYTES) {
+    if (outbox.openBytes() > LARGE_BATCH_BYTES) {
       outbox.seal();
     }
     link.touch();
@@ -565,6 +586,10 @@ public final class Session implements SessionAccess, Subscriber {
   }
 
   public void blockedCall(@Nullable BlockedCall call) {
+    BlockedCall before = blockedCall;
+    if (before != null) {
+      before.dropTimeout();
+    }
     blockedCall = call;
   }
 
@@ -662,7 +687,7 @@ public final class Session implements SessionAccess, Subscriber {
     return new ClientFacts.Memory(
         activity.inputBytes(),
         activity.inputRoomBytes(),
-        transaction.queuedBytes(),
+        transaction.heapBytes(),
         activity.outputBytes());
   }
 

@@ -10,8 +10,13 @@ import org.jspecify.annotations.Nullable;
 /// What MULTI has queued and WATCH has noted in one session.
 ///
 /// Threads: the session's event loop. Bounded by the session's query buffer limit, which counts
-/// [#queuedBytes].
+/// [#queuedBytes], and by the memory of all clients, which counts [#heapBytes].
 public final class Transaction {
+
+  /// What a queued command, and each of its words, takes on the heap beside its bytes, about.
+  private static final int COMMAND_BYTES = 96;
+
+  private static final int WORD_BYTES = 8;
 
   /// A command that waits for EXEC; its words are its own.
   public record Queued(CommandSpec spec, Request request) {}
@@ -33,6 +38,7 @@ public final class Transaction {
   private boolean isBroken;
   private volatile long queuedBytes;
   private volatile int queuedCount;
+  private volatile long queuedWords;
 
   /// MULTI has been given.
   public boolean isOpen() {
@@ -59,6 +65,8 @@ public final class Transaction {
       bytes += command.request().length(i);
     }
     queuedBytes = bytes;
+    long words = queuedWords + command.request().count();
+    queuedWords = words;
     queuedCount = queued.size();
   }
 
@@ -74,6 +82,11 @@ public final class Transaction {
   /// Bytes of their words; for any thread.
   public long queuedBytes() {
     return queuedBytes;
+  }
+
+  /// What they take of the heap, which for short commands is many times that; for any thread.
+  long heapBytes() {
+    return queuedBytes + queuedWords * WORD_BYTES + (long) queuedCount * COMMAND_BYTES;
   }
 
   public void watch(Watched key) {
@@ -122,6 +135,7 @@ public final class Transaction {
     unwatch();
     queuedBytes = 0;
     queuedCount = 0;
+    queuedWords = 0;
     isOpen = false;
     isBroken = false;
   }

@@ -40,6 +40,11 @@ public final class SteppedLoop extends AbstractExecutorService implements Schedu
     }
   }
 
+  /// How many tasks wait for their time.
+  public long scheduledCount() {
+    return later.stream().filter(task -> !task.isCancelled()).count();
+  }
+
   @Override
   public void execute(Runnable command) {
     ready.add(command);

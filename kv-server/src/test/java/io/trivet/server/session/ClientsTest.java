@@ -55,7 +55,9 @@ final class ClientsTest {
     other.ask("SET", "k", "value");
     assertThat(facts(other).flags()).isEqualTo("xeT");
     assertThat(facts(other).queued()).isEqualTo(1);
-    assertThat(facts(other).memory().queuedBytes()).isEqualTo(9);
+    assertThat(facts(other).memory().queuedBytes())
+        .as("9 bytes of words, and the objects that hold them")
+        .isBetween(100L, 150L);
     other.ask("RESET");
     other.send("BLPOP", "nothing", "0");
     assertThat(facts(other).flags()).isEqualTo("b");

@@ -62,6 +62,16 @@ final class OutboxTest {
   }
 
   @Test
+  void actionsKeepTheirOrderWhenACommitComesBetweenThem() {
+    outbox.whenCommitted(5, () -> sent.append("a"));
+    watermark.advance(5);
+    outbox.whenCommitted(5, () -> sent.append("b"));
+    gate.release();
+    assertThat(sent).hasToString("ab");
+    assertThat(outbox.holdsData()).isFalse();
+  }
+
+  @Test
   void muchIsSentBeforeTheRestIsThere() {
     Outbox.Place place = outbox.reserve();
     place.put(bytes("a".repeat(100_000)));

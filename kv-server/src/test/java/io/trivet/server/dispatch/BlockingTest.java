@@ -1,0 +1,145 @@
+package io.trivet.server.dispatch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.server.command.Arguments;
+import io.trivet.server.command.BlockingHandler;
+import io.trivet.server.command.CommandFlag;
+import io.trivet.server.command.CommandGroup;
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.KeyFlag;
+import io.trivet.server.node.AllCommands;
+import io.trivet.server.node.NodeClient;
+import io.trivet.server.node.NodeFixture;
+import io.trivet.server.node.SteppedLoop;
+import io.trivet.server.reply.Reply;
+import io.trivet.server.session.BlockedCall;
+import io.trivet.server.session.BlockedCalls;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// However a wait ends, nothing of it stays behind.
+@Timeout(60)
+final class BlockingTest {
+  private Runnable duringAttempt = () -> {};
+  private int attempts;
+  private final NodeFixture node = new NodeFixture(commands());
+  private final NodeClient client = node.connect();
+  private final NodeClient other = node.connect();
+  private final SteppedLoop loop = (SteppedLoop) client.loop();
+
+  private List<CommandSpec> commands() {
+    List<CommandSpec> all = new ArrayList<>(AllCommands.declared());
+    all.add(
+        CommandSpec.named("AWAIT")
+            .since("1.0.0")
+            .group(CommandGroup.LIST)
+            .summary("Waits in vain.")
+            .complexity("O(1)")
+            .flags(CommandFlag.WRITE, CommandFlag.BLOCKING)
+            .arguments(Arguments.key("key", KeyFlag.RW, KeyFlag.ACCESS, KeyFlag.DELETE))
+            .blockingHandler(
+                (_, _) -> {
+                  attempts++;
+                  duringAttempt.run();
+                  return null;
+                },
+                _ -> BlockingHandler.FOR_EVER,
+                _ -> Reply.absent()));
+    return all;
+  }
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  @Test
+  void aTimeoutEndsWithItsWait() {
+    client.send("BLPOP", "list", "3600");
+    assertThat(loop.scheduledCount()).isOne();
+    other.ask("RPUSH", "list", "a");
+    client.send("WAITAOF", "1", "0", "3600000");
+    node.saves().sync();
+    client.send("BLPOP", "list", "3600");
+    assertThat(loop.scheduledCount()).isOne();
+    client.disconnect();
+    assertThat(loop.scheduledCount()).isZero();
+  }
+
+  @Test
+  void whoLeavesDuringAnAttemptOfAnotherThreadWaitsNoMore() throws InterruptedException {
+    client.send("AWAIT", "list");
+    Thread leaving = new Thread(client::abort);
+    duringAttempt =
+        () -> {
+          duringAttempt = () -> {};
+          leaving.start();
+          while (leaving.getState() == Thread.State.RUNNABLE) {
+            Thread.onSpinWait();
+          }
+        };
+    other.ask("RPUSH", "list", "a");
+    leaving.join();
+    int before = attempts;
+    other.ask("RPUSH", "list", "b");
+    assertThat(attempts).isEqualTo(before);
+  }
+
+  @Test
+  void whoLeavesWhileItsKeysAreReadTakesNothing() {
+    awaitDisk();
+    client.disconnect();
+    node.disk().release();
+    node.settle();
+    assertThat(other.ask("LLEN", "list")).isEqualTo(":1\r\n");
+  }
+
+  @Test
+  void whoStaysIsServedThen() {
+    awaitDisk();
+    node.disk().release();
+    assertThat(client.take()).endsWith("list\r\n$1\r\na\r\n");
+  }
+
+  /// As a worker does after SORT or FLUSHDB.
+  @Test
+  void waitersAreListedWhileOthersComeAndGo() {
+    BlockedCalls calls = new BlockedCalls();
+    for (int i = 0; i < 100; i++) {
+      calls.add(waiter());
+    }
+    BlockedCall passing = waiter();
+    CompletableFuture<?> listing =
+        CompletableFuture.runAsync(() -> {
+          for (int i = 0; i < 10_000; i++) {
+            assertThat(calls.all().size()).isBetween(100, 101);
+          }
+        });
+    while (!listing.isDone()) {
+      calls.add(passing);
+      calls.remove(passing);
+    }
+    listing.join();
+  }
+
+  private BlockedCall waiter() {
+    NodeClient waiting = node.connect();
+    waiting.send("BLPOP", "list", "0");
+    return Objects.requireNonNull(waiting.session().blockedCall());
+  }
+
+  private void awaitDisk() {
+    node.disk().put(0, "{cold}other", "x");
+    client.send("BLPOP", "list", "cold", "0");
+    node.disk().forget("cold");
+    node.disk().hold();
+    other.ask("RPUSH", "list", "a");
+    assertThat(node.disk().isAwaited()).isTrue();
+  }
+}
