@@ -111,7 +111,7 @@ final class CopyWait {
             client.onLoop(() -> unblock(isError));
             return true;
           });
-      Gathering.of(new InTime(), spec, wanted, shards);
+      Gathering.of(new InTime(spec), spec, wanted, shards);
     }
 
     /// Another client ends the wait, unless that is over.
@@ -131,15 +131,23 @@ final class CopyWait {
 
   /// Has the shards wait.
   private final class InTime implements Asker {
+    private final CommandSpec spec;
+
+    InTime(CommandSpec spec) {
+      this.spec = spec;
+    }
+
     @Override
     public void ask(int shard, Request request, boolean isWrite, Consumer<WholeReply> answered) {
-      Lane lane = new Lane(lanes, new Target.Primary(shard), client.session().protocol());
+      Lane lane = lanes.spares().borrow(shard, client.session().protocol());
       own.add(lane);
-      pending.ask(lane, request, isWrite, answered);
+      pending.await(lane, spec.parse(request), answered);
     }
 
     @Override
     public void answer(ByteBuf reply) {
+      own.forEach(lanes.spares()::takeBack);
+      own.clear();
       end();
       pending.answer(reply);
     }

@@ -73,6 +73,9 @@ final class Forwarder implements Elsewhere {
     if (pending.isOfOtherProtocol()) {
       return pending.hold();
     }
+    if (reach == Reach.LISTENERS) {
+      return pending.isEmpty() ? null : pending.hold();
+    }
     if (reach == Reach.EVERYTHING) {
       return pending.isEmpty() ? everywhere(spec, request, facts) : pending.hold();
     }
@@ -108,9 +111,12 @@ final class Forwarder implements Elsewhere {
     if (!pending.isEmpty()) {
       return pending.hold();
     }
-    return reach == Reach.WATCHED
-        ? ownLane.watch(shard.number(), request)
-        : ownLane.await(shard.number(), request);
+    if (reach == Reach.WATCHED) {
+      return ownLane.watch(shard.number(), request);
+    }
+    return followsSyntax(spec, request)
+        ? ownLane.await(shard.number(), spec.parse(request.copy()))
+        : Outcome.DONE;
   }
 
   /// Whether commands on keys of this member may be under way still: it served them no more when
@@ -188,8 +194,11 @@ final class Forwarder implements Elsewhere {
     if (transaction.isWatchLost()) {
       return changed(transaction);
     }
-    if (facts.shards().size() > 1 && isForAllKeys(transaction)) {
+    if (facts.shards().size() > 1 && queues(transaction, Reach.EVERYTHING)) {
       return drop(transaction, new CommandError(ErrorText.CROSS_SHARD));
+    }
+    if (!pending.isEmpty() && queues(transaction, Reach.LISTENERS)) {
+      return pending.hold();
     }
     if (slot == KeySlot.NONE && watched == 0) {
       return null;
@@ -238,10 +247,9 @@ final class Forwarder implements Elsewhere {
     return Outcome.DONE;
   }
 
-  /// Whether a queued command is for the whole cluster, as FLUSHALL: one shard cannot execute it.
-  private boolean isForAllKeys(Transaction transaction) {
-    return transaction.queued().stream()
-        .anyMatch(queued -> lanes.reach(queued.spec()) == Reach.EVERYTHING);
+  /// Whether a queued command reaches so far.
+  private boolean queues(Transaction transaction, Reach reach) {
+    return transaction.queued().stream().anyMatch(queued -> lanes.reach(queued.spec()) == reach);
   }
 
   /// A queued command that would do its work on the session of another member; null if there is

@@ -1,5 +1,6 @@
 package io.trivet.server.forward;
 
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.trivet.raft.peer.PeerTransport;
 import io.trivet.server.dispatch.Client;
@@ -19,6 +20,7 @@ public final class Forwarding implements AutoCloseable {
   private final ClusterAccess cluster;
   private final IntSupplier patienceMs;
   private final Clock clock;
+  private final ByteBufAllocator allocator;
   private final Map<EventLoop, LaneLoop> loops = new ConcurrentHashMap<>();
 
   /// @param transport of the connections between nodes; its kind is that of the event loops
@@ -26,6 +28,17 @@ public final class Forwarding implements AutoCloseable {
   /// @param patienceMs how long a command may look for somebody who executes it
   public Forwarding(
       PeerTransport transport, ClusterAccess cluster, IntSupplier patienceMs, Clock clock) {
+    this(transport, cluster, patienceMs, clock, ByteBufAllocator.DEFAULT);
+  }
+
+  /// @param allocator of what is under way
+  Forwarding(
+      PeerTransport transport,
+      ClusterAccess cluster,
+      IntSupplier patienceMs,
+      Clock clock,
+      ByteBufAllocator allocator) {
+    this.allocator = allocator;
     this.transport = transport;
     this.cluster = cluster;
     this.patienceMs = patienceMs;
@@ -37,7 +50,8 @@ public final class Forwarding implements AutoCloseable {
   /// @param loop that owns the client
   public Elsewhere of(Client client, EventLoop loop) {
     LaneLoop lanes =
-        loops.computeIfAbsent(loop, _ -> new LaneLoop(loop, transport, cluster, patienceMs, clock));
+        loops.computeIfAbsent(
+            loop, _ -> new LaneLoop(loop, transport, cluster, patienceMs, clock, allocator));
     return new Forwarder(client, lanes, cluster);
   }
 

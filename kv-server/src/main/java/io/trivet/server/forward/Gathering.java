@@ -1,13 +1,14 @@
 package io.trivet.server.forward;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
+import io.netty.util.ReferenceCountUtil;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.KeySpec;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
+import io.trivet.server.session.BufferShortage;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
 import io.trivet.storage.keyspace.Slot;
@@ -82,17 +83,34 @@ final class Gathering {
   }
 
   private void ask(int part, int shard, CommandSpec spec, Request request) {
-    asker.ask(shard, request, spec.has(CommandFlag.WRITE), reply -> answered(part, reply));
+    boolean isWrite = spec.has(CommandFlag.WRITE);
+    asker.ask(shard, request, isWrite, reply -> answered(part, reply, isWrite));
   }
 
-  private void answered(int part, WholeReply reply) {
+  private void answered(int part, WholeReply reply, boolean isWrite) {
     replies[part] = reply;
     awaited--;
     if (awaited > 0) {
       return;
     }
-    ByteBuf out = ByteBufAllocator.DEFAULT.directBuffer();
     List<WholeReply> all = Arrays.asList(replies);
+    long bytes = all.stream().mapToLong(each -> each.bytes().readableBytes()).sum();
+    ByteBuf out = null;
+    try {
+      if (bytes <= Integer.MAX_VALUE) {
+        out = reply.bytes().alloc().directBuffer((int) bytes);
+        join(all, out);
+      }
+    } catch (OutOfMemoryError e) {
+      BufferShortage.require(e);
+      ReferenceCountUtil.release(out);
+      out = null;
+    }
+    all.forEach(WholeReply::release);
+    asker.answer(out == null ? Question.withoutMemory(isWrite) : out);
+  }
+
+  private void join(List<WholeReply> all, ByteBuf out) {
     WholeReply error = all.stream().filter(WholeReply::isError).findFirst().orElse(null);
     if (error != null) {
       String whose = whose(error, all);
@@ -102,8 +120,6 @@ final class Gathering {
     } else {
       write("-" + ErrorText.SHARDS_DIFFER.with(places()), out);
     }
-    all.forEach(WholeReply::release);
-    asker.answer(out);
   }
 
   /// What says of which shard an error is, if others have done what was asked.

@@ -64,6 +64,11 @@ final class Lane {
     isBound = true;
   }
 
+  /// The other end has noted nothing any more.
+  void unbind() {
+    isBound = false;
+  }
+
   /// The number by which the other end knows the connection among its clients; empty if there is
   /// none.
   String peerClient() {
@@ -72,13 +77,16 @@ final class Lane {
   }
 
   /// Takes a parcel, to which commands may be added as long as it [#isOpen].
-  void begin(Parcel parcel) {
+  ///
+  /// @param mostBytes of its first command. If there is no memory for them it is not taken: half a
+  ///   parcel would get the replies of other clients.
+  void begin(Parcel parcel, int mostBytes) {
     ByteBuf buffer = out;
     if (buffer == null) {
       buffer = loop.buffer(FIRST_BYTES);
       out = buffer;
     }
-    parcel.place(buffer);
+    parcel.place(buffer.ensureWritable(mostBytes));
     waiting.add(parcel);
     if (!isFlushAwaited) {
       isFlushAwaited = true;
@@ -99,6 +107,9 @@ final class Lane {
     }
     out = null;
     LaneConnection open = connection;
+    if (open != null && open.isLeftBehind()) {
+      open.close();
+    }
     if (open != null && open.isReady()) {
       open.send(bytes, waiting);
     } else {
@@ -154,7 +165,8 @@ final class Lane {
   /// The connection is there and welcome: sends all that waits.
   void ready(LaneConnection made) {
     ByteBuf given = out;
-    ByteBuf all = loop.buffer(FIRST_BYTES);
+    ByteBuf all =
+        loop.buffer(Math.toIntExact(waiting.stream().mapToLong(Parcel::movedBytes).sum()));
     for (Parcel parcel : waiting) {
       parcel.move(all);
     }
@@ -178,6 +190,8 @@ final class Lane {
     for (Parcel parcel = sent.pollLast(); parcel != null; parcel = sent.pollLast()) {
       if (parcel.isAnswered()) {
         parcel.end();
+      } else if (isClosed) {
+        parcel.free();
       } else {
         parcel.dropAnswered();
         parcel.comeBack(servedNs);

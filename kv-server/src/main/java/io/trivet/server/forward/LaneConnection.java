@@ -8,6 +8,7 @@ import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.peer.PeerLink;
 import io.trivet.server.reply.CommandError;
+import io.trivet.server.session.BufferShortage;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -117,6 +118,14 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
     return isReady;
   }
 
+  /// Whether nothing is under way, and another node serves the target now. This one may have gone
+  /// without a word: a write that was sent there would be in doubt for nothing.
+  boolean isLeftBehind() {
+    Target.Place now =
+        isReady && sent.isEmpty() ? lane.target().find(loop.cluster().facts()) : null;
+    return now != null && !now.node().id().equals(node);
+  }
+
   /// Sends the requests of parcels, which it takes out of the queue.
   ///
   /// @param bytes that this owns from now on
@@ -216,9 +225,14 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
 
   private ByteBuf piece(ByteBuf in, int from, int to) {
     int bytes = to - from;
-    return bytes < COPIED_BYTES
-        ? loop.buffer(Math.max(LEAST_BYTES, bytes)).writeBytes(in, from, bytes)
-        : in.retainedSlice(from, bytes);
+    try {
+      return bytes < COPIED_BYTES
+          ? loop.buffer(Math.max(LEAST_BYTES, bytes)).writeBytes(in, from, bytes)
+          : in.retainedSlice(from, bytes);
+    } catch (OutOfMemoryError e) {
+      BufferShortage.require(e);
+      return in.retainedSlice(from, bytes); // the reply is counted, and must not be left out
+    }
   }
 
   /// The text of a line, whose beginning may have come before.
@@ -229,6 +243,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void greeted(String answer) {
+    dropBegun();
     if (!scanner.isError()) {
       peerClient = answer.strip();
       isReady = true;

@@ -29,7 +29,9 @@ final class LaneLoop {
   private final ClusterAccess cluster;
   private final IntSupplier patienceMs;
   private final Clock clock;
+  private final ByteBufAllocator allocator;
   private final Map<Way, Lane> lanes = new HashMap<>();
+  private final SpareLanes spares = new SpareLanes(this);
 
   /// By the number of the command; empty before the first one.
   private Reach[] reaches = {};
@@ -40,12 +42,14 @@ final class LaneLoop {
       PeerTransport transport,
       ClusterAccess cluster,
       IntSupplier patienceMs,
-      Clock clock) {
+      Clock clock,
+      ByteBufAllocator allocator) {
     this.executor = executor;
     this.transport = transport;
     this.cluster = cluster;
     this.patienceMs = patienceMs;
     this.clock = clock;
+    this.allocator = allocator;
   }
 
   /// The lane for what takes its time.
@@ -63,7 +67,13 @@ final class LaneLoop {
         way, _ -> new Lane(this, new Target.Primary(way.shard()), way.protocol()));
   }
 
+  /// The lanes for one client at a time.
+  SpareLanes spares() {
+    return spares;
+  }
+
   void close() {
+    spares.close();
     lanes.values().forEach(Lane::close);
     lanes.clear();
   }
@@ -105,7 +115,7 @@ final class LaneLoop {
   }
 
   ByteBuf buffer(int bytes) {
-    return ByteBufAllocator.DEFAULT.directBuffer(bytes);
+    return allocator.directBuffer(bytes);
   }
 
   void execute(Runnable task) {

@@ -1,5 +1,6 @@
 package io.trivet.server.forward;
 
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
@@ -10,6 +11,7 @@ import io.trivet.server.pubsub.Relay;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestEncoder;
 import io.trivet.server.resp.RespEncoder;
+import io.trivet.server.session.BufferShortage;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.value.Bytes;
@@ -44,7 +46,9 @@ public final class MessageRelay implements Relay {
       EventLoop executor, PeerTransport transport, ClusterAccess cluster, Clock clock) {
     this.executor = executor;
     this.cluster = cluster;
-    this.loop = new LaneLoop(executor, transport, cluster, () -> PATIENCE_MS, clock);
+    this.loop =
+        new LaneLoop(
+            executor, transport, cluster, () -> PATIENCE_MS, clock, ByteBufAllocator.DEFAULT);
   }
 
   @Override
@@ -87,17 +91,25 @@ public final class MessageRelay implements Relay {
         isLosing = true;
         return;
       }
-      bytes += more;
       Question question =
           new Question(
+              loop,
               this,
+              true,
               reply -> {
                 bytes -= more;
                 isLosing = false;
                 reply.release();
               });
       Parcel parcel = new Parcel(question, loop.deadlineNs());
-      lane.begin(parcel);
+      try {
+        lane.begin(parcel, more);
+      } catch (OutOfMemoryError e) {
+        BufferShortage.require(e);
+        LOG.warn("a message to a node is lost, no memory is left for it node={}", node);
+        return;
+      }
+      bytes += more;
       parcel.add(request, more, true);
     }
   }

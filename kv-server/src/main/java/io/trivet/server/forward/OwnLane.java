@@ -2,12 +2,14 @@ package io.trivet.server.forward;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.trivet.server.command.Call;
 import io.trivet.server.dispatch.Client;
 import io.trivet.server.dispatch.Outcome;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RespEncoder;
+import io.trivet.server.session.BufferShortage;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.ShardError;
 import io.trivet.server.session.Transaction;
@@ -17,14 +19,16 @@ import org.jspecify.annotations.Nullable;
 /// A lane that only one client uses: while it waits for others, which would hold up everybody
 /// behind it, and while it watches keys, which the other end notes for the connection.
 ///
-/// Threads: the client's event loop. At most one to a client.
+/// Threads: the client's event loop. At most one to a client for each of the two purposes.
 final class OwnLane {
   private static final int NOTHING = 0;
 
   private final Client client;
   private final LaneLoop lanes;
   private final PendingRequests pending;
-  private @Nullable Lane lane;
+  private @Nullable Lane waiting;
+  private @Nullable Lane watching;
+  private boolean isUnblocked;
   private int watchedShard = NOTHING;
 
   OwnLane(Client client, LaneLoop lanes, PendingRequests pending) {
@@ -33,51 +37,51 @@ final class OwnLane {
     this.pending = pending;
   }
 
-  private Lane to(int shard) {
-    Lane open = lane;
-    Target target = new Target.Primary(shard);
-    int protocol = client.session().protocol();
-    if (open == null || !open.target().equals(target) || open.protocol() != protocol) {
-      if (watchedShard != NOTHING) {
-        client.session().transaction().loseWatch();
-      }
-      close();
-      open = new Lane(lanes, target, protocol);
-      lane = open;
-    }
-    return open;
-  }
-
   /// The shard whose keys are watched; 0 if none are.
   int watchedShard() {
     return watchedShard;
   }
 
   /// Has a command executed that may wait for what others do.
-  Outcome await(int shard, Request request) {
+  ///
+  /// @param call over words of its own
+  Outcome await(int shard, Call call) {
     Session session = client.session();
-    Lane own = to(shard);
+    Lane own = lanes.spares().borrow(shard, session.protocol());
+    waiting = own;
+    isUnblocked = false;
     session.waiting(isError -> {
       client.onLoop(() -> unblock(own, shard, isError));
       return true;
     });
-    pending.ask(
+    pending.await(
         own,
-        request,
-        true,
+        call,
         reply -> {
+          waiting = null;
+          leave(own, !isUnblocked && !reply.isError()); // CLIENT UNBLOCK may be on its way still
           session.waiting(null);
           pending.answer(reply.bytes());
         });
     return Outcome.WAITING;
   }
 
+  private void leave(Lane own, boolean isClean) {
+    if (isClean) {
+      lanes.spares().takeBack(own);
+    } else {
+      own.close();
+    }
+  }
+
   /// The wait ends where it is, so that nothing is taken for a client that has gone on.
   private void unblock(Lane own, int shard, boolean isError) {
     String id = own.peerClient();
-    if (lane == own && !id.isEmpty()) {
+    if (waiting == own && !id.isEmpty()) {
+      isUnblocked = true;
       Request request = Request.of("CLIENT", "UNBLOCK", id, isError ? "ERROR" : "TIMEOUT");
-      pending.tell(shard, request);
+      Session session = client.session();
+      pending.tell(lanes.lane(shard, session.protocol(), session.id()), request);
     }
   }
 
@@ -93,7 +97,8 @@ final class OwnLane {
       session.reply(Reply.error(ErrorText.CROSS_SHARD), 0);
       return Outcome.DONE;
     }
-    Lane own = to(shard);
+    Lane own = watching == null ? lanes.spares().borrow(shard, session.protocol()) : watching;
+    watching = own;
     pending.ask(
         own,
         request,
@@ -102,30 +107,50 @@ final class OwnLane {
           if (!reply.isError()) {
             own.bind();
             watchedShard = shard;
-            session.transaction().watchElsewhere(this::close);
+            session.transaction().watchElsewhere(this::unwatch);
+          } else if (watchedShard == NOTHING) {
+            close();
           }
           pending.answer(reply.bytes());
         });
     return Outcome.WAITING;
   }
 
+  private void unwatch() {
+    Lane own = watching;
+    watching = null;
+    watchedShard = NOTHING;
+    if (own != null) {
+      giveBack(own);
+    }
+  }
+
+  private void giveBack(Lane own) {
+    try {
+      pending.tell(own, Request.of("UNWATCH"));
+      lanes.spares().takeBack(own);
+    } catch (OutOfMemoryError e) {
+      BufferShortage.require(e);
+      own.close();
+    }
+  }
+
   /// Has a transaction executed whose keys are watched.
   Outcome execute(Transaction transaction) {
-    Lane own = to(watchedShard);
-    if (transaction.isWatchLost()) { // the client has changed its protocol since
+    Lane own = watching;
+    if (own == null || own.protocol() != client.session().protocol()) {
       transaction.close();
       client.session().reply(Reply.absentArray(), 0);
       return Outcome.DONE;
     }
-    lane = null; // it ends with the answer
-    watchedShard = NOTHING;
     pending.ask(own, transaction, reply -> executed(own, reply));
+    watching = null; // it is left with the answer
     transaction.close();
     return Outcome.WAITING;
   }
 
   private void executed(Lane own, WholeReply reply) {
-    own.close();
+    leave(own, !reply.isError());
     ByteBuf bytes = reply.bytes();
     if (reply.isError()
         && ShardError.isOne(bytes.toString(StandardCharsets.ISO_8859_1).substring(1))) {
@@ -136,13 +161,18 @@ final class OwnLane {
     pending.answer(bytes);
   }
 
-  /// Gives the connection up, with what is watched or waited for.
+  /// Gives the connections up, with what is watched or waited for.
   void close() {
-    Lane open = lane;
-    lane = null;
+    Lane watched = watching;
+    watching = null;
     watchedShard = NOTHING;
-    if (open != null) {
-      open.close();
+    if (watched != null) {
+      watched.close();
+    }
+    Lane waited = waiting;
+    waiting = null;
+    if (waited != null) {
+      waited.close();
     }
   }
 }

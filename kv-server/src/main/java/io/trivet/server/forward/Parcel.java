@@ -7,6 +7,7 @@ import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestEncoder;
 import io.trivet.server.session.Transaction;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Requests of one client that stand one behind the other and go to the same place, and what has
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class Parcel {
   /// Whether a command writes is a bit of a word.
   static final int MOST_COMMANDS = Long.SIZE;
+
+  private static final Request MULTI = Request.of("MULTI");
+  private static final Request EXEC = Request.of("EXEC");
 
   /// Who is answered.
   interface Receiver {
@@ -47,6 +51,7 @@ final class Parcel {
   private int commands;
   private int answered;
   private long writes;
+  private @Nullable Supplier<Request> renewal;
 
   /// @param deadlineNs until when it may look for somebody who executes them
   Parcel(Receiver receiver, long deadlineNs) {
@@ -113,13 +118,31 @@ final class Parcel {
   /// and tried again as a whole.
   void add(Transaction transaction) {
     boolean isWrite = false;
-    introduce(Request.of("MULTI"));
+    introduce(MULTI);
     for (Transaction.Queued queued : transaction.queued()) {
       introduce(queued.request());
       isWrite |= queued.spec().has(CommandFlag.WRITE);
     }
-    Request exec = Request.of("EXEC");
-    add(exec, RequestEncoder.mostBytes(exec), isWrite);
+    add(EXEC, RequestEncoder.mostBytes(EXEC), isWrite);
+  }
+
+  /// No transaction of these commands is longer.
+  static int mostBytes(Transaction transaction) {
+    long bytes = 2L * RequestEncoder.mostBytes(MULTI);
+    for (Transaction.Queued queued : transaction.queued()) {
+      bytes += RequestEncoder.mostBytes(queued.request());
+    }
+    return Math.toIntExact(bytes);
+  }
+
+  /// Its only command has other words each time that it is moved, never more than the time before.
+  void renewBy(Supplier<Request> request) {
+    renewal = request;
+  }
+
+  /// The room that [#move] needs.
+  int movedBytes() {
+    return renewal == null ? bytes() : RequestEncoder.mostBytes(renewal.get());
   }
 
   private void write(Request request, int mostBytes) {
@@ -133,7 +156,12 @@ final class Parcel {
     int begin = from;
     int bytes = to - from;
     place(buffer);
-    buffer.writeBytes(before, begin, bytes);
+    if (renewal == null) {
+      buffer.writeBytes(before, begin, bytes);
+    } else {
+      Request request = renewal.get();
+      write(request, RequestEncoder.mostBytes(request));
+    }
     to = buffer.writerIndex();
     before.release();
   }

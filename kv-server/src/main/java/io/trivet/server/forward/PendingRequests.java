@@ -1,6 +1,9 @@
 package io.trivet.server.forward;
 
 import io.netty.buffer.ByteBuf;
+import io.trivet.server.command.Call;
+import io.trivet.server.command.CommandFlag;
+import io.trivet.server.command.TimeoutArg;
 import io.trivet.server.dispatch.Client;
 import io.trivet.server.dispatch.Outcome;
 import io.trivet.server.resp.Request;
@@ -9,7 +12,9 @@ import io.trivet.server.session.Outbox;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.server.view.ReplyMode;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// What one client has under way to other members, and where the replies go.
@@ -70,7 +75,7 @@ final class PendingRequests implements Asker {
     boolean isHeard = takesReply();
     Run run = last;
     if (run == null || !run.goesOn(lane, isHeard)) {
-      run = begin(lane, isHeard);
+      run = begin(lane, isHeard, mostBytes);
       last = run;
     }
     run.parcel.add(request, mostBytes, isWrite);
@@ -83,16 +88,16 @@ final class PendingRequests implements Asker {
     if (bytes > 0 && bytes + transaction.queuedBytes() > MOST_BYTES) {
       return hold();
     }
-    Run run = begin(lane, takesReply());
+    Run run = begin(lane, takesReply(), Parcel.mostBytes(transaction));
     run.parcel.add(transaction);
     run.count(run.parcel.bytes());
     transaction.close();
     return Outcome.DONE;
   }
 
-  private Run begin(Lane lane, boolean isHeard) {
+  private Run begin(Lane lane, boolean isHeard, int mostBytes) {
     Run run = new Run(lane, isHeard);
-    lane.begin(run.parcel);
+    lane.begin(run.parcel, mostBytes);
     return run;
   }
 
@@ -129,32 +134,47 @@ final class PendingRequests implements Asker {
   }
 
   void ask(Lane lane, Request request, boolean isWrite, Consumer<WholeReply> answered) {
-    begin(lane, answered).add(request, RequestEncoder.mostBytes(request), isWrite);
+    var _ = send(lane, request, isWrite, answered);
     isAwaited = true;
   }
 
   /// The same for a transaction.
   void ask(Lane lane, Transaction transaction, Consumer<WholeReply> answered) {
-    begin(lane, answered).add(transaction);
+    begin(lane, Parcel.mostBytes(transaction), true, answered).add(transaction);
     isAwaited = true;
   }
 
-  /// Has the primary of a shard execute a request whose reply nobody awaits.
-  void tell(int shard, Request request) {
-    Session session = client.session();
-    begin(lanes.lane(shard, session.protocol(), session.id()), WholeReply::release)
-        .add(request, RequestEncoder.mostBytes(request), false);
+  /// The same for a call with a timeout, of which the next primary gets only the rest.
+  ///
+  /// @param call over words of its own
+  void await(Lane lane, Call call, Consumer<WholeReply> answered) {
+    long beganNs = lanes.nowNs();
+    LongUnaryOperator leftMs = ms -> ms - TimeUnit.NANOSECONDS.toMillis(lanes.nowNs() - beganNs);
+    send(lane, call.request(), call.spec().has(CommandFlag.WRITE), answered)
+        .renewBy(() -> TimeoutArg.shortened(call, leftMs));
+    isAwaited = true;
   }
 
-  private Parcel begin(Lane lane, Consumer<WholeReply> answered) {
-    Parcel parcel = new Parcel(new Question(client, answered), lanes.deadlineNs());
-    lane.begin(parcel);
+  /// Has a request executed whose reply nobody awaits.
+  void tell(Lane lane, Request request) {
+    var _ = send(lane, request, false, WholeReply::release);
+  }
+
+  private Parcel send(Lane lane, Request request, boolean isWrite, Consumer<WholeReply> answered) {
+    int mostBytes = RequestEncoder.mostBytes(request);
+    Parcel parcel = begin(lane, mostBytes, isWrite, answered);
+    parcel.add(request, mostBytes, isWrite);
+    return parcel;
+  }
+
+  private Parcel begin(Lane lane, int mostBytes, boolean isWrite, Consumer<WholeReply> answered) {
+    Parcel parcel = new Parcel(new Question(lanes, client, isWrite, answered), lanes.deadlineNs());
+    lane.begin(parcel, mostBytes);
     return parcel;
   }
 
   @Override
   public void answer(ByteBuf reply) {
-    isAwaited = false;
     Outbox.Place place = client.session().outbox().reserve();
     if (takesReply()) {
       place.put(reply);
@@ -163,7 +183,10 @@ final class PendingRequests implements Asker {
     }
     place.close();
     client.touch();
-    client.onLoop(client::resume);
+    client.onLoop(() -> {
+      isAwaited = false; // not before: it would seem to wait for this member
+      client.resume();
+    });
   }
 
   private void ended(long endedBytes) {
@@ -214,6 +237,9 @@ final class PendingRequests implements Asker {
       receivedBytes += replies.readableBytes();
       if (isHeard) {
         place.put(replies);
+        if (receivedBytes > MOST_BYTES) {
+          client.touch(); // what it leaves unread counts now: the lane needs memory for others
+        }
       } else {
         replies.release();
       }

@@ -3,20 +3,28 @@ package io.trivet.server.forward;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.CompositeByteBuf;
+import io.netty.buffer.Unpooled;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.session.BufferShortage;
+import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
 /// One command whose reply is looked at here before the client gets its answer.
 ///
 /// Threads: the event loop.
 final class Question implements Parcel.Receiver {
+  private final LaneLoop loop;
   private final Object client;
+  private final boolean isWrite;
   private final Consumer<WholeReply> answered;
   private final CompositeByteBuf reply =
       ByteBufAllocator.DEFAULT.compositeDirectBuffer(Integer.MAX_VALUE);
 
   /// @param client whose requests are to take effect in their order
   /// @param answered given the reply, which it owns
-  Question(Object client, Consumer<WholeReply> answered) {
+  Question(LaneLoop loop, Object client, boolean isWrite, Consumer<WholeReply> answered) {
+    this.loop = loop;
+    this.isWrite = isWrite;
     this.client = client;
     this.answered = answered;
   }
@@ -33,9 +41,21 @@ final class Question implements Parcel.Receiver {
 
   @Override
   public void end() {
-    ByteBuf whole = ByteBufAllocator.DEFAULT.directBuffer(reply.readableBytes());
-    whole.writeBytes(reply);
+    ByteBuf whole;
+    try {
+      whole = loop.buffer(reply.readableBytes()).writeBytes(reply);
+    } catch (OutOfMemoryError e) {
+      BufferShortage.require(e);
+      whole = withoutMemory(isWrite);
+    }
     reply.release();
     answered.accept(new WholeReply(whole));
+  }
+
+  /// The error in place of a reply for which there is no memory. Of a write it must not say that
+  /// nothing has happened (I27).
+  static ByteBuf withoutMemory(boolean isWrite) {
+    ErrorText error = isWrite ? ErrorText.IN_DOUBT : ErrorText.REPLY_TOO_LARGE;
+    return Unpooled.copiedBuffer("-" + error.text() + "\r\n", StandardCharsets.US_ASCII);
   }
 }

@@ -10,6 +10,8 @@ import io.trivet.server.command.FlowHandler;
 enum Reach {
   /// No data, or the session's own affair.
   HERE,
+  /// Those who listen, who may then look for what the client has written.
+  LISTENERS,
   /// Keys of one shard.
   SHARD,
   /// Keys of one shard, for which it may wait.
@@ -31,6 +33,9 @@ enum Reach {
         case EXEC -> TRANSACTION;
         case WATCH -> WATCHED;
       };
+    }
+    if (spec.has(CommandFlag.PUBSUB) && spec.has(CommandFlag.MAY_REPLICATE)) {
+      return LISTENERS;
     }
     boolean isForProxies =
         spec.hints().stream().anyMatch(hint -> hint.startsWith("request_policy"));

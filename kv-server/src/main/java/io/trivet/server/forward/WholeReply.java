@@ -10,7 +10,7 @@ final class WholeReply {
   private final ByteBuf bytes;
   private final ReplyScanner scanner = new ReplyScanner();
 
-  /// @param bytes in native memory, in one piece
+  /// @param bytes in one piece; in native memory, unless it is an error
   WholeReply(ByteBuf bytes) {
     this.bytes = bytes;
   }

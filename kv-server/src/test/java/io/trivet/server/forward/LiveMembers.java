@@ -23,6 +23,7 @@ import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ServingState;
 import io.trivet.server.view.ShardFacts;
 import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.time.Clock;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.time.SystemClock;
 import java.io.IOException;
@@ -37,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +59,8 @@ final class LiveMembers implements AutoCloseable {
   private final List<Runnable> closings = new ArrayList<>();
   private final Map<String, Member> members = new HashMap<>();
   private final Map<Integer, Integer> homes = new HashMap<>();
+  private final ScarceBuffers buffers = new ScarceBuffers();
+  private final AtomicLong skippedNs = new AtomicLong();
   private final int port;
   private int epoch = 1;
 
@@ -90,7 +94,7 @@ final class LiveMembers implements AutoCloseable {
       transports.add(transport);
     }
     for (MapNode node : nodes) {
-      ClusterTable table = new ClusterTable(node.id(), new SystemClock());
+      ClusterTable table = new ClusterTable(node.id(), new SkippingClock());
       table.adopt(Maps.of(Maps.CLUSTER, 1, nodes, NODES));
       tables.add(table);
     }
@@ -137,11 +141,36 @@ final class LiveMembers implements AutoCloseable {
 
   private int listen() throws IOException {
     Forwarding forwarding =
-        new Forwarding(transports.getFirst(), view(1, 1), () -> PATIENCE_MS, new SystemClock());
+        new Forwarding(
+            transports.getFirst(), view(1, 1), () -> PATIENCE_MS, new SkippingClock(), buffers);
     Listener listener = member(1, 1).listener();
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     listener.bind(new ListenAddress(any, false), 10, forwarding);
     return listener.addresses().getFirst().getPort();
+  }
+
+  /// The memory of the lanes.
+  ScarceBuffers buffers() {
+    return buffers;
+  }
+
+  /// For the lanes so much time has passed.
+  void skipMs(long ms) {
+    skippedNs.addAndGet(TimeUnit.MILLISECONDS.toNanos(ms));
+  }
+
+  private final class SkippingClock implements Clock {
+    private final Clock running = new SystemClock();
+
+    @Override
+    public long wallMs() {
+      return running.wallMs();
+    }
+
+    @Override
+    public long monotonicNs() {
+      return running.monotonicNs() + skippedNs.get();
+    }
   }
 
   Member member(int node, int shard) {

@@ -3,6 +3,7 @@ package io.trivet.server.forward;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.server.node.NodeClient;
+import io.trivet.server.node.NodeFixture;
 import io.trivet.server.redis.RedisTalk;
 import io.trivet.server.session.Entrance;
 import io.trivet.server.view.ServingState;
@@ -16,6 +17,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Commands on many keys, transactions and waits on the node's own port are as those of one server,
 /// as far as they can be.
@@ -340,6 +344,106 @@ final class OneServerTest {
     members.move(2, 3);
     assertThat(other.ask("RPUSH", there, "a")).isEqualTo("1");
     assertThat(client.next()).isEqualTo("[" + there + ", a]");
+  }
+
+  /// The clocks of the members stand still but for this test; that of the lanes runs.
+  @ParameterizedTest
+  @CsvSource({
+    "1,2,BLPOP KEY 1000,(nil)",
+    "2,3,BLPOP KEY 1000,(nil)",
+    "2,3,BZMPOP 1000 1 KEY MIN,(nil)",
+    "2,3,WAIT 1 1000000,0"
+  })
+  void aWaitThatGoesOnKeepsItsDeadline(int shard, int next, String line, String answer)
+      throws IOException {
+    String key = members.key(shard, 1);
+    NodeFixture first = members.member(shard, shard).node();
+    assertThat(client.ask("DEL", key)).isEqualTo("0");
+    send(line.replace("KEY", key));
+    await(() -> first.access().clients().blockedCount() == 1);
+    members.member(shard, shard).listener().passLoops().join();
+    first.clock().advanceMs(999_990);
+    members.skipMs(999_990);
+    members.move(shard, next);
+    assertThat(client.next()).isEqualTo(answer);
+  }
+
+  /// A connection that was closed keeps its port for a minute.
+  @Test
+  void watchesAndWaitsUseTheirConnectionsAgain() throws IOException {
+    String list = members.key(2, 2);
+    for (int i = 1; i <= 10; i++) {
+      assertThat(
+              client.askAll(
+                  List.of(
+                      "WATCH " + list,
+                      "UNWATCH",
+                      "RPUSH " + list + " a",
+                      "BLPOP " + far + " 0.001",
+                      "BLPOP " + list + " 0",
+                      "WATCH " + there,
+                      "MULTI",
+                      "INCR " + there,
+                      "EXEC")))
+          .endsWith("[" + i + "]");
+    }
+    assertThat(members.member(2, 2).node().access().traffic().connectionsAccepted()).isEqualTo(2);
+  }
+
+  @Test
+  void aMessageDoesNotOvertakeTheWriteBeforeIt() throws IOException {
+    assertThat(other.ask("SUBSCRIBE", "news")).contains("subscribe");
+    members.silence(2, 2);
+    send("SET " + there + " 1", "PUBLISH news written");
+    assertThat(other.rest(200)).isEmpty();
+    members.move(2, 3);
+    assertThat(client.next()).isEqualTo("OK");
+    assertThat(client.next()).isEqualTo("1");
+  }
+
+  @Test
+  void aMessageOfAnotherNodeWaitsForNoCommit() {
+    NodeFixture node = members.member(2, 2).node();
+    NodeClient listener = node.connect();
+    listener.ask("SUBSCRIBE", "news");
+    node.holdLog();
+    node.connect().send("SET", there, "1");
+    node.connect(Entrance.PEER).send("PUBLISH", "news", "one");
+    assertThat(listener.take()).endsWith("one\r\n");
+  }
+
+  /// As that to a machine which went without a word.
+  @Test
+  void anIdleConnectionToAFormerPrimaryIsNotUsed() throws IOException {
+    assertThat(client.ask("INCR", there)).isEqualTo("1");
+    members.member(2, 2).node().holdLog();
+    members.hear(3, 2, 2, 3);
+    assertThat(client.ask("INCR", there)).as("of a member without data").isEqualTo("1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRequestWithoutMemoryLeavesNothingInItsLane(boolean isQueued) throws IOException {
+    members.buffers().mostBytes(20_000);
+    String large = "SET " + there + " " + "x".repeat(30_000);
+    send(isQueued ? "MULTI\r\n" + large + "\r\nEXEC" : large);
+    assertThat(client.rest(5_000)).endsWith("<closed>");
+    for (int i = 1; i <= 8; i++) {
+      try (RedisTalk next = members.talk()) {
+        assertThat(next.ask("INCR", there)).isEqualTo(Integer.toString(i));
+      }
+    }
+  }
+
+  @Test
+  void answersWithoutMemoryAreRefused() throws IOException {
+    String value = "x".repeat(15_000);
+    assertThat(client.ask("MSET", there, value, far, value)).isEqualTo("OK");
+    members.buffers().mostBytes(20_000);
+    assertThat(client.ask("MGET", there, far)).startsWith("ERR the answer would take more");
+    assertThat(client.ask("MGET", there, there, here)).startsWith("ERR the answer would take more");
+    members.buffers().mostBytes(5_000);
+    assertThat(client.ask("GETRANGE", there, "1", "6000")).hasSize(6_000);
   }
 
   @Test
