@@ -8,7 +8,6 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
-import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 
 /// Gives the library the storage of one member, opened and checked before.
 ///
@@ -22,7 +21,7 @@ record FileServiceFactory(LogStorage log, RaftMetaStorage votes) implements JRaf
 
   @Override
   public SnapshotStorage createSnapshotStorage(NodeOptions options) {
-    return new LocalSnapshotStorage(options.getSnapshotUri(), null, options.getRaftOptions());
+    return new Snapshots(options);
   }
 
   @Override

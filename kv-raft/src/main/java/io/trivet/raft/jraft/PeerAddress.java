@@ -21,6 +21,9 @@ public record PeerAddress(String host, int port, int generation, int priority) {
   /// Of the voter, which leads only if no data node can.
   public static final int VOTER_PRIORITY = 1;
 
+  /// In an IPv6 address, where the library cannot read a colon ([Snapshots]).
+  static final char FOR_COLON = '-';
+
   public PeerAddress {
     if (port < 1 || port > 0xFFFF || generation < 0 || priority < 1) {
       throw new IllegalArgumentException(
@@ -47,7 +50,8 @@ public record PeerAddress(String host, int port, int generation, int priority) {
   /// what a certificate has.
   static NodeAddress node(PeerId peer) {
     String ip = peer.getIp();
-    String host = ip.startsWith("[") ? ip.substring(1, ip.length() - 1) : ip;
+    String host =
+        ip.startsWith("[") ? ip.substring(1, ip.length() - 1).replace(FOR_COLON, ':') : ip;
     return new NodeAddress(host, peer.getPort());
   }
 
