@@ -266,6 +266,9 @@ public final class Config {
   }
 
   private static String shown(ConfigValues values, Option<?> option, boolean showsSecrets) {
+    if (option.equals(KeyspaceOptions.DATABASES) && values.get(ClusterOptions.CLUSTER_ENABLED)) {
+      return "1"; // SELECT takes no other, however many the data has
+    }
     String value = values.show(option);
     return option.isSecret() && !showsSecrets && !value.isEmpty() ? "(redacted)" : value;
   }

@@ -162,6 +162,17 @@ final class ConfigTest {
     assertThat(config.show(List.of("*".repeat(2000), "nothing", ""), ConfigAccess.LOCAL)).isEmpty();
   }
 
+  /// Its data has as many as are configured.
+  @Test
+  void clusterTellsOfOneDatabase() throws Exception {
+    Config node = ConfigLoader.load(null, List.of("--cluster-enabled=yes", "--node-id=n1"));
+    assertThat(node.ofMember().show(List.of("data*"), ConfigAccess.LOCAL))
+        .containsEntry("databases", "1");
+    assertThat(node.get(KeyspaceOptions.DATABASES)).isEqualTo(16);
+    assertThat(ConfigLoader.load(null, List.of()).show(List.of("databases"), ConfigAccess.LOCAL))
+        .containsEntry("databases", "16");
+  }
+
   private static Config withProtection(Path folder, String who) throws Exception {
     Path file = folder.resolve("kv.conf");
     Files.writeString(file, "requirepass s3cret\nenable-protected-configs " + who + "\n");
