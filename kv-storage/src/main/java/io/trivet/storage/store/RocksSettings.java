@@ -5,6 +5,7 @@ import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.CompressionType;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
@@ -70,6 +71,8 @@ final class RocksSettings implements AutoCloseable {
     }
   }
 
+  /// Index and filter of a file lie in small parts. The cache is divided, and keeps nothing larger
+  /// than a division: the whole filter of a million rows would be read anew for each row.
   private BlockBasedTableConfig tables() {
     return new BlockBasedTableConfig()
         .setBlockCache(cache)
@@ -77,6 +80,9 @@ final class RocksSettings implements AutoCloseable {
         .setCacheIndexAndFilterBlocksWithHighPriority(true)
         .setPinL0FilterAndIndexBlocksInCache(true)
         .setFilterPolicy(filter)
+        .setIndexType(IndexType.kTwoLevelIndexSearch)
+        .setPartitionFilters(true)
+        .setPinTopLevelIndexAndFilter(true)
         .setWholeKeyFiltering(true)
         .setOptimizeFiltersForMemory(true)
         .setBlockSize(BLOCK_BYTES);
