@@ -28,6 +28,7 @@ import io.trivet.server.forward.Forwarding;
 import io.trivet.server.forward.MessageRelay;
 import io.trivet.server.metrics.Health;
 import io.trivet.server.net.Listener;
+import io.trivet.server.process.DescriptorLimit;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.MapAccess;
 import io.trivet.server.view.NodeLinkFacts;
@@ -346,6 +347,8 @@ final class ClusterNode implements ServingPart, MapAccess {
     }
     List<MapShard> shards = map.shardsOf(self);
     int copies = (int) shards.stream().filter(shard -> shard.isCopy(self)).count();
+    LiveSettings.shareMaxClients(
+        config, DescriptorLimit.ofProcess(), Math.max(1, shards.size()), Math.max(1, copies));
     Node home = node.with(open.tls(), Shares.of(config, Math.max(1, copies)));
     int homeShard = homeShard(shards);
     for (MapShard shard : shards) {

@@ -39,20 +39,32 @@ final class LiveSettings {
             NetworkOptions.MAX_CLIENTS)) {
       follow(option, () -> connectionLimits = Settings.connectionLimits(config));
     }
-    config.observe(NetworkOptions.MAX_CLIENTS, LiveSettings::requireDescriptors);
+    config.observe(
+        NetworkOptions.MAX_CLIENTS, clients -> requireDescriptors(clients, mostClients()));
   }
 
   /// Lowers maxclients to what the process has file descriptors for.
   static void fitMaxClients(Config config) throws IOException {
     DescriptorLimit limit = DescriptorLimit.ofProcess();
+    lowerMaxClients(config, limit.clients(), limit.files());
+  }
+
+  /// Lowers it further on a cluster's node, where each member may have so many, and keeps it there.
+  static void shareMaxClients(Config node, DescriptorLimit limit, int members, int copies) {
+    long possible = limit.clientsOfEachMember(members, copies);
+    lowerMaxClients(node, possible, limit.files());
+    node.observe(NetworkOptions.MAX_CLIENTS, clients -> requireDescriptors(clients, possible));
+  }
+
+  private static void lowerMaxClients(Config config, long possible, long files) {
     long wanted = config.get(NetworkOptions.MAX_CLIENTS);
-    if (wanted > limit.clients()) {
+    if (wanted > possible) {
       LOG.warn(
           "maxclients lowered from {} to {}: ulimit -n is {}, for more increase it",
           wanted,
-          limit.clients(),
-          limit.files());
-      set(config, List.of(new Setting("maxclients", Long.toString(limit.clients()))));
+          possible,
+          files);
+      set(config, List.of(new Setting("maxclients", Long.toString(possible))));
     }
   }
 
@@ -124,8 +136,7 @@ final class LiveSettings {
     config.observe(option, value -> action.run());
   }
 
-  private static void requireDescriptors(long clients) throws BadValueException {
-    long possible = mostClients();
+  private static void requireDescriptors(long clients, long possible) throws BadValueException {
     if (clients > possible) {
       throw new BadValueException(
           "The operating system is not able to handle the specified number of clients, try with "

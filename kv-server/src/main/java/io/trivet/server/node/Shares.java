@@ -20,7 +20,6 @@ record Shares(
     long logRingBytes, long cacheBytes, long writeBufferBytes, int openFiles, MemoryBudget memory) {
 
   private static final long LEAST_BYTES = 4 << 20;
-  private static final int FEWEST_OPEN_FILES = 16;
 
   /// Divides the machine.
   ///
@@ -33,7 +32,7 @@ record Shares(
         ring,
         cache,
         writeBuffer,
-        Math.max(FEWEST_OPEN_FILES, DescriptorLimit.ofProcess().storeFiles() / copies),
+        DescriptorLimit.ofProcess().filesOfEachStore(copies),
         MemoryBudget.of(
             Machine.memoryBytes(),
             Machine.heapBytes(),

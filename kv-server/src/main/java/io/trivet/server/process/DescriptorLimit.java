@@ -23,6 +23,12 @@ public record DescriptorLimit(long files, int storeFiles, long clients) {
   private static final int FEWEST_STORE_FILES = 32;
   private static final int MOST_STORE_FILES = 512;
 
+  /// The logs and the port of a cluster's member, and the connections within its group.
+  private static final int OF_MEMBER = 24;
+
+  /// On the port of a member, however scarce files are: an operator has to get in.
+  private static final int FEWEST_MEMBER_CLIENTS = 16;
+
   /// The fewest files with which a client can be served.
   static final int LEAST = RESERVED + FEWEST_STORE_FILES + 1;
 
@@ -53,5 +59,21 @@ public record DescriptorLimit(long files, int storeFiles, long clients) {
     long free = files - RESERVED;
     int storeFiles = Math.clamp(free / 4, FEWEST_STORE_FILES, MOST_STORE_FILES);
     return new DescriptorLimit(files, storeFiles, free - storeFiles);
+  }
+
+  /// The files that each of so many stores may have open.
+  public int filesOfEachStore(int copies) {
+    return Math.max(FEWEST_STORE_FILES, storeFiles / copies);
+  }
+
+  /// The clients that each member of a cluster's node may have. Each counts twice: one that waits
+  /// or watches through a node's own port has a connection between two nodes to itself.
+  ///
+  /// @param members on the node, at least one
+  /// @param copies those of them that have a store, at least one
+  public long clientsOfEachMember(int members, int copies) {
+    long stores = (long) copies * filesOfEachStore(copies);
+    long left = files - OWN - HTTP - stores - (long) members * (OF_MEMBER + Listener.MOST_REFUSED);
+    return Math.max(FEWEST_MEMBER_CLIENTS, left / (2L * members));
   }
 }

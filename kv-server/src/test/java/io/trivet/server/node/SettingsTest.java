@@ -1,11 +1,17 @@
 package io.trivet.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.trivet.server.config.Config;
+import io.trivet.server.config.ConfigAccess;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
+import io.trivet.server.config.NetworkOptions;
+import io.trivet.server.config.Setting;
 import io.trivet.server.config.Transport;
 import io.trivet.server.net.IoTransport;
+import io.trivet.server.process.DescriptorLimit;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +39,27 @@ class SettingsTest {
                 "--group-member=n2 data 127.0.0.1:7002 127.0.0.1:17002",
                 "--group-member=n3 voter 127.0.0.1:7003 127.0.0.1:17003"))
         .isEqualTo(nextBest);
+  }
+
+  @Test
+  void storageTakesTheShareOfAnyNumberOfCopies() throws Exception {
+    Config config = ConfigLoader.load(null, List.of());
+    for (int copies : List.of(1, 17, 66)) {
+      Shares shares = Shares.of(config, copies);
+      assertThat(Settings.storage(config, shares).rocks().openFiles())
+          .isEqualTo(shares.openFiles());
+    }
+  }
+
+  @Test
+  void clientsOfAllMembersTogetherHaveFileDescriptors() throws Exception {
+    Config node = ConfigLoader.load(null, List.of());
+    LiveSettings.shareMaxClients(node, new DescriptorLimit(1024, 204, 612), 3, 2);
+    Config member = node.ofMember();
+    assertThat(member.get(NetworkOptions.MAX_CLIENTS)).isEqualTo(79);
+    assertThatThrownBy(
+            () -> member.set(List.of(new Setting("maxclients", "80")), ConfigAccess.LOCAL))
+        .hasMessageEndingWith("try with 79");
   }
 
   /// What is used when io_uring is asked for.
