@@ -19,6 +19,11 @@ public final class Housekeeping {
 
   private static final int MANY = 1000;
 
+  /// After a look into the store in vain, so many times as long passes before the next.
+  private static final int RESTS_A_LOOK = 20;
+
+  private static final long LONGEST_REST_NS = 30_000 * Clock.NS_PER_MS;
+
   private final Evictor evictor;
   private final Deletions deletions;
   private final ExpiryCycle expiry;
@@ -28,6 +33,7 @@ public final class Housekeeping {
   private final Clock clock;
   private final RandomGenerator random;
   private final BooleanSupplier mayWrite;
+  private long nextLookNs;
 
   /// @param mayWrite whether keys may be expired here and now: the node is primary
   public Housekeeping(
@@ -49,6 +55,7 @@ public final class Housekeeping {
     this.clock = clock;
     this.random = random;
     this.mayWrite = mayWrite;
+    this.nextLookNs = clock.monotonicNs();
   }
 
   /// Does some of what is to do.
@@ -69,10 +76,25 @@ public final class Housekeeping {
     if (deletes) {
       hasMore = deletions.step(random, nowMs);
     }
-    int expired = expiry.stepInMemory(nowMs) + expiry.stepInStore(nowMs);
+    int expired = expiry.stepInMemory(nowMs) + expireInStore(nowMs);
     verification.step(nowMs);
     log.endBatch();
     return hasMore || expired >= MANY;
+  }
+
+  /// Until the store compacts them away, a look passes over the deleted rows of all keys that have
+  /// expired. That can take a second, in which nothing is evicted.
+  private int expireInStore(long nowMs) throws StoreException {
+    long startNs = clock.monotonicNs();
+    if (startNs - nextLookNs < 0) {
+      return 0;
+    }
+    int expired = expiry.stepInStore(nowMs);
+    if (expired == 0) {
+      long endNs = clock.monotonicNs();
+      nextLookNs = endNs + Math.min(RESTS_A_LOOK * (endNs - startNs), LONGEST_REST_NS);
+    }
+    return expired;
   }
 
   /// Changes how much a turn searches for expired keys.

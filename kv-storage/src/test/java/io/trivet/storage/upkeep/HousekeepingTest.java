@@ -10,6 +10,7 @@ import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.memory.MemoryBudget;
 import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.time.Clock;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.SplittableRandom;
@@ -47,6 +48,28 @@ class HousekeepingTest {
       node.checkpoint();
       assertThat(node.rows(StoreKey.ENTRY)).isEqualTo(KEYS / 2 + 1);
       assertThat(node.rows(StoreKey.EXPIRY)).isEqualTo(KEYS / 2);
+    }
+  }
+
+  @Test
+  void longLookIntoTheStoreInVainIsNotRepeatedSoon() throws IOException {
+    try (SimCheckpoint node = new SimCheckpoint()) {
+      Clock slowStore =
+          new Clock() {
+            @Override
+            public long wallMs() {
+              node.clock.advanceMs(1_000); // from turn to turn
+              return node.clock.wallMs();
+            }
+
+            @Override
+            public long monotonicNs() {
+              return node.clock.monotonicNs() + node.store.calls() * 400 * NS_PER_MS;
+            }
+          };
+      long before = node.store.calls();
+      turns(node, unlimited(node), true, slowStore);
+      assertThat(node.store.calls() - before).as("looks in 40 s").isBetween(4L, 6L);
     }
   }
 
@@ -136,14 +159,20 @@ class HousekeepingTest {
   }
 
   private static void turns(SimCheckpoint node, boolean mayWrite) throws IOException {
-    turns(
-        node,
-        new Evictor(
-            keyspace(node), () -> 0, 0, MemoryBudget.unlimited().share(), () -> {}, () -> false),
-        mayWrite);
+    turns(node, unlimited(node), mayWrite);
+  }
+
+  private static Evictor unlimited(SimCheckpoint node) {
+    return new Evictor(
+        keyspace(node), () -> 0, 0, MemoryBudget.unlimited().share(), () -> {}, () -> false);
   }
 
   private static void turns(SimCheckpoint node, Evictor evictor, boolean mayWrite)
+      throws IOException {
+    turns(node, evictor, mayWrite, node.clock);
+  }
+
+  private static void turns(SimCheckpoint node, Evictor evictor, boolean mayWrite, Clock clock)
       throws IOException {
     try (KeyspaceTxn txn = keyspace(node).transaction(node.log().appender());
         VerificationStep verification =
@@ -158,7 +187,7 @@ class HousekeepingTest {
               verification,
               new DiskReserve(new SimDisk(new SplittableRandom(1)), 0, node.clock, (_, _) -> {}),
               node.log(),
-              node.clock,
+              clock,
               new SplittableRandom(1),
               () -> mayWrite);
       for (int i = 0; i < 40; i++) {
