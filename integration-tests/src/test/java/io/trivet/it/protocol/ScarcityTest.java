@@ -1,6 +1,7 @@
 package io.trivet.it.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.it.process.NodeProcess;
 import io.trivet.it.wire.Wire;
@@ -100,6 +101,23 @@ final class ScarcityTest {
       for (Wire each : crowd) {
         each.close();
       }
+    }
+  }
+
+  /// Whether it is made on the event loop or on a worker.
+  @Test
+  void anAnswerWithoutMemoryClosesItsClientOnly() throws IOException {
+    try (NodeProcess node = NodeProcess.startPoor(folder, 4096, 16);
+        Wire other = Wire.connect(node.port())) {
+      String length = other.call("SETRANGE", "key1", "20000000", "v").text();
+      other.call("RPUSH", "list", "1");
+      for (String line : List.of("GET key1", "SORT list GET key*")) {
+        try (Wire client = Wire.connect(node.port())) {
+          assertThatThrownBy(() -> client.call(line.split(" "))).isInstanceOf(IOException.class);
+        }
+        assertThat(other.call("STRLEN", "key1").text()).isEqualTo(length);
+      }
+      assertThat(node.log()).contains("no memory is left").doesNotContain(" ERROR ");
     }
   }
 
