@@ -32,6 +32,7 @@ final class LeaseKeeper {
   private long startedNs;
   private long usedNs;
   private int open;
+  private boolean wasConfirmed = true;
   private boolean isStopped;
 
   /// @param leaseMs how long it may be now
@@ -86,7 +87,7 @@ final class LeaseKeeper {
   private long intervalNs(long nowNs) {
     int forMs = leaseMs.getAsInt();
     int usualMs = Math.min(world.times().renewMs(), forMs / RENEWALS);
-    return AgentTimes.ns(isAtRest(nowNs) ? forMs + REST_MS : usualMs);
+    return AgentTimes.ns(isAtRest(nowNs) && wasConfirmed ? forMs + REST_MS : usualMs);
   }
 
   private void renew(long nowNs) {
@@ -101,6 +102,7 @@ final class LeaseKeeper {
 
   private void read(long readNs, Reading reading) {
     open--;
+    wasConfirmed = reading instanceof Reading.Confirmed;
     if (reading instanceof Reading.Confirmed(GroupConfig config)) {
       observed.accept(config);
       if (!isStopped && config.epoch() == epoch && !config.isReleased()) {

@@ -88,6 +88,19 @@ final class LeaseKeeperTest {
     assertThat(reads.open).hasSize(4);
   }
 
+  /// Else an election in the quorum costs a primary at rest its role.
+  @Test
+  void renewalThatFailedAtRestIsSoonTriedAgain() {
+    long restsNs = 10_000 * MS;
+    keeper.tick(restsNs);
+    reads.open.remove().accept(new ConfigQuorum.Reading.Unconfirmed());
+    keeper.tick(restsNs + 100 * MS);
+    assertThat(reads.open).hasSize(1);
+    reads.confirm(CONFIG);
+    keeper.tick(restsNs + 200 * MS);
+    assertThat(reads.open).isEmpty();
+  }
+
   @Test
   void leaseThatIsUsedIsKept() {
     for (long nowNs = 0; nowNs < 60_000 * MS; nowNs += 60 * MS) {
