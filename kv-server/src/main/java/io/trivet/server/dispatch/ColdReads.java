@@ -18,9 +18,9 @@ final class ColdReads {
   /// A key that was read may be missed once more by chance, but not this often.
   private static final int MOST_RETURNS = 16;
 
-  private record Read(int space, int slot, Bytes key, boolean withValue) {
+  private record Read(int space, Bytes key, boolean withValue) {
     Read(ColdKey cold) {
-      this(cold.space(), cold.slot(), cold.key(), cold.withValue());
+      this(cold.space(), cold.key(), cold.withValue());
     }
   }
 
@@ -43,7 +43,7 @@ final class ColdReads {
     }
     for (Read read : missed) {
       if (reads.add(read)) {
-        residence.keep(read.slot);
+        residence.keep(read.key);
       }
     }
     return isNew || ++returns < MOST_RETURNS;
@@ -51,7 +51,7 @@ final class ColdReads {
 
   /// The command has run, or will not: what was read may leave memory.
   void end() {
-    reads.forEach(read -> residence.release(read.slot));
+    reads.forEach(read -> residence.release(read.key));
     reads.clear();
   }
 }

@@ -1,6 +1,7 @@
 package io.trivet.storage.cold;
 
 import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.memory.MemoryFullException;
@@ -22,15 +23,26 @@ public final class BulkLoad {
 
   private static final int KEYS_AT_ONCE = 64;
 
+  private final Residence residence;
+  private final ReadRoom room;
   private final StoredEntries entries;
   private final StoredEntries prefetched;
   private final Executor executor;
   private final Clock clock;
   private long loadedKeys;
 
+  /// Loads whatever room it needs.
   public BulkLoad(Keyspace keyspace, CheckpointStore store, Executor executor, Clock clock) {
-    this.entries = new StoredEntries(store, new Residence(keyspace));
-    this.prefetched = new StoredEntries(store, new Residence(keyspace), new PrefetchRoom(keyspace));
+    this(keyspace, store, ReadRoom.UNBOUNDED, executor, clock);
+  }
+
+  /// @param room may have a load wait, and refuses none
+  public BulkLoad(
+      Keyspace keyspace, CheckpointStore store, ReadRoom room, Executor executor, Clock clock) {
+    this.residence = new Residence(keyspace);
+    this.room = room;
+    this.entries = new StoredEntries(store, residence, room);
+    this.prefetched = new StoredEntries(store, residence, new PrefetchRoom(keyspace));
     this.executor = executor;
     this.clock = clock;
   }
@@ -45,12 +57,40 @@ public final class BulkLoad {
     return clock.wallMs();
   }
 
-  /// Brings all of them into memory, or the knowledge that there are none.
-  public void load(Collection<ColdKey> keys) throws IOException {
-    load(keys, entries);
+  /// Waits while memory is too full, if somebody makes room.
+  public void awaitRoom() throws StoreException {
+    room.take(0, true);
   }
 
-  /// Brings as many of them into memory as it has room for. The others are missed again.
+  /// Applies a frame, and loads what it misses. Room is made once, and what was loaded stays until
+  /// the frame is applied: if its keys are more than there is room for, one would have to go for
+  /// the other, for ever.
+  ///
+  /// @param application does nothing if it throws a [ColdMissException]
+  /// @param makeRoom lets go what is not needed any more
+  public void whileCold(Runnable application, Runnable makeRoom) throws IOException {
+    List<ColdKey> kept = new ArrayList<>(0);
+    try {
+      while (true) {
+        try {
+          application.run();
+          return;
+        } catch (ColdMissException e) {
+          if (kept.isEmpty()) {
+            makeRoom.run();
+            awaitRoom();
+          }
+          e.keys().forEach(each -> residence.keep(each.key()));
+          kept.addAll(e.keys());
+          load(e.keys(), entries);
+        }
+      }
+    } finally {
+      kept.forEach(each -> residence.release(each.key()));
+    }
+  }
+
+  /// Brings as many keys into memory as it has room for. The others are missed again.
   public void prefetch(Collection<ColdKey> keys) throws IOException {
     load(keys, prefetched);
   }

@@ -36,6 +36,12 @@ public interface ReadRoom {
   /// @throws StoreException if it is not to be, with a cause that says so
   default void beginKey() throws StoreException {}
 
+  /// Keys that are needed together have come to much, and more of them follow. May wait until
+  /// others have left memory.
+  ///
+  /// @throws StoreException if there is no room and will be none; its cause says so
+  default void goOn() throws StoreException {}
+
   /// Takes so many bytes more. May wait until others have left memory.
   ///
   /// @param isCollection whether they come to the heap
@@ -52,7 +58,7 @@ public interface ReadRoom {
     /// What a row costs on the heap beside its bytes, about.
     private static final int ROW_BYTES = 40;
 
-    private static final int BYTES_AT_ONCE = 1 << 20;
+    static final int BYTES_AT_ONCE = 1 << 20;
     private static final int LARGE_BYTES = 4 << 20;
 
     private final ReadRoom room;
@@ -86,7 +92,14 @@ public interface ReadRoom {
       if (bytes >= BYTES_AT_ONCE) {
         takenForString = bytes;
         room.take(bytes, false);
+      } else {
+        pending += bytes;
       }
+    }
+
+    /// All that was counted.
+    long bytes() {
+      return taken + takenForString + pending;
     }
 
     @Override

@@ -27,14 +27,12 @@ import org.jspecify.annotations.Nullable;
 /// throws a [StoreException] (I35). Threads: any.
 final class StoredEntries {
 
+  /// Rows that are on the heap at a time.
+  private static final int KEYS_AT_ONCE = 64;
+
   private final CheckpointStore store;
   private final Residence residence;
   private final ReadRoom room;
-
-  /// Entries that are read whatever room they need.
-  StoredEntries(CheckpointStore store, Residence residence) {
-    this(store, residence, ReadRoom.UNBOUNDED);
-  }
 
   StoredEntries(CheckpointStore store, Residence residence, ReadRoom room) {
     this.store = store;
@@ -44,38 +42,75 @@ final class StoredEntries {
 
   /// Brings keys into memory, or the knowledge that there are none.
   void load(List<ColdKey> keys, long nowMs) throws StoreException {
-    List<byte[]> rows = new ArrayList<>(keys.size());
-    for (ColdKey key : keys) {
-      rows.add(rowOf(key));
-    }
-    if (rows.size() == 1) {
-      install(keys.getFirst(), rows.getFirst(), store.get(rows.getFirst()), nowMs);
-      return;
-    }
-    List<byte @Nullable []> values = store.getAll(rows);
-    for (int i = 0; i < keys.size(); i++) {
-      install(keys.get(i), rows.get(i), values.get(i), nowMs);
+    long unseenBytes = 0;
+    for (int first = 0; first < keys.size(); first += KEYS_AT_ONCE) {
+      List<ColdKey> some = keys.subList(first, Math.min(first + KEYS_AT_ONCE, keys.size()));
+      List<byte[]> rows = new ArrayList<>(some.size());
+      some.forEach(key -> rows.add(rowOf(key)));
+      List<byte @Nullable []> values = values(rows);
+      for (int i = 0; i < some.size(); i++) {
+        if (unseenBytes >= ReadRoom.Part.BYTES_AT_ONCE) {
+          unseenBytes = 0;
+          room.goOn();
+        }
+        unseenBytes += load(some.get(i), rows.get(i), values.get(i), nowMs);
+      }
     }
   }
 
-  /// Reads what memory still lacks. Rows that somebody else has read and changed meanwhile may look
-  /// damaged while they are written.
-  private void install(ColdKey key, byte[] row, byte @Nullable [] value, long nowMs)
-      throws StoreException {
-    if (!residence.lacks(key)) {
-      return;
+  private List<byte @Nullable []> values(List<byte[]> rows) throws StoreException {
+    if (rows.size() > 1) {
+      return store.getAll(rows);
     }
+    List<byte @Nullable []> one = new ArrayList<>(1);
+    one.add(store.get(rows.getFirst()));
+    return one;
+  }
+
+  /// Reads what memory still lacks; returns about how many bytes that were. The longer a key has
+  /// waited, the likelier some entry has left memory that it cannot be told from: it is named anew.
+  private long load(ColdKey key, byte[] row, byte @Nullable [] value, long nowMs)
+      throws StoreException {
+    if (residence.lacks(key)) {
+      return install(key, row, value, nowMs);
+    }
+    ColdKey anew = namedAnew(key);
+    return residence.lacks(anew) ? install(anew, row, store.get(row), nowMs) : 0;
+  }
+
+  /// Rows that somebody else has read and changed meanwhile may look damaged while they are
+  /// written.
+  private long install(ColdKey key, byte[] row, byte @Nullable [] value, long nowMs)
+      throws StoreException {
     room.beginKey();
     try (ReadRoom.Part part = new ReadRoom.Part(room)) {
       ColdEntry entry = decode(key, row, value, part);
       try (LoadedString _ = entry == null ? null : entry.string()) {
-        residence.install(key, entry, nowMs);
+        ColdKey name = entry == null || part.bytes() == 0 ? key : afterLongRead(key, row, entry);
+        residence.install(name, entry, nowMs);
       }
+      return part.bytes() + (value == null ? 0 : value.length);
     } catch (CorruptStoreException e) {
       if (residence.lacks(key)) {
         throw e;
       }
+      return 0;
     }
+  }
+
+  /// The name under which an entry in many rows comes into memory. Whatever left memory while they
+  /// were read, they are not old as long as the store has their version.
+  private ColdKey afterLongRead(ColdKey key, byte[] row, ColdEntry entry) throws StoreException {
+    ColdKey anew = namedAnew(key);
+    if (anew.equals(key)) {
+      return key;
+    }
+    byte[] value = store.get(row);
+    return value != null && read(key, value).version() == entry.version() ? anew : key;
+  }
+
+  private ColdKey namedAnew(ColdKey key) {
+    return residence.coldKey(key.space(), key.slot(), key.key(), key.withValue());
   }
 
   private byte[] rowOf(ColdKey key) {

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -30,7 +29,7 @@ public final class Keyspace {
   private final SlotLocks locks = new SlotLocks();
   private final Databases databases;
   private final Departures departures = new Departures();
-  private final AtomicIntegerArray awaited = new AtomicIntegerArray(Slot.COUNT);
+  private final KeptKeys kept = new KeptKeys();
   private final AccessClock accessClock = new AccessClock();
   private final long hashSeed;
   private final LongAdder heapBytes = new LongAdder();
@@ -223,9 +222,9 @@ public final class Keyspace {
     return departures;
   }
 
-  /// How many commands wait until all they need of a slot is in memory.
-  AtomicIntegerArray awaited() {
-    return awaited;
+  /// What commands and frames have had read, until all that they need is in memory.
+  KeptKeys kept() {
+    return kept;
   }
 
   long hashSeed() {

@@ -141,15 +141,15 @@ public final class Residence {
         : null;
   }
 
-  /// Lets nothing of a slot leave memory until [#release] was called as often: a command waits for
-  /// more than one of its keys.
-  public void keep(int slot) {
-    keyspace.awaited().incrementAndGet(slot);
+  /// Lets a key not leave memory until [#release] was called as often: who has it read may have to
+  /// wait for others, too.
+  public void keep(Bytes key) {
+    keyspace.kept().add(Slot.of(key.array()), hash(key), 1);
   }
 
   /// Takes one call of [#keep] back.
-  public void release(int slot) {
-    keyspace.awaited().decrementAndGet(slot);
+  public void release(Bytes key) {
+    keyspace.kept().add(Slot.of(key.array()), hash(key), -1);
   }
 
   /// Lets a clean entry go, whether it is in use or not, the one unused for longest among 16.
@@ -387,7 +387,7 @@ public final class Residence {
       int slot, RandomGenerator random, long nowMs, int samples, Choice choice, long inUseBytes) {
     SlotTable[] tables = keyspace.tables(slot);
     SlotTable table = tables[random.nextInt(tables.length)];
-    if (table.isBeingCheckpointed() || keyspace.awaited().get(slot) > 0 || !choice.isIn(table)) {
+    if (table.isBeingCheckpointed() || !choice.isIn(table)) {
       return 0;
     }
     int first = random.nextInt(table.cellCount());
@@ -400,7 +400,8 @@ public final class Residence {
       if (record != 0
           && !table.isDirty(cell)
           && isFlushed(table, record)
-          && mayGo(table, record, nowMs, choice, inUseBytes)) {
+          && mayGo(table, record, nowMs, choice, inUseBytes)
+          && !keyspace.kept().has(table, record)) {
         seen++;
         long rank = rank(record, nowMs);
         if (rank > chosenRank) {

@@ -34,6 +34,7 @@ import io.trivet.storage.upkeep.ExpiryCycle;
 import io.trivet.storage.upkeep.Housekeeping;
 import io.trivet.storage.upkeep.HousekeepingOptions;
 import io.trivet.storage.upkeep.HousekeepingThread;
+import io.trivet.storage.upkeep.StandbyRoom;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -84,6 +85,7 @@ public final class Storage implements AutoCloseable {
   private final ColdReader coldReader;
   private final Evictor evictor;
   private final DiskReserve diskReserve;
+  private final StandbyRoom standbyRoom;
   private final Standby standby;
   private volatile LongSupplier committedSequence = () -> 0;
   private volatile @Nullable Checkpointer checkpointer;
@@ -138,7 +140,8 @@ public final class Storage implements AutoCloseable {
             listener::coldRead);
     recovery.keyspace().coldKeys(coldReader);
     recovery.keyspace().room(evictor::hasRoom);
-    this.standby = new Standby(recovery, clock, loaders, this::committed);
+    this.standbyRoom = new StandbyRoom(evictor);
+    this.standby = new Standby(recovery, standbyRoom, clock, loaders, this::committed);
   }
 
   /// Opens the data in a directory, made if need be, and replays the log. Nothing may be changed
@@ -348,6 +351,7 @@ public final class Storage implements AutoCloseable {
     coldReader.start(options.coldReadThreads(), threads);
     made.checkpoints.start(threads.newThread(made.checkpoints));
     made.turns.start(threads.newThread(made.turns));
+    standbyRoom.start();
     if (recovery.isLogAnew()) {
       checkpointNow(FIRST_CHECKPOINT_MS);
     }

@@ -6,13 +6,10 @@ import io.trivet.storage.effect.EffectDecoder;
 import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.effect.EffectSequence;
 import io.trivet.storage.effect.StringPutReader;
-import io.trivet.storage.keyspace.ColdKey;
-import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.EffectApplier;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.ReplayNeeds;
-import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.log.FrameVisitor;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
@@ -38,7 +35,6 @@ final class LogReplay implements FrameVisitor, AutoCloseable {
 
   private final KeyspaceTxn txn;
   private final EffectApplier applier;
-  private final Residence residence;
   private final ReplayNeeds needs;
   private final BulkLoad loads;
   private final Runnable makeRoom;
@@ -56,7 +52,6 @@ final class LogReplay implements FrameVisitor, AutoCloseable {
   LogReplay(Keyspace keyspace, ReplayNeeds needs, BulkLoad loads, Runnable makeRoom) {
     this.txn = keyspace.replay();
     this.applier = new EffectApplier(txn);
-    this.residence = new Residence(keyspace);
     this.needs = needs;
     this.loads = loads;
     this.makeRoom = makeRoom;
@@ -166,27 +161,8 @@ final class LogReplay implements FrameVisitor, AutoCloseable {
     txn.close();
   }
 
-  /// Room is made once, and what was loaded stays until the frame is applied: if its keys are more
-  /// than there is room for, one would have to go for the other, for ever.
   private void whileCold(Runnable application) throws IOException {
-    List<ColdKey> kept = new ArrayList<>(0);
-    try {
-      while (true) {
-        try {
-          application.run();
-          return;
-        } catch (ColdMissException e) {
-          if (kept.isEmpty()) {
-            makeRoom.run();
-          }
-          e.keys().forEach(key -> residence.keep(key.slot()));
-          kept.addAll(e.keys());
-          loads.load(e.keys());
-        }
-      }
-    } finally {
-      kept.forEach(key -> residence.release(key.slot()));
-    }
+    loads.whileCold(application, makeRoom);
   }
 
   /// The effects of a small frame, which last longer than its payload in native memory.

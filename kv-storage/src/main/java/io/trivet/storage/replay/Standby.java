@@ -2,6 +2,7 @@ package io.trivet.storage.replay;
 
 import io.trivet.storage.Invariant;
 import io.trivet.storage.cold.BulkLoad;
+import io.trivet.storage.cold.ReadRoom;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.store.CheckpointManifest;
@@ -35,6 +36,7 @@ public final class Standby {
   private final CheckpointStore store;
   private final GroupLog log;
   private final BulkLoad loads;
+  private final BulkLoad loadsOfCuts; // nobody makes room meanwhile
   private final ExecutorService loaders;
   private final long wholeSequence;
   private final Runnable onProgress;
@@ -42,13 +44,16 @@ public final class Standby {
   private volatile boolean isPrimary;
   private volatile @Nullable StandbyApplier applier;
 
+  /// @param room for what the applier reads
   /// @param loaders load cold keys side by side; closed with this
-  public Standby(Recovery recovery, Clock clock, ExecutorService loaders, Runnable onProgress) {
+  public Standby(
+      Recovery recovery, ReadRoom room, Clock clock, ExecutorService loaders, Runnable onProgress) {
     this.keyspace = recovery.keyspace();
     this.store = recovery.store();
     this.log = recovery.log();
     this.loaders = loaders;
-    this.loads = new BulkLoad(keyspace, recovery.store(), loaders, clock);
+    this.loads = new BulkLoad(keyspace, store, room, loaders, clock);
+    this.loadsOfCuts = new BulkLoad(keyspace, store, loaders, clock);
     this.wholeSequence = Math.max(recovery.storedSequence(), log.consistentFromSequence());
     this.onProgress = onProgress;
     this.appliedAtRest = log.appendedSequence();
@@ -160,7 +165,7 @@ public final class Standby {
       long sequence, long applied, CheckpointManifest manifest, Set<Integer> unwritten)
       throws IOException {
     try {
-      return new Truncation(keyspace, store, log, loads)
+      return new Truncation(keyspace, store, log, loadsOfCuts)
           .run(sequence, applied, manifest, unwritten);
     } catch (StoreException e) {
       throw new IOException("frames behind sequence " + sequence + " are taken back in part", e);

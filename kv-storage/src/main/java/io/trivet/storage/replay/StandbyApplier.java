@@ -53,6 +53,7 @@ public final class StandbyApplier {
   private @Nullable LogReplay replay;
   private boolean hasGathered;
   private boolean isBroken;
+  private long unseenBytes; // applied since the last look at memory
   private long position;
   private volatile long appliedSequence;
 
@@ -86,7 +87,7 @@ public final class StandbyApplier {
     }
   }
 
-  /// Applies some frames, if there are any. May wait for the disk.
+  /// Applies some frames, if there are any. May wait for the disk, and for room in memory.
   ///
   /// @return true if there is more at once
   /// @throws CopyDiffersException if a digest of the primary is not that of this copy: no further
@@ -100,6 +101,11 @@ public final class StandbyApplier {
       hasGathered = false;
       applyBatch(reader.address(), bytes);
       publish();
+      unseenBytes += bytes;
+    }
+    if (unseenBytes >= stepBytes) {
+      unseenBytes = 0;
+      loads.awaitRoom();
     }
     isBroken = false;
     return bytes > 0 && position < log.publishedSequence();
@@ -173,16 +179,23 @@ public final class StandbyApplier {
       compare(sequence, payload, payloadBytes);
       return;
     }
-    while (true) {
-      try {
-        applier.apply(sequence, wallTimeMs, payload, payloadBytes);
-        return;
-      } catch (ColdMissException e) {
-        publish();
-        load(e.keys(), frame, bytes);
-      } catch (CorruptEffectException e) {
-        throw LogReplay.unreadable(sequence, e);
-      }
+    try {
+      applier.apply(sequence, wallTimeMs, payload, payloadBytes);
+    } catch (ColdMissException e) {
+      publish();
+      prefetch(e.keys(), frame, bytes);
+      applyCold(sequence, wallTimeMs, payload, payloadBytes);
+    } catch (CorruptEffectException e) {
+      throw LogReplay.unreadable(sequence, e);
+    }
+  }
+
+  private void applyCold(long sequence, long wallTimeMs, long payload, int bytes)
+      throws IOException {
+    try {
+      loads.whileCold(() -> applier.apply(sequence, wallTimeMs, payload, bytes), () -> {});
+    } catch (CorruptEffectException e) {
+      throw LogReplay.unreadable(sequence, e);
     }
   }
 
@@ -196,9 +209,8 @@ public final class StandbyApplier {
     }
   }
 
-  private void load(List<ColdKey> missed, long frame, int bytes) throws IOException {
+  private void prefetch(List<ColdKey> missed, long frame, int bytes) throws IOException {
     if (hasGathered) {
-      loads.load(missed);
       return;
     }
     hasGathered = true;

@@ -52,6 +52,12 @@ public final class Evictor implements ReadRoom {
   /// takes nothing. A string is refused sooner: a command may keep others that it needs as well.
   private static final long READ_PATIENCE_MS = 30_000;
 
+  /// What others read and write may leave memory all the time, and yet make no room for a read
+  /// whose command keeps too much. Writers wait behind it, so it has an end of its own.
+  private static final long LONGEST_READ_WAIT_MS = 10_000;
+
+  private static final long LONGEST_PATIENT_WAIT_MS = 60_000;
+
   /// The system needs some time to tell what the process takes.
   private static final long LOOK_MS = 20;
 
@@ -82,6 +88,9 @@ public final class Evictor implements ReadRoom {
   private long hopeMs = UNKNOWN;
   private boolean isSparing = true;
   private long lookedMs;
+  private MemoryWaits.@Nullable Wait firstWait;
+  private long firstSinceMs;
+  private long firstWaitedMs;
 
   /// @param usedBytes memory of all keys and values
   /// @param maxBytes what the operator allows of it; 0: no limit
@@ -189,7 +198,7 @@ public final class Evictor implements ReadRoom {
   ///
   /// @param isCollection whether they may come to the heap
   public boolean hasRoom(long bytes, boolean isCollection) {
-    return hasRoom(bytes, isCollection, SLACK_SHIFT);
+    return hasRoom(bytes, isCollection, SLACK_SHIFT, maxBytes);
   }
 
   /// Waits until [#hasRoom].
@@ -203,7 +212,7 @@ public final class Evictor implements ReadRoom {
         || (isCollection && bytes > memory.collectionBytes() >> COMMAND_SHIFT)) {
       end.accept(new MemoryFullException(bytes));
     } else {
-      waits.add(new MemoryWaits.Wait(bytes, isCollection, false, end));
+      waits.add(new MemoryWaits.Wait(bytes, isCollection, false, false, end));
       memoryIsShort.run();
     }
   }
@@ -229,6 +238,7 @@ public final class Evictor implements ReadRoom {
             missing,
             isCollection,
             true,
+            isCollection,
             refusal -> {
               taken.add(missing);
               end.complete(refusal);
@@ -250,7 +260,29 @@ public final class Evictor implements ReadRoom {
     read(isCollection).add(-bytes);
   }
 
-  private LongAdder read(boolean isCollection) {
+  /// {@inheritDoc} They may be more than the operator allows, but not more than the machine has.
+  @Override
+  public void goOn() throws StoreException {
+    if (!hasRoom(0, true, READ_SLACK_SHIFT, 0) && !awaitRoomToRead()) {
+      throw new StoreException("keys do not fit into memory together", new MemoryFullException(0));
+    }
+  }
+
+  /// Whether memory is no fuller than reads may make it.
+  boolean hasRoomToRead() {
+    return hasRoom(0, true, READ_SLACK_SHIFT, maxBytes);
+  }
+
+  /// Waits until [#hasRoomToRead]; false if nothing can go any more.
+  boolean awaitRoomToRead() {
+    CompletableFuture<@Nullable MemoryFullException> end = new CompletableFuture<>();
+    waits.add(new MemoryWaits.Wait(0, true, true, false, end::complete));
+    memoryIsShort.run();
+    return end.join() == null;
+  }
+
+  /// Counts what is being read.
+  LongAdder read(boolean isCollection) {
     return isCollection ? readBytes : readStringBytes;
   }
 
@@ -286,8 +318,13 @@ public final class Evictor implements ReadRoom {
   /// @param isStuckForReads nothing will
   void settle(boolean isStuck, boolean isStuckForReads) {
     waits.settle(
-        this::hasRoom, wait -> (wait.isRead() && wait.isCollection()) ? isStuckForReads : isStuck);
+        this::hasRoom, wait -> isOverdue(wait) || (wait.isPatient() ? isStuckForReads : isStuck));
     isFull = isStuck && isAbove();
+  }
+
+  private boolean isOverdue(MemoryWaits.Wait wait) {
+    long longestMs = wait.isPatient() ? LONGEST_PATIENT_WAIT_MS : LONGEST_READ_WAIT_MS;
+    return wait.isRead() && firstWaitedMs >= longestMs && wait.equals(firstWait);
   }
 
   /// Forgets that keys are absent, as far as memory needs it.
@@ -303,8 +340,15 @@ public final class Evictor implements ReadRoom {
     var _ = checkpointSoon.getAsBoolean();
   }
 
-  /// Has the budget follow what the process really takes.
+  /// Has the budget follow what the process really takes, and notes how long the next one has
+  /// waited.
   void look(long nowMs) {
+    MemoryWaits.Wait next = waits.first();
+    if (next == null || !next.equals(firstWait) || nowMs < firstSinceMs) {
+      firstWait = next;
+      firstSinceMs = nowMs;
+    }
+    firstWaitedMs = nowMs - firstSinceMs;
     if (Math.abs(nowMs - lookedMs) >= LOOK_MS) {
       lookedMs = nowMs;
       memory.look(usedBytes.getAsLong(), keyspace.heapBytes());
@@ -352,12 +396,13 @@ public final class Evictor implements ReadRoom {
     return hasRoom(
         wait.bytes() + promisedBytes,
         wait.isCollection(),
-        wait.isRead() ? READ_SLACK_SHIFT : SLACK_SHIFT);
+        wait.isRead() ? READ_SLACK_SHIFT : SLACK_SHIFT,
+        maxBytes);
   }
 
-  private boolean hasRoom(long bytes, boolean isCollection, int slackShift) {
+  private boolean hasRoom(long bytes, boolean isCollection, int slackShift, long allowedBytes) {
     long present = collectionBytes();
-    return isWithin(presentBytes() + bytes, memory.limitBytes(maxBytes, present), slackShift)
+    return isWithin(presentBytes() + bytes, memory.limitBytes(allowedBytes, present), slackShift)
         && isWithin(present + (isCollection ? bytes : 0), memory.collectionBytes(), slackShift);
   }
 

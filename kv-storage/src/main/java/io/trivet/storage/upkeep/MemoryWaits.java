@@ -32,11 +32,13 @@ final class MemoryWaits {
   /// @param bytes that are to come
   /// @param isCollection whether they come to the heap
   /// @param isRead whether they are read back from the store
+  /// @param isPatient whether it is refused only if the store takes nothing
   /// @param end hears null if there is room, or that there will be none; must not block
   record Wait(
       long bytes,
       boolean isCollection,
       boolean isRead,
+      boolean isPatient,
       Consumer<@Nullable MemoryFullException> end) {}
 
   void add(Wait wait) {

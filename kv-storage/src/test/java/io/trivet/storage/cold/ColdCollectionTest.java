@@ -126,6 +126,38 @@ class ColdCollectionTest {
     }
   }
 
+  /// On a busy node some entry of nearly every hash leaves memory while a large one is read.
+  @Test
+  void aLongReadIsNotInVainBecauseEntriesLeftMemory() throws IOException {
+    try (SimCheckpoint node = cold()) {
+      ModelStore.Hook departure =
+          () -> {
+            change(node, txn -> txn.exists(KEY));
+            node.evictAll();
+          };
+      ColdKey asked = named(node);
+      departure.run();
+      new StoredEntries(node.store, node.residence, new Overtaking(departure))
+          .load(List.of(asked), 0);
+      assertThat(node.residence.lacks(named(node))).isFalse();
+      TableAudit.check(node.recovery.keyspace());
+    }
+  }
+
+  @Test
+  void aKeyThatIsKeptDoesNotKeepItsSlot() throws IOException {
+    try (SimCheckpoint node = cold()) {
+      node.coldReader.loadNow(List.of(named(node)));
+      node.residence.keep(Bytes.utf8("{hash}other"));
+      node.residence.keep(KEY);
+      node.evictAll();
+      assertThat(node.recovery.keyspace().heapBytes()).isPositive();
+      node.residence.release(KEY);
+      node.evictAll();
+      assertThat(node.recovery.keyspace().heapBytes()).isZero();
+    }
+  }
+
   /// What was missed once in a transaction is not absent for the rest of it.
   @Test
   void aMissedKeyIsMissedAgain() throws IOException {

@@ -103,7 +103,7 @@ class EvictionTest {
       }
       Residence residence = new Residence(storage.keyspace());
       for (int i = 0; i < keys; i++) {
-        residence.keep(Slot.of(Workload.key(i).array()));
+        residence.keep(Workload.key(i));
       }
       assertThatThrownBy(
               () -> {
@@ -117,7 +117,7 @@ class EvictionTest {
       assertThat(storage.keyspaceBytes()).isLessThan(storage.evictor().maxBytes() * 5 / 4 + MIB);
 
       for (int i = 0; i < keys; i++) {
-        residence.release(Slot.of(Workload.key(i).array()));
+        residence.release(Workload.key(i));
       }
       for (int i = 0; i < keys; i++) {
         assertThat(client.get(Workload.key(i))).isEqualTo(Bytes.of(large));
@@ -137,7 +137,7 @@ class EvictionTest {
       Bytes large = Bytes.of(new byte[(int) (4 * MIB)]);
       client.put(Workload.key(1), large, clock.wallMs() + 1000);
       letAllGo(storage);
-      new Residence(storage.keyspace()).keep(Slot.of(Workload.key(2).array()));
+      new Residence(storage.keyspace()).keep(Workload.key(2));
       client.put(Workload.key(2), large);
       storage.evictor().maxBytes(4 * MIB);
 
