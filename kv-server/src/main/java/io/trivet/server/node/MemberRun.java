@@ -114,7 +114,7 @@ final class MemberRun {
     NodeData data = null;
     boolean isWhole = false;
     try {
-      data = data(node, plan, config, metrics, gate);
+      data = data(node, plan, config, metrics, gate, restart);
       Services services =
           new Services(config, node.clock(), node.commands(), new RespEncoder(), node.channels());
       MemberRun run = new MemberRun(node, plan, config, metrics, services, gate, data, restart);
@@ -132,7 +132,7 @@ final class MemberRun {
   }
 
   private static NodeData data(
-      Node node, MemberPlan plan, Config config, Metrics metrics, RoleGate gate)
+      Node node, MemberPlan plan, Config config, Metrics metrics, RoleGate gate, Runnable restart)
       throws IOException {
     GroupSettings settings = GroupSettings.of(config);
     if (plan.isOfNothing() || (settings != null && settings.self().isVoter())) {
@@ -142,8 +142,8 @@ final class MemberRun {
       GroupNode.requireNoMember(config.get(DurabilityOptions.DIR));
       ClusterNode.requireNoNode(config.get(DurabilityOptions.DIR));
     }
-    StorageTimes times = new StorageTimes(metrics);
-    return StoredData.open(config, node.shares(), node.clock(), times, gate, Server.THREADS);
+    NodeListener listener = new NodeListener(new StorageTimes(metrics), restart);
+    return StoredData.open(config, node.shares(), node.clock(), listener, gate, Server.THREADS);
   }
 
   /// Begins to commit: alone, or as the group decides.

@@ -7,6 +7,7 @@ import io.trivet.storage.log.LogFailedException;
 import io.trivet.storage.log.LogListener;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.member.StorageListener;
+import io.trivet.storage.store.StoreFullException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,13 +22,16 @@ final class NodeListener implements StorageListener {
   private static final Logger LOG = LoggerFactory.getLogger(NodeListener.class);
 
   private final StorageTimes times;
+  private final Runnable restart;
   private volatile @Nullable Storage storage;
   private volatile LogListener progress = new LogListener() {};
   private volatile @Nullable NodeSaves saves;
   private final LogRoom logRoom = new LogRoom(this::hasRoom, this::isDiskShort);
 
-  NodeListener(StorageTimes times) {
+  /// @param restart has the member begin anew, without waiting for that
+  NodeListener(StorageTimes times, Runnable restart) {
     this.times = times;
+    this.restart = restart;
   }
 
   LogRoom logRoom() {
@@ -104,6 +108,17 @@ final class NodeListener implements StorageListener {
     } else {
       LOG.warn("disk has space again, writes are accepted usableBytes={}", usableBytes);
     }
+  }
+
+  @Override
+  public void checkpointLacksSpace(StoreFullException cause) {
+    LOG.error("{}", cause.getMessage());
+  }
+
+  @Override
+  public void mustOpenAnew() {
+    LOG.warn("the disk quota has space again, the data is opened anew for checkpoints to go on");
+    restart.run();
   }
 
   @Override

@@ -69,12 +69,11 @@ final class StoredData implements NodeData {
       Config config,
       Shares shares,
       Clock clock,
-      StorageTimes times,
+      NodeListener listener,
       ReleasePermit permit,
       ThreadFactory threads)
       throws IOException {
     RedisFiles.check(config);
-    NodeListener listener = new NodeListener(times);
     Storage opened = recover(config, shares, clock, listener);
     StartLog.tell(config, opened.startReport());
     WorkerPool workers = new WorkerPool(WORKERS, threads, opened::transaction);

@@ -112,7 +112,13 @@ public final class Checkpointer {
       CheckpointListener listener) {
     this.source = new CheckpointSource(keyspace);
     this.residence = new Residence(keyspace);
-    this.store = new PatientStore(store, requests::refuse);
+    this.store =
+        new PatientStore(
+            store,
+            cause -> {
+              requests.refuse(cause);
+              listener.lacksSpace(cause);
+            });
     this.log = log;
     this.manifest = manifest;
     this.lastReport = new CheckpointReport(manifest.redoSequence(), 0, 0, 0, 0, 0);
@@ -165,9 +171,9 @@ public final class Checkpointer {
     hurry();
   }
 
-  /// Whether a checkpoint is under way, and waits for nothing but the disk.
+  /// Whether a checkpoint is under way, and waits for nothing but a disk that has space.
   public boolean isWorking() {
-    return isWorking;
+    return isWorking && store.shortage() == null;
   }
 
   /// Every frame up to here is in the store.

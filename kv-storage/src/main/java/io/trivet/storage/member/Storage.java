@@ -26,6 +26,7 @@ import io.trivet.storage.replay.StartRoom;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.RocksHome;
 import io.trivet.storage.store.StoreException;
+import io.trivet.storage.store.StoreFullException;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.upkeep.Deletions;
 import io.trivet.storage.upkeep.DiskReserve;
@@ -86,6 +87,7 @@ public final class Storage implements AutoCloseable {
   private final Evictor evictor;
   private final DiskReserve diskReserve;
   private final StandbyRoom standbyRoom;
+  private final StoreSpace storeSpace;
   private final Standby standby;
   private volatile LongSupplier committedSequence = () -> 0;
   private volatile @Nullable Checkpointer checkpointer;
@@ -122,6 +124,7 @@ public final class Storage implements AutoCloseable {
     this.imageOutcome = imageOutcome;
     this.recovery = recovery;
     this.diskReserve = new DiskReserve(disk, 0, clock, listener::diskReserve);
+    this.storeSpace = new StoreSpace(disk, recovery.store(), options, listener);
     this.evictor =
         new Evictor(
             recovery.keyspace(),
@@ -669,6 +672,11 @@ public final class Storage implements AutoCloseable {
       public void completed(CheckpointReport report) throws IOException {
         log().pruneBefore(report.redoSequence());
         listener.checkpointed(report);
+      }
+
+      @Override
+      public void lacksSpace(StoreFullException cause) {
+        storeSpace.lacked(cause);
       }
 
       @Override

@@ -2,6 +2,7 @@ package io.trivet.storage.member;
 
 import io.trivet.storage.checkpoint.CheckpointReport;
 import io.trivet.storage.log.LogListener;
+import io.trivet.storage.store.StoreFullException;
 
 /// Hears of what happens in storage; the log's events come as they are.
 ///
@@ -23,6 +24,13 @@ public interface StorageListener extends LogListener {
   /// The reserve of the disk is touched from now on, or no more: see
   /// [io.trivet.storage.upkeep.DiskReserve].
   default void diskReserve(boolean isTouched, long usableBytes) {}
+
+  /// Checkpoints wait for space on the disk. Told after each attempt, some seconds apart.
+  default void checkpointLacksSpace(StoreFullException cause) {}
+
+  /// There is space again, but no checkpoint before the storage is closed and opened anew, by
+  /// another thread. Told once.
+  default void mustOpenAnew() {}
 
   /// The checkpoint store, or a background thread, failed for good. What is committed stays in the
   /// log, but nothing can be said of cold keys any more, and the log cannot be cut: the node must

@@ -156,7 +156,10 @@ final class RocksStore implements CheckpointStore {
     try {
       database.closeE();
     } catch (RocksDBException e) {
-      throw failure(directory, "close", e);
+      StoreException failure = failure(directory, "close", e);
+      if (!(failure instanceof StoreFullException)) { // the log has what it could not write
+        throw failure;
+      }
     } finally {
       flushes.close();
       writes.close();
@@ -174,11 +177,10 @@ final class RocksStore implements CheckpointStore {
     }
     String what = "checkpoint in %s: %s failed: %s".formatted(directory, operation, e.getMessage());
     if (status != null && status.getSubCode() == Status.SubCode.NoSpace) {
-      return new StoreFullException(what + ". The disk is full: make space", e);
+      return new StoreFullException(what + ". The disk is full: make space", false, e);
     }
     return SystemError.QUOTA_EXCEEDED.isIn(e) // RocksDB does not recover from it while it is open
-        ? new StoreFullException(
-            what + ". The disk quota is used up: make space, then restart this node", e)
+        ? new StoreFullException(what + ". The disk quota is used up: make space", true, e)
         : new StoreException(what, e);
   }
 

@@ -42,7 +42,7 @@ final class PatientStoreTest {
             new Class<?>[] {CheckpointStore.class},
             (_, _, _) -> {
               if (left[0]-- > 0) {
-                throw new StoreFullException("no space", new IllegalStateException());
+                throw new StoreFullException("no space", false, new IllegalStateException());
               }
               return null;
             });

@@ -13,11 +13,11 @@ class FullStoreTest {
   @Test
   void aUsedUpQuotaIsAFullDisk() {
     assertThat(failure(Status.SubCode.NoSpace, "No space left on device"))
-        .isInstanceOf(StoreFullException.class)
+        .isInstanceOfSatisfying(StoreFullException.class, e -> assertThat(e.isStopped()).isFalse())
         .hasMessageEndingWith("The disk is full: make space");
     assertThat(failure(Status.SubCode.None, "Disk quota exceeded"))
-        .isInstanceOf(StoreFullException.class)
-        .hasMessageEndingWith("The disk quota is used up: make space, then restart this node");
+        .isInstanceOfSatisfying(StoreFullException.class, e -> assertThat(e.isStopped()).isTrue())
+        .hasMessageEndingWith("The disk quota is used up: make space");
     assertThat(failure(Status.SubCode.None, "Input/output error"))
         .isNotInstanceOf(StoreFullException.class);
   }

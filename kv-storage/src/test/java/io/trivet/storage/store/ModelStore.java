@@ -262,6 +262,8 @@ public final class ModelStore implements CheckpointStore, StoreHome {
   private static void run(Hook hook) throws StoreException {
     try {
       hook.run();
+    } catch (StoreFullException e) {
+      throw e;
     } catch (IOException e) {
       throw new StoreException("in the hook of a write", e);
     }
