@@ -8,7 +8,7 @@ import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.KeySpec;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
-import io.trivet.server.session.BufferShortage;
+import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
 import io.trivet.storage.keyspace.Slot;

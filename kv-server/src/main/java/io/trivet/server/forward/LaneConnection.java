@@ -8,7 +8,7 @@ import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.peer.PeerLink;
 import io.trivet.server.reply.CommandError;
-import io.trivet.server.session.BufferShortage;
+import io.trivet.server.thread.BufferShortage;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

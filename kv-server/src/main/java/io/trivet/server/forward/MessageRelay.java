@@ -11,7 +11,7 @@ import io.trivet.server.pubsub.Relay;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestEncoder;
 import io.trivet.server.resp.RespEncoder;
-import io.trivet.server.session.BufferShortage;
+import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.value.Bytes;

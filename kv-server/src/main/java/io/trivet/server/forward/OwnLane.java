@@ -9,10 +9,10 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RespEncoder;
-import io.trivet.server.session.BufferShortage;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.ShardError;
 import io.trivet.server.session.Transaction;
+import io.trivet.server.thread.BufferShortage;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.trivet.server.reply.ErrorText;
-import io.trivet.server.session.BufferShortage;
+import io.trivet.server.thread.BufferShortage;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 

@@ -116,7 +116,13 @@ final class MemberRun {
     try {
       data = data(node, plan, config, metrics, gate, restart);
       Services services =
-          new Services(config, node.clock(), node.commands(), new RespEncoder(), node.channels());
+          new Services(
+              config,
+              node.clock(),
+              node.commands(),
+              new RespEncoder(),
+              node.channels(),
+              node.clientMemory());
       MemberRun run = new MemberRun(node, plan, config, metrics, services, gate, data, restart);
       isWhole = true;
       return run;

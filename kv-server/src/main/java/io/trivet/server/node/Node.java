@@ -5,6 +5,7 @@ import io.trivet.server.command.CommandTable;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.net.IoTransport;
 import io.trivet.server.pubsub.Channels;
+import io.trivet.server.session.ClientMemory;
 import io.trivet.server.tls.GroupTls;
 import io.trivet.storage.time.Clock;
 import java.util.function.Consumer;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param metrics of the whole process
 /// @param loops that execute commands, for all clients
 /// @param channels to which clients of all members listen
+/// @param clientMemory for the buffers of all their clients
 /// @param shares what a copy has of the machine
 /// @param stop stops the node; told whether with a last checkpoint
 /// @param fail stops it because a member cannot begin anew; neither waits
@@ -25,6 +27,7 @@ record Node(
     IoTransport transport,
     EventLoopGroup loops,
     Channels channels,
+    ClientMemory clientMemory,
     @Nullable GroupTls tls,
     Shares shares,
     Consumer<Boolean> stop,
@@ -33,6 +36,16 @@ record Node(
   /// The same for members between whose nodes `newTls` is spoken, and that divide the machine so.
   Node with(@Nullable GroupTls newTls, Shares newShares) {
     return new Node(
-        clock, commands, metrics, transport, loops, channels, newTls, newShares, stop, fail);
+        clock,
+        commands,
+        metrics,
+        transport,
+        loops,
+        channels,
+        clientMemory,
+        newTls,
+        newShares,
+        stop,
+        fail);
   }
 }

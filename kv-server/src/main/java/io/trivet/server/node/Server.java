@@ -16,9 +16,11 @@ import io.trivet.server.metrics.MetricSpecs;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.net.IoTransport;
 import io.trivet.server.net.ListenAddress;
+import io.trivet.server.net.Listener;
 import io.trivet.server.process.FatalError;
 import io.trivet.server.process.Supervision;
 import io.trivet.server.pubsub.Channels;
+import io.trivet.server.session.ClientMemory;
 import io.trivet.server.thread.ThreadRoots;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.time.SystemClock;
@@ -114,6 +116,7 @@ public final class Server {
             transport,
             shared,
             new Channels(),
+            new ClientMemory(Listener.bufferBytes()),
             null,
             Shares.of(config, 1),
             withCheckpoint -> startThread("shutdown", () -> stop(withCheckpoint)),

@@ -7,11 +7,11 @@ import io.trivet.server.config.SecurityOptions;
 import io.trivet.server.dispatch.CommandRecorder;
 import io.trivet.server.metrics.ErrorMetrics;
 import io.trivet.server.metrics.StatisticsReset;
-import io.trivet.server.net.Listener;
 import io.trivet.server.pubsub.Channels;
 import io.trivet.server.pubsub.PrimaryAnnouncement;
 import io.trivet.server.resp.RespEncoder;
 import io.trivet.server.session.ClientLink;
+import io.trivet.server.session.ClientMemory;
 import io.trivet.server.session.ClientPause;
 import io.trivet.server.session.ClientRegistry;
 import io.trivet.server.session.LatencyMonitor;
@@ -60,7 +60,12 @@ final class Services implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(Server.THREADS.daemons("clients"));
 
   Services(
-      Config config, Clock clock, CommandTable commands, RespEncoder encoder, Channels channels) {
+      Config config,
+      Clock clock,
+      CommandTable commands,
+      RespEncoder encoder,
+      Channels channels,
+      ClientMemory clientMemory) {
     this.config = config;
     this.channels = channels;
     this.clock = clock;
@@ -72,7 +77,7 @@ final class Services implements AutoCloseable {
     this.pause = new ClientPause(clock);
     this.recorder = new CommandRecorder(commands, clock, slowLog, latencies, monitors);
     this.traffic = new Traffic(recorder::executed);
-    this.clients = new ClientRegistry(traffic, monitors, encoder, Listener.bufferBytes());
+    this.clients = new ClientRegistry(traffic, monitors, encoder, clientMemory);
     observeOptions();
   }
 

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.trivet.server.replication.LinkMessage.Chunk;
 import io.trivet.server.replication.LinkMessage.ImageOffer;
 import io.trivet.server.replication.LinkMessage.ImageRequest;
+import io.trivet.server.thread.BufferShortage;
 import java.io.IOException;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -183,6 +184,9 @@ final class ImageSender {
     } catch (IOException | RuntimeException e) {
       LOG.warn("image not read for a standby session={}", session, e);
       then = () -> failed("the image cannot be read: " + e.getMessage());
+    } catch (OutOfMemoryError e) {
+      BufferShortage.require(e);
+      then = () -> failed("no memory is left for buffers");
     }
     link.loop().execute(then);
   }

@@ -7,9 +7,12 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.trivet.raft.agent.Silence;
+import io.trivet.server.thread.BufferShortage;
 import io.trivet.storage.time.Clock;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// One end's way to the other: sends messages, and knows when it last sent, heard, and could send.
 ///
@@ -18,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: the event loop of the channel.
 final class LinkChannel {
+
+  private static final Logger LOG = LoggerFactory.getLogger(LinkChannel.class);
 
   private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(1 << 18, 1 << 19);
 
@@ -58,14 +63,32 @@ final class LinkChannel {
   /// Gives a message to the channel, which sends it with the next flush.
   void write(LinkMessage message) {
     sentNs = clock.monotonicNs();
-    var _ = channel.write(codec.encode(channel.alloc(), message), channel.voidPromise());
+    try {
+      var _ = channel.write(codec.encode(channel.alloc(), message), channel.voidPromise());
+    } catch (OutOfMemoryError e) {
+      breakOff(e);
+    }
   }
 
   /// Like [#write(LinkMessage)], with a payload that lies in native memory and is copied.
   void write(LinkMessage message, long address, int bytes) {
     sentNs = clock.monotonicNs();
-    ByteBuf encoded = codec.encode(channel.alloc(), message, address, bytes);
-    var _ = channel.write(encoded, channel.voidPromise());
+    try {
+      ByteBuf encoded = codec.encode(channel.alloc(), message, address, bytes);
+      var _ = channel.write(encoded, channel.voidPromise());
+    } catch (OutOfMemoryError e) {
+      breakOff(e);
+    }
+  }
+
+  /// Clients have used up the memory for buffers. Nothing may follow a message that is left out;
+  /// the next connection goes on from what has arrived.
+  private void breakOff(OutOfMemoryError error) {
+    BufferShortage.require(error);
+    LOG.warn(
+        "replication link closed, no memory is left for its buffers remote={}",
+        channel.remoteAddress());
+    var _ = channel.close();
   }
 
   void flush() {

@@ -19,6 +19,7 @@ import io.trivet.server.replication.StandbyCopy.Fenced;
 import io.trivet.server.replication.StandbyCopy.Follow;
 import io.trivet.server.replication.StandbyCopy.ImageWanted;
 import io.trivet.server.replication.StandbyCopy.Meeting;
+import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.thread.ThreadRoots;
 import io.trivet.storage.digest.SlotDifference;
 import java.io.IOException;
@@ -197,7 +198,7 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    if (cause instanceof Error) {
+    if (cause instanceof Error && !BufferShortage.isOne(cause)) {
       ThreadRoots.tell(cause);
     }
     close(cause instanceof IOException ? Loss.RESET : Loss.CLOSED, cause.toString());

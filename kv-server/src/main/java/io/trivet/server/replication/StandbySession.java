@@ -16,6 +16,7 @@ import io.trivet.server.replication.LinkMessage.ImageWanted;
 import io.trivet.server.replication.LinkMessage.Refused;
 import io.trivet.server.replication.LinkMessage.Welcome;
 import io.trivet.server.replication.StandbySessions.Tenure;
+import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.thread.ThreadRoots;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -173,7 +174,7 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    if (cause instanceof Error) {
+    if (cause instanceof Error && !BufferShortage.isOne(cause)) {
       ThreadRoots.tell(cause);
     }
     close(cause.toString());

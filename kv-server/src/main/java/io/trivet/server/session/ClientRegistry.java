@@ -8,13 +8,11 @@ import io.trivet.server.view.ClientDirectory;
 import io.trivet.server.view.ClientFacts;
 import io.trivet.server.view.ClientKind;
 import io.trivet.server.view.ServerAccess;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The sessions of all clients, by their numbers.
@@ -33,12 +31,13 @@ public final class ClientRegistry implements ClientDirectory {
 
   private final AtomicInteger nodeCount = new AtomicInteger();
 
-  /// A registry of clients whose buffers may take `mostBytes` together.
-  public ClientRegistry(Traffic traffic, Monitors monitors, RespEncoder encoder, long mostBytes) {
+  /// A registry of clients whose buffers count against `memory`, with those of other members.
+  public ClientRegistry(
+      Traffic traffic, Monitors monitors, RespEncoder encoder, ClientMemory memory) {
     this.traffic = traffic;
     this.monitors = monitors;
     this.encoder = encoder;
-    this.memory = new ClientMemory(mostBytes, () -> shrink(mostBytes, _ -> true, _ -> true));
+    this.memory = memory;
   }
 
   /// The session of a client that has connected.
@@ -47,6 +46,7 @@ public final class ClientRegistry implements ClientDirectory {
         new Session(
             lastId.incrementAndGet(), server, outbox, link, encoder, monitors, traffic, memory);
     sessions.put(session.id(), session);
+    memory.add(session);
     counter(session).incrementAndGet();
     traffic.countAccepted();
     session.whenGone(() -> gone(session));
@@ -120,40 +120,20 @@ public final class ClientRegistry implements ClientDirectory {
 
   private void gone(Session session) {
     if (sessions.remove(session.id()) != null) {
+      memory.remove(session);
       counter(session).decrementAndGet();
     }
   }
 
-  /// Keeps all clients together at maxmemory-clients.
+  /// Keeps all clients of the node together at maxmemory-clients.
   private void evict(Config config) {
     long limit =
         config.get(NetworkOptions.MAXMEMORY_CLIENTS).bytes(config.get(MemoryOptions.MAXMEMORY));
     if (limit > 0) {
-      shrink(
+      memory.shrink(
           limit,
           session -> session.kind() != ClientKind.NODE,
           session -> !session.traits().isKeptFromEviction());
     }
   }
-
-  /// Closes the clients that take most, out of those that count and may be closed, until all that
-  /// count take no more than `limit` bytes. Those that are being closed do not count any more.
-  private synchronized void shrink(
-      long limit, Predicate<Session> counts, Predicate<Session> mayClose) {
-    List<Sized> staying =
-        sessions.values().stream()
-            .filter(session -> !session.isEvicted() && counts.test(session))
-            .map(session -> new Sized(session, session.memory().totalBytes()))
-            .sorted(Comparator.comparingLong(Sized::bytes).reversed())
-            .toList();
-    long excess = staying.stream().mapToLong(Sized::bytes).sum() - limit;
-    for (Sized each : staying) {
-      if (excess > 0 && mayClose.test(each.session())) {
-        excess -= each.bytes();
-        each.session().evict();
-      }
-    }
-  }
-
-  private record Sized(Session session, long bytes) {}
 }

@@ -30,6 +30,7 @@ import io.trivet.server.pubsub.Channels;
 import io.trivet.server.resp.RequestLimits;
 import io.trivet.server.resp.RespEncoder;
 import io.trivet.server.session.BlockedCalls;
+import io.trivet.server.session.ClientMemory;
 import io.trivet.server.session.ClientPause;
 import io.trivet.server.session.ClientRegistry;
 import io.trivet.server.session.Entrance;
@@ -65,7 +66,7 @@ public final class NodeFixture implements AutoCloseable {
   private static final int DATABASES = 16;
 
   /// What the buffers of all clients may take.
-  public static final long CLIENT_BYTES = 64 << 20;
+  private static final long CLIENT_BYTES = 64 << 20;
 
   private static final long START_MS = 1_700_000_000_000L;
 
@@ -103,6 +104,16 @@ public final class NodeFixture implements AutoCloseable {
       @Nullable ClusterAccess cluster,
       SettableClock clock,
       String... directives) {
+    this(commands, cluster, clock, new ClientMemory(CLIENT_BYTES), directives);
+  }
+
+  /// One of several members, whose clients share their memory.
+  public NodeFixture(
+      List<CommandSpec> commands,
+      @Nullable ClusterAccess cluster,
+      SettableClock clock,
+      ClientMemory clientMemory,
+      String... directives) {
     this.clock = clock;
     loop = new SteppedLoop(clock);
     config = config(directives);
@@ -130,7 +141,7 @@ public final class NodeFixture implements AutoCloseable {
     reset.add(errors::reset);
     reset.add(traffic::reset);
     reset.add(keyspace::resetCounters);
-    clients = new ClientRegistry(traffic, monitors, encoder, CLIENT_BYTES);
+    clients = new ClientRegistry(traffic, monitors, encoder, clientMemory);
     workers = new WorkerPool(1, Thread::new, () -> keyspace.transaction(log.appender()));
     access =
         new ServerParts(

@@ -1,7 +1,10 @@
 package io.trivet.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.trivet.server.replication.LinkChannel.Fault;
 import io.trivet.storage.time.SettableClock;
@@ -47,6 +50,32 @@ final class LinkChannelTest {
     channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
     clock.advanceMs(10 * SETTINGS.silenceMs());
     assertThat(link.fault()).isNull();
+  }
+
+  @Test
+  void aMessageWithoutMemoryEndsTheLinkAndNotTheNode() {
+    refuseMemory("Cannot reserve 4194304 bytes of direct buffer memory");
+    link.send(new LinkMessage.ImageDone(1, 1));
+    assertThat(channel.isOpen()).isFalse();
+  }
+
+  @Test
+  void aLackOfHeapIsNotKeptFromTheThread() {
+    refuseMemory("Java heap space");
+    assertThatThrownBy(() -> link.send(new LinkMessage.ImageDone(1, 1)))
+        .isInstanceOf(OutOfMemoryError.class);
+  }
+
+  private void refuseMemory(String reason) {
+    channel
+        .config()
+        .setAllocator(
+            new PooledByteBufAllocator() {
+              @Override
+              public ByteBuf directBuffer(int bytes) {
+                throw new OutOfMemoryError(reason);
+              }
+            });
   }
 
   /// Looks at each beat for so long, and says what the last look said.

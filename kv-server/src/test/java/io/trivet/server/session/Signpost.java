@@ -62,7 +62,7 @@ public final class Signpost {
             new RespEncoder(),
             new Monitors(),
             traffic,
-            new ClientMemory(Long.MAX_VALUE, () -> {}));
+            new ClientMemory(Long.MAX_VALUE));
     this.rules = Objects.requireNonNull(session.cluster());
   }
 

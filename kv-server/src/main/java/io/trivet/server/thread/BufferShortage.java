@@ -1,4 +1,4 @@
-package io.trivet.server.session;
+package io.trivet.server.thread;
 
 import io.netty.util.internal.OutOfDirectMemoryError;
 

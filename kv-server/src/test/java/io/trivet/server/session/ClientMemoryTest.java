@@ -1,0 +1,39 @@
+package io.trivet.server.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.server.node.AllCommands;
+import io.trivet.server.node.NodeClient;
+import io.trivet.server.node.NodeFixture;
+import io.trivet.storage.time.SettableClock;
+import org.junit.jupiter.api.Test;
+
+final class ClientMemoryTest {
+  private final ClientMemory memory = new ClientMemory(1_000_000);
+
+  @Test
+  void theClientThatTakesMostIsClosedWhicheverMemberServesIt() throws Exception {
+    try (NodeFixture first = member();
+        NodeFixture second = member()) {
+      NodeClient larger = leavesUnread(first, 700_000);
+      assertThat(larger.isClosed()).isFalse();
+
+      NodeClient smaller = leavesUnread(second, 500_000);
+      first.pass(1);
+
+      assertThat(larger.isClosed()).isTrue();
+      assertThat(smaller.isClosed()).isFalse();
+    }
+  }
+
+  private NodeFixture member() {
+    return new NodeFixture(AllCommands.declared(), null, new SettableClock(), memory);
+  }
+
+  private static NodeClient leavesUnread(NodeFixture member, int bytes) {
+    NodeClient client = member.connect();
+    client.stopReading();
+    client.send("ECHO", "x".repeat(bytes));
+    return client;
+  }
+}
