@@ -1,7 +1,7 @@
 package io.trivet.cli.bench;
 
 import io.trivet.cli.bench.load.Cancellation;
-import io.trivet.cli.bench.load.Greeting;
+import io.trivet.cli.bench.load.Preamble;
 import io.trivet.cli.bench.load.LoadGenerator;
 import io.trivet.cli.bench.load.Phase.Limit;
 import io.trivet.cli.bench.report.Measurement;
@@ -49,7 +49,7 @@ public final class Bench implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     CommandSpec command = Objects.requireNonNull(spec);
     Map<String, String> described;
-    Greeting greeting;
+    Preamble greeting;
     ServerAddress address;
     try {
       load.check();
@@ -72,7 +72,7 @@ public final class Bench implements Callable<Integer> {
 
   private Report measure(
       ServerAddress address,
-      Greeting greeting,
+      Preamble greeting,
       Map<String, String> described,
       Cancellation cancellation)
       throws IOException, InterruptedException {

@@ -1,14 +1,14 @@
 package io.trivet.cli.bench;
 
 import io.trivet.cli.bench.load.Cancellation;
-import io.trivet.cli.bench.load.Greeting;
+import io.trivet.cli.bench.load.Preamble;
 import io.trivet.cli.bench.load.LoadGenerator;
 import io.trivet.cli.bench.load.Phase;
 import io.trivet.cli.bench.load.Phase.Limit;
 import io.trivet.cli.bench.load.PhaseResult;
 import io.trivet.cli.bench.load.ServerLoad;
 import io.trivet.cli.bench.process.LocalProcess;
-import io.trivet.cli.bench.process.ServerFacts;
+import io.trivet.cli.bench.process.InfoFields;
 import io.trivet.cli.bench.report.Measurement;
 import io.trivet.cli.bench.report.Report.Subject;
 import io.trivet.cli.bench.workload.OperationStream;
@@ -48,9 +48,9 @@ final class BenchedServer {
   ///
   /// @throws IOException if it cannot be reached or refuses the greeting
   static BenchedServer connect(
-      ServerAddress address, LoadGenerator generator, Greeting greeting, LoadOptions options)
+      ServerAddress address, LoadGenerator generator, Preamble greeting, LoadOptions options)
       throws IOException, InterruptedException {
-    ServerFacts facts = ask(address, greeting);
+    InfoFields facts = ask(address, greeting);
     LocalProcess process = LocalProcess.find(address, facts);
     ServerLoad load = generator.connect(address, options.connections(), greeting);
     Subject subject = new Subject(address.toString(), facts.software());
@@ -97,12 +97,12 @@ final class BenchedServer {
     return new Measurement(name, result, window.serverCost(), window.generatorCpuNs());
   }
 
-  private static ServerFacts ask(ServerAddress address, Greeting greeting) throws IOException {
+  private static InfoFields ask(ServerAddress address, Preamble greeting) throws IOException {
     try (RespClient client = new ClientPort(address, Login.NONE).connect(INFO_TIMEOUT_MS)) {
       for (List<String> words : greeting.commands()) {
         client.call(words.toArray(String[]::new));
       }
-      return ServerFacts.ask(client);
+      return InfoFields.ask(client);
     }
   }
 }

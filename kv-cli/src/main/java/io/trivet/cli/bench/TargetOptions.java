@@ -1,6 +1,6 @@
 package io.trivet.cli.bench;
 
-import io.trivet.cli.bench.load.Greeting;
+import io.trivet.cli.bench.load.Preamble;
 import io.trivet.cli.resp.ServerAddress;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
@@ -87,10 +87,10 @@ final class TargetOptions {
   }
 
   /// What is said on every connection.
-  Greeting greeting() {
+  Preamble greeting() {
     if (user != null && password == null) {
       throw new IllegalArgumentException("--user needs --password");
     }
-    return new Greeting(user, password, isResp3, db);
+    return new Preamble(user, password, isResp3, db);
   }
 }

@@ -38,7 +38,7 @@ final class ClusterStatus implements Callable<Integer> {
   public Integer call() throws IOException {
     PrintWriter out = Printing.out(spec);
     Lookout lookout = target.lookout();
-    ClusterView view = lookout.look();
+    ClusterSurvey view = lookout.look();
     while (isWatching && !Thread.currentThread().isInterrupted()) {
       out.print(CLEAR + view.picture());
       out.flush();

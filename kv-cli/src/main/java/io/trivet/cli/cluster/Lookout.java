@@ -32,7 +32,7 @@ final class Lookout {
   /// Asks all nodes.
   ///
   /// @throws IOException if no node has ever told who the nodes are
-  ClusterView look() throws IOException {
+  ClusterSurvey look() throws IOException {
     String problem = "";
     for (ClientPort port : ports) {
       try {
@@ -51,7 +51,7 @@ final class Lookout {
     if (map == null) {
       throw new IOException(problem);
     }
-    return ClusterView.of(map, nodes(map), login);
+    return ClusterSurvey.of(map, nodes(map), login);
   }
 
   private List<ClientPort> nodes(ClusterMap map) {

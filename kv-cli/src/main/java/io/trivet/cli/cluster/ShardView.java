@@ -1,7 +1,7 @@
 package io.trivet.cli.cluster;
 
 import io.trivet.cli.group.GroupMember;
-import io.trivet.cli.group.GroupView;
+import io.trivet.cli.group.GroupSurvey;
 import io.trivet.cli.group.MemberView;
 import io.trivet.cli.node.Login;
 import io.trivet.cli.resp.ServerAddress;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// What the copies of a shard say of it.
 ///
 /// @param group its members with data: the voter has no port for clients
-record ShardView(MapShard shard, GroupView group) {
+record ShardView(MapShard shard, GroupSurvey group) {
 
   /// The members with data, as the map has them.
   static List<GroupMember> copies(ClusterMap map, MapShard shard, Function<NodeId, Login> login) {

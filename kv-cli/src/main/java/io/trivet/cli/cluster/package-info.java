@@ -3,7 +3,7 @@
 ///
 /// It plans a first map, and nothing later: what the cluster does is its own business. Main types:
 /// [Cluster], the subcommands; [Founding], the way from nodes to a cluster; [LocalCluster], the
-/// folder of a cluster of this machine; [ClusterView], what all nodes say.
+/// folder of a cluster of this machine; [ClusterSurvey], what all nodes say.
 ///
 /// Threads: the main one, and short ones that ask several nodes at once.
 @NullMarked

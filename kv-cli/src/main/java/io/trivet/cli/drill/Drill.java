@@ -1,7 +1,7 @@
 package io.trivet.cli.drill;
 
 import io.trivet.cli.cluster.LocalCluster;
-import io.trivet.cli.group.GroupView;
+import io.trivet.cli.group.GroupSurvey;
 import io.trivet.cli.group.MemberView;
 import io.trivet.cli.group.Shard;
 import io.trivet.cli.node.LocalNode;
@@ -131,7 +131,7 @@ public final class Drill implements Callable<Integer> {
     } finally {
       fault.end(victim, process);
     }
-    List<GroupView> views = ground.views();
+    List<GroupSurvey> views = ground.views();
     List<DrillReport.Gap> gaps = new ArrayList<>();
     for (int i = 0; i < gapsNs.size(); i++) {
       MemberView primary = views.get(i).primary();

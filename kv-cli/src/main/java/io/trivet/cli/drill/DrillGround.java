@@ -2,7 +2,7 @@ package io.trivet.cli.drill;
 
 import io.trivet.cli.cluster.LocalCluster;
 import io.trivet.cli.group.GroupMember;
-import io.trivet.cli.group.GroupView;
+import io.trivet.cli.group.GroupSurvey;
 import io.trivet.cli.group.LocalGroup;
 import io.trivet.cli.group.MemberView;
 import io.trivet.cli.group.Shard;
@@ -48,11 +48,11 @@ record DrillGround(List<Shard> shards, LocalNodes nodes) {
 
   /// The primaries of all shards, once all copies are in sync.
   List<GroupMember> whole() throws IOException {
-    List<GroupView> views =
+    List<GroupSurvey> views =
         Polling.await(
-            this::views, now -> now.stream().allMatch(GroupView::isWhole), WHOLE_TIMEOUT_MS);
+            this::views, now -> now.stream().allMatch(GroupSurvey::isWhole), WHOLE_TIMEOUT_MS);
     List<GroupMember> primaries = new ArrayList<>();
-    for (GroupView view : views) {
+    for (GroupSurvey view : views) {
       MemberView primary = view.primary();
       if (primary == null || !view.isWhole()) {
         throw new IOException(
@@ -93,7 +93,7 @@ record DrillGround(List<Shard> shards, LocalNodes nodes) {
   }
 
   /// What the copies of each shard say now.
-  List<GroupView> views() {
-    return SideBySide.ask(shards, shard -> GroupView.of(shard.copies()));
+  List<GroupSurvey> views() {
+    return SideBySide.ask(shards, shard -> GroupSurvey.of(shard.copies()));
   }
 }

@@ -54,14 +54,14 @@ final class GroupFailover implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     PrintWriter out = Printing.out(spec);
-    GroupView before = target.view();
+    GroupSurvey before = target.view();
     MemberView primary = before.primary();
     if (primary != null && primary.member().id().equals(to)) {
       out.println(to + " is primary already");
       return ExitCode.OK;
     }
     if (isForced) {
-      return new ForcedFailover(before, wanted(before), out).run(isLossAccepted, timeoutSeconds);
+      return new ForceDialogue(before, wanted(before), out).run(isLossAccepted, timeoutSeconds);
     }
     if (primary == null) {
       throw new IOException("no primary serves: there is nothing to hand over");
@@ -69,9 +69,9 @@ final class GroupFailover implements Callable<Integer> {
     List<String> command = command(before);
     long startNs = System.nanoTime();
     ask(primary.member(), command);
-    GroupView after =
+    GroupSurvey after =
         Polling.await(
-            () -> GroupView.of(before.members().stream().map(MemberView::member).toList()),
+            () -> GroupSurvey.of(before.members().stream().map(MemberView::member).toList()),
             now -> isHandedOver(now, primary),
             TimeUnit.SECONDS.toMillis(timeoutSeconds) + ANSWER_TIMEOUT_MS);
     MemberView successor = after.primary();
@@ -87,7 +87,7 @@ final class GroupFailover implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  private List<String> command(GroupView view) throws IOException {
+  private List<String> command(GroupSurvey view) throws IOException {
     List<String> words = new ArrayList<>(List.of("FAILOVER"));
     if (to != null) {
       GroupMember member = wanted(view);
@@ -97,7 +97,7 @@ final class GroupFailover implements Callable<Integer> {
     return words;
   }
 
-  private GroupMember wanted(GroupView view) throws IOException {
+  private GroupMember wanted(GroupSurvey view) throws IOException {
     if (to == null) {
       throw new IOException("--force needs --to: the member that is to be primary");
     }
@@ -117,7 +117,7 @@ final class GroupFailover implements Callable<Integer> {
     }
   }
 
-  private static boolean isHandedOver(GroupView now, MemberView before) {
+  private static boolean isHandedOver(GroupSurvey now, MemberView before) {
     MemberView primary = now.primary();
     return primary != null && !primary.member().equals(before.member());
   }

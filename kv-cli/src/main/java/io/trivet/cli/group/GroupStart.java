@@ -65,9 +65,9 @@ final class GroupStart implements Callable<Integer> {
       LocalNode node = group.nodes().node(member.id());
       out.println(node.line(started.contains(node), member.client()));
     }
-    GroupView view =
+    GroupSurvey view =
         Polling.await(
-            () -> GroupView.of(group.members()),
+            () -> GroupSurvey.of(group.members()),
             now -> now.primary() != null || hasEnded(started),
             TimeUnit.SECONDS.toMillis(waitSeconds));
     MemberView primary = view.primary();
@@ -88,7 +88,7 @@ final class GroupStart implements Callable<Integer> {
   }
 
   /// Why no primary serves, as far as can be told.
-  private static String missing(LocalGroup group, GroupView view) throws IOException {
+  private static String missing(LocalGroup group, GroupSurvey view) throws IOException {
     StringBuilder text = new StringBuilder("no primary serves:");
     for (MemberView member : view.members()) {
       LocalNode node = group.nodes().node(member.member().id());

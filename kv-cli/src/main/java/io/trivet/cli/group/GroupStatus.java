@@ -26,7 +26,7 @@ final class GroupStatus implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     PrintWriter out = Printing.out(spec);
-    GroupView view = target.view();
+    GroupSurvey view = target.view();
     out.print(view.table());
     for (MemberView member : view.members()) {
       if (!member.answers()) {

@@ -23,15 +23,15 @@ final class GroupTarget {
 
   @Mixin private LoginOptions login = new LoginOptions();
 
-  GroupView view() throws IOException {
+  GroupSurvey view() throws IOException {
     if (dir != null) {
-      return GroupView.of(LocalGroup.open(dir, login).members());
+      return GroupSurvey.of(LocalGroup.open(dir, login).members());
     }
     if (address == null) {
       throw new IOException("which group? give --dir DIR or HOST:PORT of a member");
     }
     try {
-      return GroupView.around(
+      return GroupSurvey.around(
           ServerAddress.parse(address), login.login().or(Login.ofEnvironment()));
     } catch (IllegalArgumentException e) {
       throw new IOException(e.getMessage(), e);

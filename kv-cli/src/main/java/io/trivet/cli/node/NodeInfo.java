@@ -1,6 +1,6 @@
 package io.trivet.cli.node;
 
-import io.trivet.cli.bench.process.ServerFacts;
+import io.trivet.cli.bench.process.InfoFields;
 import io.trivet.cli.resp.RespClient;
 import java.io.IOException;
 import java.util.Map;
@@ -29,7 +29,7 @@ public record NodeInfo(Map<String, String> fields, String problem) {
   /// Asks; waits for a second at most.
   public static NodeInfo ask(ClientPort port) {
     try (RespClient client = port.connect(TIMEOUT_MS)) {
-      Map<String, String> fields = ServerFacts.ask(client).fields();
+      Map<String, String> fields = InfoFields.ask(client).fields();
       return new NodeInfo(fields, fields.isEmpty() ? Login.MISSING : "");
     } catch (IOException e) {
       return new NodeInfo(Map.of(), String.valueOf(e.getMessage()));

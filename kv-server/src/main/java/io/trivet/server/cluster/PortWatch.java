@@ -74,7 +74,7 @@ public final class PortWatch {
       Executor loop,
       Consumer<Tenure> abandoned,
       Clock clock) {
-    this(table, ClientPort::answers, waiting, loop, abandoned, clock);
+    this(table, PortProbe::answers, waiting, loop, abandoned, clock);
   }
 
   /// @param door tries a port of clients, and tells whether anything answered; may take its time

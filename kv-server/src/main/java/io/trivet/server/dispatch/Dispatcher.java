@@ -57,7 +57,7 @@ public final class Dispatcher implements AutoCloseable {
   private final KeyPositions positions = new KeyPositions();
   private final KeyLocks locks = new KeyLocks();
   private final Blocking blocking;
-  private final Exec exec;
+  private final QueueExecution exec;
   private final Offload offload;
   private final Residence residence;
   private final ColdWaits coldWaits;
@@ -77,7 +77,7 @@ public final class Dispatcher implements AutoCloseable {
     this.shared = shared;
     this.txn = txn;
     this.blocking = new Blocking(shared, this);
-    this.exec = new Exec(shared, blocking);
+    this.exec = new QueueExecution(shared, blocking);
     this.offload = new Offload(shared, exec);
     this.residence = new Residence(txn.keyspace());
     this.coldWaits = new ColdWaits(shared.coldLoader(), residence);

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class Offload {
 
   private final Shared shared;
-  private final Exec exec;
+  private final QueueExecution exec;
 
-  Offload(Shared shared, Exec exec) {
+  Offload(Shared shared, QueueExecution exec) {
     this.shared = shared;
     this.exec = exec;
   }

@@ -77,8 +77,8 @@ final class ClusterNode implements ServingPart, MapAccess {
   private final MapFile file;
   private final ClusterTable table;
   private final ForwardPort forwards = new ForwardPort();
-  private final List<Member> members = new CopyOnWriteArrayList<>();
-  private final Member attendant;
+  private final List<HostedMember> members = new CopyOnWriteArrayList<>();
+  private final HostedMember attendant;
   private final ExecutorService maps =
       Executors.newSingleThreadExecutor(Server.THREADS.daemons("map"));
   private volatile @Nullable Peering peering;
@@ -94,9 +94,9 @@ final class ClusterNode implements ServingPart, MapAccess {
     this.self = new NodeId(config.get(GroupOptions.NODE_ID));
     this.file = new MapFile(config.get(DurabilityOptions.DIR).resolve(MAP));
     this.table = new ClusterTable(self, node.clock());
-    table.listen(() -> members.forEach(Member::membersMoved));
+    table.listen(() -> members.forEach(HostedMember::membersMoved));
     this.attendant =
-        new Member(
+        new HostedMember(
             node,
             new MemberPlan(
                 ClusterAccess.NO_SHARD,
@@ -169,7 +169,7 @@ final class ClusterNode implements ServingPart, MapAccess {
       talking.close();
     }
     try {
-      forEachMember(Member::leave);
+      forEachMember(HostedMember::leave);
     } catch (IOException e) {
       LOG.error("stop goes on", e);
     }
@@ -193,14 +193,14 @@ final class ClusterNode implements ServingPart, MapAccess {
   /// Something that is done with a member.
   @FunctionalInterface
   private interface Step {
-    void accept(Member member) throws IOException;
+    void accept(HostedMember member) throws IOException;
   }
 
   /// Does something with all members side by side: a hand-over or a last checkpoint takes its time.
   private void forEachMember(Step step) throws IOException {
     List<Future<?>> steps = new ArrayList<>();
     try (ExecutorService threads = Executors.newThreadPerTaskExecutor(Server.THREADS)) {
-      for (Member member : members) {
+      for (HostedMember member : members) {
         steps.add(
             threads.submit(() -> {
               step.accept(member);
@@ -331,7 +331,7 @@ final class ClusterNode implements ServingPart, MapAccess {
                 this::handOver,
                 node.clock()),
             new AddressWatch(table, this::clients, () -> keeper),
-            () -> members.stream().allMatch(Member::isDiskWell),
+            () -> members.stream().allMatch(HostedMember::isDiskWell),
             node.clock());
     open.side().talks().open(begun);
     talk = begun;
@@ -353,7 +353,7 @@ final class ClusterNode implements ServingPart, MapAccess {
     int homeShard = homeShard(shards);
     for (MapShard shard : shards) {
       boolean isHome = shard.number() == homeShard;
-      add(new Member(home, plan(map, shard, isHome), open.side()), isHome);
+      add(new HostedMember(home, plan(map, shard, isHome), open.side()), isHome);
     }
     if (shards.isEmpty()) {
       serveOwnPort();
@@ -361,7 +361,7 @@ final class ClusterNode implements ServingPart, MapAccess {
   }
 
   /// @param isHome whether the node's own port is its business
-  private void add(Member member, boolean isHome) {
+  private void add(HostedMember member, boolean isHome) {
     member.bind(health);
     members.add(member);
     var _ = Server.startThread(member.toString(), () -> start(member, isHome));
@@ -412,7 +412,7 @@ final class ClusterNode implements ServingPart, MapAccess {
   }
 
   /// One that cannot start holds up nobody else: `/ready` and the log say what to do.
-  private void start(Member member, boolean isHome) {
+  private void start(HostedMember member, boolean isHome) {
     try {
       member.start();
     } catch (IOException e) {
@@ -500,7 +500,7 @@ final class ClusterNode implements ServingPart, MapAccess {
               openOwnPort(listener, seen);
             },
             () -> {});
-    add(new Member(node, plan, null), false);
+    add(new HostedMember(node, plan, null), false);
   }
 
   /// The node's own port goes over from the attendant to its home.
@@ -537,13 +537,13 @@ final class ClusterNode implements ServingPart, MapAccess {
 
   private Served served() {
     return new Served(
-        members.stream().map(Member::tenure).filter(Objects::nonNull).toList(),
-        members.stream().filter(Member::isReadable).map(Member::shard).toList());
+        members.stream().map(HostedMember::tenure).filter(Objects::nonNull).toList(),
+        members.stream().filter(HostedMember::isReadable).map(HostedMember::shard).toList());
   }
 
   /// Clients do not reach this node, say the others.
   private void handOver(Tenure tenure) {
-    members.stream().filter(member -> tenure.equals(member.tenure())).forEach(Member::handOver);
+    members.stream().filter(member -> tenure.equals(member.tenure())).forEach(HostedMember::handOver);
   }
 
   private void tell() {

@@ -146,8 +146,8 @@ public final class Server {
               clock);
     }
     Peering open = peering;
-    Member only =
-        new Member(
+    HostedMember only =
+        new HostedMember(
             open == null ? node : node.with(open.tls(), node.shares()),
             MemberPlan.alone(config),
             open == null ? null : open.side());

@@ -76,9 +76,9 @@ final class FieldInput {
     return text.isEmpty() ? null : nodeOf(text);
   }
 
-  Refusal refusal() throws MalformedMessageException {
+  LinkRefusal refusal() throws MalformedMessageException {
     int number = need(1).readUnsignedByte();
-    for (Refusal refusal : Refusal.values()) {
+    for (LinkRefusal refusal : LinkRefusal.values()) {
       if (refusal.number() == number) {
         return refusal;
       }

@@ -159,7 +159,7 @@ final class LinkFields {
   private static Refused refused(int epoch, long session, FieldInput in)
       throws MalformedMessageException {
     noSession(session);
-    Refusal refusal = in.refusal();
+    LinkRefusal refusal = in.refusal();
     return new Refused(epoch, refusal, in.nodeOrNull());
   }
 

@@ -52,7 +52,7 @@ sealed interface LinkMessage {
   ///
   /// @param epoch the newest that the sender knows
   /// @param primary of that epoch, as far as the sender knows
-  record Refused(int epoch, Refusal refusal, @Nullable NodeId primary) implements LinkMessage {
+  record Refused(int epoch, LinkRefusal refusal, @Nullable NodeId primary) implements LinkMessage {
     @Override
     public long session() {
       return 0;

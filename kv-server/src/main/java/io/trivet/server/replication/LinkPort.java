@@ -106,7 +106,7 @@ public final class LinkPort {
       StandbySessions sessions = groups.get(hello.groupId());
       if (sessions == null) {
         isOver = true;
-        Refused refused = new Refused(0, Refusal.OTHER_GROUP, null);
+        Refused refused = new Refused(0, LinkRefusal.OTHER_GROUP, null);
         LOG.info("standby refused node={} why={}", hello.member().node(), refused);
         var _ =
             ctx.writeAndFlush(codec.encode(ctx.alloc(), refused))

@@ -107,7 +107,7 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
   private boolean isStable() {
     long nowNs = link.clock().monotonicNs();
     return inbox != null
-        && nowNs - followsSinceNs >= TimeUnit.MILLISECONDS.toNanos(Backoff.MOST_MS);
+        && nowNs - followsSinceNs >= TimeUnit.MILLISECONDS.toNanos(ReconnectDelay.MOST_MS);
   }
 
   /// More is written or durable.

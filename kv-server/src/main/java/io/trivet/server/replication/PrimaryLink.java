@@ -37,7 +37,7 @@ public final class PrimaryLink {
   private final Executor names;
   private final Executor blocking;
   private final Clock clock;
-  private final Backoff backoff;
+  private final ReconnectDelay backoff;
   private @Nullable PrimaryTarget target; // the event loop's, as the next
   private int attempt;
   private volatile @Nullable PrimaryConnection connection;
@@ -67,7 +67,7 @@ public final class PrimaryLink {
     this.names = names;
     this.blocking = blocking;
     this.clock = clock;
-    this.backoff = new Backoff(random);
+    this.backoff = new ReconnectDelay(random);
   }
 
   /// Follows this primary, and no other any more. Nothing changes if it does already.

@@ -141,19 +141,19 @@ public final class StandbySessions {
   /// @param channel on which the greeting came
   LinkMessage.@Nullable Refused judge(Channel channel, Hello hello, @Nullable Tenure present) {
     if (hello.version() != LinkCodec.VERSION) {
-      return refused(Refusal.OTHER_VERSION);
+      return refused(LinkRefusal.OTHER_VERSION);
     }
     NodeId node = hello.member().node();
     if (!standbys.contains(node) || (tls != null && !tls.isOf(channel, node))) {
-      return refused(Refusal.UNKNOWN_NODE);
+      return refused(LinkRefusal.UNKNOWN_NODE);
     }
     if (present == null) {
       boolean isEmpty = hello.epoch() == 0 && known.epoch == 0 && isWithoutData.getAsBoolean();
-      return refused(isEmpty ? Refusal.WITHOUT_DATA : Refusal.NOT_PRIMARY);
+      return refused(isEmpty ? LinkRefusal.WITHOUT_DATA : LinkRefusal.NOT_PRIMARY);
     }
     int epoch = present.node().epoch();
     boolean isSame = hello.epoch() == epoch && hello.config().epoch() <= epoch;
-    return isSame ? null : refused(Refusal.OTHER_EPOCH);
+    return isSame ? null : refused(LinkRefusal.OTHER_EPOCH);
   }
 
   /// Makes it the session of its node.
@@ -176,7 +176,7 @@ public final class StandbySessions {
     fed = Arrays.stream(fed).filter(other -> other != session).toArray(StandbySession[]::new);
   }
 
-  private LinkMessage.Refused refused(Refusal refusal) {
+  private LinkMessage.Refused refused(LinkRefusal refusal) {
     Tenure present = tenure;
     KnownPrimary primary = known;
     return present == null

@@ -135,12 +135,12 @@ final class PortWatchTest {
       port = new NodeAddress("127.0.0.1", server.getLocalPort());
       for (String answer : List.of("-ERR max number of clients reached\r\n", "")) {
         Thread answering = Thread.ofPlatform().start(() -> answerOnce(server, answer));
-        assertThat(ClientPort.answers(port)).as(answer).isTrue();
+        assertThat(PortProbe.answers(port)).as(answer).isTrue();
         answering.join();
       }
-      assertThat(ClientPort.answers(port)).as("taken by nobody").isFalse();
+      assertThat(PortProbe.answers(port)).as("taken by nobody").isFalse();
     }
-    assertThat(ClientPort.answers(port)).as("refused").isFalse();
+    assertThat(PortProbe.answers(port)).as("refused").isFalse();
   }
 
   private static void answerOnce(ServerSocket server, String answer) {

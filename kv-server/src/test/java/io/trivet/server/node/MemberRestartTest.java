@@ -37,7 +37,7 @@ final class MemberRestartTest {
       for (int i = 0; i < TIMES; i++) {
         int before = acknowledged.get();
         RunningServer.await(() -> acknowledged.get() > before + 500);
-        ((Member) node.server().serving()).restart();
+        ((HostedMember) node.server().serving()).restart();
         assertThat(node.server().addresses()).isNotEmpty();
       }
       isOver.set(true);
@@ -59,7 +59,7 @@ final class MemberRestartTest {
   @Test
   void orderlyStopMayComeInBetween() throws Exception {
     try (RunningServer node = RunningServer.start(folder)) {
-      Member member = (Member) node.server().serving();
+      HostedMember member = (HostedMember) node.server().serving();
       Thread restart = Thread.startVirtualThread(member::restart);
       RunningServer.await(() -> member.addresses().isEmpty());
       node.server().stop();

@@ -144,18 +144,18 @@ final class LinkFenceTest {
   @Test
   void primaryOfAnOlderEpochThanTheStandbyHasSeenOpensNoSession() throws IOException {
     assertThat(refusal(new Hello(EPOCH, 1, "main", member("n2"), new ConfigVersion(4, 9))))
-        .isEqualTo(Refusal.OTHER_EPOCH);
+        .isEqualTo(LinkRefusal.OTHER_EPOCH);
   }
 
   @Test
   void strangersGetNoSession() throws IOException {
     ConfigVersion config = new ConfigVersion(EPOCH, 1);
     assertThat(refusal(new Hello(EPOCH, 1, "main", member("n9"), config)))
-        .isEqualTo(Refusal.UNKNOWN_NODE);
+        .isEqualTo(LinkRefusal.UNKNOWN_NODE);
     assertThat(refusal(new Hello(EPOCH, 1, "other", member("n2"), config)))
-        .isEqualTo(Refusal.OTHER_GROUP);
+        .isEqualTo(LinkRefusal.OTHER_GROUP);
     assertThat(refusal(new Hello(EPOCH, 2, "main", member("n2"), config)))
-        .isEqualTo(Refusal.OTHER_VERSION);
+        .isEqualTo(LinkRefusal.OTHER_VERSION);
   }
 
   @ParameterizedTest
@@ -261,10 +261,10 @@ final class LinkFenceTest {
     return standby;
   }
 
-  private Refusal refusal(Hello hello) throws IOException {
+  private LinkRefusal refusal(Hello hello) throws IOException {
     try (RawEnd standby = RawEnd.connect(address)) {
       standby.send(hello);
-      Refusal refusal = standby.read(Refused.class).refusal();
+      LinkRefusal refusal = standby.read(Refused.class).refusal();
       assertThat(standby.isClosedByPeer()).isTrue();
       return refusal;
     }

@@ -33,8 +33,8 @@ final class LinkMessages {
         new LinkMessage.Welcome(
             3, 9, new Lineage(List.of(new EpochStart(1, 0), new EpochStart(3, 96)), 4096), 64, 128),
         new LinkMessage.Welcome(1, -9, new Lineage(List.of(), 0), 0, 0),
-        new LinkMessage.Refused(4, Refusal.NOT_PRIMARY, new NodeId("n1")),
-        new LinkMessage.Refused(0, Refusal.OTHER_GROUP, null),
+        new LinkMessage.Refused(4, LinkRefusal.NOT_PRIMARY, new NodeId("n1")),
+        new LinkMessage.Refused(0, LinkRefusal.OTHER_GROUP, null),
         new LinkMessage.Follow(3, 9, 4096, 8 << 20),
         new LinkMessage.ImageWanted(3, 9, STORAGE),
         new LinkMessage.Frames(3, 9, MARK, 4096, payload(32)),

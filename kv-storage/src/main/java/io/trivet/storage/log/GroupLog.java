@@ -48,7 +48,7 @@ public final class GroupLog implements AutoCloseable {
   private final RecoveryReport recovery;
   private final LogFiles files;
   private volatile long ringStart; // what is older was read by nobody from the ring
-  private final Publication publication;
+  private final LogClaims publication;
   private final CommandCache cache;
   private final BypassFrames bypass = new BypassFrames();
   private final SegmentIndex segments;
@@ -96,7 +96,7 @@ public final class GroupLog implements AutoCloseable {
     this.retainedBytes = options.retainedBytes();
     this.epochs = recovered.epochs();
     this.consistentFromSequence = recovered.consistentFromSequence();
-    this.publication = new Publication(ringStart);
+    this.publication = new LogClaims(ringStart);
     this.cache = new CommandCache(options.ringBytes());
     this.segments = new SegmentIndex(recovered.segments());
     this.former = recovered.former();

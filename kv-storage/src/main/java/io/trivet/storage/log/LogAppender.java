@@ -12,11 +12,11 @@ import io.trivet.storage.frame.FrameWriter;
 public final class LogAppender implements AutoCloseable {
 
   private final GroupLog log;
-  private final Publication publication;
-  private final Publication.Cell cell;
+  private final LogClaims publication;
+  private final LogClaims.Cell cell;
   private final FrameWriter writer;
 
-  LogAppender(GroupLog log, Publication publication) {
+  LogAppender(GroupLog log, LogClaims publication) {
     this.log = log;
     this.publication = publication;
     this.cell = publication.register();

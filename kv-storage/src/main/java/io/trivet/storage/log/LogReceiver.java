@@ -25,8 +25,8 @@ import java.nio.ByteBuffer;
 public final class LogReceiver implements AutoCloseable {
 
   private final GroupLog log;
-  private final Publication publication;
-  private final Publication.Cell cell;
+  private final LogClaims publication;
+  private final LogClaims.Cell cell;
   private final CommandCache cache;
   private final BypassFrames bypass;
   private final RingRoom room;
@@ -36,7 +36,7 @@ public final class LogReceiver implements AutoCloseable {
 
   LogReceiver(
       GroupLog log,
-      Publication publication,
+      LogClaims publication,
       CommandCache cache,
       BypassFrames bypass,
       RingRoom room) {

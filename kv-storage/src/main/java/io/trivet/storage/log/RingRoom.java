@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class RingRoom {
 
   private final LogOptions options;
-  private final Publication publication;
+  private final LogClaims publication;
   private final BypassFrames bypass;
   private final SegmentSupply supply;
   private final WalWriter writer;
@@ -21,7 +21,7 @@ final class RingRoom {
 
   RingRoom(
       LogOptions options,
-      Publication publication,
+      LogClaims publication,
       BypassFrames bypass,
       SegmentSupply supply,
       WalWriter writer) {

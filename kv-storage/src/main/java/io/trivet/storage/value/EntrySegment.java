@@ -93,7 +93,7 @@ final class EntrySegment {
   /// The index of the entry with the member `array[from, to)`, or -1.
   int find(int hash, byte[] array, int from, int to) {
     for (int index = firstNotBelow(hash); index < size && hashes[index] == hash; index++) {
-      if (Entry.isMember(entries[index], array, from, to)) {
+      if (ExpandedElement.isMember(entries[index], array, from, to)) {
         return index;
       }
     }
@@ -111,7 +111,7 @@ final class EntrySegment {
     hashes[index] = hash;
     entries[index] = entry;
     size++;
-    if (Entry.isChanged(entry)) {
+    if (ExpandedElement.isChanged(entry)) {
       changedEntries++;
     }
   }
@@ -128,7 +128,7 @@ final class EntrySegment {
 
   /// Removes the entry at `index`.
   void remove(int index) {
-    if (Entry.isChanged(entries[index])) {
+    if (ExpandedElement.isChanged(entries[index])) {
       changedEntries--;
     }
     size--;
@@ -169,7 +169,7 @@ final class EntrySegment {
     System.arraycopy(source.entries, from, entries, size, to - from);
     size += to - from;
     for (int index = from; index < to; index++) {
-      if (Entry.isChanged(source.entries[index])) {
+      if (ExpandedElement.isChanged(source.entries[index])) {
         changedEntries++;
       }
     }
@@ -190,9 +190,9 @@ final class EntrySegment {
     long taken = 0;
     for (int index = 0; changedEntries > 0 && taken < bytes && index < size; index++) {
       byte[] entry = entries[index];
-      if (Entry.isChanged(entry)) {
-        visitor.row(Entry.member(entry), Entry.payload(entry));
-        Entry.mark(entry, false, true);
+      if (ExpandedElement.isChanged(entry)) {
+        visitor.row(ExpandedElement.member(entry), ExpandedElement.payload(entry));
+        ExpandedElement.mark(entry, false, true);
         changedEntries--;
         taken += RowVisitor.ROW_BYTES + entry.length;
       }
@@ -203,7 +203,7 @@ final class EntrySegment {
   /// Marks all entries stored and unchanged, or changed and in no store.
   void markRows(boolean nowStored) {
     for (int index = 0; index < size; index++) {
-      Entry.mark(entries[index], !nowStored, nowStored);
+      ExpandedElement.mark(entries[index], !nowStored, nowStored);
     }
     changedEntries = nowStored ? 0 : size;
   }

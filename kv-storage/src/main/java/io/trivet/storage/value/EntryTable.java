@@ -83,7 +83,7 @@ final class EntryTable implements SetForm {
     directory.roomFor(hash, size).insert(hash, entry);
     size++;
     entryBytes += HeapBytes.array(entry.length);
-    if (Entry.isChanged(entry)) {
+    if (ExpandedElement.isChanged(entry)) {
       changedEntries++;
     }
   }
@@ -92,8 +92,8 @@ final class EntryTable implements SetForm {
   ///
   /// @throws CorruptValueException if its member is in the table already
   void insertNew(byte[] entry) {
-    int hash = Entry.hash(entry);
-    if (find(hash, entry, Entry.memberFrom(entry), Entry.memberTo(entry)) != null) {
+    int hash = ExpandedElement.hash(entry);
+    if (find(hash, entry, ExpandedElement.memberFrom(entry), ExpandedElement.memberTo(entry)) != null) {
       throw new CorruptValueException("the same member twice, hash " + hash);
     }
     insert(hash, entry);
@@ -101,8 +101,8 @@ final class EntryTable implements SetForm {
 
   /// Notes that the payload of an entry was changed in place.
   void changed(int hash, byte[] entry) {
-    if (!Entry.isChanged(entry)) {
-      Entry.mark(entry, true, Entry.isStored(entry));
+    if (!ExpandedElement.isChanged(entry)) {
+      ExpandedElement.mark(entry, true, ExpandedElement.isStored(entry));
       directory.segment(hash).entryChanged();
       changedEntries++;
     }
@@ -111,7 +111,7 @@ final class EntryTable implements SetForm {
   /// Puts an entry in the place of one with the same member.
   void replace(int hash, byte[] entry, byte[] replacement) {
     changed(hash, entry);
-    Entry.mark(replacement, true, Entry.isStored(entry));
+    ExpandedElement.mark(replacement, true, ExpandedElement.isStored(entry));
     directory.segment(hash).replace(hash, entry, replacement);
     entryBytes += HeapBytes.array(replacement.length) - HeapBytes.array(entry.length);
   }
@@ -123,7 +123,7 @@ final class EntryTable implements SetForm {
 
   /// Removes an entry of the table.
   void remove(byte[] entry) {
-    remove(Entry.hash(entry), entry, Entry.memberFrom(entry), Entry.memberTo(entry));
+    remove(ExpandedElement.hash(entry), entry, ExpandedElement.memberFrom(entry), ExpandedElement.memberTo(entry));
   }
 
   /// Removes the entry of the member `array[from, to)` and gives it; null if there is none.
@@ -138,20 +138,20 @@ final class EntryTable implements SetForm {
     directory.joinIfSmall(hash);
     size--;
     entryBytes -= HeapBytes.array(entry.length);
-    if (Entry.isChanged(entry)) {
+    if (ExpandedElement.isChanged(entry)) {
       changedEntries--;
     }
-    if (Entry.isStored(entry)) {
+    if (ExpandedElement.isStored(entry)) {
       rowRemoved(entry);
     }
     return entry;
   }
 
   private void rowRemoved(byte[] entry) {
-    int payload = entry.length - Entry.memberTo(entry);
+    int payload = entry.length - ExpandedElement.memberTo(entry);
     byte[] kept = entry;
     if (payload > KEPT_PAYLOAD_BYTES) {
-      kept = Entry.create(entry, Entry.memberFrom(entry), Entry.memberTo(entry), 0);
+      kept = ExpandedElement.create(entry, ExpandedElement.memberFrom(entry), ExpandedElement.memberTo(entry), 0);
     }
     removed.add(kept);
     removedBytes += HeapBytes.array(kept.length) + HeapBytes.REFERENCE;
@@ -241,13 +241,13 @@ final class EntryTable implements SetForm {
   /// Shows the rows that changed: removed ones first.
   void changedRows(RowVisitor visitor) {
     for (byte[] entry : removed) {
-      visitor.row(Entry.member(entry), null);
+      visitor.row(ExpandedElement.member(entry), null);
     }
     for (int place = 0; place < directory.length(); place = directory.next(place)) {
       EntrySegment segment = directory.at(place);
       for (int index = 0; segment.changedEntries() > 0 && index < segment.size(); index++) {
-        if (Entry.isChanged(segment.entry(index))) {
-          visitor.row(Entry.member(segment.entry(index)), Entry.payload(segment.entry(index)));
+        if (ExpandedElement.isChanged(segment.entry(index))) {
+          visitor.row(ExpandedElement.member(segment.entry(index)), ExpandedElement.payload(segment.entry(index)));
         }
       }
     }
@@ -259,7 +259,7 @@ final class EntryTable implements SetForm {
     while (left > 0 && !removed.isEmpty()) {
       byte[] entry = removed.removeLast();
       removedBytes -= HeapBytes.array(entry.length) + HeapBytes.REFERENCE;
-      visitor.row(Entry.member(entry), null);
+      visitor.row(ExpandedElement.member(entry), null);
       left -= RowVisitor.ROW_BYTES + entry.length;
     }
     if (removed.isEmpty()) {
@@ -278,7 +278,7 @@ final class EntryTable implements SetForm {
 
   /// Shows all rows.
   void allRows(RowVisitor visitor) {
-    forEach(entry -> visitor.row(Entry.member(entry), Entry.payload(entry)));
+    forEach(entry -> visitor.row(ExpandedElement.member(entry), ExpandedElement.payload(entry)));
   }
 
   /// The number of rows that [#changedRows] shows.
@@ -304,8 +304,8 @@ final class EntryTable implements SetForm {
     EntryTable copy = new EntryTable();
     forEach(entry -> {
       byte[] copied = entry.clone();
-      Entry.mark(copied, true, false);
-      copy.insert(Entry.hash(copied), copied);
+      ExpandedElement.mark(copied, true, false);
+      copy.insert(ExpandedElement.hash(copied), copied);
     });
     return copy;
   }

@@ -67,7 +67,7 @@ public final class HashValue implements CollectionValue {
       return reader == null ? null : reader.copy();
     }
     byte[] entry = table.find(field);
-    return entry == null ? null : Bytes.of(Entry.payload(entry));
+    return entry == null ? null : Bytes.of(ExpandedElement.payload(entry));
   }
 
   /// Shows the value of a field without copying it, and says whether there is such a field.
@@ -81,7 +81,7 @@ public final class HashValue implements CollectionValue {
     }
     byte[] entry = table.find(field);
     if (entry != null) {
-      visitor.visit(entry, Entry.memberTo(entry), entry.length);
+      visitor.visit(entry, ExpandedElement.memberTo(entry), entry.length);
     }
     return entry != null;
   }
@@ -98,7 +98,7 @@ public final class HashValue implements CollectionValue {
       return reader == null ? 0 : reader.to() - reader.from();
     }
     byte[] entry = table.find(field);
-    return entry == null ? 0 : entry.length - Entry.memberTo(entry);
+    return entry == null ? 0 : entry.length - ExpandedElement.memberTo(entry);
   }
 
   /// Sets a field and says whether it is new.
@@ -119,12 +119,12 @@ public final class HashValue implements CollectionValue {
   private static boolean putExpanded(EntryTable table, Bytes field, Bytes value) {
     int hash = field.hashCode();
     byte[] entry = table.find(field);
-    if (entry != null && entry.length - Entry.memberTo(entry) == value.length()) {
-      System.arraycopy(value.array(), 0, entry, Entry.memberTo(entry), value.length());
+    if (entry != null && entry.length - ExpandedElement.memberTo(entry) == value.length()) {
+      System.arraycopy(value.array(), 0, entry, ExpandedElement.memberTo(entry), value.length());
       table.changed(hash, entry);
       return false;
     }
-    byte[] put = Entry.create(field.array(), 0, field.length(), value.array(), 0, value.length());
+    byte[] put = ExpandedElement.create(field.array(), 0, field.length(), value.array(), 0, value.length());
     if (entry != null) {
       table.replace(hash, entry, put);
     } else {
@@ -136,7 +136,7 @@ public final class HashValue implements CollectionValue {
   private EntryTable expand() {
     EntryTable expanded = new EntryTable();
     packed.forEach((field, fieldFrom, fieldTo, value, valueFrom, valueTo) ->
-        expanded.insertNew(Entry.create(field, fieldFrom, fieldTo, value, valueFrom, valueTo)));
+        expanded.insertNew(ExpandedElement.create(field, fieldFrom, fieldTo, value, valueFrom, valueTo)));
     table = expanded;
     packed = new PackedFields(PackedBuffer.empty());
     return expanded;
@@ -157,8 +157,8 @@ public final class HashValue implements CollectionValue {
   }
 
   private static void show(byte[] entry, FieldVisitor visitor) {
-    int memberTo = Entry.memberTo(entry);
-    visitor.visit(entry, Entry.memberFrom(entry), memberTo, entry, memberTo, entry.length);
+    int memberTo = ExpandedElement.memberTo(entry);
+    visitor.visit(entry, ExpandedElement.memberFrom(entry), memberTo, entry, memberTo, entry.length);
   }
 
   /// Shows one field, each equally likely; none if the hash is empty.

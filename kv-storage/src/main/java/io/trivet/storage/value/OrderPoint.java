@@ -50,7 +50,7 @@ final class OrderPoint {
 
   /// Just behind the element of this score and the member of `entry`.
   static OrderPoint behind(double score, byte[] entry) {
-    return behind(score, entry, Entry.memberFrom(entry), Entry.memberTo(entry));
+    return behind(score, entry, ExpandedElement.memberFrom(entry), ExpandedElement.memberTo(entry));
   }
 
   /// Just before the first element of a range.
@@ -93,7 +93,7 @@ final class OrderPoint {
 
   /// Whether the element of this score and entry is before the point.
   boolean isAfter(double otherScore, byte[] entry) {
-    return isAfter(otherScore, entry, Entry.memberFrom(entry), Entry.memberTo(entry));
+    return isAfter(otherScore, entry, ExpandedElement.memberFrom(entry), ExpandedElement.memberTo(entry));
   }
 
   /// Whether the element of this score and member is before the point.

@@ -40,14 +40,14 @@ public final class RowsDecoder {
     if (value.length != expectedBytes) {
       throw new CorruptValueException(type + " row with value of " + value.length + " bytes");
     }
-    byte[] entry = Entry.create(row, 0, row.length, value, 0, value.length);
-    Entry.mark(entry, false, true);
+    byte[] entry = ExpandedElement.create(row, 0, row.length, value, 0, value.length);
+    ExpandedElement.mark(entry, false, true);
     table.insertNew(entry);
     return entry;
   }
 
   private void addScore(byte[] row, byte[] value) {
-    if (Double.isNaN(Entry.score(addEntry(row, value, Entry.SCORE_BYTES)))) {
+    if (Double.isNaN(ExpandedElement.score(addEntry(row, value, ExpandedElement.SCORE_BYTES)))) {
       throw new CorruptValueException("score is NaN");
     }
   }

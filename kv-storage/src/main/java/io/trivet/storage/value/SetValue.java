@@ -143,13 +143,13 @@ public final class SetValue implements CollectionValue {
     if (table.find(member) != null) {
       return false;
     }
-    table.insert(member.hashCode(), Entry.create(member.array(), 0, member.length(), 0));
+    table.insert(member.hashCode(), ExpandedElement.create(member.array(), 0, member.length(), 0));
     return true;
   }
 
   private EntryTable expanded() {
     EntryTable table = new EntryTable();
-    forEach((array, from, to) -> table.insertNew(Entry.create(array, from, to, 0)));
+    forEach((array, from, to) -> table.insertNew(ExpandedElement.create(array, from, to, 0)));
     return table;
   }
 
@@ -174,7 +174,7 @@ public final class SetValue implements CollectionValue {
   }
 
   private static void show(byte[] entry, BytesVisitor visitor) {
-    visitor.visit(entry, Entry.memberFrom(entry), Entry.memberTo(entry));
+    visitor.visit(entry, ExpandedElement.memberFrom(entry), ExpandedElement.memberTo(entry));
   }
 
   /// A member, each equally likely; null if the set is empty.
@@ -183,7 +183,7 @@ public final class SetValue implements CollectionValue {
       return null;
     }
     if (form instanceof EntryTable table) {
-      return Bytes.of(Entry.member(table.random(random)));
+      return Bytes.of(ExpandedElement.member(table.random(random)));
     }
     Bytes[] member = {Bytes.EMPTY};
     sample(random, 1, (array, from, to) -> member[0] = Bytes.copyOf(array, from, to));

@@ -21,15 +21,15 @@ public final class ZSetValue implements CollectionValue {
   /// The two structures of an expanded sorted set; they hold the same entries.
   private record Expanded(EntryTable table, ScoreTree tree) {
     void insert(Bytes member, double score) {
-      byte[] entry = Entry.create(member.array(), 0, member.length(), Entry.SCORE_BYTES);
-      Entry.setScore(entry, score);
+      byte[] entry = ExpandedElement.create(member.array(), 0, member.length(), ExpandedElement.SCORE_BYTES);
+      ExpandedElement.setScore(entry, score);
       table.insert(member.hashCode(), entry);
       tree.insert(score, entry);
     }
 
     void move(Bytes member, byte[] entry, double score) {
-      tree.remove(Entry.score(entry), entry);
-      Entry.setScore(entry, score);
+      tree.remove(ExpandedElement.score(entry), entry);
+      ExpandedElement.setScore(entry, score);
       tree.insert(score, entry);
       table.changed(member.hashCode(), entry);
     }
@@ -55,7 +55,7 @@ public final class ZSetValue implements CollectionValue {
   /// An expanded sorted set of the entries read from its rows.
   static ZSetValue ofStoredEntries(EntryTable table) {
     ScoreTree tree = new ScoreTree();
-    table.forEach(entry -> tree.insert(Entry.score(entry), entry));
+    table.forEach(entry -> tree.insert(ExpandedElement.score(entry), entry));
     return new ZSetValue(new PackedScores(PackedBuffer.empty()), new Expanded(table, tree));
   }
 
@@ -93,7 +93,7 @@ public final class ZSetValue implements CollectionValue {
       return packed.scoreOr(member, absent);
     }
     byte[] entry = expanded.table.find(member);
-    return entry == null ? absent : Entry.score(entry);
+    return entry == null ? absent : ExpandedElement.score(entry);
   }
 
   /// Whether this is a member.
@@ -119,7 +119,7 @@ public final class ZSetValue implements CollectionValue {
       expanded.insert(member, score);
       return PutOutcome.ADDED;
     }
-    if (Entry.score(entry) == score) {
+    if (ExpandedElement.score(entry) == score) {
       return PutOutcome.SAME;
     }
     expanded.move(member, entry, score);
@@ -139,8 +139,8 @@ public final class ZSetValue implements CollectionValue {
         0,
         packed.buffer().count(),
         (array, from, to, score) -> {
-          byte[] entry = Entry.create(array, from, to, Entry.SCORE_BYTES);
-          Entry.setScore(entry, score);
+          byte[] entry = ExpandedElement.create(array, from, to, ExpandedElement.SCORE_BYTES);
+          ExpandedElement.setScore(entry, score);
           table.insertNew(entry);
           tree.insert(score, entry);
         });
@@ -157,7 +157,7 @@ public final class ZSetValue implements CollectionValue {
     if (entry == null) {
       return false;
     }
-    expanded.tree.remove(Entry.score(entry), entry);
+    expanded.tree.remove(ExpandedElement.score(entry), entry);
     return true;
   }
 
@@ -169,7 +169,7 @@ public final class ZSetValue implements CollectionValue {
     byte[] entry = expanded.table.find(member);
     return entry == null
         ? -1
-        : expanded.tree.rankOf(OrderPoint.behind(Entry.score(entry), entry)) - 1;
+        : expanded.tree.rankOf(OrderPoint.behind(ExpandedElement.score(entry), entry)) - 1;
   }
 
   /// The number of elements behind a member, or -1 if it is not there.
@@ -241,7 +241,7 @@ public final class ZSetValue implements CollectionValue {
   }
 
   private static void show(byte[] entry, double score, ScoredVisitor visitor) {
-    visitor.visit(entry, Entry.memberFrom(entry), Entry.memberTo(entry), score);
+    visitor.visit(entry, ExpandedElement.memberFrom(entry), ExpandedElement.memberTo(entry), score);
   }
 
   /// Shows the elements of the ranks `[from, to)` in ascending order and removes them.
@@ -257,7 +257,7 @@ public final class ZSetValue implements CollectionValue {
     expanded.tree.forEach(from, to, (entry, _) -> entries.add(entry));
     for (byte[] entry : entries) {
       expanded.table.remove(entry);
-      expanded.tree.remove(Entry.score(entry), entry);
+      expanded.tree.remove(ExpandedElement.score(entry), entry);
     }
   }
 
@@ -267,7 +267,7 @@ public final class ZSetValue implements CollectionValue {
       packed.sample(random, 1, visitor);
     } else if (size() > 0) {
       byte[] entry = expanded.table.random(random);
-      show(entry, Entry.score(entry), visitor);
+      show(entry, ExpandedElement.score(entry), visitor);
     }
   }
 
@@ -277,7 +277,7 @@ public final class ZSetValue implements CollectionValue {
     if (expanded == null) {
       packed.sample(random, picks, visitor);
     } else {
-      expanded.table.sample(random, picks, entry -> show(entry, Entry.score(entry), visitor));
+      expanded.table.sample(random, picks, entry -> show(entry, ExpandedElement.score(entry), visitor));
     }
   }
 
@@ -290,7 +290,7 @@ public final class ZSetValue implements CollectionValue {
       packed.forEach(0, packed.buffer().count(), visitor);
       return 0;
     }
-    return expanded.table.scan(cursor, count, entry -> show(entry, Entry.score(entry), visitor));
+    return expanded.table.scan(cursor, count, entry -> show(entry, ExpandedElement.score(entry), visitor));
   }
 
   @Override
@@ -321,8 +321,8 @@ public final class ZSetValue implements CollectionValue {
         size(),
         (entry, score) -> {
           byte[] copied = entry.clone();
-          Entry.mark(copied, true, false);
-          table.insert(Entry.hash(copied), copied);
+          ExpandedElement.mark(copied, true, false);
+          table.insert(ExpandedElement.hash(copied), copied);
           tree.insert(score, copied);
         });
     return new ZSetValue(new PackedScores(PackedBuffer.empty()), new Expanded(table, tree));

@@ -30,12 +30,12 @@ final class EntryTableTest {
     Set<Bytes> shown = new HashSet<>();
     long cursor = 0;
     do {
-      cursor = table.scan(cursor, 5, entry -> shown.add(Bytes.of(Entry.member(entry))));
+      cursor = table.scan(cursor, 5, entry -> shown.add(Bytes.of(ExpandedElement.member(entry))));
     } while (cursor != 0);
     assertThat(shown).hasSize(ENTRIES);
     Random random = new Random(1);
     for (int pick = 0; pick < 1000; pick++) {
-      assertThat(shown).contains(Bytes.of(Entry.member(table.random(random))));
+      assertThat(shown).contains(Bytes.of(ExpandedElement.member(table.random(random))));
     }
     for (int number = 0; number < ENTRIES; number++) {
       byte[] member = member(number);
@@ -54,7 +54,7 @@ final class EntryTableTest {
     Random random = new Random(1);
     Set<Bytes> picked = new HashSet<>();
     for (int pick = 0; pick < 20_000; pick++) {
-      picked.add(Bytes.of(Entry.member(table.random(random))));
+      picked.add(Bytes.of(ExpandedElement.member(table.random(random))));
     }
     assertThat(picked).hasSizeGreaterThan(17_500);
   }
@@ -71,7 +71,7 @@ final class EntryTableTest {
 
   private static byte[] entry(int number) {
     byte[] member = member(number);
-    return Entry.create(member, 0, member.length, 0);
+    return ExpandedElement.create(member, 0, member.length, 0);
   }
 
   private static byte[] member(int number) {

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 /// its last byte when its last reply is here.
 ///
 /// Threads: its event loop.
-final class LoadConnection extends ChannelInboundHandlerAdapter implements ReplyScanner.Errors {
+final class LoadConnection extends ChannelInboundHandlerAdapter implements ReplyCounter.Errors {
   private final LoadLoop loop;
   private final byte[] greeting;
   private final CompletableFuture<Void> greeted = new CompletableFuture<>();
-  private final ReplyScanner scanner = new ReplyScanner(this);
+  private final ReplyCounter scanner = new ReplyCounter(this);
   private int greetingsAwaited;
   private @Nullable ByteBuf sendBuffer;
   private @Nullable ChannelHandlerContext context;

@@ -55,7 +55,7 @@ public final class LoadGenerator implements AutoCloseable {
   /// Opens connections to a server, spread evenly over the loops, and greets it on each.
   ///
   /// @throws IOException if a connection is refused, or the greeting on it
-  public ServerLoad connect(ServerAddress address, int connections, Greeting greeting)
+  public ServerLoad connect(ServerAddress address, int connections, Preamble greeting)
       throws IOException, InterruptedException {
     byte[] hello = greeting.encode();
     List<LoadConnection> opened = new ArrayList<>();

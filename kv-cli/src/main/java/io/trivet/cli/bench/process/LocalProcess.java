@@ -36,12 +36,12 @@ public record LocalProcess(Path folder) {
   /// The process behind an address, or null if it is not on this machine or cannot be told. A
   /// server in a container names an id that means another process here; its processor time then
   /// differs from what the server said just now.
-  public static @Nullable LocalProcess find(ServerAddress address, ServerFacts facts) {
+  public static @Nullable LocalProcess find(ServerAddress address, InfoFields facts) {
     return isLocal(address) ? find(facts, PROC) : null;
   }
 
   /// The process of a server in a given place of the file system.
-  static @Nullable LocalProcess find(ServerFacts facts, Path proc) {
+  static @Nullable LocalProcess find(InfoFields facts, Path proc) {
     if (facts.processId() == 0) {
       return null;
     }
@@ -66,7 +66,7 @@ public record LocalProcess(Path folder) {
     }
   }
 
-  private boolean agreesWith(ServerFacts facts) {
+  private boolean agreesWith(InfoFields facts) {
     try {
       return facts.cpuNs() < 0 || Math.abs(cpuNs() - facts.cpuNs()) < SAME_PROCESS_NS;
     } catch (IOException _) {

@@ -154,7 +154,7 @@ final class BatchDriverTest {
     LoopRecorder ofTwo = new LoopRecorder(2);
     ofTwo.open(0);
     BatchDriver driver = new BatchDriver(phase, streams.getFirst(), Integer.MAX_VALUE, null, ofTwo);
-    ReplyScanner scanner = new ReplyScanner((_, _) -> {});
+    ReplyCounter scanner = new ReplyCounter((_, _) -> {});
     byte[] replies = "$5\r\nvalue\r\n".repeat(PIPELINE).getBytes(UTF_8);
 
     long warmBytes = allocatedBy(driver, scanner, replies);
@@ -162,7 +162,7 @@ final class BatchDriverTest {
     assertThat(bytes).as("after %d while warming up", warmBytes).isLessThan(10_000);
   }
 
-  private long allocatedBy(BatchDriver driver, ReplyScanner scanner, byte[] replies)
+  private long allocatedBy(BatchDriver driver, ReplyCounter scanner, byte[] replies)
       throws Exception {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long before = threads.getCurrentThreadAllocatedBytes();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 final class ServerLoadTest {
   private static final int CONNECTIONS = 5;
   private static final KeyLayout LAYOUT = new KeyLayout("key:", 16, 1003);
-  private static final Greeting NO_GREETING = new Greeting(null, null, false, 0);
+  private static final Preamble NO_GREETING = new Preamble(null, null, false, 0);
 
   @Test
   void sendsExactlyTheOperationsAskedFor() throws Exception {
@@ -152,7 +152,7 @@ final class ServerLoadTest {
 
   @Test
   void greetsOnEveryConnectionAndTellsARefusal() throws Exception {
-    Greeting greeting = new Greeting("me", "secret", true, 3);
+    Preamble greeting = new Preamble("me", "secret", true, 3);
     Set<List<String>> heard = ConcurrentHashMap.newKeySet();
     Function<List<String>, String> welcome =
         words -> {

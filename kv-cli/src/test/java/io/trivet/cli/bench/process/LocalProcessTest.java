@@ -60,11 +60,11 @@ final class LocalProcessTest {
 
   @Test
   void findsNothingOnAnotherMachine() {
-    ServerFacts facts = new ServerFacts(Map.of("process_id", "1"));
+    InfoFields facts = new InfoFields(Map.of("process_id", "1"));
     assertThat(LocalProcess.find(new ServerAddress("192.0.2.1", 6379), facts)).isNull();
   }
 
   private LocalProcess find(String facts) {
-    return LocalProcess.find(ServerFacts.parse(facts), proc);
+    return LocalProcess.find(InfoFields.parse(facts), proc);
   }
 }

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Locale;
 
 /// CLUSTER. In a cluster [ClusterTopology] answers most of it; a group without one says what
-/// [ClusterView] has; a single node refuses all. What would change nodes or slots is refused: that
+/// [GroupTopology] has; a single node refuses all. What would change nodes or slots is refused: that
 /// is the map's affair.
 final class Cluster {
   private static final BytesArg NODE_ID = bytes("node-id");
@@ -80,7 +80,7 @@ final class Cluster {
                   .handler(Cluster::help),
               subcommand("INFO", "3.0.0")
                   .summary("Tells whether all slots are served.")
-                  .handler(inGroupToo(ClusterTopology::info, ClusterView::info)),
+                  .handler(inGroupToo(ClusterTopology::info, GroupTopology::info)),
               subcommand("KEYSLOT", "3.0.0")
                   .summary("Tells which slot a key is in.")
                   .arguments(SlotKeys.KEY)
@@ -95,7 +95,7 @@ final class Cluster {
               changing("MEET", "3.0.0", "ip", "port", "..."),
               subcommand("MYID", "3.0.0")
                   .summary("Tells the identity of this member.")
-                  .handler(inGroupToo(ClusterTopology::myId, ClusterView::myId)),
+                  .handler(inGroupToo(ClusterTopology::myId, GroupTopology::myId)),
               subcommand("MYSHARDID", "7.2.0")
                   .summary("Tells the identity of this member's shard.")
                   .handler(ClusterTopology::myShardId),
@@ -120,7 +120,7 @@ final class Cluster {
               subcommand("SLOTS", "3.0.0")
                   .summary("Tells which members have which slots, the primary first.")
                   .flags(CommandFlag.LOADING)
-                  .handler(inGroupToo(ClusterTopology::slots, ClusterView::slots)))
+                  .handler(inGroupToo(ClusterTopology::slots, GroupTopology::slots)))
           .container();
 
   private Cluster() {}

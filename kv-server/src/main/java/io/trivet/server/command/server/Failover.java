@@ -67,11 +67,11 @@ final class Failover {
     if (!isForcedHere(server)) {
       return handOver(server);
     }
-    ForceControl control = ForcedFailover.control(server);
+    ForceControl control = FailoverForce.control(server);
     if (acceptedEpoch < 0) {
-      return ForcedFailover.report(control.expectedLoss());
+      return FailoverForce.report(control.expectedLoss());
     }
-    ForcedFailover.force(control, acceptedEpoch, acceptedSequence, answer);
+    FailoverForce.force(control, acceptedEpoch, acceptedSequence, answer);
     return null;
   }
 
@@ -83,7 +83,7 @@ final class Failover {
     if (acceptedEpoch >= 0) {
       throw new CommandError(ErrorText.FORCE_NOT_IN_MULTI);
     }
-    return ForcedFailover.report(ForcedFailover.control(server).expectedLoss());
+    return FailoverForce.report(FailoverForce.control(server).expectedLoss());
   }
 
   /// Whether it asks for a failover to this node: a primary has nobody to take over from.

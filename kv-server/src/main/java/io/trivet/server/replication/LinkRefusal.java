@@ -1,7 +1,7 @@
 package io.trivet.server.replication;
 
 /// Why a node opens no session. The number is on the wire: never change, never reuse.
-public enum Refusal {
+public enum LinkRefusal {
   /// It is not the primary, or not any more.
   NOT_PRIMARY(1),
   /// It is primary in another epoch than the standby means.
@@ -17,7 +17,7 @@ public enum Refusal {
 
   private final int number;
 
-  Refusal(int number) {
+  LinkRefusal(int number) {
     this.number = number;
   }
 

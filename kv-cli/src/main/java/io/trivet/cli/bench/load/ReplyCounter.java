@@ -9,7 +9,7 @@ import java.util.Arrays;
 /// pushes are passed over.
 ///
 /// Threads: one.
-final class ReplyScanner {
+final class ReplyCounter {
   private static final int MAX_ERROR_BYTES = 200;
   private static final int INITIAL_DEPTH = 8;
   private static final int MAX_DEPTH = 512;
@@ -43,7 +43,7 @@ final class ReplyScanner {
   private int replies;
   private int nulls;
 
-  ReplyScanner(Errors errors) {
+  ReplyCounter(Errors errors) {
     this.errors = errors;
   }
 

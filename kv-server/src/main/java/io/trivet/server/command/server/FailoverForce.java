@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// FAILOVER FORCE as an operator reads it: the report before, and what came of it.
-final class ForcedFailover {
+final class FailoverForce {
 
-  private ForcedFailover() {}
+  private FailoverForce() {}
 
   /// What this node is forced by.
   ///

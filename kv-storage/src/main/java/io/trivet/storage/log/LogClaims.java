@@ -11,7 +11,7 @@ import java.util.Arrays;
 /// not. This class finds that byte without marking the ring, so the ring is never zeroed.
 ///
 /// Threads: any.
-final class Publication {
+final class LogClaims {
 
   /*
    * Idea. Every producer owns a cell. Before it claims, it stores a lower bound of its claim there;
@@ -49,7 +49,7 @@ final class Publication {
   private final long[] tail = new long[2 * PAD + 1];
   private volatile Cell[] cells = {};
 
-  Publication(long start) {
+  LogClaims(long start) {
     LONGS.setVolatile(tail, PAD, start);
   }
 

@@ -13,10 +13,10 @@ import java.util.List;
 
 /// What CLUSTER says of a group: it has all slots, its primary serves them, and its standby can be
 /// read after READONLY. So a client that follows redirects finds its way. A single node refuses.
-final class ClusterView {
+final class GroupTopology {
   private static final int LAST_SLOT = 16_383;
 
-  private ClusterView() {}
+  private GroupTopology() {}
 
   /// CLUSTER INFO.
   static Reply info(Call call, ServerAccess server) {

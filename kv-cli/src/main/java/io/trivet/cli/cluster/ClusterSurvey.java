@@ -1,6 +1,6 @@
 package io.trivet.cli.cluster;
 
-import io.trivet.cli.group.GroupView;
+import io.trivet.cli.group.GroupSurvey;
 import io.trivet.cli.group.MemberView;
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.Columns;
@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param nodes on their own ports, in the order of the map
 /// @param shards in the order of the map
-record ClusterView(ClusterMap map, List<NodeInfo> nodes, List<ShardView> shards) {
+record ClusterSurvey(ClusterMap map, List<NodeInfo> nodes, List<ShardView> shards) {
   private static final String NO_MAP =
       " has lost its data: give the kv cluster create that made the cluster again";
 
-  ClusterView {
+  ClusterSurvey {
     nodes = List.copyOf(nodes);
     shards = List.copyOf(shards);
   }
@@ -36,13 +36,13 @@ record ClusterView(ClusterMap map, List<NodeInfo> nodes, List<ShardView> shards)
   ///
   /// @param ports of the nodes, in the order of the map
   /// @param login how the tools log in to each
-  static ClusterView of(ClusterMap map, List<ClientPort> ports, Function<NodeId, Login> login) {
-    List<NodeInfo> nodes = SideBySide.ask(ports, ClusterView::ask);
+  static ClusterSurvey of(ClusterMap map, List<ClientPort> ports, Function<NodeId, Login> login) {
+    List<NodeInfo> nodes = SideBySide.ask(ports, ClusterSurvey::ask);
     List<ShardView> shards =
         SideBySide.ask(
             map.shards(),
-            shard -> new ShardView(shard, GroupView.of(ShardView.copies(map, shard, login))));
-    return new ClusterView(map, nodes, shards);
+            shard -> new ShardView(shard, GroupSurvey.of(ShardView.copies(map, shard, login))));
+    return new ClusterSurvey(map, nodes, shards);
   }
 
   /// Whether all slots are served, and each shard has its standby in sync.

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-final class GroupViewTest {
+final class GroupSurveyTest {
   private static final GroupMember N1 = member("n1", false, 7001);
   private static final GroupMember N2 = member("n2", false, 7002);
   private static final GroupMember N3 = member("n3", true, 7003);
@@ -23,7 +23,7 @@ final class GroupViewTest {
 
   @Test
   void tableHasALineForEachMember() {
-    GroupView group = new GroupView(List.of(primary("n1,n2"), STANDBY, VOTER));
+    GroupSurvey group = new GroupSurvey(List.of(primary("n1,n2"), STANDBY, VOTER));
     assertThat(group.isWhole()).isTrue();
     assertThat(group.table())
         .isEqualTo(
@@ -38,7 +38,7 @@ final class GroupViewTest {
   @Test
   void groupWithoutItsStandbyIsNotWhole() {
     MemberView down = new MemberView(N2, Map.of(), "connection refused");
-    GroupView group = new GroupView(List.of(primary("n1"), down, VOTER));
+    GroupSurvey group = new GroupSurvey(List.of(primary("n1"), down, VOTER));
     assertThat(group.isWhole()).isFalse();
     assertThat(group.table()).contains("n2      data   down     -      no ");
   }
@@ -47,10 +47,10 @@ final class GroupViewTest {
   void primaryIsThatOfTheNewestEpoch() {
     MemberView old =
         view(N2, Map.of("member_role", "primary", "primary_serves", "1", "epoch", "2"));
-    assertThat(new GroupView(List.of(old, primary("n1,n2"))).primary().member()).isEqualTo(N1);
+    assertThat(new GroupSurvey(List.of(old, primary("n1,n2"))).primary().member()).isEqualTo(N1);
     MemberView waiting =
         view(N2, Map.of("member_role", "primary", "primary_serves", "0", "epoch", "4"));
-    assertThat(new GroupView(List.of(waiting, VOTER)).primary()).isNull();
+    assertThat(new GroupSurvey(List.of(waiting, VOTER)).primary()).isNull();
   }
 
   @Test
@@ -61,7 +61,7 @@ final class GroupViewTest {
             words.getFirst().equals("CONFIG")
                 ? "*2\r\n$12\r\ngroup-member\r\n$%d\r\n%s\r\n".formatted(members.length(), members)
                 : "")) {
-      GroupView group = GroupView.around(new ServerAddress("127.0.0.1", server.port()), Login.NONE);
+      GroupSurvey group = GroupSurvey.around(new ServerAddress("127.0.0.1", server.port()), Login.NONE);
       assertThat(group.members())
           .extracting(view -> view.member().line())
           .containsExactly(
@@ -76,7 +76,7 @@ final class GroupViewTest {
     try (ScriptedServer server =
         new ScriptedServer(words -> "*2\r\n$12\r\ngroup-member\r\n$0\r\n\r\n")) {
       assertThatThrownBy(
-              () -> GroupView.around(new ServerAddress("127.0.0.1", server.port()), Login.NONE))
+              () -> GroupSurvey.around(new ServerAddress("127.0.0.1", server.port()), Login.NONE))
           .hasMessageContaining("is a single node");
     }
   }
@@ -85,7 +85,7 @@ final class GroupViewTest {
   void memberThatWantsAPasswordSaysHowItIsGiven() throws IOException {
     try (ScriptedServer server = new ScriptedServer(_ -> "-NOAUTH Authentication required.\r\n")) {
       ServerAddress address = new ServerAddress("127.0.0.1", server.port());
-      assertThatThrownBy(() -> GroupView.around(address, Login.NONE))
+      assertThatThrownBy(() -> GroupSurvey.around(address, Login.NONE))
           .hasMessage(address + ": " + Login.MISSING);
     }
   }

@@ -17,7 +17,7 @@ import picocli.CommandLine.ExitCode;
 ///
 /// @param before the group, when it was asked
 /// @param member that is to be primary
-record ForcedFailover(GroupView before, GroupMember member, PrintWriter out) {
+record ForceDialogue(GroupSurvey before, GroupMember member, PrintWriter out) {
   /// Longer than the group takes to say that it has no majority.
   private static final int ANSWER_TIMEOUT_MS = 10_000;
 
@@ -53,7 +53,7 @@ record ForcedFailover(GroupView before, GroupMember member, PrintWriter out) {
   private @Nullable MemberView awaitPrimary(int seconds) throws IOException {
     List<GroupMember> members = before.members().stream().map(MemberView::member).toList();
     return Polling.await(
-            () -> GroupView.of(members),
+            () -> GroupSurvey.of(members),
             now -> now.primary() != null && now.primary().member().equals(member),
             TimeUnit.SECONDS.toMillis(seconds))
         .primary();

@@ -3,7 +3,7 @@ package io.trivet.cli.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.cli.group.GroupMember;
-import io.trivet.cli.group.GroupView;
+import io.trivet.cli.group.GroupSurvey;
 import io.trivet.cli.group.MemberView;
 import io.trivet.cli.node.Login;
 import io.trivet.cli.node.NodeInfo;
@@ -16,14 +16,14 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-final class ClusterViewTest {
+final class ClusterSurveyTest {
   private static final ClusterMap MAP = map();
   private static final NodeInfo DOWN = new NodeInfo(Map.of(), "127.0.0.1:7200 does not answer: no");
 
   @Test
   void pictureHasATableOfTheNodesAndOneOfTheShards() {
-    ClusterView view =
-        new ClusterView(
+    ClusterSurvey view =
+        new ClusterSurvey(
             MAP,
             List.of(up(11), up(12), up(13)),
             List.of(shard(0, "n1", "n1,n2"), shard(1, "n2", "n2,n3"), shard(2, "n3", "n1,n3")));
@@ -48,8 +48,8 @@ final class ClusterViewTest {
 
   @Test
   void deadNodeAndWhatItTookWithItAreTold() {
-    ClusterView view =
-        new ClusterView(
+    ClusterSurvey view =
+        new ClusterSurvey(
             MAP,
             List.of(up(11), up(12), DOWN),
             List.of(shard(0, "n1", "n1,n2"), shard(1, "n2", "n2"), shard(2, "", "")));
@@ -69,12 +69,12 @@ final class ClusterViewTest {
       String logEnd = copy.id().equals("n2") ? "1300" : "900";
       copies.add(new MemberView(copy, Map.of("master_repl_offset", logEnd), ""));
     }
-    ShardView both = new ShardView(MAP.shards().getFirst(), new GroupView(copies));
+    ShardView both = new ShardView(MAP.shards().getFirst(), new GroupSurvey(copies));
     assertThat(both.wayOut())
         .startsWith("shard 1: no copy serves.")
         .endsWith("kv group failover 127.0.0.1:7101 --force --to n2");
     copies.set(0, new MemberView(copies.getFirst().member(), Map.of(), "does not answer"));
-    assertThat(new ShardView(MAP.shards().getFirst(), new GroupView(copies)).wayOut()).isEmpty();
+    assertThat(new ShardView(MAP.shards().getFirst(), new GroupSurvey(copies)).wayOut()).isEmpty();
     assertThat(shard(0, "n1", "n1").wayOut()).isEmpty();
   }
 
@@ -102,7 +102,7 @@ final class ClusterViewTest {
                   : Map.of("member_role", "standby"),
               ""));
     }
-    return new ShardView(shard, new GroupView(members));
+    return new ShardView(shard, new GroupSurvey(members));
   }
 
   private static ClusterMap map() {

@@ -14,18 +14,18 @@ import org.jspecify.annotations.Nullable;
 /// What all members of a group say of it, asked at the same time.
 ///
 /// @param members in the order of their directives
-public record GroupView(List<MemberView> members) {
+public record GroupSurvey(List<MemberView> members) {
   private static final int TIMEOUT_MS = 2_000;
 
   /// Asks the members.
-  public static GroupView of(List<GroupMember> members) {
-    return new GroupView(SideBySide.ask(members, MemberView::ask));
+  public static GroupSurvey of(List<GroupMember> members) {
+    return new GroupSurvey(SideBySide.ask(members, MemberView::ask));
   }
 
   /// Asks one member who the members are, and then all of them.
   ///
   /// @throws IOException if it does not answer or is a single node
-  static GroupView around(ServerAddress address, Login login) throws IOException {
+  static GroupSurvey around(ServerAddress address, Login login) throws IOException {
     RespValue reply =
         new ClientPort(address, login).call(TIMEOUT_MS, "CONFIG", "GET", GroupMember.DIRECTIVE);
     if (reply instanceof RespValue.Failure(String message)) {

@@ -16,7 +16,7 @@ import java.util.Arrays;
 ///
 /// Bit 7 of the first byte: the row changed since it was stored. Bit 6: a row of this member is
 /// stored. Bits 0 to 5: the member's length, or 63 if it follows. In memory only, never on disk.
-final class Entry {
+final class ExpandedElement {
   /// Bytes of the payload of a sorted set's entry.
   static final int SCORE_BYTES = Double.BYTES;
 
@@ -26,7 +26,7 @@ final class Entry {
   private static final int STORED = 0x40;
   private static final int LENGTH = 0x3F;
 
-  private Entry() {}
+  private ExpandedElement() {}
 
   /// An entry that is in no store yet, its payload still 0.
   static byte[] create(byte[] array, int from, int to, int payloadBytes) {

@@ -9,10 +9,10 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 
 /// A port of clients, tried as one of them would.
-final class ClientPort {
+final class PortProbe {
   private static final int PATIENCE_MS = 2_000;
 
-  private ClientPort() {}
+  private PortProbe() {}
 
   /// Whether clients are taken there. To be turned away counts: a node that has all the clients it
   /// may have, or wants a password, is there. Waits for some seconds at most.

@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Timeout;
 
 /// What is published is in place, whatever the threads do.
 @Timeout(60)
-class PublicationTest {
+class LogClaimsTest {
 
   private static final int SLOTS = 1 << 21;
 
   @Test
   void everythingBelowThePublishedSequenceIsInPlace() throws InterruptedException {
-    Publication publication = new Publication(0);
+    LogClaims publication = new LogClaims(0);
     byte[] slots = new byte[SLOTS + 64];
     List<Thread> producers = new ArrayList<>();
     AtomicInteger left = new AtomicInteger(2);
@@ -40,9 +40,9 @@ class PublicationTest {
 
   @Test
   void unfinishedClaimHoldsBackWhatFollows() {
-    Publication publication = new Publication(100);
-    Publication.Cell slow = publication.register();
-    Publication.Cell fast = publication.register();
+    LogClaims publication = new LogClaims(100);
+    LogClaims.Cell slow = publication.register();
+    LogClaims.Cell fast = publication.register();
     assertThat(publication.published()).isEqualTo(100);
     assertThat(publication.claim(slow, 10)).isEqualTo(100);
     assertThat(publication.claim(fast, 5)).isEqualTo(110);
@@ -56,8 +56,8 @@ class PublicationTest {
     assertThat(publication.tail()).isEqualTo(120);
   }
 
-  private static void produce(Publication publication, byte[] slots, AtomicInteger left) {
-    Publication.Cell cell = publication.register();
+  private static void produce(LogClaims publication, byte[] slots, AtomicInteger left) {
+    LogClaims.Cell cell = publication.register();
     int start;
     do {
       start = (int) publication.claim(cell, 3);

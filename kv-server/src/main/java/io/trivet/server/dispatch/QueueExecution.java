@@ -22,12 +22,12 @@ import java.util.List;
 /// from the first command to the last (I15).
 ///
 /// Threads: whichever thread holds the transaction.
-final class Exec {
+final class QueueExecution {
 
   private final Shared shared;
   private final Blocking blocking;
 
-  Exec(Shared shared, Blocking blocking) {
+  QueueExecution(Shared shared, Blocking blocking) {
     this.shared = shared;
     this.blocking = blocking;
   }

@@ -17,9 +17,9 @@ import org.slf4j.LoggerFactory;
 /// while its neighbours go on. Each time is a [MemberRun].
 ///
 /// Threads: any; a start, a new beginning and the end exclude each other.
-final class Member implements ServingPart {
+final class HostedMember implements ServingPart {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Member.class);
+  private static final Logger LOG = LoggerFactory.getLogger(HostedMember.class);
   private static final String STOPPING = "the server is stopping";
 
   private final Node node;
@@ -39,7 +39,7 @@ final class Member implements ServingPart {
   private volatile String absence = "the data is being recovered";
 
   /// @param peers null if there is no group
-  Member(Node node, MemberPlan plan, @Nullable PeerSide peers) {
+  HostedMember(Node node, MemberPlan plan, @Nullable PeerSide peers) {
     this.node = node;
     this.plan = plan;
     this.peers = peers;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param password the password, or null to log in as nobody
 /// @param isResp3 whether replies shall come as RESP3
 /// @param db number of the database
-public record Greeting(@Nullable String user, @Nullable String password, boolean isResp3, int db) {
+public record Preamble(@Nullable String user, @Nullable String password, boolean isResp3, int db) {
   /// The commands, each of which the server answers once.
   public List<List<String>> commands() {
     List<List<String>> commands = new ArrayList<>();

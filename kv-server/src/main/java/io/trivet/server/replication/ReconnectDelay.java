@@ -4,14 +4,14 @@ import java.util.random.RandomGenerator;
 
 /// How long to wait before the next attempt to connect: 20 ms at first, twice as long each time, at
 /// most 500 ms; of that at random between a half and all, so that nodes do not march in step.
-final class Backoff {
+final class ReconnectDelay {
   static final int FIRST_MS = 20;
   static final int MOST_MS = 500;
 
   private final RandomGenerator random;
   private int nextMs = FIRST_MS;
 
-  Backoff(RandomGenerator random) {
+  ReconnectDelay(RandomGenerator random) {
     this.random = random;
   }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class ReplyScannerTest {
+final class ReplyCounterTest {
   private static final String ALL =
       "+OK\r\n"
           + "$5\r\na\r\nbc\r\n"
@@ -39,8 +39,8 @@ final class ReplyScannerTest {
   private final List<String> errors = new ArrayList<>();
   private int before;
 
-  private final ReplyScanner scanner =
-      new ReplyScanner((replies, message) -> errors.add(before + replies + " " + message));
+  private final ReplyCounter scanner =
+      new ReplyCounter((replies, message) -> errors.add(before + replies + " " + message));
 
   @ParameterizedTest
   @CsvSource(
