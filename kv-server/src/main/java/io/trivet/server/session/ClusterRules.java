@@ -180,8 +180,6 @@ final class ClusterRules {
     if (word < 0 || request.int64(word) == 0) {
       return null;
     }
-    return spec.name().equals("copy")
-        ? new CommandError(ErrorText.COPY_TO_DATABASE)
-        : new CommandError(ErrorText.NOT_IN_CLUSTER, spec.name().toUpperCase(Locale.ROOT));
+    return new CommandError(ErrorText.NOT_IN_CLUSTER, spec.name().toUpperCase(Locale.ROOT));
   }
 }
