@@ -1,5 +1,6 @@
 package io.trivet.it.benchmark;
 
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.checkpoint.CheckpointOptions;
 import io.trivet.storage.checkpoint.CheckpointReport;
 import io.trivet.storage.keyspace.ColdKey;
@@ -119,7 +120,7 @@ public final class CheckpointBenchmark {
   private void collection() throws IOException {
     Bytes key = Bytes.utf8("hash");
     begin(key);
-    HashEditor hash = txn.editHash(key);
+    HashEditor hash = txn.edit(CollectionType.HASH, key);
     for (int i = 0; i < keys / 10; i++) {
       hash.put(Bytes.utf8("field:" + i), Bytes.utf8("value"));
     }
@@ -129,7 +130,7 @@ public final class CheckpointBenchmark {
     checkpoint("checkpoint of a hash, " + keys / 10 + " fields");
     begin(key);
     for (int i = 0; i < 100; i++) {
-      txn.editHash(key).put(Bytes.utf8("field:" + i * 7), Bytes.utf8("other"));
+      txn.edit(CollectionType.HASH, key).put(Bytes.utf8("field:" + i * 7), Bytes.utf8("other"));
     }
     txn.commit();
     txn.unlock();

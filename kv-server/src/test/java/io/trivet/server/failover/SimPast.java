@@ -1,5 +1,6 @@
 package io.trivet.server.failover;
 
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.member.SimStorage;
@@ -39,7 +40,7 @@ final class SimPast {
     SimRequest request = new SimRequest(key, group.nextNumber(), Set.of());
     txn.begin(0, machine.wallMs());
     txn.lock(Slot.of(key.array()));
-    txn.editList(key).pushLast(Bytes.utf8(Long.toString(request.element)));
+    txn.edit(CollectionType.LIST, key).pushLast(Bytes.utf8(Long.toString(request.element)));
     txn.commit();
     txn.unlock();
     group.watch.past(request);

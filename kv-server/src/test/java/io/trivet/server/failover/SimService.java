@@ -1,5 +1,6 @@
 package io.trivet.server.failover;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.raft.agent.SimWorld.MS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -130,12 +131,12 @@ final class SimService implements GroupClients {
   private List<Long> run(SimRequest request) throws IOException {
     if (!request.isWrite()) {
       List<Long> elements = new ArrayList<>();
-      with(0, request.key, true, () -> read(txn.list(request.key), elements));
+      with(0, request.key, true, () -> read(txn.view(CollectionType.LIST, request.key), elements));
       return elements;
     }
     changeAside(new SplittableRandom(request.element));
     Bytes element = Bytes.utf8(Long.toString(request.element));
-    with(0, request.key, false, () -> txn.editList(request.key).pushLast(element));
+    with(0, request.key, false, () -> txn.edit(CollectionType.LIST, request.key).pushLast(element));
     return List.of();
   }
 
@@ -165,7 +166,7 @@ final class SimService implements GroupClients {
     if (txn.type(key) != ValueType.SET) {
       txn.remove(key);
     }
-    SetEditor set = txn.editSet(key);
+    SetEditor set = txn.edit(CollectionType.SET, key);
     for (int i = random.nextInt(30); i >= 0; i--) {
       set.add(Bytes.utf8("member" + random.nextInt(1000)));
     }

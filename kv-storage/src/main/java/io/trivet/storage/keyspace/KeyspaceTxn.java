@@ -426,22 +426,14 @@ public final class KeyspaceTxn implements AutoCloseable {
     changes().putRange(entry(key), offset, value);
   }
 
-  // Collections: read
+  // Collections
 
-  public @Nullable HashValue hash(Bytes key) {
-    return (HashValue) collection(key, ValueType.HASH);
-  }
-
-  public @Nullable ListValue list(Bytes key) {
-    return (ListValue) collection(key, ValueType.LIST);
-  }
-
-  public @Nullable SetValue set(Bytes key) {
-    return (SetValue) collection(key, ValueType.SET);
-  }
-
-  public @Nullable ZSetValue zset(Bytes key) {
-    return (ZSetValue) collection(key, ValueType.ZSET);
+  /// The collection at a key, or null if the key is absent. It must not be changed.
+  ///
+  /// @throws WrongTypeException if the key holds something else
+  public <V extends CollectionValue> @Nullable V view(CollectionType<V, ?> type, Bytes key) {
+    Entry entry = whole(key);
+    return read(entry) ? type.valueOf(entry) : null;
   }
 
   /// The collection at a key, of any type, or null if the key is absent or holds a string. It must
@@ -452,22 +444,11 @@ public final class KeyspaceTxn implements AutoCloseable {
     return type == null || type == ValueType.STRING ? null : entry.value(type);
   }
 
-  // Collections: change. An absent key is an empty collection; an emptied one is deleted.
-
-  public HashEditor editHash(Bytes key) {
-    return new HashEditor(this, edited(key));
-  }
-
-  public ListEditor editList(Bytes key) {
-    return new ListEditor(this, edited(key));
-  }
-
-  public SetEditor editSet(Bytes key) {
-    return new SetEditor(this, edited(key));
-  }
-
-  public ZSetEditor editZSet(Bytes key) {
-    return new ZSetEditor(this, edited(key));
+  /// What changes the collection at a key. An absent key is an empty one; an emptied one is deleted.
+  ///
+  /// @throws WrongTypeException if the key holds something else
+  public <E> E edit(CollectionType<?, E> type, Bytes key) {
+    return type.editorOf(this, edited(key));
   }
 
   /// The key holds this collection from now on, whatever it held. The caller gives the value away.
@@ -777,11 +758,6 @@ public final class KeyspaceTxn implements AutoCloseable {
     }
     misses++;
     return false;
-  }
-
-  private @Nullable CollectionValue collection(Bytes key, ValueType type) {
-    Entry entry = whole(key);
-    return read(entry) ? entry.value(type) : null;
   }
 
   private Entry current() {

@@ -1,5 +1,6 @@
 package io.trivet.storage.checkpoint;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -256,7 +257,7 @@ class CheckpointerTest {
           "h",
           txn -> {
             for (int i = 0; i < 300; i++) {
-              txn.editHash(Bytes.utf8("h")).put(Bytes.utf8("f" + i), Bytes.utf8("v"));
+              txn.edit(CollectionType.HASH, Bytes.utf8("h")).put(Bytes.utf8("f" + i), Bytes.utf8("v"));
             }
           });
       node.set("a", "1");

@@ -1,5 +1,6 @@
 package io.trivet.storage.checkpoint;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.keyspace.CheckpointSource;
@@ -57,8 +58,8 @@ class CollectionPartsTest {
                   n.change(
                       KEY.toString(),
                       txn -> {
-                        txn.editHash(KEY).remove(field(batch.rows().count() % FIELDS));
-                        txn.editHash(KEY).put(field(FIELDS + batch.rows().count()), KEY);
+                        txn.edit(CollectionType.HASH, KEY).remove(field(batch.rows().count() % FIELDS));
+                        txn.edit(CollectionType.HASH, KEY).put(field(FIELDS + batch.rows().count()), KEY);
                       }));
       assertThat(drains).isGreaterThan(7);
       assertThat(loadedAfresh(node)).isEqualTo(FIELDS);
@@ -178,7 +179,7 @@ class CollectionPartsTest {
           KEY.toString(),
           txn -> {
             for (int i = 0; i < fields; i++) {
-              txn.editHash(KEY).put(field(i), value);
+              txn.edit(CollectionType.HASH, KEY).put(field(i), value);
             }
           });
       int[] taken = {0};
@@ -243,7 +244,7 @@ class CollectionPartsTest {
     node.change(
         KEY.toString(),
         txn -> {
-          HashValue hash = txn.hash(KEY);
+          HashValue hash = txn.view(CollectionType.HASH, KEY);
           size[0] = hash == null ? 0 : hash.size();
         });
     return size[0];
@@ -258,7 +259,7 @@ class CollectionPartsTest {
         key.toString(),
         txn -> {
           for (int i = 0; i < fields; i++) {
-            txn.editHash(key).put(field(i), Bytes.utf8("value " + txn.random().nextInt()));
+            txn.edit(CollectionType.HASH, key).put(field(i), Bytes.utf8("value " + txn.random().nextInt()));
           }
         });
   }

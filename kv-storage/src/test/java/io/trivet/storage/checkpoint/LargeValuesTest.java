@@ -1,5 +1,6 @@
 package io.trivet.storage.checkpoint;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.keyspace.ListEditor;
@@ -77,7 +78,7 @@ class LargeValuesTest {
       node.change(
           "list",
           txn -> {
-            ListEditor list = txn.editList(key);
+            ListEditor list = txn.edit(CollectionType.LIST, key);
             for (int i = 0; i < 3000; i++) {
               list.pushLast(Bytes.utf8("a longer element " + i));
             }
@@ -87,7 +88,7 @@ class LargeValuesTest {
       assertThat(node.rows(StoreKey.SPILLED)).isZero();
       assertThat(node.store.largestBatch()).isLessThan(20_000);
       node.evictAll();
-      node.change("list", txn -> assertThat(txn.list(key).size()).isEqualTo(3000));
+      node.change("list", txn -> assertThat(txn.view(CollectionType.LIST, key).size()).isEqualTo(3000));
     }
   }
 

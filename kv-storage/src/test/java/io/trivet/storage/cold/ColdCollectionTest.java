@@ -1,5 +1,6 @@
 package io.trivet.storage.cold;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -54,12 +55,12 @@ class ColdCollectionTest {
       node.checkpoint();
       assertThat(node.recovery.keyspace().heapBytes()).as("elements in memory").isZero();
       assertThat(node.rows(StoreKey.ROW)).isEqualTo(FIELDS);
-      node.change("hash", txn -> assertThat(txn.hash(KEY).size()).isEqualTo(FIELDS));
+      node.change("hash", txn -> assertThat(txn.view(CollectionType.HASH, KEY).size()).isEqualTo(FIELDS));
       node.change("hash", txn -> assertThat(txn.expiresAtMs(KEY)).isEqualTo(expiresAtMs));
-      node.change("hash", txn -> txn.editHash(KEY).put(Bytes.utf8("f0"), Bytes.utf8("new")));
+      node.change("hash", txn -> txn.edit(CollectionType.HASH, KEY).put(Bytes.utf8("f0"), Bytes.utf8("new")));
       node.checkpoint();
       node.evictAll();
-      node.change("hash", txn -> assertThat(txn.hash(KEY).size()).isEqualTo(FIELDS));
+      node.change("hash", txn -> assertThat(txn.view(CollectionType.HASH, KEY).size()).isEqualTo(FIELDS));
       TableAudit.check(node.recovery.keyspace());
     }
   }
@@ -122,7 +123,7 @@ class ColdCollectionTest {
           });
       new StoredEntries(node.store, node.residence, others).load(List.of(named(node)), 0);
       assertThat(node.rows(StoreKey.ROW)).isNotEqualTo(FIELDS);
-      node.change("hash", txn -> assertThat(txn.hash(KEY).size()).isEqualTo(FIELDS));
+      node.change("hash", txn -> assertThat(txn.view(CollectionType.HASH, KEY).size()).isEqualTo(FIELDS));
     }
   }
 
@@ -237,8 +238,8 @@ class ColdCollectionTest {
         "hash",
         txn -> {
           for (int i = 0; i < FIELDS / 2; i++) {
-            txn.editHash(KEY).remove(Bytes.utf8("f" + i));
-            txn.editHash(KEY).put(Bytes.utf8("g" + i), Bytes.utf8("value"));
+            txn.edit(CollectionType.HASH, KEY).remove(Bytes.utf8("f" + i));
+            txn.edit(CollectionType.HASH, KEY).put(Bytes.utf8("g" + i), Bytes.utf8("value"));
           }
         });
   }
@@ -253,7 +254,7 @@ class ColdCollectionTest {
         "hash",
         txn -> {
           for (int i = 0; i < FIELDS; i++) {
-            txn.editHash(KEY).put(Bytes.utf8("f" + i), Bytes.utf8("value"));
+            txn.edit(CollectionType.HASH, KEY).put(Bytes.utf8("f" + i), Bytes.utf8("value"));
           }
         });
     node.checkpoint();

@@ -1,5 +1,6 @@
 package io.trivet.storage.digest;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -209,10 +210,10 @@ final class SlotDigesterTest {
               Bytes element = Bytes.utf8(Integer.toString(j));
               switch (number % 5) {
                 case 0 -> txn.putString(key, value, number % 2 == 0 ? 0 : 2_000_000_000_000L);
-                case 1 -> txn.editList(key).pushLast(element);
-                case 2 -> txn.editSet(key).add(element);
-                case 3 -> txn.editHash(key).put(element, value);
-                default -> txn.editZSet(key).put(element, j / 3.0);
+                case 1 -> txn.edit(CollectionType.LIST, key).pushLast(element);
+                case 2 -> txn.edit(CollectionType.SET, key).add(element);
+                case 3 -> txn.edit(CollectionType.HASH, key).put(element, value);
+                default -> txn.edit(CollectionType.ZSET, key).put(element, j / 3.0);
               }
             }
           });

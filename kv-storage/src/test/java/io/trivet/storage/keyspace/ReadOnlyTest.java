@@ -43,10 +43,10 @@ class ReadOnlyTest {
   @Test
   void anExpiredCollectionIsAbsent() throws IOException {
     try (SimCheckpoint node = new SimCheckpoint()) {
-      node.change("k", txn -> txn.editHash(KEY).put(KEY, VALUE));
+      node.change("k", txn -> txn.edit(CollectionType.HASH, KEY).put(KEY, VALUE));
       node.change("k", txn -> txn.expireAt(KEY, node.clock.wallMs() + 500));
       node.clock.advanceMs(500);
-      assertThat(read(node, txn -> txn.hash(KEY))).isNull();
+      assertThat(read(node, txn -> txn.view(CollectionType.HASH, KEY))).isNull();
       assertThat(read(node, txn -> txn.collection(KEY))).isNull();
     }
   }
@@ -79,10 +79,10 @@ class ReadOnlyTest {
               txn -> txn.putRange(KEY, 0, VALUE),
               txn -> txn.remove(KEY),
               txn -> txn.expireAt(KEY, 1),
-              txn -> txn.editHash(KEY),
-              txn -> txn.editList(KEY),
-              txn -> txn.editSet(KEY),
-              txn -> txn.editZSet(KEY),
+              txn -> txn.edit(CollectionType.HASH, KEY),
+              txn -> txn.edit(CollectionType.LIST, KEY),
+              txn -> txn.edit(CollectionType.SET, KEY),
+              txn -> txn.edit(CollectionType.ZSET, KEY),
               txn -> txn.copy(KEY, 1, KEY),
               txn -> txn.move(KEY, 1, KEY));
       for (Consumer<KeyspaceTxn> change : changes) {

@@ -75,7 +75,7 @@ class WholeFrameTest {
   void aKeyStandsOnceForAllItsElements() throws IOException {
     Bytes key = Bytes.of(new byte[5000]);
     attempt(t -> {
-      SetEditor set = t.editSet(key);
+      SetEditor set = t.edit(CollectionType.SET, key);
       for (int i = 0; i < 1000; i++) {
         set.add(Bytes.utf8("" + i));
         set.add(Bytes.utf8("" + i));
@@ -101,7 +101,7 @@ class WholeFrameTest {
     refuse(t -> t.putString(A, Bytes.of(new byte[MAX_FRAME_BYTES])));
     refuse(t -> t.putRange(A, 0, Bytes.of(new byte[MAX_FRAME_BYTES])));
     refuse(t -> t.putCollection(A, list, KeyspaceTxn.NEVER));
-    refuse(t -> t.editHash(Bytes.utf8("c")).put(LONG, LONG));
+    refuse(t -> t.edit(CollectionType.HASH, Bytes.utf8("c")).put(LONG, LONG));
 
     assertThat(log.appendedSequence()).isEqualTo(end);
     attempt(t -> {
@@ -117,21 +117,21 @@ class WholeFrameTest {
   @Test
   void aTransactionThatDoesNotFitLeavesNothingBehind() {
     attempt(t -> t.putString(A, LONG));
-    attempt(t -> t.editZSet(B).put(A, 1));
+    attempt(t -> t.edit(CollectionType.ZSET, B).put(A, 1));
     long end = log.appendedSequence();
 
     refuse(t -> {
       t.keepUndo();
-      t.editZSet(B).put(A, 2);
+      t.edit(CollectionType.ZSET, B).put(A, 2);
       t.expireAt(B, NOW_MS + 5);
-      t.editZSet(B).remove(A);
+      t.edit(CollectionType.ZSET, B).remove(A);
       t.copy(A, 0, B);
       t.copy(A, 1, B);
     });
 
     assertThat(log.appendedSequence()).isEqualTo(end);
     attempt(t -> {
-      assertThat(t.zset(B).scoreOr(A, 0)).isEqualTo(1);
+      assertThat(t.view(CollectionType.ZSET, B).scoreOr(A, 0)).isEqualTo(1);
       assertThat(t.expiresAtMs(B)).isEqualTo(KeyspaceTxn.NEVER);
       t.useDatabase(1);
       assertThat(t.exists(B)).isFalse();
@@ -145,8 +145,8 @@ class WholeFrameTest {
     long end = log.appendedSequence();
 
     refuse(t -> {
-      t.editList(A).pushLast(LONG);
-      t.editList(B).pushLast(LONG);
+      t.edit(CollectionType.LIST, A).pushLast(LONG);
+      t.edit(CollectionType.LIST, B).pushLast(LONG);
     });
 
     assertThat(log.appendedSequence()).isEqualTo(end);
@@ -178,7 +178,7 @@ class WholeFrameTest {
     attempt(t -> t.putCollection(A, HashValue.ofPacked(damaged), KeyspaceTxn.NEVER));
     long end = log.appendedSequence();
 
-    assertThatThrownBy(() -> attempt(t -> t.editHash(A).put(B, B)))
+    assertThatThrownBy(() -> attempt(t -> t.edit(CollectionType.HASH, A).put(B, B)))
         .isInstanceOf(CorruptValueException.class);
 
     assertThat(log.appendedSequence()).isEqualTo(end);

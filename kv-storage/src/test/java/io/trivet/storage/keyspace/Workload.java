@@ -259,7 +259,7 @@ public final class Workload {
   private void list(
       KeyspaceTxn txn, KeyspaceModel model, int database, Bytes key, KeyspaceModel.Held held) {
     List<Bytes> list = new ArrayList<>((List<Bytes>) held.value());
-    ListEditor editor = txn.editList(key);
+    ListEditor editor = txn.edit(CollectionType.LIST, key);
     for (int i = random.nextInt(6); i >= 0; i--) {
       boolean isAgain = !list.isEmpty() && random.nextInt(3) == 0;
       Bytes element = isAgain ? list.get(random.nextInt(list.size())) : value();
@@ -317,7 +317,7 @@ public final class Workload {
   private void hash(
       KeyspaceTxn txn, KeyspaceModel model, int database, Bytes key, KeyspaceModel.Held held) {
     TreeMap<Bytes, Bytes> hash = new TreeMap<>((Map<Bytes, Bytes>) held.value());
-    HashEditor editor = txn.editHash(key);
+    HashEditor editor = txn.edit(CollectionType.HASH, key);
     for (int i = random.nextInt(6); i >= 0; i--) {
       Bytes field = member();
       if (random.nextInt(3) == 0) {
@@ -336,7 +336,7 @@ public final class Workload {
   private void set(
       KeyspaceTxn txn, KeyspaceModel model, int database, Bytes key, KeyspaceModel.Held held) {
     TreeSet<Bytes> set = new TreeSet<>((Set<Bytes>) held.value());
-    SetEditor editor = txn.editSet(key);
+    SetEditor editor = txn.edit(CollectionType.SET, key);
     for (int i = random.nextInt(6); i >= 0; i--) {
       Bytes member = random.nextInt(4) == 0 ? Bytes.utf8("" + random.nextInt(9)) : member();
       if (random.nextInt(3) == 0) {
@@ -354,7 +354,7 @@ public final class Workload {
       KeyspaceTxn txn, KeyspaceModel model, int database, Bytes key, KeyspaceModel.Held held) {
     Scores scores = new Scores();
     scores.putAll((Scores) held.value());
-    ZSetEditor editor = txn.editZSet(key);
+    ZSetEditor editor = txn.edit(CollectionType.ZSET, key);
     for (int i = random.nextInt(6); i >= 0; i--) {
       Bytes member = member();
       if (random.nextInt(3) == 0) {

@@ -1,5 +1,6 @@
 package io.trivet.storage.member;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -180,7 +181,7 @@ final class ColdMemoryTest {
   private void push(Storage storage, Bytes key, int elements) throws IOException {
     feed(
         storage,
-        txn -> Collections.nCopies(elements, ELEMENT).forEach(txn.editList(key)::pushLast));
+        txn -> Collections.nCopies(elements, ELEMENT).forEach(txn.edit(CollectionType.LIST, key)::pushLast));
   }
 
   /// A frame of the primary, which appends to the same log.

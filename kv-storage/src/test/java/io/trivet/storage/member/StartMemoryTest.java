@@ -1,5 +1,6 @@
 package io.trivet.storage.member;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.checkpoint.CheckpointOptions;
@@ -111,7 +112,7 @@ final class StartMemoryTest {
       txn.lock(Slot.of(key.array()));
       try {
         txn.requireResident(key);
-        work.accept(txn.editHash(key));
+        work.accept(txn.edit(CollectionType.HASH, key));
       } catch (ColdMissException e) {
         missing = e.keys();
       }

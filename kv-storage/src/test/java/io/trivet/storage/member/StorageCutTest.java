@@ -1,5 +1,6 @@
 package io.trivet.storage.member;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -106,7 +107,7 @@ final class StorageCutTest {
     try (KeyspaceTxn txn = storage.transaction()) {
       txn.begin(0, 1);
       txn.lock(Slot.of(key.array()));
-      txn.editList(key).pushLast(Bytes.utf8(element));
+      txn.edit(CollectionType.LIST, key).pushLast(Bytes.utf8(element));
       long end = txn.commit();
       txn.unlock();
       return end;

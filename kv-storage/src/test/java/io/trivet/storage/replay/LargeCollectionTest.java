@@ -1,5 +1,6 @@
 package io.trivet.storage.replay;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -115,7 +116,7 @@ class LargeCollectionTest {
     try (KeyspaceTxn txn = target.replay()) {
       txn.begin(0, 0);
       txn.lockAll();
-      assertThat(txn.list(KEY)).extracting(ListValue::size).isEqualTo(elements);
+      assertThat(txn.view(CollectionType.LIST, KEY)).extracting(ListValue::size).isEqualTo(elements);
       txn.unlock();
     }
   }

@@ -1,5 +1,6 @@
 package io.trivet.storage.replay;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,11 +27,11 @@ class ReplayTest {
   @Test
   void aListThatWasEmptiedDoesNotComeBack() throws IOException {
     SimCheckpoint node = new SimCheckpoint();
-    change(node, txn -> txn.editList(KEY).pushLast(X));
+    change(node, txn -> txn.edit(CollectionType.LIST, KEY).pushLast(X));
     node.checkpoint();
-    change(node, txn -> txn.editList(KEY).pushLast(Y));
-    change(node, txn -> txn.editList(KEY).trim(0, 1));
-    change(node, txn -> txn.editList(KEY).remove(0, X));
+    change(node, txn -> txn.edit(CollectionType.LIST, KEY).pushLast(Y));
+    change(node, txn -> txn.edit(CollectionType.LIST, KEY).trim(0, 1));
+    change(node, txn -> txn.edit(CollectionType.LIST, KEY).remove(0, X));
     try (SimCheckpoint next = restartAheadOfRedo(node, 0)) {
       assertThat(next.recovery.report().log().frames()).isEqualTo(3);
       assertThat(next.recovery.keyspace().size(0)).isZero();
@@ -45,14 +46,14 @@ class ReplayTest {
         node,
         txn -> {
           for (int i = 0; i < 10; i++) {
-            txn.editList(KEY).pushLast(X);
+            txn.edit(CollectionType.LIST, KEY).pushLast(X);
           }
         });
     node.checkpoint();
-    change(node, txn -> txn.editList(KEY).set(7, Y));
-    change(node, txn -> txn.editList(KEY).insertAt(9, Y));
-    change(node, txn -> txn.editList(KEY).trim(3, 8));
-    change(node, txn -> txn.editList(KEY).pop(false, 4));
+    change(node, txn -> txn.edit(CollectionType.LIST, KEY).set(7, Y));
+    change(node, txn -> txn.edit(CollectionType.LIST, KEY).insertAt(9, Y));
+    change(node, txn -> txn.edit(CollectionType.LIST, KEY).trim(3, 8));
+    change(node, txn -> txn.edit(CollectionType.LIST, KEY).pop(false, 4));
     change(node, txn -> txn.remove(KEY));
     try (SimCheckpoint next = restartAheadOfRedo(node, 0)) {
       assertThat(next.recovery.keyspace().size(0)).isZero();
@@ -63,17 +64,17 @@ class ReplayTest {
   @Test
   void aRemnantOfAnotherTypeGivesWay() throws IOException {
     SimCheckpoint node = new SimCheckpoint();
-    change(node, txn -> txn.editList(KEY).pushLast(X));
+    change(node, txn -> txn.edit(CollectionType.LIST, KEY).pushLast(X));
     node.checkpoint();
     change(
         node,
         txn -> {
-          txn.editList(KEY).pushLast(Y);
-          txn.editList(KEY).trim(0, 1);
-          txn.editList(KEY).remove(0, X);
-          txn.editHash(KEY).put(X, Y);
+          txn.edit(CollectionType.LIST, KEY).pushLast(Y);
+          txn.edit(CollectionType.LIST, KEY).trim(0, 1);
+          txn.edit(CollectionType.LIST, KEY).remove(0, X);
+          txn.edit(CollectionType.HASH, KEY).put(X, Y);
         });
-    change(node, txn -> txn.editHash(KEY).put(Y, X));
+    change(node, txn -> txn.edit(CollectionType.HASH, KEY).put(Y, X));
     change(node, txn -> txn.remove(KEY));
     try (SimCheckpoint next = restartAheadOfRedo(node, 0)) {
       assertThat(next.recovery.keyspace().size(0)).isZero();
@@ -86,12 +87,12 @@ class ReplayTest {
   void aListThatIsEmptyInTheMiddleOfACommandKeepsItsExpiry() throws IOException {
     SimCheckpoint node = new SimCheckpoint();
     long expiresAtMs = node.clock.wallMs() + 1000;
-    change(node, txn -> txn.editList(KEY).pushLast(X));
+    change(node, txn -> txn.edit(CollectionType.LIST, KEY).pushLast(X));
     change(node, txn -> txn.expireAt(KEY, expiresAtMs));
     change(
         node,
         txn -> {
-          ListEditor list = txn.editList(KEY);
+          ListEditor list = txn.edit(CollectionType.LIST, KEY);
           list.pop(true);
           list.pushLast(Y);
         });
@@ -107,13 +108,13 @@ class ReplayTest {
   @Test
   void aListThatEndedInTheMiddleOfATransactionLeavesNoExpiry() throws IOException {
     SimCheckpoint node = new SimCheckpoint();
-    change(node, txn -> txn.editList(KEY).pushLast(X));
+    change(node, txn -> txn.edit(CollectionType.LIST, KEY).pushLast(X));
     change(node, txn -> txn.expireAt(KEY, node.clock.wallMs() + 1000));
     change(
         node,
         txn -> {
-          txn.editList(KEY).pop(true);
-          txn.editList(KEY).pushLast(Y);
+          txn.edit(CollectionType.LIST, KEY).pop(true);
+          txn.edit(CollectionType.LIST, KEY).pushLast(Y);
           assertThat(txn.expiresAtMs(KEY)).isEqualTo(KeyspaceTxn.NEVER);
         });
     node.commit();
@@ -192,7 +193,7 @@ class ReplayTest {
         node,
         txn -> {
           for (int i = 0; i < 1000; i++) {
-            txn.editSet(KEY).add(Bytes.utf8("member" + i));
+            txn.edit(CollectionType.SET, KEY).add(Bytes.utf8("member" + i));
           }
         });
     try (SimCheckpoint next = restartAheadOfRedo(node, 1)) {
@@ -258,14 +259,14 @@ class ReplayTest {
   @Test
   void whatTheStoreShowsIsNotReadAndNotApplied() throws IOException {
     SimCheckpoint node = new SimCheckpoint();
-    change(node, txn -> txn.editList(KEY).pushLast(X));
+    change(node, txn -> txn.edit(CollectionType.LIST, KEY).pushLast(X));
     node.checkpoint();
-    change(node, txn -> txn.editList(KEY).pushLast(Y));
+    change(node, txn -> txn.edit(CollectionType.LIST, KEY).pushLast(Y));
     try (SimCheckpoint next = restartAheadOfRedo(node, 1)) {
       assertThat(next.recovery.report().log().frames()).isEqualTo(1);
       assertThat(next.recovery.report().loadedKeys()).isZero();
       int[] size = new int[1];
-      next.change("k", txn -> size[0] = txn.list(KEY).size());
+      next.change("k", txn -> size[0] = txn.view(CollectionType.LIST, KEY).size());
       assertThat(size[0]).isEqualTo(2);
     }
   }

@@ -1,5 +1,6 @@
 package io.trivet.server.command.generic;
 
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.value.Bytes;
@@ -77,7 +78,7 @@ final class SortPattern {
     if (field == null) {
       return type == ValueType.STRING ? txn.string(source) : null;
     }
-    HashValue hash = type == ValueType.HASH ? txn.hash(source) : null;
+    HashValue hash = type == ValueType.HASH ? txn.view(CollectionType.HASH, source) : null;
     return hash == null ? null : hash.get(field);
   }
 }

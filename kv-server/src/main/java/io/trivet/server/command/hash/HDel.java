@@ -1,5 +1,6 @@
 package io.trivet.server.command.hash;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.Arguments.repeated;
@@ -38,7 +39,7 @@ public final class HDel {
 
   /// Replies with the number of fields removed.
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    HashEditor hash = txn.editHash(call.get(KEY));
+    HashEditor hash = txn.edit(CollectionType.HASH, call.get(KEY));
     int removed = 0;
     for (Bytes field : call.all(FIELDS)) {
       if (hash.remove(field)) {

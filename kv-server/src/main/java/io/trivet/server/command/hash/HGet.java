@@ -1,5 +1,6 @@
 package io.trivet.server.command.hash;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.FAST;
@@ -34,7 +35,7 @@ public final class HGet {
   private HGet() {}
 
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    HashValue hash = txn.hash(call.get(KEY));
+    HashValue hash = txn.view(CollectionType.HASH, call.get(KEY));
     return Reply.bulkOrAbsent(hash == null ? null : hash.get(call.get(FIELD)));
   }
 }

@@ -1,5 +1,6 @@
 package io.trivet.server.command.hash;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.READONLY;
 import static io.trivet.server.command.CommandGroup.HASH;
@@ -58,7 +59,7 @@ public final class HGetAll {
 
   private static List<Bytes> collect(
       Call call, KeyspaceTxn txn, boolean wantsFields, boolean wantsValues) {
-    HashValue hash = txn.hash(call.get(KEY));
+    HashValue hash = txn.view(CollectionType.HASH, call.get(KEY));
     if (hash == null) {
       return List.of();
     }

@@ -1,5 +1,6 @@
 package io.trivet.server.command.hash;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.key;
@@ -47,7 +48,7 @@ public final class HIncrBy {
   ///
   /// @throws CommandError if the value is no 64-bit integer, or the sum overflows
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    HashEditor hash = txn.editHash(call.get(KEY));
+    HashEditor hash = txn.edit(CollectionType.HASH, call.get(KEY));
     Bytes field = call.get(FIELD);
     long increment = call.get(INCREMENT);
     long value = number(hash.value().get(field));

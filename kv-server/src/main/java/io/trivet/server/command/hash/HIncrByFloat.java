@@ -1,5 +1,6 @@
 package io.trivet.server.command.hash;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.Arguments.parsed;
@@ -49,7 +50,7 @@ public final class HIncrByFloat {
   ///
   /// @throws CommandError if the value is no number, or the sum is infinite
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    HashEditor hash = txn.editHash(call.get(KEY));
+    HashEditor hash = txn.edit(CollectionType.HASH, call.get(KEY));
     Bytes field = call.get(FIELD);
     LongDouble sum = number(hash.value().get(field)).plus(call.get(INCREMENT));
     if (!sum.isFinite()) {

@@ -1,5 +1,6 @@
 package io.trivet.server.command.hash;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.FAST;
 import static io.trivet.server.command.CommandFlag.READONLY;
@@ -30,7 +31,7 @@ public final class HLen {
   private HLen() {}
 
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    HashValue hash = txn.hash(call.get(KEY));
+    HashValue hash = txn.view(CollectionType.HASH, call.get(KEY));
     return Reply.integer(hash == null ? 0 : hash.size());
   }
 }

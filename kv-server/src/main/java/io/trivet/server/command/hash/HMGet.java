@@ -1,5 +1,6 @@
 package io.trivet.server.command.hash;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.Arguments.repeated;
@@ -41,7 +42,7 @@ public final class HMGet {
   private HMGet() {}
 
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    HashValue hash = txn.hash(call.get(KEY));
+    HashValue hash = txn.view(CollectionType.HASH, call.get(KEY));
     List<@Nullable Bytes> values = new ArrayList<>(call.count(FIELDS));
     ReplySize size = new ReplySize();
     for (Bytes field : call.all(FIELDS)) {

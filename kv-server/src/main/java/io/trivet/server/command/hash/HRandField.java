@@ -1,5 +1,6 @@
 package io.trivet.server.command.hash;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.block;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.Arguments.token;
@@ -48,7 +49,7 @@ public final class HRandField {
 
   /// Replies with a field or null; with an array if the client gave a count.
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    HashValue hash = txn.hash(call.get(KEY));
+    HashValue hash = txn.view(CollectionType.HASH, call.get(KEY));
     boolean hasCount = call.has(OPTIONS);
     SampleSize size = SampleSize.of(hasCount ? call.get(COUNT) : 1);
     if (hash == null) {

@@ -1,5 +1,6 @@
 package io.trivet.server.command.hash;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.READONLY;
 import static io.trivet.server.command.CommandGroup.HASH;
@@ -44,7 +45,7 @@ public final class HScan {
 
   private static Reply execute(Call call, KeyspaceTxn txn) {
     ScanOptions options = ScanOptions.of(call, CURSOR, MATCH, COUNT);
-    HashValue hash = txn.hash(call.get(KEY));
+    HashValue hash = txn.view(CollectionType.HASH, call.get(KEY));
     List<Bytes> found = new ArrayList<>();
     if (hash == null) {
       return ScanOptions.reply(0, found);

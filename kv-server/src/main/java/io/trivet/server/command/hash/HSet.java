@@ -1,5 +1,6 @@
 package io.trivet.server.command.hash;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.Arguments.repeated;
@@ -62,7 +63,7 @@ public final class HSet {
 
   /// Sets the fields in their order and gives the number of new ones.
   private static int put(Call call, KeyspaceTxn txn) {
-    HashEditor hash = txn.editHash(call.get(KEY));
+    HashEditor hash = txn.edit(CollectionType.HASH, call.get(KEY));
     int created = 0;
     for (Call pair : call.each(PAIRS)) {
       if (hash.put(pair.get(FIELD), pair.get(VALUE))) {

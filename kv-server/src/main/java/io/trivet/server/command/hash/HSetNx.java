@@ -1,5 +1,6 @@
 package io.trivet.server.command.hash;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.DENY_OOM;
@@ -38,7 +39,7 @@ public final class HSetNx {
 
   /// Replies with 1 if the field was set, else with 0.
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    HashEditor hash = txn.editHash(call.get(KEY));
+    HashEditor hash = txn.edit(CollectionType.HASH, call.get(KEY));
     Bytes field = call.get(FIELD);
     return Reply.oneIf(!hash.value().has(field) && hash.put(field, call.get(VALUE)));
   }

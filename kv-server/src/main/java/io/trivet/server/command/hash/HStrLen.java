@@ -1,5 +1,6 @@
 package io.trivet.server.command.hash;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.FAST;
@@ -33,7 +34,7 @@ public final class HStrLen {
   private HStrLen() {}
 
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    HashValue hash = txn.hash(call.get(KEY));
+    HashValue hash = txn.view(CollectionType.HASH, call.get(KEY));
     return Reply.integer(hash == null ? 0 : hash.valueLength(call.get(FIELD)));
   }
 }

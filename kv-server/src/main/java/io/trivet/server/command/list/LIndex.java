@@ -1,5 +1,6 @@
 package io.trivet.server.command.list;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.READONLY;
@@ -34,7 +35,7 @@ public final class LIndex {
   private LIndex() {}
 
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    ListValue list = txn.list(call.get(KEY));
+    ListValue list = txn.view(CollectionType.LIST, call.get(KEY));
     if (list == null) {
       return Reply.absent();
     }

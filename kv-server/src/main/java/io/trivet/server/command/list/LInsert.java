@@ -1,5 +1,6 @@
 package io.trivet.server.command.list;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.Arguments.oneOf;
@@ -44,7 +45,7 @@ public final class LInsert {
 
   /// Replies with the number of elements then, 0 if there is no list, -1 if there is no pivot.
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    ListEditor list = txn.editList(call.get(KEY));
+    ListEditor list = txn.edit(CollectionType.LIST, call.get(KEY));
     if (list.value().size() == 0) {
       return Reply.integer(0);
     }

@@ -1,5 +1,6 @@
 package io.trivet.server.command.list;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.FAST;
 import static io.trivet.server.command.CommandFlag.READONLY;
@@ -30,7 +31,7 @@ public final class LLen {
   private LLen() {}
 
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    ListValue list = txn.list(call.get(KEY));
+    ListValue list = txn.view(CollectionType.LIST, call.get(KEY));
     return Reply.integer(list == null ? 0 : list.size());
   }
 }

@@ -1,5 +1,6 @@
 package io.trivet.server.command.list;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.key;
@@ -64,7 +65,7 @@ public final class LPos {
       throw new CommandError(ErrorText.LPOS_RANK);
     }
     List<Reply> positions = new ArrayList<>();
-    ListValue list = txn.list(call.get(KEY));
+    ListValue list = txn.view(CollectionType.LIST, call.get(KEY));
     if (list != null) {
       find(list, call.get(ELEMENT), rank, call, positions);
     }

@@ -1,5 +1,6 @@
 package io.trivet.server.command.list;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.READONLY;
@@ -40,7 +41,7 @@ public final class LRange {
   private LRange() {}
 
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    ListValue list = txn.list(call.get(KEY));
+    ListValue list = txn.view(CollectionType.LIST, call.get(KEY));
     if (list == null) {
       return Reply.emptyArray();
     }

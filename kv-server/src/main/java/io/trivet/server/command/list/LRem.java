@@ -1,5 +1,6 @@
 package io.trivet.server.command.list;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.key;
@@ -37,6 +38,6 @@ public final class LRem {
   /// Replies with the number of elements removed.
   private static Reply execute(Call call, KeyspaceTxn txn) {
     int count = Math.clamp(call.get(COUNT), -Integer.MAX_VALUE, Integer.MAX_VALUE);
-    return Reply.integer(txn.editList(call.get(KEY)).remove(count, call.get(ELEMENT)));
+    return Reply.integer(txn.edit(CollectionType.LIST, call.get(KEY)).remove(count, call.get(ELEMENT)));
   }
 }

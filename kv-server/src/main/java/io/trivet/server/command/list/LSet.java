@@ -1,5 +1,6 @@
 package io.trivet.server.command.list;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.key;
@@ -41,7 +42,7 @@ public final class LSet {
 
   /// @throws CommandError if there is no list, or no element at the index
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    ListEditor list = txn.editList(call.get(KEY));
+    ListEditor list = txn.edit(CollectionType.LIST, call.get(KEY));
     int size = list.value().size();
     if (size == 0) {
       throw new CommandError(ErrorText.NO_SUCH_KEY);

@@ -1,5 +1,6 @@
 package io.trivet.server.command.list;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.WRITE;
@@ -35,7 +36,7 @@ public final class LTrim {
   private LTrim() {}
 
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    ListEditor list = txn.editList(call.get(KEY));
+    ListEditor list = txn.edit(CollectionType.LIST, call.get(KEY));
     int size = list.value().size();
     IndexRange kept = IndexRange.of(call.get(START), call.get(STOP), size);
     if (kept.size() < size) {

@@ -1,5 +1,6 @@
 package io.trivet.server.command.list;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.keys;
 import static io.trivet.server.command.Arguments.timeoutSeconds;
 import static io.trivet.server.command.CommandFlag.BLOCKING;
@@ -56,6 +57,6 @@ public final class ListBlockingPop {
     if (key == null) {
       return null;
     }
-    return Reply.array(Reply.bulk(key), Reply.bulkOrAbsent(end.pop(txn.editList(key))));
+    return Reply.array(Reply.bulk(key), Reply.bulkOrAbsent(end.pop(txn.edit(CollectionType.LIST, key))));
   }
 }

@@ -1,5 +1,6 @@
 package io.trivet.server.command.list;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.Arguments.oneOf;
 import static io.trivet.server.command.Arguments.timeoutSeconds;
@@ -96,14 +97,14 @@ public final class ListMove {
   private static Reply move(Call call, KeyspaceTxn txn, ListEnd from, ListEnd to) {
     Bytes sourceKey = call.get(SOURCE);
     Bytes destinationKey = call.get(DESTINATION);
-    ListEditor source = txn.editList(sourceKey);
+    ListEditor source = txn.edit(CollectionType.LIST, sourceKey);
     if (source.value().size() == 0) {
       return Reply.absent();
     }
     if (sourceKey.equals(destinationKey)) {
       return Reply.bulkOrAbsent(turn(source, from, to));
     }
-    ListEditor destination = txn.editList(destinationKey);
+    ListEditor destination = txn.edit(CollectionType.LIST, destinationKey);
     Bytes element = from.pop(source);
     if (element != null) {
       to.push(destination, element);

@@ -1,5 +1,6 @@
 package io.trivet.server.command.list;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.keys;
 import static io.trivet.server.command.Arguments.oneOf;
@@ -77,6 +78,6 @@ public final class ListMultiPop {
       return null;
     }
     return Reply.array(
-        Reply.bulk(key), Reply.bulks(call.get(WHERE).pop(txn.editList(key), call.get(COUNT, 1))));
+        Reply.bulk(key), Reply.bulks(call.get(WHERE).pop(txn.edit(CollectionType.LIST, key), call.get(COUNT, 1))));
   }
 }

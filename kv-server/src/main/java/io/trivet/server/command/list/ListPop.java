@@ -1,5 +1,6 @@
 package io.trivet.server.command.list;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.FAST;
@@ -52,7 +53,7 @@ public final class ListPop {
 
   /// Replies with the element; if the client gave a count, even 1, with an array.
   private static Reply pop(Call call, KeyspaceTxn txn, ListEnd end) {
-    ListEditor list = txn.editList(call.get(KEY));
+    ListEditor list = txn.edit(CollectionType.LIST, call.get(KEY));
     if (!call.has(COUNT)) {
       return Reply.bulkOrAbsent(end.pop(list));
     }

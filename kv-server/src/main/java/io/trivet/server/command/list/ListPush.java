@@ -1,5 +1,6 @@
 package io.trivet.server.command.list;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.Arguments.repeated;
@@ -61,12 +62,12 @@ public final class ListPush {
   }
 
   private static Reply pushIfPresent(Call call, KeyspaceTxn txn, ListEnd end) {
-    return txn.list(call.get(KEY)) == null ? Reply.integer(0) : push(call, txn, end);
+    return txn.view(CollectionType.LIST, call.get(KEY)) == null ? Reply.integer(0) : push(call, txn, end);
   }
 
   /// Replies with the number of elements that the list has then.
   private static Reply push(Call call, KeyspaceTxn txn, ListEnd end) {
-    ListEditor list = txn.editList(call.get(KEY));
+    ListEditor list = txn.edit(CollectionType.LIST, call.get(KEY));
     for (Bytes element : call.all(ELEMENTS)) {
       end.push(list, element);
     }

@@ -1,5 +1,6 @@
 package io.trivet.server.command.server;
 
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.server.bytes.Float64Text;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
@@ -97,21 +98,21 @@ final class KeyDigest {
   }
 
   private void mixList(Bytes key, KeyspaceTxn txn) {
-    ListValue list = txn.list(key);
+    ListValue list = txn.view(CollectionType.LIST, key);
     if (list != null) {
       list.forEach(0, list.size(), (array, from, to) -> mix(copy(array, from, to)));
     }
   }
 
   private void addSet(Bytes key, KeyspaceTxn txn) {
-    SetValue set = txn.set(key);
+    SetValue set = txn.view(CollectionType.SET, key);
     if (set != null) {
       set.forEach((array, from, to) -> add(copy(array, from, to)));
     }
   }
 
   private void addSortedSet(Bytes key, KeyspaceTxn txn) {
-    ZSetValue zset = txn.zset(key);
+    ZSetValue zset = txn.view(CollectionType.ZSET, key);
     if (zset != null) {
       zset.forEach(
           0,
@@ -122,7 +123,7 @@ final class KeyDigest {
   }
 
   private void addHash(Bytes key, KeyspaceTxn txn) {
-    HashValue hash = txn.hash(key);
+    HashValue hash = txn.view(CollectionType.HASH, key);
     if (hash != null) {
       hash.forEach((field, fieldFrom, fieldTo, value, valueFrom, valueTo) ->
           addPair(copy(field, fieldFrom, fieldTo), copy(value, valueFrom, valueTo)));

@@ -1,5 +1,6 @@
 package io.trivet.server.command.set;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.Arguments.repeated;
@@ -39,7 +40,7 @@ public final class SAdd {
 
   /// Replies with the number of new members.
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    SetEditor set = txn.editSet(call.get(KEY));
+    SetEditor set = txn.edit(CollectionType.SET, call.get(KEY));
     int added = 0;
     for (Bytes member : call.all(MEMBERS)) {
       if (set.add(member)) {

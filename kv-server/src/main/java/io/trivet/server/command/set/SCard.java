@@ -1,5 +1,6 @@
 package io.trivet.server.command.set;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.FAST;
 import static io.trivet.server.command.CommandFlag.READONLY;
@@ -30,7 +31,7 @@ public final class SCard {
   private SCard() {}
 
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    SetValue set = txn.set(call.get(KEY));
+    SetValue set = txn.view(CollectionType.SET, call.get(KEY));
     return Reply.integer(set == null ? 0 : set.size());
   }
 }

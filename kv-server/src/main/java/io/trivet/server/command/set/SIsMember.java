@@ -1,5 +1,6 @@
 package io.trivet.server.command.set;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.FAST;
@@ -33,7 +34,7 @@ public final class SIsMember {
   private SIsMember() {}
 
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    SetValue set = txn.set(call.get(KEY));
+    SetValue set = txn.view(CollectionType.SET, call.get(KEY));
     return Reply.oneIf(set != null && set.contains(call.get(MEMBER)));
   }
 }

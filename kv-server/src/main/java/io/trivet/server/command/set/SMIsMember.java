@@ -1,5 +1,6 @@
 package io.trivet.server.command.set;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.Arguments.repeated;
@@ -38,7 +39,7 @@ public final class SMIsMember {
   private SMIsMember() {}
 
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    SetValue set = txn.set(call.get(KEY));
+    SetValue set = txn.view(CollectionType.SET, call.get(KEY));
     List<Reply> answers = new ArrayList<>(call.count(MEMBERS));
     for (Bytes member : call.all(MEMBERS)) {
       answers.add(Reply.oneIf(set != null && set.contains(member)));

@@ -1,5 +1,6 @@
 package io.trivet.server.command.set;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.READONLY;
 import static io.trivet.server.command.CommandGroup.SET;
@@ -34,7 +35,7 @@ public final class SMembers {
   private SMembers() {}
 
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    SetValue set = txn.set(call.get(KEY));
+    SetValue set = txn.view(CollectionType.SET, call.get(KEY));
     if (set == null) {
       return Reply.bulkSet(List.of());
     }

@@ -1,5 +1,6 @@
 package io.trivet.server.command.set;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.FAST;
@@ -42,14 +43,14 @@ public final class SMove {
     Bytes sourceKey = call.get(SOURCE);
     Bytes destinationKey = call.get(DESTINATION);
     Bytes member = call.get(MEMBER);
-    SetEditor source = txn.editSet(sourceKey);
+    SetEditor source = txn.edit(CollectionType.SET, sourceKey);
     if (source.value().size() == 0) {
       return Reply.integer(0);
     }
     if (sourceKey.equals(destinationKey)) {
       return Reply.oneIf(source.value().contains(member));
     }
-    SetEditor destination = txn.editSet(destinationKey);
+    SetEditor destination = txn.edit(CollectionType.SET, destinationKey);
     if (!source.remove(member)) {
       return Reply.integer(0);
     }

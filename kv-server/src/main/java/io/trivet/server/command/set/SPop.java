@@ -1,5 +1,6 @@
 package io.trivet.server.command.set;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.FAST;
@@ -50,7 +51,7 @@ public final class SPop {
   /// effects name the members that were chosen.
   private static Reply execute(Call call, KeyspaceTxn txn) {
     Bytes key = call.get(KEY);
-    SetValue set = txn.set(key);
+    SetValue set = txn.view(CollectionType.SET, key);
     if (!call.has(COUNT)) {
       return Reply.bulkOrAbsent(set == null ? null : pop(key, set, txn));
     }
@@ -61,7 +62,7 @@ public final class SPop {
   private static @Nullable Bytes pop(Bytes key, SetValue set, KeyspaceTxn txn) {
     Bytes member = set.random(txn.random());
     if (member != null) {
-      txn.editSet(key).remove(member);
+      txn.edit(CollectionType.SET, key).remove(member);
     }
     return member;
   }
@@ -73,7 +74,7 @@ public final class SPop {
     if (count == set.size()) {
       txn.remove(key);
     } else {
-      SetEditor editor = txn.editSet(key);
+      SetEditor editor = txn.edit(CollectionType.SET, key);
       members.forEach(editor::remove);
     }
     return members;

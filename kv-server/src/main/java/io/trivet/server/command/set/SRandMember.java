@@ -1,5 +1,6 @@
 package io.trivet.server.command.set;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.READONLY;
 import static io.trivet.server.command.CommandGroup.SET;
@@ -41,7 +42,7 @@ public final class SRandMember {
 
   /// Replies with a member or null; with an array if the client gave a count.
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    SetValue set = txn.set(call.get(KEY));
+    SetValue set = txn.view(CollectionType.SET, call.get(KEY));
     if (!call.has(COUNT)) {
       return Reply.bulkOrAbsent(set == null ? null : set.random(txn.random()));
     }

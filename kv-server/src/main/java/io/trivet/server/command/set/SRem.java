@@ -1,5 +1,6 @@
 package io.trivet.server.command.set;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.Arguments.repeated;
@@ -38,7 +39,7 @@ public final class SRem {
 
   /// Replies with the number of members removed.
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    SetEditor set = txn.editSet(call.get(KEY));
+    SetEditor set = txn.edit(CollectionType.SET, call.get(KEY));
     int removed = 0;
     for (Bytes member : call.all(MEMBERS)) {
       if (set.remove(member)) {

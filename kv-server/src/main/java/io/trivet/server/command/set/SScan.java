@@ -1,5 +1,6 @@
 package io.trivet.server.command.set;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.READONLY;
 import static io.trivet.server.command.CommandGroup.SET;
@@ -44,7 +45,7 @@ public final class SScan {
 
   private static Reply execute(Call call, KeyspaceTxn txn) {
     ScanOptions options = ScanOptions.of(call, CURSOR, MATCH, COUNT);
-    SetValue set = txn.set(call.get(KEY));
+    SetValue set = txn.view(CollectionType.SET, call.get(KEY));
     List<Bytes> found = new ArrayList<>();
     if (set == null) {
       return ScanOptions.reply(0, found);

@@ -1,5 +1,6 @@
 package io.trivet.server.command.set;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.Arguments.keys;
 import static io.trivet.server.command.CommandFlag.DENY_OOM;
@@ -118,7 +119,7 @@ public final class SetAlgebra {
   static List<@Nullable SetValue> operands(List<Bytes> keys, KeyspaceTxn txn) {
     List<@Nullable SetValue> sets = new ArrayList<>(keys.size());
     for (Bytes key : keys) {
-      sets.add(txn.set(key));
+      sets.add(txn.view(CollectionType.SET, key));
     }
     return sets;
   }

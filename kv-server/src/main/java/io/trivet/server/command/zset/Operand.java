@@ -1,5 +1,6 @@
 package io.trivet.server.command.zset;
 
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ScoredVisitor;
@@ -21,8 +22,8 @@ record Operand(@Nullable ZSetValue zset, @Nullable SetValue set, double weight) 
   /// @throws io.trivet.storage.keyspace.WrongTypeException if that is neither
   static Operand at(Bytes key, double weight, KeyspaceTxn txn) {
     return txn.type(key) == ValueType.SET
-        ? new Operand(null, txn.set(key), weight)
-        : new Operand(txn.zset(key), null, weight);
+        ? new Operand(null, txn.view(CollectionType.SET, key), weight)
+        : new Operand(txn.view(CollectionType.ZSET, key), null, weight);
   }
 
   int size() {

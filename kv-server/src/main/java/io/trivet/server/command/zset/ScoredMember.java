@@ -1,5 +1,6 @@
 package io.trivet.server.command.zset;
 
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.server.reply.ReplySize;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.ZSetEditor;
@@ -27,7 +28,7 @@ record ScoredMember(Bytes member, double score) {
       txn.remove(key);
       return;
     }
-    ZSetEditor editor = txn.editZSet(key);
+    ZSetEditor editor = txn.edit(CollectionType.ZSET, key);
     for (ScoredMember element : elements) {
       editor.remove(element.member);
     }

@@ -1,5 +1,6 @@
 package io.trivet.server.command.zset;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.float64;
 import static io.trivet.server.command.Arguments.key;
@@ -67,9 +68,9 @@ public final class ZAdd {
     }
     if (rule.isIncrement()) {
       Call pair = call.only(PAIRS, ErrorText.INCR_TAKES_ONE_PAIR);
-      return increment(txn.editZSet(call.get(KEY)), pair.get(MEMBER), pair.get(SCORE), rule);
+      return increment(txn.edit(CollectionType.ZSET, call.get(KEY)), pair.get(MEMBER), pair.get(SCORE), rule);
     }
-    ZSetEditor zset = txn.editZSet(call.get(KEY));
+    ZSetEditor zset = txn.edit(CollectionType.ZSET, call.get(KEY));
     int added = 0;
     int moved = 0;
     for (Call pair : call.each(PAIRS)) {

@@ -1,5 +1,6 @@
 package io.trivet.server.command.zset;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.FAST;
 import static io.trivet.server.command.CommandFlag.READONLY;
@@ -30,7 +31,7 @@ public final class ZCard {
   private ZCard() {}
 
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    ZSetValue zset = txn.zset(call.get(KEY));
+    ZSetValue zset = txn.view(CollectionType.ZSET, call.get(KEY));
     return Reply.integer(zset == null ? 0 : zset.size());
   }
 }

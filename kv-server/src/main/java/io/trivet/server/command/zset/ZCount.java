@@ -1,5 +1,6 @@
 package io.trivet.server.command.zset;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.FAST;
 import static io.trivet.server.command.CommandFlag.READONLY;
@@ -56,7 +57,7 @@ public final class ZCount {
   }
 
   private static Reply count(Call call, KeyspaceTxn txn, ElementRange range) {
-    ZSetValue zset = txn.zset(call.get(KEY));
+    ZSetValue zset = txn.view(CollectionType.ZSET, call.get(KEY));
     return Reply.integer(zset == null ? 0 : range.in(zset, false).size());
   }
 }

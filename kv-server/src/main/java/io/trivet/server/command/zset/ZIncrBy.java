@@ -1,5 +1,6 @@
 package io.trivet.server.command.zset;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.float64;
 import static io.trivet.server.command.Arguments.key;
@@ -42,6 +43,6 @@ public final class ZIncrBy {
   /// @throws CommandError if the sum is no number
   private static Reply execute(Call call, KeyspaceTxn txn) {
     return ZAdd.increment(
-        txn.editZSet(call.get(KEY)), call.get(MEMBER), call.get(INCREMENT), ScoreRule.INCREMENT);
+        txn.edit(CollectionType.ZSET, call.get(KEY)), call.get(MEMBER), call.get(INCREMENT), ScoreRule.INCREMENT);
   }
 }

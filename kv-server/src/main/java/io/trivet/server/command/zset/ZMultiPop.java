@@ -1,5 +1,6 @@
 package io.trivet.server.command.zset;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.keys;
 import static io.trivet.server.command.Arguments.oneOf;
@@ -83,7 +84,7 @@ public final class ZMultiPop {
   /// if no sorted set has any.
   private static @Nullable Reply pop(Call call, KeyspaceTxn txn) {
     Bytes key = WaitedKeys.first(call, txn, call.all(KEYS), ValueType.ZSET);
-    ZSetValue zset = key == null ? null : txn.zset(key);
+    ZSetValue zset = key == null ? null : txn.view(CollectionType.ZSET, key);
     if (key == null || zset == null) {
       return null;
     }

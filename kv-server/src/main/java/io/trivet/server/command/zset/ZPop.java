@@ -1,5 +1,6 @@
 package io.trivet.server.command.zset;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.Arguments.keys;
@@ -88,7 +89,7 @@ public final class ZPop {
   /// Replies with member and score; if the client gave a count, even 1, with pairs of them.
   private static Reply pop(Call call, KeyspaceTxn txn, ZSetEnd end) {
     Bytes key = call.get(KEY);
-    ZSetValue zset = txn.zset(key);
+    ZSetValue zset = txn.view(CollectionType.ZSET, key);
     if (zset == null) {
       return Reply.emptyArray();
     }
@@ -103,7 +104,7 @@ public final class ZPop {
   /// Replies with key, member and score; null if no sorted set has any.
   private static @Nullable Reply popFirst(Call call, KeyspaceTxn txn, ZSetEnd end) {
     Bytes key = WaitedKeys.first(call, txn, call.all(KEYS), ValueType.ZSET);
-    ZSetValue zset = key == null ? null : txn.zset(key);
+    ZSetValue zset = key == null ? null : txn.view(CollectionType.ZSET, key);
     if (key == null || zset == null) {
       return null;
     }

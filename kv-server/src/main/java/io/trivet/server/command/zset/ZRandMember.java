@@ -1,5 +1,6 @@
 package io.trivet.server.command.zset;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.block;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.Arguments.token;
@@ -43,7 +44,7 @@ public final class ZRandMember {
 
   /// Replies with a member or null; with an array if the client gave a count.
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    ZSetValue zset = txn.zset(call.get(KEY));
+    ZSetValue zset = txn.view(CollectionType.ZSET, call.get(KEY));
     boolean hasCount = call.has(OPTIONS);
     SampleSize size = SampleSize.of(hasCount ? call.get(COUNT) : 1);
     if (zset == null) {

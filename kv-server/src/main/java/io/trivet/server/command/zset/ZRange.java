@@ -1,5 +1,6 @@
 package io.trivet.server.command.zset;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.key;
@@ -119,7 +120,7 @@ public final class ZRange {
   }
 
   private static Reply show(Call call, KeyspaceTxn txn, ElementQuery query, boolean withScores) {
-    ZSetValue zset = txn.zset(call.get(KEY));
+    ZSetValue zset = txn.view(CollectionType.ZSET, call.get(KEY));
     if (zset == null) {
       return Reply.emptyArray();
     }

@@ -1,5 +1,6 @@
 package io.trivet.server.command.zset;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.DENY_OOM;
@@ -45,7 +46,7 @@ public final class ZRangeStore {
   /// Replies with the number of elements stored. Whatever the destination held is gone.
   private static Reply execute(Call call, KeyspaceTxn txn) {
     ElementQuery query = OPTIONS.query(call, call.get(MIN), call.get(MAX));
-    ZSetValue source = txn.zset(call.get(SOURCE));
+    ZSetValue source = txn.view(CollectionType.ZSET, call.get(SOURCE));
     ZSetValue result = ZSetValue.create();
     if (source != null) {
       EncodingLimits limits = txn.keyspace().limits();

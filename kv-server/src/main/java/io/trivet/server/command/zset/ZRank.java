@@ -1,5 +1,6 @@
 package io.trivet.server.command.zset;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.Arguments.token;
@@ -51,7 +52,7 @@ public final class ZRank {
   /// member.
   private static Reply rank(Call call, KeyspaceTxn txn, boolean isReverse) {
     boolean withScore = call.has(WITHSCORE);
-    ZSetValue zset = txn.zset(call.get(KEY));
+    ZSetValue zset = txn.view(CollectionType.ZSET, call.get(KEY));
     Bytes member = call.get(MEMBER);
     int rank = zset == null ? -1 : isReverse ? zset.reverseRank(member) : zset.rank(member);
     if (zset == null || rank < 0) {

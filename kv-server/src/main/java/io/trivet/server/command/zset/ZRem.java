@@ -1,5 +1,6 @@
 package io.trivet.server.command.zset;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.Arguments.repeated;
@@ -38,7 +39,7 @@ public final class ZRem {
 
   /// Replies with the number of members removed.
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    ZSetEditor zset = txn.editZSet(call.get(KEY));
+    ZSetEditor zset = txn.edit(CollectionType.ZSET, call.get(KEY));
     int removed = 0;
     for (Bytes member : call.all(MEMBERS)) {
       if (zset.remove(member)) {

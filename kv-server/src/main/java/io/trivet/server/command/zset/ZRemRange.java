@@ -1,5 +1,6 @@
 package io.trivet.server.command.zset;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.WRITE;
@@ -80,7 +81,7 @@ public final class ZRemRange {
   /// Replies with the number of members removed. The effects name each of them.
   private static Reply remove(Call call, KeyspaceTxn txn, ElementRange range) {
     Bytes key = call.get(KEY);
-    ZSetValue zset = txn.zset(key);
+    ZSetValue zset = txn.view(CollectionType.ZSET, key);
     if (zset == null) {
       return Reply.integer(0);
     }
@@ -88,7 +89,7 @@ public final class ZRemRange {
     if (ranks.size() == zset.size()) {
       txn.remove(key);
     } else {
-      remove(ranks, txn.editZSet(key));
+      remove(ranks, txn.edit(CollectionType.ZSET, key));
     }
     return Reply.integer(ranks.size());
   }

@@ -1,5 +1,6 @@
 package io.trivet.server.command.zset;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.READONLY;
 import static io.trivet.server.command.CommandGroup.SORTED_SET;
@@ -46,7 +47,7 @@ public final class ZScan {
   /// Scores are texts here, in any version of the protocol.
   private static Reply execute(Call call, KeyspaceTxn txn) {
     ScanOptions options = ScanOptions.of(call, CURSOR, MATCH, COUNT);
-    ZSetValue zset = txn.zset(call.get(KEY));
+    ZSetValue zset = txn.view(CollectionType.ZSET, call.get(KEY));
     List<Bytes> found = new ArrayList<>();
     if (zset == null) {
       return ScanOptions.reply(0, found);

@@ -1,5 +1,6 @@
 package io.trivet.server.command.zset;
 
+import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.Arguments.repeated;
@@ -51,11 +52,11 @@ public final class ZScore {
   private ZScore() {}
 
   private static Reply one(Call call, KeyspaceTxn txn) {
-    return score(txn.zset(call.get(KEY)), call.get(MEMBER));
+    return score(txn.view(CollectionType.ZSET, call.get(KEY)), call.get(MEMBER));
   }
 
   private static Reply several(Call call, KeyspaceTxn txn) {
-    ZSetValue zset = txn.zset(call.get(KEY));
+    ZSetValue zset = txn.view(CollectionType.ZSET, call.get(KEY));
     List<Reply> scores = new ArrayList<>(call.count(MEMBERS));
     for (Bytes member : call.all(MEMBERS)) {
       scores.add(score(zset, member));
