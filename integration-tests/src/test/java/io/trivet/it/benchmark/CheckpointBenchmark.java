@@ -1,10 +1,10 @@
 package io.trivet.it.benchmark;
 
-import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.checkpoint.CheckpointOptions;
 import io.trivet.storage.checkpoint.CheckpointReport;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.HashEditor;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.Residence;

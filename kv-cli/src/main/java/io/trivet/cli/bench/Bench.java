@@ -1,9 +1,9 @@
 package io.trivet.cli.bench;
 
 import io.trivet.cli.bench.load.Cancellation;
-import io.trivet.cli.bench.load.Preamble;
 import io.trivet.cli.bench.load.LoadGenerator;
 import io.trivet.cli.bench.load.Phase.Limit;
+import io.trivet.cli.bench.load.Preamble;
 import io.trivet.cli.bench.report.Measurement;
 import io.trivet.cli.bench.report.Report;
 import io.trivet.cli.resp.ServerAddress;

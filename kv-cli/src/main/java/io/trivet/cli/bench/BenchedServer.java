@@ -1,14 +1,14 @@
 package io.trivet.cli.bench;
 
 import io.trivet.cli.bench.load.Cancellation;
-import io.trivet.cli.bench.load.Preamble;
 import io.trivet.cli.bench.load.LoadGenerator;
 import io.trivet.cli.bench.load.Phase;
 import io.trivet.cli.bench.load.Phase.Limit;
 import io.trivet.cli.bench.load.PhaseResult;
+import io.trivet.cli.bench.load.Preamble;
 import io.trivet.cli.bench.load.ServerLoad;
-import io.trivet.cli.bench.process.LocalProcess;
 import io.trivet.cli.bench.process.InfoFields;
+import io.trivet.cli.bench.process.LocalProcess;
 import io.trivet.cli.bench.report.Measurement;
 import io.trivet.cli.bench.report.Report.Subject;
 import io.trivet.cli.bench.workload.OperationStream;

@@ -61,7 +61,8 @@ final class GroupSurveyTest {
             words.getFirst().equals("CONFIG")
                 ? "*2\r\n$12\r\ngroup-member\r\n$%d\r\n%s\r\n".formatted(members.length(), members)
                 : "")) {
-      GroupSurvey group = GroupSurvey.around(new ServerAddress("127.0.0.1", server.port()), Login.NONE);
+      GroupSurvey group =
+          GroupSurvey.around(new ServerAddress("127.0.0.1", server.port()), Login.NONE);
       assertThat(group.members())
           .extracting(view -> view.member().line())
           .containsExactly(

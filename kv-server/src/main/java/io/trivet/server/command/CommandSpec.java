@@ -46,7 +46,7 @@ public final class CommandSpec {
   private final int id;
   private final Scope scope;
   private final int arity;
-  private final Keys keys;
+  private final DeclaredKeys keys;
   private final Set<CommandFlag> flags;
   private final Set<AclCategory> categories;
 
@@ -69,7 +69,7 @@ public final class CommandSpec {
             isContainer(),
             !declaration.subcommands.isEmpty());
     this.arity = declaration.hasFreeWords ? -Math.abs(least) : least;
-    this.keys = Keys.of(scope, declaration.nameWords());
+    this.keys = DeclaredKeys.of(scope, declaration.nameWords());
     this.flags = declaration.derivedFlags(keys.areMovable());
     this.categories = declaration.derivedCategories(isContainer());
   }

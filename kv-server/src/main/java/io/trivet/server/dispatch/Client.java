@@ -12,6 +12,6 @@ public interface Client extends ClientLink {
   /// Who executes what this member does not; null for clients that are told where it is.
   @Nullable Elsewhere elsewhere();
 
-  /// Ends the wait that an [Outcome] other than DONE began; on the loop.
+  /// Ends the wait that an [RequestState] other than DONE began; on the loop.
   void resume();
 }

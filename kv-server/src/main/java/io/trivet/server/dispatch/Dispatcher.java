@@ -99,19 +99,19 @@ public final class Dispatcher implements AutoCloseable {
   }
 
   /// Executes one request. Its words need to be valid only during the call.
-  public Outcome dispatch(Client client, Request request) {
+  public RequestState dispatch(Client client, Request request) {
     Session session = client.session();
     CommandSpec spec = shared.commands().find(request);
     if (spec == null) {
       session.transaction().breakOff();
       session.reply(shared.commands().unknown(request).reply(), 0);
-      return Outcome.DONE;
+      return RequestState.DONE;
     }
     session.began(spec);
     CommandError refusal = refusal(session, spec, request);
     Elsewhere elsewhere = client.elsewhere();
     if (refusal == null && elsewhere != null) {
-      Outcome outcome = elsewhere.take(spec, request);
+      RequestState outcome = elsewhere.take(spec, request);
       if (outcome != null) {
         coldWaits.end(client);
         return outcome;
@@ -120,7 +120,7 @@ public final class Dispatcher implements AutoCloseable {
     if (refusal == null) {
       refusal = refusalHere(session, spec, request);
       if (refusal != null && elsewhere != null && refusal.isOfRole()) {
-        Outcome outcome = elsewhere.take(spec, request); // it has ceased to serve since
+        RequestState outcome = elsewhere.take(spec, request); // it has ceased to serve since
         if (outcome != null) {
           coldWaits.end(client);
           return outcome;
@@ -129,15 +129,15 @@ public final class Dispatcher implements AutoCloseable {
     }
     if (refusal != null) {
       if (session.entrance() != Entrance.PEER && session.awaitsPrimary(client::resume)) {
-        return Outcome.AGAIN;
+        return RequestState.AGAIN;
       }
       refuse(session, spec, refusal);
-      return Outcome.DONE;
+      return RequestState.DONE;
     }
     if (shared.clientPause().holds(spec, session.transaction())) {
       session.held();
       shared.clientPause().hold(client.loop(), client::resume);
-      return Outcome.AGAIN;
+      return RequestState.AGAIN;
     }
     if (session.inTransaction() && !spec.has(CommandFlag.NOT_QUEUED)) {
       return queue(session, spec, request);
@@ -146,15 +146,15 @@ public final class Dispatcher implements AutoCloseable {
     if (unreadable != null) {
       coldWaits.end(client);
       refuse(session, spec, unreadable);
-      return Outcome.DONE;
+      return RequestState.DONE;
     }
     int frameBytes = frameBytes(request);
     if (!shared.logRoom().isDiskShort() && !shared.logRoom().claim(frameBytes, client)) {
-      return Outcome.AGAIN;
+      return RequestState.AGAIN;
     }
     unseenBytes += frameBytes;
     if (unseenBytes >= UNSEEN_BYTES && awaitsMemory(client, spec, frameBytes)) {
-      return Outcome.AGAIN;
+      return RequestState.AGAIN;
     }
     return execute(client, spec, request);
   }
@@ -214,9 +214,9 @@ public final class Dispatcher implements AutoCloseable {
     }
   }
 
-  private Outcome execute(Client client, CommandSpec spec, Request request) {
+  private RequestState execute(Client client, CommandSpec spec, Request request) {
     Session session = client.session();
-    Outcome outcome;
+    RequestState outcome;
     try {
       outcome = run(client, spec, request);
     } catch (ColdMissException miss) {
@@ -224,32 +224,32 @@ public final class Dispatcher implements AutoCloseable {
     } catch (NoRoomException need) {
       MemoryRoom room = shared.memoryRoom();
       room.await(need.bytes(), need.isCollection(), coldWaits.resumption(client));
-      outcome = Outcome.AGAIN;
+      outcome = RequestState.AGAIN;
     } catch (CommandError | WrongTypeException e) {
       session.reply(Failure.reply(e, spec.name()), observedBy(spec));
-      outcome = Outcome.DONE;
+      outcome = RequestState.DONE;
     } catch (RuntimeException e) {
       session.reply(Failure.reply(e, spec.name()), shared.endOfLog());
-      outcome = Outcome.DONE;
+      outcome = RequestState.DONE;
     }
     long endedNs = shared.clock().monotonicNs();
     long durationNs = endedNs - startedNs;
     startedNs = endedNs;
-    if (outcome == Outcome.DONE || (outcome == Outcome.WAITING && !isOffloaded(spec))) {
+    if (outcome == RequestState.DONE || (outcome == RequestState.WAITING && !isOffloaded(spec))) {
       shared.observer().executed(spec, session, request, durationNs, session.isErrorAnswered());
     }
-    if (outcome != Outcome.AGAIN) {
+    if (outcome != RequestState.AGAIN) {
       coldWaits.end(client);
     }
     return outcome;
   }
 
-  private Outcome load(Client client, CommandSpec spec, ColdMissException miss) {
+  private RequestState load(Client client, CommandSpec spec, ColdMissException miss) {
     if (coldWaits.load(client, miss)) {
-      return Outcome.AGAIN;
+      return RequestState.AGAIN;
     }
     refuse(client.session(), spec, new CommandError(ErrorText.COLD_KEYS_DO_NOT_STAY));
-    return Outcome.DONE;
+    return RequestState.DONE;
   }
 
   /// Whether a command that waits is executed elsewhere, from where it is told how long it took.
@@ -259,13 +259,13 @@ public final class Dispatcher implements AutoCloseable {
         || (spec.handler() instanceof DeferredHandler deferred && deferred.works());
   }
 
-  private Outcome run(Client client, CommandSpec spec, Request request) {
+  private RequestState run(Client client, CommandSpec spec, Request request) {
     if (spec.inPlaceHandler() instanceof NativeHandler handler
         && request.heap() == null
         && client.session().takesReplies()
         && shared.blockedCalls().isEmpty()
         && runNative(client, handler, request)) {
-      return Outcome.DONE;
+      return RequestState.DONE;
     }
     return switch (spec.handler()) {
       case KeyspaceHandler handler -> runKeyed(client, parse(client, spec, request), handler);
@@ -279,13 +279,13 @@ public final class Dispatcher implements AutoCloseable {
       case SessionHandler handler -> {
         Session session = client.session();
         session.reply(handler.execute(parse(client, spec, request), session), 0);
-        yield Outcome.DONE;
+        yield RequestState.DONE;
       }
       case ServerHandler handler -> {
         Session session = client.session();
         Call call = parse(client, spec, request);
         session.reply(handler.execute(call, session.server()), 0);
-        yield Outcome.DONE;
+        yield RequestState.DONE;
       }
       case FlowHandler flow -> runFlow(client, flow, parse(client, spec, request));
       case ContainerHandler _ -> throw new CommandError(ErrorText.WRONG_ARITY, spec.name());
@@ -300,14 +300,14 @@ public final class Dispatcher implements AutoCloseable {
     };
   }
 
-  private Outcome defer(Client client, Call call, DeferredHandler handler) {
+  private RequestState defer(Client client, Call call, DeferredHandler handler) {
     Consumer<Reply> told = handler.works() ? recorder(client, call) : _ -> {};
     Reply reply = handler.start().execute(call, client.session(), new DeferredAnswer(client, told));
     if (reply == null) {
-      return Outcome.WAITING;
+      return RequestState.WAITING;
     }
     client.session().reply(reply, 0);
-    return Outcome.DONE;
+    return RequestState.DONE;
   }
 
   /// Records, when the answer comes, that the command took all the time until then.
@@ -360,7 +360,7 @@ public final class Dispatcher implements AutoCloseable {
     return done;
   }
 
-  private Outcome runKeyed(Client client, Call call, KeyspaceHandler handler) {
+  private RequestState runKeyed(Client client, Call call, KeyspaceHandler handler) {
     Session session = client.session();
     lockKeys(client, call);
     Reply reply;
@@ -375,10 +375,10 @@ public final class Dispatcher implements AutoCloseable {
       txn.unlock();
     }
     session.reply(reply, txn.observedSequence());
-    return Outcome.DONE;
+    return RequestState.DONE;
   }
 
-  private Outcome runBlocking(
+  private RequestState runBlocking(
       Client client, Call call, BlockingHandler handler, long timeoutMs, long deadlineNs) {
     Session session = client.session();
     lockKeys(client, call);
@@ -390,7 +390,7 @@ public final class Dispatcher implements AutoCloseable {
           reply = handler.atTimeout().apply(call);
         } else {
           blocking.wait(client, call, handler, locks.keys(), deadlineNs);
-          return Outcome.WAITING;
+          return RequestState.WAITING;
         }
       }
       blocking.serve(txn);
@@ -402,7 +402,7 @@ public final class Dispatcher implements AutoCloseable {
       txn.unlock();
     }
     session.reply(reply, txn.observedSequence());
-    return Outcome.DONE;
+    return RequestState.DONE;
   }
 
   private void loadAndRetry(
@@ -447,18 +447,18 @@ public final class Dispatcher implements AutoCloseable {
     }
     beginBatch();
     Call call = waiting.call();
-    Outcome outcome;
+    RequestState outcome;
     try {
       outcome = runBlocking(client, call, waiting.handler(), RETRY, waiting.deadlineNs());
     } catch (CommandError | WrongTypeException e) {
       client.session().reply(Failure.reply(e, call.spec().name()), txn.observedSequence());
-      outcome = Outcome.DONE;
+      outcome = RequestState.DONE;
     } catch (ColdMissException miss) {
       loadAndRetry(client, waiting, reads, miss);
       return;
     }
     reads.end();
-    if (outcome == Outcome.DONE) {
+    if (outcome == RequestState.DONE) {
       client.resume();
     }
   }
@@ -483,14 +483,14 @@ public final class Dispatcher implements AutoCloseable {
     coldWaits.end(client);
   }
 
-  private Outcome runFlow(Client client, FlowHandler flow, Call call) {
+  private RequestState runFlow(Client client, FlowHandler flow, Call call) {
     return switch (flow) {
       case WATCH -> watch(client, call);
       case EXEC -> exec(client, call);
     };
   }
 
-  private Outcome watch(Client client, Call call) {
+  private RequestState watch(Client client, Call call) {
     Session session = client.session();
     if (session.inTransaction()) {
       throw new CommandError(ErrorText.WATCH_INSIDE_MULTI);
@@ -507,10 +507,10 @@ public final class Dispatcher implements AutoCloseable {
       txn.unlock();
     }
     session.reply(Reply.OK, 0);
-    return Outcome.DONE;
+    return RequestState.DONE;
   }
 
-  private Outcome exec(Client client, Call call) {
+  private RequestState exec(Client client, Call call) {
     Session session = client.session();
     Transaction transaction = session.transaction();
     if (!transaction.isOpen()) {
@@ -538,13 +538,13 @@ public final class Dispatcher implements AutoCloseable {
       txn.unlock();
     }
     session.reply(reply, txn.observedSequence());
-    return Outcome.DONE;
+    return RequestState.DONE;
   }
 
-  private static Outcome queue(Session session, CommandSpec spec, Request request) {
+  private static RequestState queue(Session session, CommandSpec spec, Request request) {
     session.transaction().queue(new Transaction.Queued(spec, request.copy()));
     session.reply(Reply.simple("QUEUED"), 0);
-    return Outcome.DONE;
+    return RequestState.DONE;
   }
 
   private void lockKeys(Client client, Call call) {

@@ -12,7 +12,7 @@ public interface Elsewhere {
   /// Takes a command that the session may run. Its words need to be valid only during the call.
   ///
   /// @return null if it is to be executed here
-  @Nullable Outcome take(CommandSpec spec, Request request);
+  @Nullable RequestState take(CommandSpec spec, Request request);
 
   /// Whether the client waits for another member.
   boolean isAwaited();

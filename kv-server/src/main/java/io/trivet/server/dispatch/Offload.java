@@ -34,17 +34,17 @@ final class Offload {
     this.exec = exec;
   }
 
-  Outcome run(Client client, CommandSpec spec, WholeKeyspaceHandler handler, Request request) {
+  RequestState run(Client client, CommandSpec spec, WholeKeyspaceHandler handler, Request request) {
     Request own = request.copy();
     Call call = spec.parse(own);
     call.reuse(spec, own, client.session().databaseIndex());
     boolean locksAll = spec.has(CommandFlag.WRITE);
     Session session = client.session();
     submit(client, spec, own, locksAll, txn -> handler.executeAtOnce(call, session, txn));
-    return Outcome.WAITING;
+    return RequestState.WAITING;
   }
 
-  Outcome exec(Client client, CommandSpec spec, Request request) {
+  RequestState exec(Client client, CommandSpec spec, Request request) {
     Session session = client.session();
     submit(
         client,
@@ -55,7 +55,7 @@ final class Offload {
           exec.lock(session.transaction(), txn);
           return exec.execute(session, txn);
         });
-    return Outcome.WAITING;
+    return RequestState.WAITING;
   }
 
   private void submit(

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.dispatch.Client;
-import io.trivet.server.dispatch.Outcome;
+import io.trivet.server.dispatch.RequestState;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
 import io.trivet.server.view.ShardFacts;
@@ -35,14 +35,14 @@ final class CopyWait {
   }
 
   /// Answers for these shards. The client has nothing under way to others.
-  Outcome begin(CommandSpec spec, Request request, List<ShardFacts> shards) {
+  RequestState begin(CommandSpec spec, Request request, List<ShardFacts> shards) {
     if (client.session().outbox().holdsData()) { // what was written here is not acknowledged yet
       lanes.schedule(client::resume, COMMIT_MS);
-      return Outcome.AGAIN;
+      return RequestState.AGAIN;
     }
     Request wanted = request.copy();
     Gathering.of(new AtOnce(spec, wanted, shards), spec, atOnce(wanted), shards);
-    return Outcome.WAITING;
+    return RequestState.WAITING;
   }
 
   /// The request for no copies: it waits for nothing.

@@ -7,7 +7,7 @@ import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.SessionHandler;
 import io.trivet.server.dispatch.Client;
 import io.trivet.server.dispatch.Elsewhere;
-import io.trivet.server.dispatch.Outcome;
+import io.trivet.server.dispatch.RequestState;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -57,7 +57,7 @@ final class Forwarder implements Elsewhere {
   }
 
   @Override
-  public @Nullable Outcome take(CommandSpec spec, Request request) {
+  public @Nullable RequestState take(CommandSpec spec, Request request) {
     Reach reach = lanes.reach(spec);
     if (reach == Reach.HERE && spec.isForAllShards(request)) {
       reach = Reach.EVERYTHING;
@@ -91,7 +91,7 @@ final class Forwarder implements Elsewhere {
     }
     if (slot == KeySlot.SEVERAL) {
       session.reply(Reply.error(ErrorText.CROSS_SHARD), 0);
-      return Outcome.DONE;
+      return RequestState.DONE;
     }
     ShardFacts shard = slot == KeySlot.NONE ? null : facts.ofSlot(slot);
     if (shard == null) {
@@ -116,7 +116,7 @@ final class Forwarder implements Elsewhere {
     }
     return followsSyntax(spec, request)
         ? ownLane.await(shard.number(), spec.parse(request.copy()))
-        : Outcome.DONE;
+        : RequestState.DONE;
   }
 
   /// Whether commands on keys of this member may be under way still: it served them no more when
@@ -135,7 +135,7 @@ final class Forwarder implements Elsewhere {
     return state instanceof ServingState.Serving || state instanceof ServingState.TooFewCopies;
   }
 
-  private Outcome everywhere(CommandSpec spec, Request request, ClusterFacts facts) {
+  private RequestState everywhere(CommandSpec spec, Request request, ClusterFacts facts) {
     if (spec.has(CommandFlag.WRITE)) {
       facts.shards().forEach(shard -> written.set(shard.number()));
     }
@@ -147,13 +147,13 @@ final class Forwarder implements Elsewhere {
     } else {
       new KeyWalk(asker, facts).random(request, new SplittableRandom(lanes.nowNs()));
     }
-    return Outcome.WAITING;
+    return RequestState.WAITING;
   }
 
   /// Answers WAIT and WAITAOF. Of a client that has written nothing any shard can say that.
-  private Outcome copies(CommandSpec spec, Request request, ClusterFacts facts) {
+  private RequestState copies(CommandSpec spec, Request request, ClusterFacts facts) {
     if (!followsSyntax(spec, request)) {
-      return Outcome.DONE;
+      return RequestState.DONE;
     }
     List<ShardFacts> shards =
         facts.shards().stream().filter(shard -> written.get(shard.number())).toList();
@@ -171,20 +171,20 @@ final class Forwarder implements Elsewhere {
     }
   }
 
-  private Outcome parts(CommandSpec spec, Request request, ClusterFacts facts) {
+  private RequestState parts(CommandSpec spec, Request request, ClusterFacts facts) {
     if (!followsSyntax(spec, request)) {
-      return Outcome.DONE;
+      return RequestState.DONE;
     }
     for (int i = 0; i < positions.count() && spec.has(CommandFlag.WRITE); i++) {
       ShardFacts shard = facts.ofSlot(Slot.of(request.word(positions.word(i)).array()));
       written.set(shard == null ? 0 : shard.number());
     }
     Gathering.byKeys(pending, spec, request, positions, facts);
-    return Outcome.WAITING;
+    return RequestState.WAITING;
   }
 
   /// EXEC: all that is queued goes to one shard as a whole.
-  private @Nullable Outcome transaction(int slot, ClusterFacts facts) {
+  private @Nullable RequestState transaction(int slot, ClusterFacts facts) {
     Session session = client.session();
     Transaction transaction = session.transaction();
     int watched = ownLane.watchedShard();
@@ -235,16 +235,16 @@ final class Forwarder implements Elsewhere {
   }
 
   /// Watched keys are not what they were, or nobody can tell.
-  private Outcome changed(Transaction transaction) {
+  private RequestState changed(Transaction transaction) {
     transaction.close();
     client.session().reply(Reply.absentArray(), 0);
-    return Outcome.DONE;
+    return RequestState.DONE;
   }
 
-  private Outcome drop(Transaction transaction, CommandError reason) {
+  private RequestState drop(Transaction transaction, CommandError reason) {
     transaction.close();
     client.session().reply(reason.reply(), 0);
-    return Outcome.DONE;
+    return RequestState.DONE;
   }
 
   /// Whether a queued command reaches so far.

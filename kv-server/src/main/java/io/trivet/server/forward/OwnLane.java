@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.trivet.server.command.Call;
 import io.trivet.server.dispatch.Client;
-import io.trivet.server.dispatch.Outcome;
+import io.trivet.server.dispatch.RequestState;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
@@ -45,7 +45,7 @@ final class OwnLane {
   /// Has a command executed that may wait for what others do.
   ///
   /// @param call over words of its own
-  Outcome await(int shard, Call call) {
+  RequestState await(int shard, Call call) {
     Session session = client.session();
     Lane own = lanes.spares().borrow(shard, session.protocol());
     waiting = own;
@@ -63,7 +63,7 @@ final class OwnLane {
           session.waiting(null);
           pending.answer(reply.bytes());
         });
-    return Outcome.WAITING;
+    return RequestState.WAITING;
   }
 
   private void leave(Lane own, boolean isClean) {
@@ -86,16 +86,16 @@ final class OwnLane {
   }
 
   /// Has WATCH executed. From then on the connection counts: if it ends, EXEC does nothing.
-  Outcome watch(int shard, Request request) {
+  RequestState watch(int shard, Request request) {
     Session session = client.session();
     if (session.transaction().isWatchLost()) {
       session.reply(Reply.OK, 0); // EXEC will do nothing anyway
-      return Outcome.DONE;
+      return RequestState.DONE;
     }
     boolean isElsewhere = watchedShard != NOTHING && watchedShard != shard;
     if (isElsewhere || !session.transaction().watched().isEmpty()) {
       session.reply(Reply.error(ErrorText.CROSS_SHARD), 0);
-      return Outcome.DONE;
+      return RequestState.DONE;
     }
     Lane own = watching == null ? lanes.spares().borrow(shard, session.protocol()) : watching;
     watching = own;
@@ -113,7 +113,7 @@ final class OwnLane {
           }
           pending.answer(reply.bytes());
         });
-    return Outcome.WAITING;
+    return RequestState.WAITING;
   }
 
   private void unwatch() {
@@ -136,17 +136,17 @@ final class OwnLane {
   }
 
   /// Has a transaction executed whose keys are watched.
-  Outcome execute(Transaction transaction) {
+  RequestState execute(Transaction transaction) {
     Lane own = watching;
     if (own == null || own.protocol() != client.session().protocol()) {
       transaction.close();
       client.session().reply(Reply.absentArray(), 0);
-      return Outcome.DONE;
+      return RequestState.DONE;
     }
     pending.ask(own, transaction, reply -> executed(own, reply));
     watching = null; // it is left with the answer
     transaction.close();
-    return Outcome.WAITING;
+    return RequestState.WAITING;
   }
 
   private void executed(Lane own, WholeReply reply) {

@@ -5,7 +5,7 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.TimeoutArg;
 import io.trivet.server.dispatch.Client;
-import io.trivet.server.dispatch.Outcome;
+import io.trivet.server.dispatch.RequestState;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestEncoder;
 import io.trivet.server.session.Outbox;
@@ -61,13 +61,13 @@ final class PendingRequests implements Asker {
   }
 
   /// Has the client's request come again when less is under way.
-  Outcome hold() {
+  RequestState hold() {
     isHeld = true;
-    return Outcome.AGAIN;
+    return RequestState.AGAIN;
   }
 
   /// Sends a request whose reply the client gets as it is.
-  Outcome forward(Lane lane, Request request, boolean isWrite) {
+  RequestState forward(Lane lane, Request request, boolean isWrite) {
     int mostBytes = RequestEncoder.mostBytes(request);
     if (bytes > 0 && bytes + mostBytes + replyBytes > MOST_BYTES) {
       return hold();
@@ -80,11 +80,11 @@ final class PendingRequests implements Asker {
     }
     run.parcel.add(request, mostBytes, isWrite);
     run.count(mostBytes);
-    return Outcome.DONE;
+    return RequestState.DONE;
   }
 
   /// Sends a transaction as a whole.
-  Outcome forward(Lane lane, Transaction transaction) {
+  RequestState forward(Lane lane, Transaction transaction) {
     if (bytes > 0 && bytes + transaction.queuedBytes() > MOST_BYTES) {
       return hold();
     }
@@ -92,7 +92,7 @@ final class PendingRequests implements Asker {
     run.parcel.add(transaction);
     run.count(run.parcel.bytes());
     transaction.close();
-    return Outcome.DONE;
+    return RequestState.DONE;
   }
 
   private Run begin(Lane lane, boolean isHeard, int mostBytes) {

@@ -9,7 +9,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.unix.UnixChannel;
 import io.trivet.server.dispatch.Client;
 import io.trivet.server.dispatch.Elsewhere;
-import io.trivet.server.dispatch.Outcome;
+import io.trivet.server.dispatch.RequestState;
 import io.trivet.server.forward.Forwarding;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
@@ -528,10 +528,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
 
   private void execute() {
     if (decoder.request().count() > 0) {
-      Outcome outcome = loop.dispatcher().dispatch(this, decoder.request());
-      isParked = outcome != Outcome.DONE;
-      isExecuting = outcome == Outcome.WAITING;
-      if (outcome == Outcome.AGAIN) {
+      RequestState outcome = loop.dispatcher().dispatch(this, decoder.request());
+      isParked = outcome != RequestState.DONE;
+      isExecuting = outcome == RequestState.WAITING;
+      if (outcome == RequestState.AGAIN) {
         return; // the bytes stay, the decoder finds the same request again
       }
       decoder.authenticated(session.isAuthenticated());

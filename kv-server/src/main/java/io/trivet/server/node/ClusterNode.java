@@ -543,7 +543,9 @@ final class ClusterNode implements ServingPart, MapAccess {
 
   /// Clients do not reach this node, say the others.
   private void handOver(Tenure tenure) {
-    members.stream().filter(member -> tenure.equals(member.tenure())).forEach(HostedMember::handOver);
+    members.stream()
+        .filter(member -> tenure.equals(member.tenure()))
+        .forEach(HostedMember::handOver);
   }
 
   private void tell() {

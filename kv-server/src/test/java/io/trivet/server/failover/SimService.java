@@ -1,6 +1,5 @@
 package io.trivet.server.failover;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.raft.agent.SimWorld.MS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -12,6 +11,7 @@ import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.PauseControl;
 import io.trivet.server.view.ServingState;
 import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.SetEditor;
 import io.trivet.storage.keyspace.Slot;

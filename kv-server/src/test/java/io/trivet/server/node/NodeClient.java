@@ -3,7 +3,7 @@ package io.trivet.server.node;
 import io.netty.buffer.ByteBuf;
 import io.trivet.server.dispatch.Client;
 import io.trivet.server.dispatch.Elsewhere;
-import io.trivet.server.dispatch.Outcome;
+import io.trivet.server.dispatch.RequestState;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.Entrance;
@@ -166,9 +166,9 @@ public final class NodeClient implements Client, LocalLink, Outbox.Sender {
     touch();
     node.dispatcher().beginBatch();
     while (!isParked && !isClosed && !session.closesAfterReply() && !requests.isEmpty()) {
-      Outcome outcome = node.dispatcher().dispatch(this, requests.peek());
-      isParked = outcome != Outcome.DONE;
-      if (outcome != Outcome.AGAIN) {
+      RequestState outcome = node.dispatcher().dispatch(this, requests.peek());
+      isParked = outcome != RequestState.DONE;
+      if (outcome != RequestState.AGAIN) {
         requests.remove();
       }
     }

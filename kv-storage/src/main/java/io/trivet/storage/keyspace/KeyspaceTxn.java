@@ -8,12 +8,8 @@ import io.trivet.storage.log.LogAppender;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.Encoding;
-import io.trivet.storage.value.HashValue;
-import io.trivet.storage.value.ListValue;
-import io.trivet.storage.value.SetValue;
 import io.trivet.storage.value.StateDigest;
 import io.trivet.storage.value.ValueType;
-import io.trivet.storage.value.ZSetValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -444,7 +440,8 @@ public final class KeyspaceTxn implements AutoCloseable {
     return type == null || type == ValueType.STRING ? null : entry.value(type);
   }
 
-  /// What changes the collection at a key. An absent key is an empty one; an emptied one is deleted.
+  /// What changes the collection at a key. An absent key is an empty one; an emptied one is
+  /// deleted.
   ///
   /// @throws WrongTypeException if the key holds something else
   public <E> E edit(CollectionType<?, E> type, Bytes key) {

@@ -35,11 +35,7 @@ public final class LogReceiver implements AutoCloseable {
   private long position;
 
   LogReceiver(
-      GroupLog log,
-      LogClaims publication,
-      CommandCache cache,
-      BypassFrames bypass,
-      RingRoom room) {
+      GroupLog log, LogClaims publication, CommandCache cache, BypassFrames bypass, RingRoom room) {
     this.log = log;
     this.publication = publication;
     this.cell = publication.register();

@@ -93,7 +93,8 @@ final class EntryTable implements SetForm {
   /// @throws CorruptValueException if its member is in the table already
   void insertNew(byte[] entry) {
     int hash = ExpandedElement.hash(entry);
-    if (find(hash, entry, ExpandedElement.memberFrom(entry), ExpandedElement.memberTo(entry)) != null) {
+    if (find(hash, entry, ExpandedElement.memberFrom(entry), ExpandedElement.memberTo(entry))
+        != null) {
       throw new CorruptValueException("the same member twice, hash " + hash);
     }
     insert(hash, entry);
@@ -123,7 +124,11 @@ final class EntryTable implements SetForm {
 
   /// Removes an entry of the table.
   void remove(byte[] entry) {
-    remove(ExpandedElement.hash(entry), entry, ExpandedElement.memberFrom(entry), ExpandedElement.memberTo(entry));
+    remove(
+        ExpandedElement.hash(entry),
+        entry,
+        ExpandedElement.memberFrom(entry),
+        ExpandedElement.memberTo(entry));
   }
 
   /// Removes the entry of the member `array[from, to)` and gives it; null if there is none.
@@ -151,7 +156,9 @@ final class EntryTable implements SetForm {
     int payload = entry.length - ExpandedElement.memberTo(entry);
     byte[] kept = entry;
     if (payload > KEPT_PAYLOAD_BYTES) {
-      kept = ExpandedElement.create(entry, ExpandedElement.memberFrom(entry), ExpandedElement.memberTo(entry), 0);
+      kept =
+          ExpandedElement.create(
+              entry, ExpandedElement.memberFrom(entry), ExpandedElement.memberTo(entry), 0);
     }
     removed.add(kept);
     removedBytes += HeapBytes.array(kept.length) + HeapBytes.REFERENCE;
@@ -247,7 +254,9 @@ final class EntryTable implements SetForm {
       EntrySegment segment = directory.at(place);
       for (int index = 0; segment.changedEntries() > 0 && index < segment.size(); index++) {
         if (ExpandedElement.isChanged(segment.entry(index))) {
-          visitor.row(ExpandedElement.member(segment.entry(index)), ExpandedElement.payload(segment.entry(index)));
+          visitor.row(
+              ExpandedElement.member(segment.entry(index)),
+              ExpandedElement.payload(segment.entry(index)));
         }
       }
     }

@@ -124,7 +124,8 @@ public final class HashValue implements CollectionValue {
       table.changed(hash, entry);
       return false;
     }
-    byte[] put = ExpandedElement.create(field.array(), 0, field.length(), value.array(), 0, value.length());
+    byte[] put =
+        ExpandedElement.create(field.array(), 0, field.length(), value.array(), 0, value.length());
     if (entry != null) {
       table.replace(hash, entry, put);
     } else {
@@ -136,7 +137,8 @@ public final class HashValue implements CollectionValue {
   private EntryTable expand() {
     EntryTable expanded = new EntryTable();
     packed.forEach((field, fieldFrom, fieldTo, value, valueFrom, valueTo) ->
-        expanded.insertNew(ExpandedElement.create(field, fieldFrom, fieldTo, value, valueFrom, valueTo)));
+        expanded.insertNew(
+            ExpandedElement.create(field, fieldFrom, fieldTo, value, valueFrom, valueTo)));
     table = expanded;
     packed = new PackedFields(PackedBuffer.empty());
     return expanded;
@@ -158,7 +160,8 @@ public final class HashValue implements CollectionValue {
 
   private static void show(byte[] entry, FieldVisitor visitor) {
     int memberTo = ExpandedElement.memberTo(entry);
-    visitor.visit(entry, ExpandedElement.memberFrom(entry), memberTo, entry, memberTo, entry.length);
+    visitor.visit(
+        entry, ExpandedElement.memberFrom(entry), memberTo, entry, memberTo, entry.length);
   }
 
   /// Shows one field, each equally likely; none if the hash is empty.

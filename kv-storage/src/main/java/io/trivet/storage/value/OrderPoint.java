@@ -93,7 +93,8 @@ final class OrderPoint {
 
   /// Whether the element of this score and entry is before the point.
   boolean isAfter(double otherScore, byte[] entry) {
-    return isAfter(otherScore, entry, ExpandedElement.memberFrom(entry), ExpandedElement.memberTo(entry));
+    return isAfter(
+        otherScore, entry, ExpandedElement.memberFrom(entry), ExpandedElement.memberTo(entry));
   }
 
   /// Whether the element of this score and member is before the point.

@@ -21,7 +21,8 @@ public final class ZSetValue implements CollectionValue {
   /// The two structures of an expanded sorted set; they hold the same entries.
   private record Expanded(EntryTable table, ScoreTree tree) {
     void insert(Bytes member, double score) {
-      byte[] entry = ExpandedElement.create(member.array(), 0, member.length(), ExpandedElement.SCORE_BYTES);
+      byte[] entry =
+          ExpandedElement.create(member.array(), 0, member.length(), ExpandedElement.SCORE_BYTES);
       ExpandedElement.setScore(entry, score);
       table.insert(member.hashCode(), entry);
       tree.insert(score, entry);
@@ -277,7 +278,8 @@ public final class ZSetValue implements CollectionValue {
     if (expanded == null) {
       packed.sample(random, picks, visitor);
     } else {
-      expanded.table.sample(random, picks, entry -> show(entry, ExpandedElement.score(entry), visitor));
+      expanded.table.sample(
+          random, picks, entry -> show(entry, ExpandedElement.score(entry), visitor));
     }
   }
 
@@ -290,7 +292,8 @@ public final class ZSetValue implements CollectionValue {
       packed.forEach(0, packed.buffer().count(), visitor);
       return 0;
     }
-    return expanded.table.scan(cursor, count, entry -> show(entry, ExpandedElement.score(entry), visitor));
+    return expanded.table.scan(
+        cursor, count, entry -> show(entry, ExpandedElement.score(entry), visitor));
   }
 
   @Override

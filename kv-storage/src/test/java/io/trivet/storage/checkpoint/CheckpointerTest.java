@@ -1,12 +1,12 @@
 package io.trivet.storage.checkpoint;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.storage.checkpoint.Checkpointer.Step;
 import io.trivet.storage.keyspace.ColdEntry;
 import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.RecordKind;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.store.CheckpointManifest;
@@ -257,7 +257,8 @@ class CheckpointerTest {
           "h",
           txn -> {
             for (int i = 0; i < 300; i++) {
-              txn.edit(CollectionType.HASH, Bytes.utf8("h")).put(Bytes.utf8("f" + i), Bytes.utf8("v"));
+              txn.edit(CollectionType.HASH, Bytes.utf8("h"))
+                  .put(Bytes.utf8("f" + i), Bytes.utf8("v"));
             }
           });
       node.set("a", "1");

@@ -1,10 +1,10 @@
 package io.trivet.storage.checkpoint;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.keyspace.CheckpointSource;
 import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.store.EntryRow;
 import io.trivet.storage.store.StoreKey;
@@ -58,8 +58,10 @@ class CollectionPartsTest {
                   n.change(
                       KEY.toString(),
                       txn -> {
-                        txn.edit(CollectionType.HASH, KEY).remove(field(batch.rows().count() % FIELDS));
-                        txn.edit(CollectionType.HASH, KEY).put(field(FIELDS + batch.rows().count()), KEY);
+                        txn.edit(CollectionType.HASH, KEY)
+                            .remove(field(batch.rows().count() % FIELDS));
+                        txn.edit(CollectionType.HASH, KEY)
+                            .put(field(FIELDS + batch.rows().count()), KEY);
                       }));
       assertThat(drains).isGreaterThan(7);
       assertThat(loadedAfresh(node)).isEqualTo(FIELDS);
@@ -259,7 +261,8 @@ class CollectionPartsTest {
         key.toString(),
         txn -> {
           for (int i = 0; i < fields; i++) {
-            txn.edit(CollectionType.HASH, key).put(field(i), Bytes.utf8("value " + txn.random().nextInt()));
+            txn.edit(CollectionType.HASH, key)
+                .put(field(i), Bytes.utf8("value " + txn.random().nextInt()));
           }
         });
   }

@@ -1,8 +1,8 @@
 package io.trivet.storage.checkpoint;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.ListEditor;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.value.Bytes;
@@ -88,7 +88,8 @@ class LargeValuesTest {
       assertThat(node.rows(StoreKey.SPILLED)).isZero();
       assertThat(node.store.largestBatch()).isLessThan(20_000);
       node.evictAll();
-      node.change("list", txn -> assertThat(txn.view(CollectionType.LIST, key).size()).isEqualTo(3000));
+      node.change(
+          "list", txn -> assertThat(txn.view(CollectionType.LIST, key).size()).isEqualTo(3000));
     }
   }
 

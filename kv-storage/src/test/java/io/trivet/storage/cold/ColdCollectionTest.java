@@ -1,6 +1,5 @@
 package io.trivet.storage.cold;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +7,7 @@ import io.trivet.storage.checkpoint.CheckpointOptions;
 import io.trivet.storage.checkpoint.SimCheckpoint;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.keyspace.TableAudit;
@@ -55,12 +55,16 @@ class ColdCollectionTest {
       node.checkpoint();
       assertThat(node.recovery.keyspace().heapBytes()).as("elements in memory").isZero();
       assertThat(node.rows(StoreKey.ROW)).isEqualTo(FIELDS);
-      node.change("hash", txn -> assertThat(txn.view(CollectionType.HASH, KEY).size()).isEqualTo(FIELDS));
+      node.change(
+          "hash", txn -> assertThat(txn.view(CollectionType.HASH, KEY).size()).isEqualTo(FIELDS));
       node.change("hash", txn -> assertThat(txn.expiresAtMs(KEY)).isEqualTo(expiresAtMs));
-      node.change("hash", txn -> txn.edit(CollectionType.HASH, KEY).put(Bytes.utf8("f0"), Bytes.utf8("new")));
+      node.change(
+          "hash",
+          txn -> txn.edit(CollectionType.HASH, KEY).put(Bytes.utf8("f0"), Bytes.utf8("new")));
       node.checkpoint();
       node.evictAll();
-      node.change("hash", txn -> assertThat(txn.view(CollectionType.HASH, KEY).size()).isEqualTo(FIELDS));
+      node.change(
+          "hash", txn -> assertThat(txn.view(CollectionType.HASH, KEY).size()).isEqualTo(FIELDS));
       TableAudit.check(node.recovery.keyspace());
     }
   }
@@ -123,7 +127,8 @@ class ColdCollectionTest {
           });
       new StoredEntries(node.store, node.residence, others).load(List.of(named(node)), 0);
       assertThat(node.rows(StoreKey.ROW)).isNotEqualTo(FIELDS);
-      node.change("hash", txn -> assertThat(txn.view(CollectionType.HASH, KEY).size()).isEqualTo(FIELDS));
+      node.change(
+          "hash", txn -> assertThat(txn.view(CollectionType.HASH, KEY).size()).isEqualTo(FIELDS));
     }
   }
 

@@ -1,12 +1,12 @@
 package io.trivet.storage.digest;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.storage.checkpoint.SimCheckpoint;
 import io.trivet.storage.effect.DigestRange;
 import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.keyspace.Workload;

@@ -1,10 +1,10 @@
 package io.trivet.storage.member;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.storage.disk.SimDisk;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.Residence;
@@ -181,7 +181,9 @@ final class ColdMemoryTest {
   private void push(Storage storage, Bytes key, int elements) throws IOException {
     feed(
         storage,
-        txn -> Collections.nCopies(elements, ELEMENT).forEach(txn.edit(CollectionType.LIST, key)::pushLast));
+        txn ->
+            Collections.nCopies(elements, ELEMENT)
+                .forEach(txn.edit(CollectionType.LIST, key)::pushLast));
   }
 
   /// A frame of the primary, which appends to the same log.

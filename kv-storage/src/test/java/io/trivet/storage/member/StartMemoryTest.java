@@ -1,11 +1,11 @@
 package io.trivet.storage.member;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.checkpoint.CheckpointOptions;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.HashEditor;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.Slot;

@@ -1,12 +1,12 @@
 package io.trivet.storage.member;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.trivet.storage.checkpoint.CheckpointOptions;
 import io.trivet.storage.disk.SimDisk;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.store.EntryRow;

@@ -1,11 +1,11 @@
 package io.trivet.storage.replay;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.trivet.storage.cold.BulkLoad;
 import io.trivet.storage.disk.SimDisk;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.FrameApplier;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.KeyspaceTxn;
@@ -116,7 +116,9 @@ class LargeCollectionTest {
     try (KeyspaceTxn txn = target.replay()) {
       txn.begin(0, 0);
       txn.lockAll();
-      assertThat(txn.view(CollectionType.LIST, KEY)).extracting(ListValue::size).isEqualTo(elements);
+      assertThat(txn.view(CollectionType.LIST, KEY))
+          .extracting(ListValue::size)
+          .isEqualTo(elements);
       txn.unlock();
     }
   }

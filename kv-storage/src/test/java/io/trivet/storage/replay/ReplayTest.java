@@ -1,11 +1,11 @@
 package io.trivet.storage.replay;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.storage.checkpoint.SimCheckpoint;
 import io.trivet.storage.frame.CorruptFrameException;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.ListEditor;
 import io.trivet.storage.store.StoreKey;

@@ -10,8 +10,7 @@ import org.junit.jupiter.api.Test;
 final class InfoFieldsTest {
   @Test
   void readsFieldsAndPassesOverTitles() {
-    InfoFields facts =
-        InfoFields.parse("# Server\r\nredis_version:7.0.15\r\n\r\nos:Linux: x\r\n");
+    InfoFields facts = InfoFields.parse("# Server\r\nredis_version:7.0.15\r\n\r\nos:Linux: x\r\n");
     assertThat(facts.fields()).isEqualTo(Map.of("redis_version", "7.0.15", "os", "Linux: x"));
   }
 

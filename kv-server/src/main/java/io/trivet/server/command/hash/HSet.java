@@ -1,6 +1,5 @@
 package io.trivet.server.command.hash;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.Arguments.repeated;
@@ -18,6 +17,7 @@ import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.HashEditor;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 

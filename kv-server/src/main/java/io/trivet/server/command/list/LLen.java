@@ -1,6 +1,5 @@
 package io.trivet.server.command.list;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.FAST;
 import static io.trivet.server.command.CommandFlag.READONLY;
@@ -11,6 +10,7 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.ListValue;
 

@@ -1,6 +1,5 @@
 package io.trivet.server.command.list;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.key;
@@ -15,6 +14,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 
 /// LREM: removes elements of one value.
@@ -38,6 +38,7 @@ public final class LRem {
   /// Replies with the number of elements removed.
   private static Reply execute(Call call, KeyspaceTxn txn) {
     int count = Math.clamp(call.get(COUNT), -Integer.MAX_VALUE, Integer.MAX_VALUE);
-    return Reply.integer(txn.edit(CollectionType.LIST, call.get(KEY)).remove(count, call.get(ELEMENT)));
+    return Reply.integer(
+        txn.edit(CollectionType.LIST, call.get(KEY)).remove(count, call.get(ELEMENT)));
   }
 }

@@ -1,6 +1,5 @@
 package io.trivet.server.command.list;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.WRITE;
@@ -14,6 +13,7 @@ import io.trivet.server.command.IndexRange;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.ListEditor;
 

@@ -1,6 +1,5 @@
 package io.trivet.server.command.list;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.keys;
 import static io.trivet.server.command.Arguments.timeoutSeconds;
 import static io.trivet.server.command.CommandFlag.BLOCKING;
@@ -16,6 +15,7 @@ import io.trivet.server.command.Repeated;
 import io.trivet.server.command.TimeoutArg;
 import io.trivet.server.command.WaitedKeys;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueType;
@@ -57,6 +57,7 @@ public final class ListBlockingPop {
     if (key == null) {
       return null;
     }
-    return Reply.array(Reply.bulk(key), Reply.bulkOrAbsent(end.pop(txn.edit(CollectionType.LIST, key))));
+    return Reply.array(
+        Reply.bulk(key), Reply.bulkOrAbsent(end.pop(txn.edit(CollectionType.LIST, key))));
   }
 }

@@ -1,6 +1,5 @@
 package io.trivet.server.command.list;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.Arguments.oneOf;
 import static io.trivet.server.command.Arguments.timeoutSeconds;
@@ -22,6 +21,7 @@ import io.trivet.server.command.WaitedKeys;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.ListEditor;
 import io.trivet.storage.value.Bytes;

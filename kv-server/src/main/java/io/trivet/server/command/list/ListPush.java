@@ -1,6 +1,5 @@
 package io.trivet.server.command.list;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.Arguments.repeated;
@@ -16,6 +15,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.ListEditor;
 import io.trivet.storage.value.Bytes;
@@ -62,7 +62,9 @@ public final class ListPush {
   }
 
   private static Reply pushIfPresent(Call call, KeyspaceTxn txn, ListEnd end) {
-    return txn.view(CollectionType.LIST, call.get(KEY)) == null ? Reply.integer(0) : push(call, txn, end);
+    return txn.view(CollectionType.LIST, call.get(KEY)) == null
+        ? Reply.integer(0)
+        : push(call, txn, end);
   }
 
   /// Replies with the number of elements that the list has then.

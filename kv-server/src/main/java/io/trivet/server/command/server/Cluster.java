@@ -26,8 +26,8 @@ import java.util.List;
 import java.util.Locale;
 
 /// CLUSTER. In a cluster [ClusterTopology] answers most of it; a group without one says what
-/// [GroupTopology] has; a single node refuses all. What would change nodes or slots is refused: that
-/// is the map's affair.
+/// [GroupTopology] has; a single node refuses all. What would change nodes or slots is refused:
+/// that is the map's affair.
 final class Cluster {
   private static final BytesArg NODE_ID = bytes("node-id");
 

@@ -1,7 +1,7 @@
 package io.trivet.server.command.server;
 
-import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.server.bytes.Float64Text;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.HashValue;

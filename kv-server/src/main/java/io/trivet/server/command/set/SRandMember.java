@@ -1,6 +1,5 @@
 package io.trivet.server.command.set;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.READONLY;
 import static io.trivet.server.command.CommandGroup.SET;
@@ -14,6 +13,7 @@ import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.SampleSize;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.SetValue;

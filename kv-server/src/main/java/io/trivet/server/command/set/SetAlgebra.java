@@ -1,6 +1,5 @@
 package io.trivet.server.command.set;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.Arguments.keys;
 import static io.trivet.server.command.CommandFlag.DENY_OOM;
@@ -18,6 +17,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;

@@ -1,7 +1,7 @@
 package io.trivet.server.command.zset;
 
-import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.server.reply.ReplySize;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.ZSetEditor;
 import io.trivet.storage.value.Bytes;

@@ -1,6 +1,5 @@
 package io.trivet.server.command.zset;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.float64;
 import static io.trivet.server.command.Arguments.key;
@@ -25,6 +24,7 @@ import io.trivet.server.command.Token;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.ZSetEditor;
 import io.trivet.storage.value.Bytes;
@@ -68,7 +68,8 @@ public final class ZAdd {
     }
     if (rule.isIncrement()) {
       Call pair = call.only(PAIRS, ErrorText.INCR_TAKES_ONE_PAIR);
-      return increment(txn.edit(CollectionType.ZSET, call.get(KEY)), pair.get(MEMBER), pair.get(SCORE), rule);
+      return increment(
+          txn.edit(CollectionType.ZSET, call.get(KEY)), pair.get(MEMBER), pair.get(SCORE), rule);
     }
     ZSetEditor zset = txn.edit(CollectionType.ZSET, call.get(KEY));
     int added = 0;

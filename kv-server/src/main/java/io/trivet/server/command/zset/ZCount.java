@@ -1,6 +1,5 @@
 package io.trivet.server.command.zset;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.FAST;
 import static io.trivet.server.command.CommandFlag.READONLY;
@@ -13,6 +12,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.ParsedArg;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.LexBound;
 import io.trivet.storage.value.ScoreBound;

@@ -1,6 +1,5 @@
 package io.trivet.server.command.zset;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.float64;
 import static io.trivet.server.command.Arguments.key;
@@ -18,6 +17,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Float64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 
 /// ZINCRBY: adds to a member's score.
@@ -43,6 +43,9 @@ public final class ZIncrBy {
   /// @throws CommandError if the sum is no number
   private static Reply execute(Call call, KeyspaceTxn txn) {
     return ZAdd.increment(
-        txn.edit(CollectionType.ZSET, call.get(KEY)), call.get(MEMBER), call.get(INCREMENT), ScoreRule.INCREMENT);
+        txn.edit(CollectionType.ZSET, call.get(KEY)),
+        call.get(MEMBER),
+        call.get(INCREMENT),
+        ScoreRule.INCREMENT);
   }
 }

@@ -1,6 +1,5 @@
 package io.trivet.server.command.zset;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.keys;
 import static io.trivet.server.command.Arguments.oneOf;
@@ -21,6 +20,7 @@ import io.trivet.server.command.TimeoutArg;
 import io.trivet.server.command.WaitedKeys;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueType;

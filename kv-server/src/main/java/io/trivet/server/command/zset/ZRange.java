@@ -1,6 +1,5 @@
 package io.trivet.server.command.zset;
 
-import io.trivet.storage.keyspace.CollectionType;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.key;
@@ -20,6 +19,7 @@ import io.trivet.server.command.Token;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.LexBound;
 import io.trivet.storage.value.ScoreBound;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// Ranges from a fixed word are computed from the number of words alone. For all other commands the
 /// parser finds the keys, so that the keys that are locked, routed and checked are those that the
 /// handler reads.
-final class Keys {
+final class DeclaredKeys {
   private final List<KeySpec> specs;
   private final KeyRangeSum sum;
 
@@ -20,7 +20,8 @@ final class Keys {
 
   private final Scope scope;
 
-  private Keys(List<KeySpec> specs, KeyRangeSum sum, RangePlan @Nullable [] plans, Scope scope) {
+  private DeclaredKeys(
+      List<KeySpec> specs, KeyRangeSum sum, RangePlan @Nullable [] plans, Scope scope) {
     this.specs = specs;
     this.sum = sum;
     this.plans = plans;
@@ -30,9 +31,9 @@ final class Keys {
   /// A range, and what is done with its keys.
   record RangePlan(KeySpec.Range range, int flagBits) {}
 
-  static Keys of(Scope scope, int nameWords) {
+  static DeclaredKeys of(Scope scope, int nameWords) {
     List<KeySpec> specs = KeySpecs.of(scope.sequence(), nameWords);
-    return new Keys(specs, KeyRangeSum.of(specs), plans(specs), scope);
+    return new DeclaredKeys(specs, KeyRangeSum.of(specs), plans(specs), scope);
   }
 
   private static RangePlan @Nullable [] plans(List<KeySpec> specs) {

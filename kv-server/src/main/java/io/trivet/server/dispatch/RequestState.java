@@ -1,7 +1,7 @@
 package io.trivet.server.dispatch;
 
 /// What became of a request.
-public enum Outcome {
+public enum RequestState {
   /// It is answered: go on with the next one.
   DONE,
   /// Nothing has happened yet: the client's resumption comes later, then give the same request
