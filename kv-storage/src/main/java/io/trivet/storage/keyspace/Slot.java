@@ -89,7 +89,7 @@ public final class Slot {
   /// Braces become zeros, and only a zero gets its top bit from taking one away.
   private static boolean hasBrace(long word) {
     long bytes = word ^ ('{' * EACH_BYTE);
-    return ((bytes - EACH_BYTE) & ~bytes & (0x80 * EACH_BYTE)) != 0;
+    return ((bytes - EACH_BYTE) & ~bytes & (EACH_BYTE << 7)) != 0;
   }
 
   private static int indexOf(char wanted, long address, int from, int to) {
