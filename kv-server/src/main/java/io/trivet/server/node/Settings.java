@@ -61,7 +61,7 @@ final class Settings {
             .withSyncPolicy(syncPolicy(config));
     RocksOptions rocks =
         RocksOptions.defaults()
-            .withCacheBytes(shares.cacheBytes())
+            .withCache(shares.cache())
             .withWriteBufferBytes(shares.writeBufferBytes())
             .withOpenFiles(shares.openFiles());
     return StorageOptions.defaults()

@@ -7,17 +7,22 @@ import io.trivet.server.process.DescriptorLimit;
 import io.trivet.server.process.Machine;
 import io.trivet.storage.memory.MemoryBudget;
 import io.trivet.storage.memory.ProcessMemory;
+import io.trivet.storage.store.BlockCache;
 import java.io.IOException;
 
 /// What the copies on one node have of its machine, each as much as the next.
 ///
 /// @param logRingBytes memory for the newest part of the log, a power of two
-/// @param cacheBytes of the store's blocks
+/// @param cache of the blocks of all stores
 /// @param writeBufferBytes of the store
 /// @param openFiles that the store may have open at one time
 /// @param memory of all copies: what one does not need, another may take
 record Shares(
-    long logRingBytes, long cacheBytes, long writeBufferBytes, int openFiles, MemoryBudget memory) {
+    long logRingBytes,
+    BlockCache cache,
+    long writeBufferBytes,
+    int openFiles,
+    MemoryBudget memory) {
 
   private static final long LEAST_BYTES = 4 << 20;
 
@@ -30,7 +35,7 @@ record Shares(
     long writeBuffer = part(config, DurabilityOptions.ROCKSDB_WRITE_BUFFER_SIZE, 32, copies);
     return new Shares(
         ring,
-        cache,
+        new BlockCache(copies * cache),
         writeBuffer,
         DescriptorLimit.ofProcess().filesOfEachStore(copies),
         MemoryBudget.of(

@@ -7,7 +7,6 @@ import org.rocksdb.Cache;
 import org.rocksdb.CompressionType;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
-import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.RocksObject;
 import org.rocksdb.WriteBufferManager;
@@ -19,7 +18,6 @@ import org.rocksdb.WriteBufferManager;
 final class RocksSettings implements AutoCloseable {
 
   private static final int BLOOM_BITS = 10;
-  private static final double HIGH_PRIORITY_SHARE = 0.5;
   private static final long BLOCK_BYTES = 8 << 10;
   private static final long FILE_BYTES = 32L << 20;
   private static final long BASE_LEVEL_BYTES = 128L << 20;
@@ -33,14 +31,15 @@ final class RocksSettings implements AutoCloseable {
   private static final long MANIFEST_BYTES = 16 << 20;
   private static final int MEMTABLES = 3;
 
-  private final Cache cache;
+  private final BlockCache cache;
   private final WriteBufferManager writeBuffers;
   private final BloomFilter filter;
   private final Options options;
 
   RocksSettings(RocksOptions wanted, boolean isNew) {
-    cache = new LRUCache(wanted.cacheBytes(), -1, false, HIGH_PRIORITY_SHARE);
-    writeBuffers = new WriteBufferManager(MEMTABLES * wanted.writeBufferBytes(), cache);
+    cache = wanted.cache();
+    Cache blocks = cache.join(this);
+    writeBuffers = new WriteBufferManager(MEMTABLES * wanted.writeBufferBytes(), blocks);
     filter = new BloomFilter(BLOOM_BITS);
     options = new Options();
     options
@@ -51,7 +50,7 @@ final class RocksSettings implements AutoCloseable {
         .setMaxWriteBufferNumber(MEMTABLES)
         .setMaxOpenFiles(wanted.openFiles())
         .setMaxBackgroundJobs(wanted.backgroundJobs())
-        .setTableFormatConfig(tables());
+        .setTableFormatConfig(tables(blocks));
     shapeLevels(wanted);
     beStrict();
   }
@@ -61,21 +60,22 @@ final class RocksSettings implements AutoCloseable {
   }
 
   long cacheUsage() {
-    return cache.getUsage();
+    return cache.usedBytesOfEach();
   }
 
   @Override
   public void close() {
-    for (RocksObject each : List.of(options, filter, writeBuffers, cache)) {
+    for (RocksObject each : List.of(options, filter, writeBuffers)) {
       each.close();
     }
+    cache.leave(this);
   }
 
   /// Index and filter of a file lie in small parts. The cache is divided, and keeps nothing larger
   /// than a division: the whole filter of a million rows would be read anew for each row.
-  private BlockBasedTableConfig tables() {
+  private BlockBasedTableConfig tables(Cache blocks) {
     return new BlockBasedTableConfig()
-        .setBlockCache(cache)
+        .setBlockCache(blocks)
         .setCacheIndexAndFilterBlocks(true)
         .setCacheIndexAndFilterBlocksWithHighPriority(true)
         .setPinL0FilterAndIndexBlocksInCache(true)

@@ -2,7 +2,8 @@ package io.trivet.storage.store;
 
 /// Figures of the checkpoint store for metrics.
 ///
-/// @param cacheBytes memory of the block cache in use, with the memtables that it accounts for
+/// @param cacheBytes this store's part of the block cache in use, with the memtables that it
+///   accounts for
 /// @param memtableBytes memory of rows that are not yet in files
 /// @param tableReaderBytes estimated memory of open tables outside of the cache
 /// @param fileBytes size of all files of rows

@@ -15,6 +15,7 @@ import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.keyspace.Workload;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.memory.MemoryFullException;
+import io.trivet.storage.store.BlockCache;
 import io.trivet.storage.store.RocksOptions;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.value.Bytes;
@@ -47,7 +48,10 @@ class EvictionTest {
                   .withRingBytes(1 << 20)
                   .withSegmentBytes(4 << 20)
                   .withRetainedBytes(0))
-          .withRocks(RocksOptions.defaults().withCacheBytes(4 * MIB).withWriteBufferBytes(4 * MIB))
+          .withRocks(
+              RocksOptions.defaults()
+                  .withCache(new BlockCache(4 * MIB))
+                  .withWriteBufferBytes(4 * MIB))
           .withTickMs(10);
 
   @TempDir Path directory;

@@ -18,7 +18,8 @@ final class DamagedRowsTest {
   @Test
   void severalRowsFailAsOneDoes() throws IOException {
     Path place = directory.resolve("store");
-    RocksHome home = new RocksHome(place, RocksOptions.defaults().withCacheBytes(1 << 20));
+    RocksHome home =
+        new RocksHome(place, RocksOptions.defaults().withCache(new BlockCache(1 << 20)));
     StoreBatch first = new StoreBatch();
     byte[] one = {1};
     byte[] two = {2};

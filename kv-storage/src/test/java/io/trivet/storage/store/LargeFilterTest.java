@@ -19,7 +19,7 @@ final class LargeFilterTest {
   @Test
   void staysInTheCache() throws IOException {
     RocksOptions options =
-        RocksOptions.defaults().withCacheBytes(8 << 20).withWriteBufferBytes(1 << 16);
+        RocksOptions.defaults().withCache(new BlockCache(8 << 20)).withWriteBufferBytes(1 << 16);
     RocksHome home = new RocksHome(directory.resolve("store"), options);
     StoreBatch first = new StoreBatch();
     for (int i = 0; i < ROWS; i++) {

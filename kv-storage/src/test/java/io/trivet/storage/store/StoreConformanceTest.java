@@ -19,7 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StoreConformanceTest {
 
   private static final int KEYS = 40;
-  private static final RocksOptions ROCKS = RocksOptions.defaults().withCacheBytes(1 << 20);
+  private static final RocksOptions ROCKS =
+      RocksOptions.defaults().withCache(new BlockCache(1 << 20));
 
   @TempDir Path directory;
 
