@@ -1,6 +1,7 @@
 package io.trivet.server.cluster;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.trivet.raft.NodeId;
@@ -44,6 +45,7 @@ final class HearingLink extends SimpleChannelInboundHandler<TalkMessage> {
     NodeId speaker = node;
     switch (message) {
       case TalkMessage.Hello hello when speaker == null -> greeted(hello);
+      case TalkMessage.Seek(NodeId seeker) when speaker == null -> answer(seeker);
       case TalkMessage.State state when speaker != null -> {
         talk.heard(speaker, state);
         compareMaps(state.mapVersion());
@@ -65,6 +67,12 @@ final class HearingLink extends SimpleChannelInboundHandler<TalkMessage> {
       decoder.trust();
       talk.joined(hello.node(), this);
     }
+  }
+
+  private void answer(NodeId seeker) {
+    channel
+        .writeAndFlush(TalkDecoder.encode(talk.mapFor(channel, seeker)))
+        .addListener(ChannelFutureListener.CLOSE);
   }
 
   private void compareMaps(long theirs) {

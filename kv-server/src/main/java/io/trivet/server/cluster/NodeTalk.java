@@ -177,6 +177,20 @@ public final class NodeTalk implements AutoCloseable {
     return !node.equals(table.self()) && (tls == null || tls.isOf(channel, node));
   }
 
+  /// What a node without a map is answered.
+  TalkMessage mapFor(Channel channel, NodeId seeker) {
+    ClusterMap map = table.facts().map();
+    if (map == null || map.node(seeker) == null) {
+      return new TalkMessage.Withheld("its map has no node " + seeker);
+    }
+    if (seeker.equals(table.self()) || heard.containsKey(seeker)) {
+      return new TalkMessage.Withheld("another " + seeker + " runs");
+    }
+    return isOf(channel, seeker)
+        ? new TalkMessage.Newest(MapText.encode(map))
+        : new TalkMessage.Withheld("this node's certificate is not that of " + seeker);
+  }
+
   /// A node has said who it is.
   void joined(NodeId node, HearingLink link) {
     HearingLink before = heard.put(node, link);

@@ -35,7 +35,7 @@ final class TalkDecoder extends ByteToMessageDecoder {
   static final int MAX_HELLO_BYTES = 256;
 
   /// A map with as many shards as there are slots has about 1 MiB.
-  private static final int MAX_BYTES = 4 << 20;
+  static final int MAX_BYTES = 4 << 20;
 
   private static final int SILENT_SECONDS = 5;
 

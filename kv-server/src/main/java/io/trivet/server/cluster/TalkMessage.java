@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// | `want` | the other one | after `state`, if its map is older than that VERSION |
 /// | `map`, a line end, the text of the map | who connected | after `want` |
 /// | the same | the other one | after `state`, if its map is newer than that VERSION |
+/// | `seek FORMAT NODE` | who connected, and has no map ([Seeds]) | in the place of `hello` |
+/// | `map` as above, or `withheld REASON` | the other one | after `seek`; then it closes |
 ///
 /// `state` names the version of the sender's map, all shards that it serves as primary, with the
 /// epoch of each, those whose standby can be read there, tenures of others whose port the sender
@@ -57,6 +59,12 @@ sealed interface TalkMessage {
   /// The sender's map.
   record Newest(String text) implements TalkMessage {}
 
+  /// Who asks for the map, because it has none.
+  record Seek(NodeId node) implements TalkMessage {}
+
+  /// Why it does not get it.
+  record Withheld(String reason) implements TalkMessage {}
+
   /// The text of a message.
   static String encode(TalkMessage message) {
     return switch (message) {
@@ -73,6 +81,8 @@ sealed interface TalkMessage {
               .collect(Collectors.joining("", "state " + mapVersion, ""));
       case Beat() -> "beat";
       case Want() -> "want";
+      case Seek(NodeId node) -> "seek " + FORMAT + " " + node.text();
+      case Withheld(String reason) -> "withheld " + reason;
       case Newest(String text) -> "map\n" + text;
     };
   }
@@ -96,6 +106,11 @@ sealed interface TalkMessage {
       }
       case "beat" -> new Beat();
       case "want" -> new Want();
+      case "seek" -> {
+        require(words.size() == 3 && words.get(1).equals(Integer.toString(FORMAT)), text);
+        yield new Seek(new NodeId(words.get(2)));
+      }
+      case "withheld" -> new Withheld(String.join(" ", words.subList(1, words.size())));
       default -> throw new IllegalArgumentException(text);
     };
   }

@@ -6,7 +6,9 @@ import static io.trivet.server.config.OptionDraft.memory;
 import static io.trivet.server.config.OptionDraft.text;
 import static io.trivet.server.config.OptionDraft.yesNo;
 
+import io.trivet.raft.NodeAddress;
 import java.util.List;
+import java.util.Objects;
 
 /// What makes a node part of a cluster, and how others reach it there.
 public final class ClusterOptions {
@@ -14,6 +16,8 @@ public final class ClusterOptions {
 
   /// What Redis adds to the port of clients.
   private static final int PEER_PORT_ABOVE = 10_000;
+
+  private static final int MOST_SEEDS = 64;
 
   public static final Option<Boolean> CLUSTER_ENABLED =
       yesNo("cluster-enabled")
@@ -38,6 +42,17 @@ public final class ClusterOptions {
               "Port on which the other nodes of the cluster reach this one. 0 is port and 10000"
                   + " more, as port was when the cluster was made: it cannot change after that."
                   + " Whoever comes there is believed unless tls-replication is yes.");
+  private static final Option<List<String>> CLUSTER_SEEDS =
+      OptionDraft.words("cluster-seeds", MOST_SEEDS)
+          .refusing(
+              seeds -> seeds.stream().anyMatch(seed -> NodeAddress.parse(seed) == null),
+              "each is HOST:PORT, with the cluster-port of a node")
+          .byDefault(List.of())
+          .means(
+              "Some nodes of the cluster, each as HOST:PORT with its cluster-port; this one may be"
+                  + " among them. While this node has no map, as after the loss of its disk, it asks"
+                  + " them each second, and takes one that has its node-id at its address. Without"
+                  + " them it waits for `kv cluster create`.");
   private static final Option<String> CLUSTER_ANNOUNCE_IP =
       text("cluster-announce-ip")
           .atRunTime()
@@ -94,6 +109,7 @@ public final class ClusterOptions {
             CLUSTER_ENABLED,
             ZONE,
             CLUSTER_PORT,
+            CLUSTER_SEEDS,
             CLUSTER_ANNOUNCE_IP,
             CLUSTER_ANNOUNCE_HOSTNAME,
             CLUSTER_PREFERRED_ENDPOINT_TYPE,
@@ -107,6 +123,13 @@ public final class ClusterOptions {
     String name = config.get(CLUSTER_ANNOUNCE_HOSTNAME);
     boolean isPreferred = config.get(CLUSTER_PREFERRED_ENDPOINT_TYPE).equals("hostname");
     return isPreferred && !name.isEmpty() ? name : config.get(CLUSTER_ANNOUNCE_IP);
+  }
+
+  /// The peer ports of the nodes that are asked for the map.
+  public static List<NodeAddress> seeds(Config config) {
+    return config.get(CLUSTER_SEEDS).stream()
+        .map(seed -> Objects.requireNonNull(NodeAddress.parse(seed)))
+        .toList();
   }
 
   /// The port for the other nodes.

@@ -13,6 +13,7 @@ import io.trivet.server.cluster.AddressWatch;
 import io.trivet.server.cluster.ClusterTable;
 import io.trivet.server.cluster.NodeTalk;
 import io.trivet.server.cluster.PortWatch;
+import io.trivet.server.cluster.Seeds;
 import io.trivet.server.cluster.Served;
 import io.trivet.server.cluster.Tenure;
 import io.trivet.server.config.ClusterOptions;
@@ -29,6 +30,7 @@ import io.trivet.server.forward.MessageRelay;
 import io.trivet.server.metrics.Health;
 import io.trivet.server.net.Listener;
 import io.trivet.server.process.DescriptorLimit;
+import io.trivet.server.thread.RootTask;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.MapAccess;
 import io.trivet.server.view.NodeLinkFacts;
@@ -44,6 +46,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +63,7 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// Until it has a map, an attendant without data answers on the node's own port, so that it can be
-/// given one. After that the port is the business of its home member: that of the shard whose
+/// given one, and it asks its [Seeds]. After that the port is the business of its home member: that of the shard whose
 /// primary this node is meant to be, since most that comes there can be executed at once.
 ///
 /// Threads: opened by one; maps come on any. Members start on threads of their own, for one that
@@ -81,6 +85,8 @@ final class ClusterNode implements ServingPart, MapAccess {
   private final HostedMember attendant;
   private final ExecutorService maps =
       Executors.newSingleThreadExecutor(Server.THREADS.daemons("map"));
+  private final ScheduledExecutorService seeking =
+      Executors.newSingleThreadScheduledExecutor(Server.THREADS.daemons("seeds"));
   private volatile @Nullable Peering peering;
   private volatile @Nullable NodeTalk talk;
   private volatile @Nullable MapQuorum keeper;
@@ -136,8 +142,9 @@ final class ClusterNode implements ServingPart, MapAccess {
     boolean isWhole = false;
     try {
       if (map == null) {
-        LOG.info("waits for its map: make a cluster with kv cluster create");
+        LOG.info("waits for its map: {}", opened.wayToMap());
         opened.attendant.start();
+        opened.seek();
       } else {
         opened.begin(map);
       }
@@ -148,6 +155,24 @@ final class ClusterNode implements ServingPart, MapAccess {
         opened.leave();
         opened.close(false);
       }
+    }
+  }
+
+  /// Asks the seeds each second, until there is a map.
+  private void seek() {
+    Seeds seeds = new Seeds(config);
+    var _ = seeking.scheduleWithFixedDelay(RootTask.of(() -> ask(seeds)), 0, 1, TimeUnit.SECONDS);
+  }
+
+  private void ask(Seeds seeds) {
+    if (table.facts().map() != null) {
+      seeking.shutdown();
+      return;
+    }
+    ClusterMap map = seeds.ask();
+    String refusal = map == null ? null : adopt(MapText.encode(map));
+    if (refusal != null) {
+      LOG.warn("map of a seed not taken reason={}", refusal);
     }
   }
 
@@ -163,6 +188,7 @@ final class ClusterNode implements ServingPart, MapAccess {
     synchronized (this) {
       isLeaving = true;
     }
+    seeking.shutdown();
     attendant.leave();
     NodeTalk talking = talk;
     if (talking != null) {
@@ -289,6 +315,9 @@ final class ClusterNode implements ServingPart, MapAccess {
       }
       if (map.node(self) == null) {
         return "this node is " + self + ", and the map has no such node";
+      }
+      if (isLeaving) {
+        return "this node stops";
       }
       file.write(map);
       table.adopt(map);
@@ -570,8 +599,12 @@ final class ClusterNode implements ServingPart, MapAccess {
   }
 
   private String absence() {
-    return table.facts().map() == null
-        ? "it has no map: make a cluster with kv cluster create"
-        : "";
+    return table.facts().map() == null ? "it has no map: " + wayToMap() : "";
+  }
+
+  private String wayToMap() {
+    return ClusterOptions.seeds(config).isEmpty()
+        ? "make a cluster with kv cluster create"
+        : "it asks its cluster-seeds; make a new cluster with kv cluster create";
   }
 }

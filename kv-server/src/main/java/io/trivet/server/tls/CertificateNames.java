@@ -56,7 +56,8 @@ final class CertificateNames {
         && hasHost(member.peer().host());
   }
 
-  private boolean hasHost(String host) {
+  /// Whether a name or an address is among them.
+  boolean hasHost(String host) {
     return NetUtil.createByteArrayFromIpAddressString(host) == null
         ? hosts.contains(host.toLowerCase(Locale.ROOT))
         : addresses.contains(address(host));

@@ -1,6 +1,7 @@
 package io.trivet.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
@@ -11,6 +12,7 @@ import io.trivet.raft.peer.PeerPulse;
 import io.trivet.raft.peer.PeerPulse.Contact;
 import io.trivet.raft.peer.PeerPulse.State;
 import io.trivet.raft.peer.PeerTransport;
+import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.view.NodeLinkFacts;
 import io.trivet.server.view.ShardFacts;
 import io.trivet.storage.time.SystemClock;
@@ -233,6 +235,36 @@ final class NodeTalkTest {
   }
 
   @Test
+  void seedsMapIsOnlyForANodeThatItHasAtThatPlaceAndThatIsMissing() throws Exception {
+    TalkingNode seed = start(1);
+    seed.table.adopt(map(1, 3));
+    assertThat(seek("n2", 2)).isEqualTo(map(1, 3));
+    assertThatThrownBy(() -> seek("n4", 4)).hasMessage("its map has no node n4");
+    assertThatThrownBy(() -> seek("n2", 4)).hasMessageContaining("n2 at " + places.get(1).peer());
+    start(2).table.adopt(map(1, 3));
+    Await.until("they speak", () -> seed.has(2, Contact.MUTUAL));
+    assertThatThrownBy(() -> seek("n2", 2)).hasMessage("another n2 runs");
+  }
+
+  @Test
+  void machineWithACopyOfAnothersConfigurationTakesNoMap() throws Exception {
+    TalkingNode seed = start(1);
+    seed.talk.close(); // it still answers, and connects to nobody
+    MapNode second = places.get(1);
+    NodeAddress elsewhere = new NodeAddress("192.0.2.1", second.peer().port());
+    places.set(1, new MapNode(second.id(), "", second.client(), elsewhere));
+    seed.table.adopt(map(1, 3));
+    assertThatThrownBy(() -> seek("n2", 2)).hasMessageContaining("n2 at " + elsewhere);
+  }
+
+  /// Asks the first node, under a name and from the peer port of a place.
+  private ClusterMap seek(String id, int place) throws Exception {
+    int port = places.get(place - 1).peer().port();
+    return new Seeds(ConfigLoader.load(null, List.of("--node-id=" + id, "--cluster-port=" + port)))
+        .ask(places.getFirst().peer());
+  }
+
+  @Test
   void clustersDoNotMix() throws IOException {
     TalkingNode first = start(1);
     TalkingNode second = start(2);
@@ -261,6 +293,8 @@ final class NodeTalkTest {
             List.of("hello 1 x"),
             List.of("x".repeat(TalkDecoder.MAX_HELLO_BYTES + 1)),
             List.of(hello, hello),
+            List.of("seek 2 n2"),
+            List.of(hello, "seek 1 n3"),
             List.of(hello, "state"),
             List.of(hello, "state 1 0:1"),
             List.of(hello, "state 1 1:-1"),

@@ -1,0 +1,132 @@
+package io.trivet.server.cluster;
+
+import io.netty.buffer.ByteBuf;
+import io.trivet.raft.NodeAddress;
+import io.trivet.raft.NodeId;
+import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MalformedMapException;
+import io.trivet.raft.map.MapNode;
+import io.trivet.raft.map.MapText;
+import io.trivet.server.config.ClusterOptions;
+import io.trivet.server.config.Config;
+import io.trivet.server.config.GroupOptions;
+import io.trivet.server.tls.SeedTls;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The nodes that one without a map asks for it, on their peer ports.
+///
+/// A map does only if it has this node's name at this node's place: a second machine with a copy of
+/// the configuration must not speak for the first. The map gives no vote and no data: each member
+/// then enters its group as any that has lost its disk (I6).
+///
+/// Threads: one, which waits for some seconds for each seed.
+public final class Seeds {
+  private static final Logger LOG = LoggerFactory.getLogger(Seeds.class);
+  private static final int PATIENCE_MS = 3_000;
+  private static final String NO_NODE =
+      "it does not answer as a node: is that a cluster-port, and tls-replication the same there?";
+
+  private final Config config;
+  private final NodeId self;
+  private final Map<NodeAddress, String> lastReasons = new HashMap<>();
+
+  /// Those that a node's configuration names.
+  public Seeds(Config config) {
+    this.config = config;
+    this.self = new NodeId(config.get(GroupOptions.NODE_ID));
+  }
+
+  /// Asks one after the other, and logs once why one does not help.
+  ///
+  /// @return the first map that is this node's; null if none has one
+  public @Nullable ClusterMap ask() {
+    for (NodeAddress seed : ClusterOptions.seeds(config)) {
+      try {
+        ClusterMap map = ask(seed);
+        LOG.info("got its map seed={} cluster={}", seed, map.clusterId());
+        return map;
+      } catch (IOException | MalformedMapException e) {
+        String reason = String.valueOf(e.getMessage());
+        if (!reason.equals(lastReasons.put(seed, reason))) {
+          LOG.info("no map yet seed={} reason={}", seed, reason);
+        }
+      }
+    }
+    return null;
+  }
+
+  /// This node's map, as one seed has it.
+  ///
+  /// @throws IOException if it gives none, or one that is not this node's; the message says why
+  ClusterMap ask(NodeAddress seed) throws IOException, MalformedMapException {
+    try (Socket plain = new Socket()) {
+      InetAddress host = InetAddress.getByName(seed.host());
+      plain.connect(new InetSocketAddress(host, seed.port()), PATIENCE_MS);
+      plain.setSoTimeout(PATIENCE_MS);
+      return switch (answer(SeedTls.secure(config, plain, seed))) {
+        case TalkMessage.Newest(String text) -> own(MapText.decode(text));
+        case TalkMessage.Withheld(String reason) -> throw new IOException(reason);
+        default -> throw new IOException(NO_NODE);
+      };
+    }
+  }
+
+  private TalkMessage answer(Socket socket) throws IOException {
+    ByteBuf question = TalkDecoder.first(new TalkMessage.Seek(self));
+    try {
+      question.readBytes(socket.getOutputStream(), question.readableBytes());
+      DataInputStream in = new DataInputStream(socket.getInputStream());
+      int length = in.readInt();
+      if (length <= 0 || length > TalkDecoder.MAX_BYTES) {
+        throw new IOException(NO_NODE);
+      }
+      byte[] text = new byte[length];
+      in.readFully(text);
+      return TalkMessage.decode(new String(text, StandardCharsets.UTF_8));
+    } catch (EOFException | SocketTimeoutException | IllegalArgumentException e) {
+      throw new IOException(NO_NODE, e);
+    } finally {
+      question.release();
+    }
+  }
+
+  private ClusterMap own(ClusterMap map) throws IOException {
+    MapNode named = map.node(self);
+    if (named == null) {
+      throw new IOException("its map has no node " + self);
+    }
+    int announced = config.get(ClusterOptions.CLUSTER_ANNOUNCE_BUS_PORT);
+    int port = announced == 0 ? ClusterOptions.peerPort(config) : announced;
+    if (named.peer().port() != port || !isHere(named.peer().host())) {
+      throw new IOException(
+          "its map has %s at %s, and this node is at port %d of this machine"
+              .formatted(self, named.peer(), port));
+    }
+    return map;
+  }
+
+  private boolean isHere(String host) throws IOException {
+    if (host.equals(ClusterOptions.announcedHost(config))) {
+      return true;
+    }
+    for (InetAddress address : InetAddress.getAllByName(host)) {
+      if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

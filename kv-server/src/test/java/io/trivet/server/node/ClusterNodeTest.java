@@ -1,0 +1,101 @@
+package io.trivet.server.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.raft.NodeAddress;
+import io.trivet.raft.NodeId;
+import io.trivet.raft.jraft.MapFile;
+import io.trivet.raft.jraft.TestAuthority;
+import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapNode;
+import io.trivet.server.cluster.Maps;
+import io.trivet.server.cluster.Seeds;
+import io.trivet.server.config.Config;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// How whole nodes come by their map, and what they take from it.
+@Timeout(60)
+final class ClusterNodeTest {
+  private static final String HOST = "127.0.0.1";
+
+  private final TestAuthority authority = TestAuthority.named("cluster");
+  private final List<MapNode> nodes =
+      Stream.of("n1", "n2", "n3")
+          .map(id -> new MapNode(new NodeId(id), "", freeAddress(), freeAddress()))
+          .toList();
+  private final ClusterMap map = Maps.of(Maps.CLUSTER, 1, nodes, 1);
+
+  @TempDir Path folder;
+
+  @Test
+  void aNodeAsksItsSeedsUntilOneHasItsMapAndNeedsNoPassword() throws Exception {
+    mapFile(1).write(map);
+    String seeds = "cluster-seeds " + nodes.get(1).peer() + " " + nodes.getFirst().peer();
+    try (RunningServer _ = start(2, seeds);
+        RunningServer _ = start(1, "requirepass secret")) {
+      RunningServer.await(() -> mapFile(2).read() != null);
+      assertThat(mapFile(2).read()).isEqualTo(map);
+    }
+  }
+
+  @Test
+  void withTlsAMapPassesOnlyBetweenNodesThatShowTheirOwnCertificates() throws Exception {
+    mapFile(1).write(map);
+    String seed = "cluster-seeds " + nodes.getFirst().peer();
+    String otherName = seed.replace(HOST, "localhost");
+    try (RunningServer _ = start(1, tls(authority, "n1"))) {
+      RunningServer.await(() -> map.equals(new Seeds(config(2, seed, tls(authority, "n2"))).ask()));
+      assertThat(new Seeds(config(2, seed)).ask()).isNull();
+      assertThat(new Seeds(config(2, seed, tls(authority, "n3"))).ask()).isNull();
+      assertThat(new Seeds(config(2, seed, tls(TestAuthority.named("x"), "n2"))).ask()).isNull();
+      assertThat(new Seeds(config(2, otherName, tls(authority, "n2"))).ask()).isNull();
+    }
+  }
+
+  private static NodeAddress freeAddress() {
+    return new NodeAddress(HOST, RunningServer.freePort());
+  }
+
+  private MapFile mapFile(int node) {
+    return new MapFile(folder.resolve("n" + node, "data", "map"));
+  }
+
+  private RunningServer start(int node, String... lines) throws IOException {
+    return RunningServer.restart(write(node, lines).getParent());
+  }
+
+  private Config config(int node, String... lines) throws IOException {
+    return RunningServer.load(write(node, lines));
+  }
+
+  private Path write(int number, String... lines) throws IOException {
+    MapNode node = nodes.get(number - 1);
+    List<String> all = new ArrayList<>(List.of("cluster-enabled yes", "node-id " + node.id()));
+    all.add("cluster-port " + node.peer().port());
+    all.addAll(List.of(lines));
+    Path own = Files.createDirectories(folder.resolve(node.id().text()));
+    return RunningServer.write(own, node.client().port(), all.toArray(String[]::new));
+  }
+
+  /// The lines of a node that shows the cluster's certificate for an id.
+  private String tls(TestAuthority trusted, String id) throws IOException {
+    Path files = Files.createTempDirectory(folder, "tls");
+    trusted.write(files.resolve("ca.crt"));
+    authority.issue(id, HOST).write(files, "node");
+    return """
+    tls-replication yes
+    tls-cert-file %1$s/node.crt
+    tls-key-file %1$s/node.key
+    tls-ca-cert-file %1$s/ca.crt
+    """
+        .formatted(files);
+  }
+}
