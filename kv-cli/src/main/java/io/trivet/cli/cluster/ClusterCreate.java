@@ -78,9 +78,12 @@ final class ClusterCreate implements Callable<Integer> {
     out.println(PlanText.of(founding.map()));
     if (founding.isBegun()) {
       out.println("This cluster was made before: a node that lacks its map gets it now.");
-    } else if (!isAgreed && !isAgreedNow(out)) {
-      out.println("Nothing has been changed.");
-      return ExitCode.SOFTWARE;
+    } else {
+      SharedSettings.overruled(founding.founders()).forEach(out::println);
+      if (!isAgreed && !isAgreedNow(out)) {
+        out.println("Nothing has been changed.");
+        return ExitCode.SOFTWARE;
+      }
     }
     founding.adopt();
     founding.awaitServed(waitSeconds);

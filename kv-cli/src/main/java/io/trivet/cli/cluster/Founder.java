@@ -10,14 +10,17 @@ import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapText;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// A node that is to be in a new cluster, as it was when it was asked.
 ///
 /// @param port under which the user named it
 /// @param node as it will stand in the map
+/// @param settings that it would have a new map carry, by name
 /// @param map that it has already; null if it waits for one
-record Founder(ClientPort port, MapNode node, @Nullable ClusterMap map) {
+record Founder(ClientPort port, MapNode node, Map<String, String> settings, @Nullable ClusterMap map) {
   private static final int TIMEOUT_MS = 2_000;
 
   /// Longer than a busy disk takes to sync a page.
@@ -33,8 +36,15 @@ record Founder(ClientPort port, MapNode node, @Nullable ClusterMap map) {
   ///
   /// @throws IOException if it does not answer, or is no node of a cluster
   static Founder ask(ClientPort port) throws IOException {
-    RespValue self = cluster(port, "SELF");
-    return new Founder(port, node(port, self.text()), map(port));
+    String[] lines = cluster(port, "SELF").text().split("\n", -1);
+    Map<String, String> settings = new TreeMap<>();
+    for (int i = 1; i < lines.length; i++) {
+      String[] words = lines[i].split(" ", 2);
+      if (words.length == 2) {
+        settings.put(words[0], words[1]);
+      }
+    }
+    return new Founder(port, node(port, lines[0]), settings, map(port));
   }
 
   /// Gives it its first map.

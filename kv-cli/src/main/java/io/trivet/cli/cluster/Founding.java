@@ -12,7 +12,6 @@ import io.trivet.raft.map.Placement;
 import io.trivet.raft.map.PlacementException;
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
@@ -176,7 +175,7 @@ record Founding(List<Founder> founders, ClusterMap map) {
             nodes.stream().limit(keepers).map(MapNode::id).toList(),
             nodes,
             placed,
-            Collections.emptySortedMap());
+            SharedSettings.of(founders));
     String refusal = MapMachine.refusal(null, map);
     if (refusal == null) {
       refusal = Ports.conflict(map);

@@ -57,6 +57,18 @@ final class ClusterCreateTest {
   }
 
   @Test
+  void whereNodesDifferTheMapHasWhatPromisesMost() throws Exception {
+    add("n1 *:7000 *:17000\nappendfsync no\ndatabases 2\nmin-in-sync 1\nwrite-policy primary");
+    add("n2 *:7100 *:17100\nappendfsync always\ndatabases 16\nmin-in-sync 1\nwrite-policy primary");
+    add("n3 *:7200 *:17200\nappendfsync everysec\nmin-in-sync 2\nwrite-policy in-sync");
+    assertThat(create("", "--yes")).isZero();
+    assertThat(nodes.getFirst().map().settings())
+        .hasToString("{appendfsync=always, databases=16, min-in-sync=2, write-policy=in-sync}");
+    assertThat(printed.toString())
+        .contains("All shards begin with appendfsync always, though n3 says everysec.");
+  }
+
+  @Test
   void nothingChangesUntilTheUserAgrees() throws IOException {
     three();
     for (String answer : List.of("no\n", "\n", "")) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param keepers the nodes that decide on changes: an odd number
 /// @param nodes in the order in which they came
 /// @param shards by number
-/// @param settings directives that are the same on all nodes, by name
+/// @param settings directives with which all members begin whatever their files say, by name
 public record ClusterMap(
     String clusterId,
     long version,

@@ -86,10 +86,11 @@ public final class Config {
   /// @param port of its clients
   /// @param groupId of its group
   /// @param members of its group; the one with the node's id is this
-  public Config ofMember(Path directory, int port, String groupId, List<GroupMember> members) {
+  /// @param shared the settings of the cluster's map, see [SharedOptions]
+  public Config ofMember(Path directory, int port, String groupId, List<GroupMember> members, Map<String, String> shared) {
     synchronized (lock) {
       return add(
-          values
+          SharedOptions.over(values, shared)
               .with(DurabilityOptions.DIR, directory)
               .with(NetworkOptions.PORT, port)
               .with(GroupOptions.GROUP_ID, groupId)

@@ -23,6 +23,7 @@ import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupOptions;
 import io.trivet.server.config.NetworkOptions;
 import io.trivet.server.config.Option;
+import io.trivet.server.config.SharedOptions;
 import io.trivet.server.failover.PeerSide;
 import io.trivet.server.forward.ForwardPort;
 import io.trivet.server.forward.Forwarding;
@@ -244,15 +245,17 @@ final class ClusterNode implements ServingPart, MapAccess {
   @Override
   public String self() {
     String client = ClusterOptions.announcedHost(config).isEmpty() ? "*" : "";
-    return (self
+    String words = self
             + " "
             + client
             + announced()
             + " *:"
             + peerPort()
             + " "
-            + config.get(ClusterOptions.ZONE))
-        .strip();
+            + config.get(ClusterOptions.ZONE);
+    return SharedOptions.of(config).entrySet().stream()
+        .map(setting -> "\n" + setting.getKey() + " " + setting.getValue())
+        .collect(Collectors.joining("", words.strip(), ""));
   }
 
   /// Where clients reach this node now, given where other nodes do: at the same host, unless the
@@ -316,8 +319,9 @@ final class ClusterNode implements ServingPart, MapAccess {
       if (map.node(self) == null) {
         return "this node is " + self + ", and the map has no such node";
       }
-      if (isLeaving) {
-        return "this node stops";
+      String refusal = isLeaving ? "this node stops" : SharedOptions.refusal(map.settings());
+      if (refusal != null) {
+        return refusal;
       }
       file.write(map);
       table.adopt(map);
@@ -487,7 +491,7 @@ final class ClusterNode implements ServingPart, MapAccess {
     ClusterAccess seen = seenFrom(shard.number());
     return new MemberPlan(
         shard.number(),
-        () -> config.ofMember(directory, port + shard.number(), map.groupId(shard), group.get()),
+        () -> config.ofMember(directory, port + shard.number(), map.groupId(shard), group.get(), map.settings()),
         group,
         seen,
         (listener, member) -> {

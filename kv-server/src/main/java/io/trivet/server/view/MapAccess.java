@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// Threads: any.
 public interface MapAccess {
   /// The words that describe this node in a map, without the first: its name, its client address,
-  /// its peer address and, if it has one, its zone.
+  /// its peer address and, if it has one, its zone. Then a line `NAME VALUE` for each setting that
+  /// it would have a new map carry.
   String self();
 
   /// The newest map; null if the node is in no cluster yet.

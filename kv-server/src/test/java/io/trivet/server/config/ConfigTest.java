@@ -13,6 +13,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class ConfigTest {
   @Test
+  void membersGoByWhatTheirMapHasButEachDiskChoosesBetweenEverysecAndNo() throws Exception {
+    Config node = ConfigLoader.load(null, List.of("--databases=1", "--min-in-sync=2"));
+    Map<String, String> shared = Map.of("appendfsync", "no", "databases", "16", "port", "1");
+    assertThat(SharedOptions.of(node.ofMember(Path.of("1"), 7001, "one", List.of(), shared)))
+        .hasToString("{appendfsync=everysec, databases=16, min-in-sync=2, write-policy=in-sync}");
+  }
+
+  @Test
   void changesAllOptionsOrNone() throws Exception {
     Config config = ConfigLoader.load(null, List.of());
     assertThatThrownBy(() -> set(config, "hz", "44", "maxmemory", "x"))
@@ -71,8 +79,8 @@ final class ConfigTest {
   @Test
   void aChangeThroughAMemberIsOneForAllUnlessItIsTheMembersOwn() throws Exception {
     Config node = ConfigLoader.load(null, List.of("--node-id", "n1"));
-    Config first = node.ofMember(Path.of("data/1"), 7001, "one", List.of());
-    Config second = node.ofMember(Path.of("data/2"), 7002, "two", List.of());
+    Config first = node.ofMember(Path.of("data/1"), 7001, "one", List.of(), Map.of());
+    Config second = node.ofMember(Path.of("data/2"), 7002, "two", List.of(), Map.of());
     List<String> seen = new ArrayList<>();
     second.observe(MemoryOptions.HZ, hz -> seen.add("second " + hz));
     second.observe(DurabilityOptions.APPENDFSYNC, sync -> seen.add("second " + sync));

@@ -8,9 +8,11 @@ import io.trivet.raft.jraft.MapFile;
 import io.trivet.raft.jraft.TestAuthority;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
+import io.trivet.raft.map.MapText;
 import io.trivet.server.cluster.Maps;
 import io.trivet.server.cluster.Seeds;
 import io.trivet.server.config.Config;
+import io.trivet.server.redis.RedisTalk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,6 +59,34 @@ final class ClusterNodeTest {
       assertThat(new Seeds(config(2, seed, tls(authority, "n3"))).ask()).isNull();
       assertThat(new Seeds(config(2, seed, tls(TestAuthority.named("x"), "n2"))).ask()).isNull();
       assertThat(new Seeds(config(2, otherName, tls(authority, "n2"))).ask()).isNull();
+    }
+  }
+
+  @Test
+  void aShardBeginsWithTheSettingsOfTheMapWhateverTheFilesSay() throws Exception {
+    String text = MapText.encode(map) + "setting appendfsync always\n";
+    mapFile(2).write(MapText.decode(text));
+    mapFile(3).write(MapText.decode(text));
+    try (RunningServer first = start(1, "appendfsync no");
+        RunningServer _ = start(2);
+        RunningServer _ = start(3);
+        RedisTalk maker = first.talk()) {
+      assertThat(maker.ask("CLUSTER", "SELF")).asString().contains("\nappendfsync no\n");
+      assertThat(maker.ask("CLUSTER", "ADOPT", text + "setting min-in-sync 3\n"))
+          .asString()
+          .contains("the map's min-in-sync");
+      assertThat(maker.ask("CLUSTER", "ADOPT", text)).isEqualTo("OK");
+      RunningServer.await(() -> answer(first, "SET", "key", "value").equals("OK"));
+      assertThat(answer(first, "CONFIG", "GET", "appendfsync")).contains("always");
+    }
+  }
+
+  /// Empty while the node's port goes over to its member.
+  private static String answer(RunningServer node, String... words) {
+    try (RedisTalk client = node.talk()) {
+      return String.valueOf(client.ask(words));
+    } catch (IOException closed) {
+      return "";
     }
   }
 

@@ -1,0 +1,50 @@
+package io.trivet.cli.cluster;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The settings of a new map. Where the files of the nodes differ the value that promises most
+/// counts, so that no shard keeps less than any file asks for.
+final class SharedSettings {
+  /// The values that are no numbers; of those of one directive the later promises more.
+  private static final List<String> WORDS =
+      List.of("no", "everysec", "always", "primary", "in-sync");
+
+  private SharedSettings() {}
+
+  /// What all shards of these nodes begin with, by name.
+  static SortedMap<String, String> of(List<Founder> founders) {
+    SortedMap<String, String> shared = new TreeMap<>();
+    for (Founder founder : founders) {
+      founder.settings().forEach((name, value) -> shared.merge(name, value, SharedSettings::most));
+    }
+    return shared;
+  }
+
+  /// A line for each value of a node that does not count.
+  static List<String> overruled(List<Founder> founders) {
+    List<String> lines = new ArrayList<>();
+    of(founders)
+        .forEach((name, value) -> {
+          for (Founder founder : founders) {
+            String own = founder.settings().getOrDefault(name, value);
+            if (!own.equals(value) && !value.equals("everysec")) { // or no: each disk's own affair
+              lines.add(
+                  "All shards begin with %s %s, though %s says %s."
+                      .formatted(name, value, founder.node().id(), own));
+            }
+          }
+        });
+    return lines;
+  }
+
+  private static String most(String one, String other) {
+    return rank(other) > rank(one) ? other : one;
+  }
+
+  private static int rank(String value) {
+    return value.matches("\\d{1,9}") ? Integer.parseInt(value) : WORDS.indexOf(value);
+  }
+}
