@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// @param node as it will stand in the map
 /// @param settings that it would have a new map carry, by name
 /// @param map that it has already; null if it waits for one
-record Founder(ClientPort port, MapNode node, Map<String, String> settings, @Nullable ClusterMap map) {
+record Founder(
+    ClientPort port, MapNode node, Map<String, String> settings, @Nullable ClusterMap map) {
   private static final int TIMEOUT_MS = 2_000;
 
   /// Longer than a busy disk takes to sync a page.

@@ -3,6 +3,7 @@ package io.trivet.raft.agent;
 import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.NodeId;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /// What the operator says of the group.
 ///
@@ -11,8 +12,15 @@ import java.util.List;
 /// @param policy what it takes to acknowledge a write; with it a fresh group begins, and that of
 ///   any other stays as it is
 /// @param times delays
-public record AgentSettings(List<NodeId> dataMembers, CommitPolicy policy, AgentTimes times) {
+/// @param failsOver whether this node now replaces a primary that has not handed over
+public record AgentSettings(
+    List<NodeId> dataMembers, CommitPolicy policy, AgentTimes times, BooleanSupplier failsOver) {
   public AgentSettings {
     dataMembers = List.copyOf(dataMembers);
+  }
+
+  /// Of a node that always fails over.
+  public AgentSettings(List<NodeId> dataMembers, CommitPolicy policy, AgentTimes times) {
+    this(dataMembers, policy, times, () -> true);
   }
 }

@@ -219,7 +219,20 @@ final class Candidacy {
       boolean isGivenUp = config.isReleased() || host.isReigning();
       return !isGivenUp || silentNs >= AgentTimes.ns(times.handOverMs());
     }
-    return config.isReleased() || silentNs >= AgentTimes.ns(patienceMs());
+    return config.isReleased() || (silentNs >= AgentTimes.ns(patienceMs()) && failsOver(config));
+  }
+
+  /// Who has promised to take nothing more of this epoch goes on whatever the operator says since:
+  /// it can follow nobody (I5).
+  private boolean failsOver(GroupConfig config) {
+    if (world.settings().failsOver().getAsBoolean() || !promises.fence().admits(config.epoch())) {
+      return true;
+    }
+    if (!config.at().equals(toldAgainst)) {
+      toldAgainst = config.at();
+      LOG.warn("does not stand on={} reason=cluster-replica-no-failover", config.at());
+    }
+    return false;
   }
 
   /// A primary that has not greeted this node yet may still be on its way to it; one whose machine

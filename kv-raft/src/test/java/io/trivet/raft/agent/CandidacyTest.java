@@ -29,10 +29,12 @@ final class CandidacyTest {
   private boolean isThere;
   private boolean isLost;
   private boolean isIll;
+  private boolean failsOver = true;
   private final Candidacy candidacy =
       new Candidacy(
           new Surroundings(
-              new AgentSettings(List.of(A, B), CommitPolicy.DEFAULT, AgentTimes.DEFAULT),
+              new AgentSettings(
+                  List.of(A, B), CommitPolicy.DEFAULT, AgentTimes.DEFAULT, () -> failsOver),
               member(B),
               new HeldReads(),
               copy,
@@ -79,6 +81,23 @@ final class CandidacyTest {
     copy.isWhole = true;
     candidacy.tick(clock.nowNs);
     assertThat(host.isStanding).isTrue();
+  }
+
+  @Test
+  void standbyThatIsNotToFailOverWaitsUntilItIs() {
+    failsOver = false;
+    assertThat(waitsMs()).isEqualTo(MOST_MS);
+    failsOver = true;
+    candidacy.tick(clock.nowNs);
+    assertThat(host.isStanding).isTrue();
+  }
+
+  @Test
+  void standbyThatIsNotToFailOverGoesOnWithANominationThatItHasBegun() {
+    failsOver = false;
+    promises.observe(Configs.pair(AckLevel.WRITTEN));
+    promises.nominate();
+    assertThat(waitsMs()).isEqualTo(AgentTimes.DEFAULT.promiseMs());
   }
 
   /// From the last word of the primary until this node stands.

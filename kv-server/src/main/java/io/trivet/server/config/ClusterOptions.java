@@ -1,8 +1,6 @@
 package io.trivet.server.config;
 
 import static io.trivet.server.config.OptionDraft.integer;
-import static io.trivet.server.config.OptionDraft.longInteger;
-import static io.trivet.server.config.OptionDraft.memory;
 import static io.trivet.server.config.OptionDraft.text;
 import static io.trivet.server.config.OptionDraft.yesNo;
 
@@ -91,6 +89,16 @@ public final class ClusterOptions {
           .means(
               "Port under which the other nodes reach cluster-port. 0 is cluster-port itself. It"
                   + " cannot change after the cluster was made.");
+  private static final Option<Boolean> CLUSTER_REPLICA_NO_FAILOVER =
+      yesNo("cluster-replica-no-failover")
+          .alias("cluster-slave-no-failover")
+          .atRunTime()
+          .byDefault(false)
+          .means(
+              "Keeps the standbys on this node of a cluster from replacing a primary that has"
+                  + " failed. A shard has one standby, so it is not served until its primary is back"
+                  + " with all its data, or this is set to no. A primary that runs still hands over"
+                  + " to them, as for CLUSTER FAILOVER.");
   public static final Option<Integer> FORWARD_TIMEOUT_MS =
       integer("forward-timeout-ms", 1, Integer.MAX_VALUE)
           .atRunTime()
@@ -115,6 +123,7 @@ public final class ClusterOptions {
             CLUSTER_PREFERRED_ENDPOINT_TYPE,
             CLUSTER_ANNOUNCE_PORT,
             CLUSTER_ANNOUNCE_BUS_PORT,
+            CLUSTER_REPLICA_NO_FAILOVER,
             FORWARD_TIMEOUT_MS));
   }
 
@@ -123,6 +132,20 @@ public final class ClusterOptions {
     String name = config.get(CLUSTER_ANNOUNCE_HOSTNAME);
     boolean isPreferred = config.get(CLUSTER_PREFERRED_ENDPOINT_TYPE).equals("hostname");
     return isPreferred && !name.isEmpty() ? name : config.get(CLUSTER_ANNOUNCE_IP);
+  }
+
+  /// Whether a standby on this node replaces a primary that has not handed over.
+  public static boolean failsOver(Config config) {
+    return !config.get(CLUSTER_ENABLED) || !config.get(CLUSTER_REPLICA_NO_FAILOVER);
+  }
+
+  /// What the operator would miss in how this node is named to clients, a sentence each.
+  static List<String> warnings(ConfigValues values) {
+    return values.get(CLUSTER_PREFERRED_ENDPOINT_TYPE).equals("unknown-endpoint")
+        ? List.of(
+            "cluster-preferred-endpoint-type unknown-endpoint is taken as ip: say by"
+                + " cluster-announce-ip where clients reach this node")
+        : List.of();
   }
 
   /// The peer ports of the nodes that are asked for the map.
@@ -139,31 +162,5 @@ public final class ClusterOptions {
 
   static int peerPort(int clusterPort, int port) {
     return clusterPort == 0 ? port + PEER_PORT_ABOVE : clusterPort;
-  }
-
-  static OptionSection sectionWithoutEffect() {
-    return OptionSection.withoutEffect(
-        "Redis Cluster",
-        "A cluster here has no bus of its own and moves no slots. Each shard fails over by itself,"
-            + " and serves whether the others do or not.",
-        List.of(
-            text("cluster-config-file").byDefault("nodes.conf"),
-            longInteger("cluster-node-timeout", 0, Long.MAX_VALUE).atRunTime().byDefault(15_000L),
-            text("cluster-announce-human-nodename").atRunTime().byDefault(""),
-            integer("cluster-announce-tls-port", 0, LAST_PORT).atRunTime().byDefault(0),
-            memory("cluster-link-sendbuf-limit", 0, Long.MAX_VALUE).atRunTime().byDefault(0L),
-            integer("cluster-migration-barrier", 0, Integer.MAX_VALUE).atRunTime().byDefault(1),
-            yesNo("cluster-allow-replica-migration").atRunTime().byDefault(true),
-            integer("cluster-replica-validity-factor", 0, Integer.MAX_VALUE)
-                .alias("cluster-slave-validity-factor")
-                .atRunTime()
-                .byDefault(10),
-            yesNo("cluster-replica-no-failover")
-                .alias("cluster-slave-no-failover")
-                .atRunTime()
-                .byDefault(false),
-            yesNo("cluster-require-full-coverage").atRunTime().byDefault(true),
-            yesNo("cluster-allow-reads-when-down").atRunTime().byDefault(false),
-            yesNo("cluster-allow-pubsubshard-when-down").atRunTime().byDefault(true)));
   }
 }

@@ -87,7 +87,12 @@ public final class Config {
   /// @param groupId of its group
   /// @param members of its group; the one with the node's id is this
   /// @param shared the settings of the cluster's map, see [SharedOptions]
-  public Config ofMember(Path directory, int port, String groupId, List<GroupMember> members, Map<String, String> shared) {
+  public Config ofMember(
+      Path directory,
+      int port,
+      String groupId,
+      List<GroupMember> members,
+      Map<String, String> shared) {
     synchronized (lock) {
       return add(
           SharedOptions.over(values, shared)

@@ -86,6 +86,7 @@ public final class ConfigLoader {
     problems.check();
     filesWithSecrets.forEach(this::warnIfOthersRead);
     warnings.addAll(ConfigRelations.warnings(values));
+    warnings.addAll(ClusterOptions.warnings(values));
     warnings.addAll(withoutEffect());
     return new Config(values, unwritten, file, warnings);
   }
@@ -154,7 +155,7 @@ public final class ConfigLoader {
     Map<String, List<String>> names = new LinkedHashMap<>();
     for (Option<?> option : Options.all()) {
       boolean isSet = inFile.contains(option) || onCommandLine.contains(option);
-      if (isSet && !option.hasEffect() && !values.agrees(ConfigValues.defaults(), option)) {
+      if (isSet && option.isMissed(values)) {
         names.computeIfAbsent(option.meaning(), reason -> new ArrayList<>()).add(option.name());
       }
     }

@@ -67,11 +67,15 @@ final class ConfigReference {
 
   private static void appendKept(StringBuilder page, OptionSection section) {
     page.append("\n### ").append(section.title()).append("\n\n");
-    page.append(section.options().getFirst().meaning()).append("\n\n");
+    boolean hasOneReason = section.options().stream().map(Option::meaning).distinct().count() == 1;
+    if (hasOneReason) {
+      page.append(section.options().getFirst().meaning()).append("\n\n");
+    }
     page.append("| directive | type | default | |\n|---|---|---|---|\n");
     for (Option<?> option : section.options()) {
       page.append("| ").append(option.name()).append(" | ").append(option.type());
       page.append(" | ").append(defaultOf(option)).append(" | ");
+      page.append(hasOneReason ? "" : option.meaning());
       page.append(option.refusal().isEmpty() ? "" : "otherwise refused: " + option.refusal());
       page.append(aliases(option)).append(" |\n");
     }

@@ -2,6 +2,7 @@ package io.trivet.server.config;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /// One option of the server, declared once: from it follow the parsers, CONFIG GET and SET, the
 /// default configuration file and the reference.
@@ -27,12 +28,19 @@ public final class Option<T> {
   private final T defaultValue;
   private final String meaning;
   private final boolean hasEffect;
+  private final Predicate<T> missed;
 
-  Option(OptionDraft<T> draft, T defaultValue, String meaning, boolean hasEffect) {
+  Option(
+      OptionDraft<T> draft,
+      T defaultValue,
+      String meaning,
+      boolean hasEffect,
+      Predicate<T> missed) {
     this.draft = draft;
     this.defaultValue = defaultValue;
     this.meaning = meaning;
     this.hasEffect = hasEffect;
+    this.missed = missed;
   }
 
   /// The name of the directive, in lower case.
@@ -79,6 +87,11 @@ public final class Option<T> {
   /// What it does and what more of it costs; for an option without effect, why it has none.
   public String meaning() {
     return meaning;
+  }
+
+  /// Whether who has set it so asks for something that the server does not do.
+  boolean isMissed(ConfigValues values) {
+    return missed.test(values.get(this));
   }
 
   /// What values there are, in words.

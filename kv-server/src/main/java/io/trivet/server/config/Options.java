@@ -33,7 +33,7 @@ public final class Options {
           ObservabilityOptions.sectionWithoutEffect(),
           ProcessOptions.sectionWithoutEffect(),
           ReplicationOptions.sectionWithoutEffect(),
-          ClusterOptions.sectionWithoutEffect(),
+          RedisClusterOptions.sectionWithoutEffect(),
           TlsOptions.sectionWithoutEffect());
 
   private static final List<Option<?>> ALL =

@@ -116,7 +116,6 @@ public final class TlsOptions {
                     "tls-auth-clients", new WordKind(List.of("no", "yes", "optional"), false))
                 .atRunTime()
                 .byDefault("yes"),
-            yesNo("tls-cluster").atRunTime().byDefault(false),
             text("tls-ciphers").atRunTime().byDefault(""),
             text("tls-ciphersuites").atRunTime().byDefault(""),
             yesNo("tls-prefer-server-ciphers").atRunTime().byDefault(false),

@@ -104,7 +104,7 @@ final class DataMember implements LogListener {
             view);
     agent =
         new GroupAgent(
-            agentSettings(settings),
+            agentSettings(settings, node),
             self,
             quorum,
             new StoredReplica(
@@ -237,11 +237,12 @@ final class DataMember implements LogListener {
         member.id(), InetSocketAddress.createUnresolved(peer.host(), peer.port()), epoch);
   }
 
-  private static AgentSettings agentSettings(GroupSettings settings) {
+  private static AgentSettings agentSettings(GroupSettings settings, NodeSurroundings node) {
     return new AgentSettings(
         settings.dataMembers().stream().map(GroupMember::id).toList(),
         settings.policy(),
-        times(settings));
+        times(settings),
+        node.failsOver());
   }
 
   private static AgentTimes times(GroupSettings settings) {

@@ -7,6 +7,7 @@ import io.trivet.raft.peer.PeerTls;
 import io.trivet.storage.time.Clock;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param clients the node's clients
 /// @param credentials what this node says after AUTH to another member's client port; empty if
 ///   nothing
+/// @param failsOver whether a standby now replaces a primary that has not handed over
 /// @param policyChanged told of the group's policy when this node learns of another one
 /// @param clock both times
 /// @param random for delays and for the name of a new copy
@@ -33,6 +35,7 @@ public record NodeSurroundings(
     EventLoop home,
     GroupClients clients,
     Supplier<List<String>> credentials,
+    BooleanSupplier failsOver,
     Consumer<CommitPolicy> policyChanged,
     Clock clock,
     RandomGenerator random,

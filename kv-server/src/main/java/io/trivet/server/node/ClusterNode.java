@@ -64,8 +64,9 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///
 /// Until it has a map, an attendant without data answers on the node's own port, so that it can be
-/// given one, and it asks its [Seeds]. After that the port is the business of its home member: that of the shard whose
-/// primary this node is meant to be, since most that comes there can be executed at once.
+/// given one, and it asks its [Seeds]. After that the port is the business of its home member: that
+/// of the shard whose primary this node is meant to be, since most that comes there can be executed
+/// at once.
 ///
 /// Threads: opened by one; maps come on any. Members start on threads of their own, for one that
 /// waits for its group holds up no other.
@@ -245,7 +246,8 @@ final class ClusterNode implements ServingPart, MapAccess {
   @Override
   public String self() {
     String client = ClusterOptions.announcedHost(config).isEmpty() ? "*" : "";
-    String words = self
+    String words =
+        self
             + " "
             + client
             + announced()
@@ -491,7 +493,9 @@ final class ClusterNode implements ServingPart, MapAccess {
     ClusterAccess seen = seenFrom(shard.number());
     return new MemberPlan(
         shard.number(),
-        () -> config.ofMember(directory, port + shard.number(), map.groupId(shard), group.get(), map.settings()),
+        () ->
+            config.ofMember(
+                directory, port + shard.number(), map.groupId(shard), group.get(), map.settings()),
         group,
         seen,
         (listener, member) -> {

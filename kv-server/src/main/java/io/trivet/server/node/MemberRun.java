@@ -2,6 +2,7 @@ package io.trivet.server.node;
 
 import io.trivet.raft.CommitPolicy;
 import io.trivet.server.cluster.Tenure;
+import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupOptions;
@@ -208,6 +209,7 @@ final class MemberRun {
             services.announcement(config.get(GroupOptions.GROUP_ID)),
             config.get(GroupOptions.NODE_ID)),
         () -> GroupSettings.credentials(config),
+        () -> ClusterOptions.failsOver(config),
         this::follow,
         node.clock(),
         new SecureRandom(),

@@ -346,6 +346,37 @@ final class ConfigLoaderTest {
     assertThat(load(name + preferred).warnings()).isEmpty();
   }
 
+  @Test
+  void ofRedisClustersDirectivesThoseAreWarnedOfThatWouldBeMissed() throws Exception {
+    String granted = "cluster-require-full-coverage no\ncluster-allow-replica-migration no\n";
+    assertThat(load(granted).warnings()).isEmpty();
+    assertThat(warning("cluster-require-full-coverage yes")).contains("stops no other");
+    assertThat(warning("cluster-node-timeout 15000")).contains("group-promise-ms");
+    assertThat(warning("cluster-announce-human-nodename a")).contains("node-id");
+    assertThat(warning("tls-cluster yes")).contains("tls-replication");
+    assertThat(warning("cluster-preferred-endpoint-type unknown-endpoint")).contains("as ip");
+  }
+
+  @Test
+  void onlyInAClusterAStandbyIsKeptFromFailingOver() throws Exception {
+    String cluster = "node-id n1\ncluster-enabled yes\n";
+    String kept = "cluster-slave-no-failover yes\n";
+    assertThat(ClusterOptions.failsOver(load(cluster + kept))).isFalse();
+    assertThat(ClusterOptions.failsOver(load(cluster))).isTrue();
+    assertThat(ClusterOptions.failsOver(load(kept))).isTrue();
+  }
+
+  @Test
+  void aSeedWithoutAPortStopsTheStart() {
+    assertThatThrownBy(() -> load("cluster-seeds a:1 b\n")).hasMessageContaining("HOST:PORT");
+  }
+
+  private String warning(String line) throws Exception {
+    List<String> warnings = load(line + "\n").warnings();
+    assertThat(warnings).hasSize(1);
+    return warnings.getFirst();
+  }
+
   private static InputStream input(String text) {
     return new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
   }

@@ -508,6 +508,7 @@ final class SimServer implements StorageListener, AgentScheduler {
         loop,
         service,
         List::of,
+        () -> true,
         policy -> {},
         machine,
         random,
