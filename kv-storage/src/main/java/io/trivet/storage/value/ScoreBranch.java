@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /// score and entry that separate it from its left neighbour.
 ///
 /// Invariants: elements of child i are not before separator i, those of child i-1 are; a separator
-/// stays valid when its element is gone.
+/// stays valid when its element is gone. No child is empty, so a separator lies between two
+/// elements: where all have one score it has that too, which a search by member alone relies on.
 final class ScoreBranch implements ScoreNode {
   private static final int MAX_CHILDREN = 64;
   private static final int ABSORBED_CHILDREN = 48;
@@ -75,9 +76,13 @@ final class ScoreBranch implements ScoreNode {
     return entries[0];
   }
 
-  /// Gives the first child; the branch is no part of the tree any more.
-  ScoreNode unlink() {
+  @Override
+  public void unlink() {
     meter.add(-heapBytes());
+  }
+
+  /// The child with the lowest elements.
+  ScoreNode firstChild() {
     return children[0];
   }
 
@@ -187,6 +192,11 @@ final class ScoreBranch implements ScoreNode {
     child.remove(point);
     count--;
     counts[index]--;
+    if (counts[index] == 0) {
+      child.unlink();
+      removeChild(index);
+      return;
+    }
     if (child.width() >= SMALL_WIDTH || size == 1) {
       return;
     }
@@ -202,9 +212,13 @@ final class ScoreBranch implements ScoreNode {
       return false;
     }
     counts[left] += counts[right];
-    shift(right + 1, right, size - right - 1);
-    forgetBehind(size - 1);
+    removeChild(right);
     return true;
+  }
+
+  private void removeChild(int index) {
+    shift(index + 1, index, size - index - 1);
+    forgetBehind(size - 1);
   }
 
   @Override
@@ -219,7 +233,7 @@ final class ScoreBranch implements ScoreNode {
     other.scores[0] = score;
     other.entries[0] = entry;
     append(other, 0);
-    meter.add(-other.heapBytes());
+    other.unlink();
     return true;
   }
 

@@ -126,15 +126,20 @@ final class ScoreLeaf implements ScoreNode {
   public boolean absorb(ScoreNode right, double score, byte[] entry) {
     ScoreLeaf other = (ScoreLeaf) right;
     int joined = size + other.size;
-    if (joined > ABSORBED_ELEMENTS && size > 0 && other.size > 0) {
+    if (joined > ABSORBED_ELEMENTS) {
       return false;
     }
     resize(joined + (joined >> 3) + SPARE);
     System.arraycopy(other.scores, 0, scores, size, other.size);
     System.arraycopy(other.entries, 0, entries, size, other.size);
     size = joined;
-    meter.add(-HeapBytes.object(16) - other.arrayBytes());
+    other.unlink();
     return true;
+  }
+
+  @Override
+  public void unlink() {
+    meter.add(-HeapBytes.object(16) - arrayBytes());
   }
 
   @Override

@@ -41,6 +41,9 @@ sealed interface ScoreNode permits ScoreLeaf, ScoreBranch {
   /// Shows the elements `[from, to)` in descending order.
   void forEachReverse(int from, int to, Visitor visitor);
 
+  /// Notes that the node is no part of the tree any more.
+  void unlink();
+
   /// Takes over everything of the right neighbour, if there is room to spare.
   ///
   /// @param score with `entry`: what separates the two

@@ -24,7 +24,8 @@ final class ScoreTree {
   void remove(double score, byte[] entry) {
     root.remove(OrderPoint.behind(score, entry));
     while (root instanceof ScoreBranch branch && branch.width() == 1) {
-      root = branch.unlink();
+      branch.unlink();
+      root = branch.firstChild();
     }
   }
 

@@ -38,6 +38,23 @@ final class ZSetRangeTest {
     assertThat(zset.count(LexBound.MIN, LexBound.MIN)).isZero();
   }
 
+  /// Each score fills a branch of the tree, which is too wide to be joined with an emptied one.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void membersOfAnotherScoreThatAreGoneDoNotMisleadARange(int goneScore) {
+    int members = 64 * 128;
+    int first = goneScore == 0 ? members + 1 : members;
+    ZSetValue zset = ZSetValue.create();
+    for (int number = 0; number < 2 * members; number++) {
+      Bytes member = Bytes.utf8((number < first ? "z" : "a") + (100_000 + number));
+      zset.put(member, number < first ? 0 : 1, EncodingLimits.defaults());
+    }
+    ScoreBound gone = new ScoreBound(goneScore, false);
+    zset.removeRanks(zset.firstRank(gone), zset.endRank(gone), (_, _, _, _) -> {});
+    assertThat(zset.firstRank(LexBound.inclusive(Bytes.utf8("m"))))
+        .isEqualTo(goneScore == 0 ? zset.size() : 0);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {0, 128})
   void infinitiesAndNegativeZeroAreComparedAsNumbers(int limit) {
