@@ -14,6 +14,7 @@ import static io.trivet.server.command.KeyFlag.UPDATE;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.GrowingResult;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.Reply;
@@ -109,7 +110,10 @@ public final class SetAlgebra {
     EncodingLimits limits = txn.keyspace().limits();
     operation.forEach(
         operands(call.all(KEYS), txn),
-        (array, from, to) -> result.add(Bytes.copyOf(array, from, to), limits));
+        (array, from, to) -> {
+          result.add(Bytes.copyOf(array, from, to), limits);
+          GrowingResult.requireRoom(result, txn);
+        });
     int size = result.size();
     txn.putCollection(call.get(destination), result, KeyspaceTxn.NEVER);
     return Reply.integer(size);

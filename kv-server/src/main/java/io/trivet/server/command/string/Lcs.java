@@ -16,6 +16,7 @@ import io.trivet.server.command.Token;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.reply.ReplySize;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueType;
@@ -59,6 +60,9 @@ public final class Lcs {
     if ((first.length() + 1L) * (second.length() + 1L) > MAX_CELLS) {
       throw new CommandError(ErrorText.LCS_TOO_LARGE);
     }
+    ReplySize size = new ReplySize();
+    size.add(first);
+    size.add((1 + 2L * Integer.BYTES) * second.length()); // with two rows of the table
     LongestSubsequence found = LongestSubsequence.of(first, second, !call.has(LEN));
     if (call.has(LEN)) {
       return Reply.integer(found.length());

@@ -13,6 +13,7 @@ import static io.trivet.server.command.KeyFlag.UPDATE;
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.GrowingResult;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
@@ -52,7 +53,10 @@ public final class ZRangeStore {
       EncodingLimits limits = txn.keyspace().limits();
       query.forEach(
           source,
-          (array, from, to, score) -> result.put(Bytes.copyOf(array, from, to), score, limits));
+          (array, from, to, score) -> {
+            result.put(Bytes.copyOf(array, from, to), score, limits);
+            GrowingResult.requireRoom(result, txn);
+          });
     }
     int size = result.size();
     txn.putCollection(call.get(DESTINATION), result, KeyspaceTxn.NEVER);

@@ -21,6 +21,7 @@ import io.trivet.server.command.Block;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Float64Arg;
+import io.trivet.server.command.GrowingResult;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Repeated;
@@ -149,7 +150,13 @@ public final class ZSetAlgebra {
     }
     ZSetValue result = ZSetValue.create();
     EncodingLimits limits = txn.keyspace().limits();
-    operation.forEach(operands, aggregate, (member, score) -> result.put(member, score, limits));
+    operation.forEach(
+        operands,
+        aggregate,
+        (member, score) -> {
+          result.put(member, score, limits);
+          GrowingResult.requireRoom(result, txn);
+        });
     return result;
   }
 

@@ -1,0 +1,40 @@
+package io.trivet.it.start;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.trivet.it.process.NodeProcess;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Protocol.Command;
+
+/// What a command makes of a value that the node has room for is refused before it fills the heap.
+@Timeout(120)
+final class LargeResultTest {
+  private static final String MEMBER = "m".repeat(30_000);
+
+  /// Nearly half of the heap.
+  private static final int MEMBERS = 4_250;
+
+  @TempDir Path folder;
+
+  @Test
+  void aResultThatDoesNotFitBesideItsSourceEndsNothing() {
+    try (NodeProcess node = NodeProcess.start(folder);
+        Jedis jedis = new Jedis("127.0.0.1", node.port(), 60_000)) {
+      for (int i = 0; i < MEMBERS; i++) {
+        jedis.sadd("set", i + MEMBER);
+      }
+      assertThatThrownBy(() -> jedis.sunionstore("copy", "set")).hasMessageStartingWith("OOM");
+      assertThatThrownBy(() -> jedis.zinterstore("copy", "set")).hasMessageStartingWith("OOM");
+      assertThatThrownBy(() -> jedis.zdiff("set", "none")).hasMessageStartingWith("OOM");
+      jedis.setrange("string", 20_000_000, "x");
+      assertThatThrownBy(() -> jedis.sendCommand(Command.LCS, "none", "string"))
+          .hasMessageContaining("more memory than the node has for answers");
+      assertThat(jedis.scard("set")).isEqualTo(MEMBERS);
+    }
+  }
+}

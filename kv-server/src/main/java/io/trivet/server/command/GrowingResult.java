@@ -1,0 +1,23 @@
+package io.trivet.server.command;
+
+import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.value.CollectionValue;
+
+/// A collection that a command makes of others. It can become as large as they are, and they can
+/// have more than half of the heap: to ask for room when it is whole would be too late.
+public final class GrowingResult {
+  /// So much the heap can spare. For more no command waits: it has room at once, or is refused.
+  private static final long SPARE_BYTES = Runtime.getRuntime().maxMemory() / 4;
+
+  private GrowingResult() {}
+
+  /// To be asked after each element, before the command has changed anything.
+  ///
+  /// @throws io.trivet.storage.keyspace.NoRoomException if it has become too large
+  public static void requireRoom(CollectionValue result, KeyspaceTxn txn) {
+    long bytes = result.heapBytes();
+    if (bytes > SPARE_BYTES) {
+      txn.keyspace().requireRoom(bytes, true);
+    }
+  }
+}
