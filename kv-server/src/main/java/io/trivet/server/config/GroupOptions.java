@@ -121,8 +121,8 @@ public final class GroupOptions {
           .byDefault("")
           .means(
               "Name under which this node asks the primary for a failover, on its client port, when"
-                  + " it was itself asked with SENTINEL FAILOVER. Empty is the default user. Data"
-                  + " goes between members without it.");
+                  + " it was itself asked with SENTINEL FAILOVER or CLUSTER FAILOVER. Empty is the"
+                  + " default user. Data goes between members without it.");
   public static final Option<String> MASTERAUTH =
       text("masterauth")
           .atRunTime()
@@ -130,7 +130,9 @@ public final class GroupOptions {
           .byDefault("")
           .means(
               "Password for masteruser, on the primary. Needed where requirepass or an ACL asks for"
-                  + " one; without it such a failover can be asked for on the primary alone.");
+                  + " one; without it such a failover can be asked for on the primary alone. It"
+                  + " passes in plain text. A node of a cluster without tls-replication takes its own"
+                  + " requirepass if this is empty.");
 
   public static final Option<String> SENTINEL_REQUIREPASS =
       text("sentinel-requirepass")

@@ -91,7 +91,11 @@ public record GroupSettings(
     String name = config.get(GroupOptions.MASTERUSER);
     String password = config.get(GroupOptions.MASTERAUTH);
     if (password.isEmpty()) {
-      return List.of();
+      String own = config.get(SecurityOptions.REQUIREPASS);
+      // With TLS between the nodes no password passes in plain text unless the operator says so.
+      boolean isShared =
+          config.get(ClusterOptions.CLUSTER_ENABLED) && !config.get(TlsOptions.TLS_REPLICATION);
+      return isShared && !own.isEmpty() ? List.of(own) : List.of();
     }
     return name.isEmpty() ? List.of(password) : List.of(name, password);
   }

@@ -1,5 +1,6 @@
 package io.trivet.server.failover;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trivet.raft.NodeAddress;
@@ -92,7 +93,7 @@ final class AskedFailover implements FailoverControl {
   }
 
   private static void word(ByteArrayOutputStream request, String word) {
-    byte[] bytes = word.getBytes(UTF_8);
+    byte[] bytes = word.getBytes(ISO_8859_1); // the configuration has a character for each byte
     request.writeBytes("$%d\r\n".formatted(bytes.length).getBytes(UTF_8));
     request.writeBytes(bytes);
     request.writeBytes("\r\n".getBytes(UTF_8));

@@ -366,6 +366,16 @@ final class ConfigLoaderTest {
     assertThat(ClusterOptions.failsOver(load(kept))).isTrue();
   }
 
+  /// Else CLUSTER FAILOVER answers OK, and the primary does not let the standby ask.
+  @Test
+  void aClustersNodeAsksOthersWithItsOwnPasswordUnlessTheirNetworkIsDistrusted() throws Exception {
+    String node = "node-id n1\ncluster-enabled yes\nrequirepass own\n";
+    assertThat(GroupSettings.credentials(load(node))).containsExactly("own");
+    assertThat(GroupSettings.credentials(load(node + "masterauth x\n"))).containsExactly("x");
+    assertThat(GroupSettings.credentials(load(node + "tls-replication yes\n"))).isEmpty();
+    assertThat(GroupSettings.credentials(load("requirepass own\n"))).isEmpty();
+  }
+
   @Test
   void aSeedWithoutAPortStopsTheStart() {
     assertThatThrownBy(() -> load("cluster-seeds a:1 b\n")).hasMessageContaining("HOST:PORT");

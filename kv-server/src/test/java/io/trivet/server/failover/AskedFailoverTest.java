@@ -42,15 +42,15 @@ final class AskedFailoverTest {
   void memberWithCredentialsSaysThemFirst() throws IOException {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       NodeAddress there = new NodeAddress("127.0.0.1", server.getLocalPort());
-      List<String> credentials = List.of("operator", "p w");
+      List<String> credentials = List.of("operator", "p ä");
       AskedFailover failovers = new AskedFailover(() -> there, () -> credentials, Thread::new);
 
       assertThat(failovers.beginFromAnywhere()).isEqualTo(Answer.BEGUN);
       try (Socket asked = server.accept()) {
         BufferedReader in =
             new BufferedReader(
-                new InputStreamReader(asked.getInputStream(), StandardCharsets.US_ASCII));
-        assertThat(words(in, 7)).containsExactly("*3", "$4", "AUTH", "$8", "operator", "$3", "p w");
+                new InputStreamReader(asked.getInputStream(), StandardCharsets.ISO_8859_1));
+        assertThat(words(in, 7)).containsExactly("*3", "$4", "AUTH", "$8", "operator", "$3", "p ä");
         asked.getOutputStream().write("+OK\r\n".getBytes(StandardCharsets.US_ASCII));
         assertThat(words(in, 3)).containsExactly("*1", "$8", "FAILOVER");
       }
