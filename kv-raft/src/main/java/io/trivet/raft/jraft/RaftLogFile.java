@@ -104,6 +104,7 @@ final class RaftLogFile implements AutoCloseable {
 
   /// Cuts the newest: keeps entries up to and with lastKept. Durable on return.
   synchronized void truncateAfter(long lastKept) throws IOException {
+    var _ = writable();
     entries.tailMap(lastKept, false).clear();
     last = Math.max(first - 1, Math.min(last, lastKept));
     rewrite();
@@ -111,6 +112,7 @@ final class RaftLogFile implements AutoCloseable {
 
   /// Drops the oldest: keeps entries from firstKept on. Durable on return.
   synchronized void pruneBefore(long firstKept) throws IOException {
+    var _ = writable();
     entries.headMap(firstKept, false).clear();
     first = Math.max(first, firstKept);
     last = Math.max(last, first - 1);
@@ -119,6 +121,7 @@ final class RaftLogFile implements AutoCloseable {
 
   /// Drops all entries; the next will have this index. Durable on return.
   synchronized void reset(long nextIndex) throws IOException {
+    var _ = writable();
     entries.clear();
     first = nextIndex;
     last = nextIndex - 1;

@@ -181,9 +181,12 @@ class RaftLogFileTest {
       assertThatThrownBy(() -> log.append(1, entries("b")))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("failed before");
+      Files.delete(directory.resolve("log.tmp/in-the-way"));
+      Files.delete(directory.resolve("log.tmp"));
+      assertThatThrownBy(() -> log.truncateAfter(0)).hasMessageContaining("failed before");
+      assertThatThrownBy(() -> log.pruneBefore(2)).hasMessageContaining("failed before");
+      assertThatThrownBy(() -> log.reset(5)).hasMessageContaining("failed before");
     }
-    Files.delete(directory.resolve("log.tmp/in-the-way"));
-    Files.delete(directory.resolve("log.tmp"));
     assertThat(startedFrom(Files.readAllBytes(path))).containsExactly("a");
   }
 
