@@ -151,8 +151,14 @@ final class Following implements StandbyCopy, LinkListener {
   /// This node is about to begin an epoch of its own. What primaries before it took for committed
   /// counts no more: it may lie where this node's own frames will. All is applied.
   void begins(int epoch) {
-    image = null; // what has come of one is deleted
+    keepsItsData();
     watermark.restart(epoch, storage.log().appendedSequence());
+  }
+
+  /// The log goes on, and no image takes its place: what has come of one is deleted.
+  private void keepsItsData() {
+    image = null;
+    isKeptAside = false;
   }
 
   /// Whether the copy was just found to be another than the primary's: the node is about to start
@@ -416,6 +422,8 @@ final class Following implements StandbyCopy, LinkListener {
         watermark.restart(epoch, sequence);
         received.openAt(sequence);
       }
+      keepsItsData();
+      storage.forgetIncoming(); // or the next start puts it in the place of what follows
       mark.met(epoch);
       applying.start();
       answer.accept(new Follow(sequence));

@@ -9,13 +9,17 @@ import io.trivet.raft.NodeId;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
+import io.trivet.server.replication.ImageFeed;
+import io.trivet.server.replication.ImageTarget;
 import io.trivet.server.replication.StandbyCopy;
 import io.trivet.storage.disk.SimDisk;
+import io.trivet.storage.member.ImageOutcome;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.member.StorageListener;
 import io.trivet.storage.member.StorageOptions;
 import io.trivet.storage.time.SettableClock;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,9 +38,7 @@ final class FollowingTest {
   @Test
   void framesThatThePrimaryLacksAreKeptWhenAnImageTakesTheirPlace(@TempDir Path folder)
       throws IOException {
-    StorageOptions options = StorageOptions.defaults();
-    try (Storage storage =
-        Storage.open(folder, options, new SettableClock(), random, new StorageListener() {})) {
+    try (Storage storage = open(folder)) {
       Following following = following(storage);
       SomeFrames.fill(storage.log(), 1);
       long common = storage.log().appendedSequence();
@@ -49,6 +51,41 @@ final class FollowingTest {
       assertThat(folder.resolve("wal")).isDirectoryContaining(DIVERGED);
       assertThat(told).hasSize(3).hasOnlyElementsOfType(StandbyCopy.ImageWanted.class);
     }
+  }
+
+  /// The next start would put it in the place of all that this copy acknowledges from now on.
+  @Test
+  void imageThatHasComeIsForgottenWhenTheLogGoesOnWithoutIt(@TempDir Path folder) throws Exception {
+    try (Storage primary = open(folder.resolve("primary"));
+        Storage standby = open(folder.resolve("standby"))) {
+      primary.start(() -> 0, () -> false, Thread.ofPlatform().daemon().factory());
+      Images images = new Images(primary, random, Long.MAX_VALUE);
+      Following following = following(standby);
+      send(images.open(Images.idOf(0)), following);
+      images.letGo();
+      following.prepare(0, 0, 0, told::add);
+      following.close();
+      following.finishApplying();
+      assertThat(told).containsExactly(new StandbyCopy.Follow(0));
+    }
+    try (Storage standby = open(folder.resolve("standby"))) {
+      assertThat(standby.imageOutcome()).isEqualTo(ImageOutcome.NONE);
+    }
+  }
+
+  private static void send(ImageFeed image, Following following) throws IOException {
+    try (ImageTarget target = following.image(image.manifest())) {
+      for (ImageTarget.Missing next = target.missing(); next != null; next = target.missing()) {
+        ByteBuffer bytes = ByteBuffer.allocate((int) next.bytes());
+        image.read(next.file(), next.offset(), bytes);
+        target.write(next.file(), next.offset(), bytes.flip());
+      }
+    }
+  }
+
+  private Storage open(Path folder) throws IOException {
+    StorageOptions options = StorageOptions.defaults();
+    return Storage.open(folder, options, new SettableClock(), random, new StorageListener() {});
   }
 
   private Following following(Storage storage) throws IOException {

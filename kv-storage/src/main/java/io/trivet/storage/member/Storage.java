@@ -226,6 +226,12 @@ public final class Storage implements AutoCloseable {
     return images.incoming();
   }
 
+  /// Deletes what has come of an image, be it whole; durable on return.
+  public synchronized void forgetIncoming() throws IOException {
+    requireOpen();
+    images.forgetIncoming();
+  }
+
   public Keyspace keyspace() {
     return recovery.keyspace();
   }
