@@ -8,9 +8,13 @@ import io.trivet.server.replication.PrimaryNode;
 import io.trivet.storage.member.Storage;
 import java.io.IOException;
 import java.util.UUID;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.BooleanSupplier;
 
 /// This node's log as its standbys are fed from it in one tenure.
+///
+/// For them it begins behind the last frame that could not be read: who needs that one takes an
+/// image, which is made of a checkpoint that covers it (I37).
 final class LeadingLog implements PrimaryNode {
 
   private final int epoch;
@@ -18,6 +22,7 @@ final class LeadingLog implements PrimaryNode {
   private final CommitWatermark watermark;
   private final Images images;
   private final BooleanSupplier isHealthy;
+  private final LongAccumulator readableFrom = new LongAccumulator(Math::max, 0);
 
   LeadingLog(
       int epoch,
@@ -44,7 +49,7 @@ final class LeadingLog implements PrimaryNode {
 
   @Override
   public long firstSequence() {
-    return storage.log().firstSequence();
+    return Math.max(storage.log().firstSequence(), readableFrom.get());
   }
 
   @Override
@@ -64,11 +69,16 @@ final class LeadingLog implements PrimaryNode {
 
   @Override
   public LogFeed feed(long sequence) {
-    return new ReaderFeed(storage.log(), sequence);
+    return new ReaderFeed(storage.log(), sequence, start -> readableFrom.accumulate(start + 1));
   }
 
   @Override
   public ImageFeed image(UUID partial) throws IOException {
+    if (storage.figures().redoSequence() < readableFrom.get()) {
+      var _ =
+          storage.checkpoint(); // not waited for: it may wait for commits. The standby asks again
+      throw new IOException("no checkpoint covers the damage in the log yet");
+    }
     return images.open(partial);
   }
 }

@@ -5,6 +5,8 @@ import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogPin;
 import io.trivet.storage.log.LogReader;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.util.function.LongConsumer;
 
 /// This node's log as the session of one standby reads it. What it has yet to read is pinned:
 /// behind an image that is all that was written while it was sent, and another one would fare no
@@ -18,8 +20,11 @@ final class ReaderFeed implements LogFeed {
 
   private final LogReader reader;
   private final LogPin pin;
+  private final LongConsumer unreadable;
 
-  ReaderFeed(GroupLog log, long sequence) {
+  /// @param unreadable told where a frame begins that is damaged or gone
+  ReaderFeed(GroupLog log, long sequence, LongConsumer unreadable) {
+    this.unreadable = unreadable;
     reader = log.reader(sequence, BUFFER_BYTES);
     pin = log.pins().add(sequence, MAX_PINNED_BYTES);
   }
@@ -32,7 +37,14 @@ final class ReaderFeed implements LogFeed {
 
   @Override
   public int read(long limitSequence) throws IOException {
-    return passed(reader.read(limitSequence));
+    try {
+      return passed(reader.read(limitSequence));
+    } catch (FileSystemException e) {
+      throw e; // a file that cannot be opened now, as for lack of descriptors, may be whole
+    } catch (IOException e) {
+      unreadable.accept(reader.position());
+      throw e;
+    }
   }
 
   /// The pin follows in steps, so that most batches do not touch it.
