@@ -5,9 +5,11 @@ import io.trivet.raft.Incarnation;
 import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.agent.SimWorld;
+import io.trivet.storage.checkpoint.CheckpointCopy;
 import io.trivet.storage.disk.SimCrash;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.disk.SimFault;
+import io.trivet.storage.log.LogBeginning;
 import io.trivet.storage.member.SimStore;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// one runs.
 final class SimCopy implements SimPart {
   private static final Runnable NOTHING = () -> {};
+  private static final long IMAGE_KEPT_NS = 2_000 * SimWorld.MS;
 
   final SimulatedGroup group;
   final SimMachine machine;
@@ -148,6 +151,20 @@ final class SimCopy implements SimPart {
     promises = new SimDisk(world.random.split());
     store = new SimStore(world.random.split());
     names.clear();
+  }
+
+  /// An image of a primary's data takes the place of this copy's; no member runs here.
+  void takeImage(SimServer primary) {
+    try {
+      SimStore source = primary.copy().store;
+      CheckpointCopy image = source.image(primary.storage().log(), primary.committed());
+      store = source.copy(world.random.split());
+      log = new SimDisk(world.random.split());
+      new LogBeginning(image.redoSequence(), image.endSequence()).replaceLog(log, image.epochs());
+      world.after(IMAGE_KEPT_NS, image.pin()::close);
+    } catch (IOException e) {
+      throw new AssertionError("no image of " + primary, e);
+    }
   }
 
   /// What is promised from now on will be forgotten when the process ends: a bug.

@@ -99,6 +99,12 @@ final class SimHistory {
     if (isRuling) {
       rulingEpoch = epoch;
     }
+    if (endBefore(index) < log.firstSequence()) {
+      index = passPruned(server, log, index);
+      if (index == NONE) {
+        return;
+      }
+    }
     long limit = Math.min(server.committed(), log.publishedSequence());
     if (limit > Math.max(1, endBefore(index))) {
       index = read(server, log, index, limit);
@@ -108,6 +114,21 @@ final class SimHistory {
       lose(server, index);
     }
     verified.put(server, index);
+  }
+
+  /// The index of the first frame of a pruned log; [#NONE] if the process is astray before it.
+  private int passPruned(SimServer server, GroupLog log, int from) {
+    long first = log.firstSequence();
+    int epoch = log.epochs().epochOf(first); // 0 if that is pruned, too
+    for (int index = from; index < committed.size(); index++) {
+      Frame frame = committed.get(index);
+      if (frame.endSequence == first && (epoch == 0 || epoch == frame.epoch)) {
+        return index + 1;
+      }
+    }
+    check(!lost.isEmpty(), "I10: %s has pruned up to %d, which is not committed", server, first);
+    strays.put(server, new Frame(first, epoch, 0));
+    return NONE;
   }
 
   private int read(SimServer server, GroupLog log, int from, long limit) {

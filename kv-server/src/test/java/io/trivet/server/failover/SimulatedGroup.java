@@ -47,11 +47,12 @@ final class SimulatedGroup {
   private final List<GroupMember> members;
   private final List<Bytes> keys;
   private final CommitPolicy policy;
-  private final StorageOptions options;
   private final List<SimCopy> copies;
   private final List<SimClient> clients = new ArrayList<>();
   private final boolean isPolicyChanged;
+  private StorageOptions options;
   private long number;
+  private int images;
 
   /// @param members those with data first
   /// @param hosts the machines of these two
@@ -80,6 +81,18 @@ final class SimulatedGroup {
     for (int i = 0; i < copies.size(); i++) {
       network.assign(members.get(i).peer().port(), hosts.get(i));
     }
+  }
+
+  /// Its copies keep little log, or none, that a checkpoint covers. Before they start.
+  void pruneLogs() {
+    long retainedBytes = world.chance(70) ? 0 : world.between(1, 20_000);
+    options =
+        options.withLog(options.log().withSegmentBytes(1 << 13).withRetainedBytes(retainedBytes));
+  }
+
+  /// How many were taken.
+  int images() {
+    return images;
   }
 
   /// Some clients come.
@@ -182,13 +195,22 @@ final class SimulatedGroup {
     return ++number;
   }
 
-  /// A copy wants the image of another. There are none here; where one may be wanted, because the
-  /// checkpoint shows what a primary had committed alone, an empty copy takes its place.
+  /// A copy wants the image of another. Where logs are pruned it starts anew with one, if the other
+  /// is primary still. Elsewhere one may be wanted only because the checkpoint shows what a primary
+  /// had committed alone, and an empty copy takes its place.
   void wantsImage(SimServer server, ImageWanted cause) {
-    if (!watch.mayBeAstray(server)) {
+    if (options.log().retainedBytes() < LogOptions.defaults().retainedBytes()) {
+      machines.died(server.machine());
+      SimServer primary = peerOf(server.copy()).server();
+      if (primary != null && primary.hasBegunItsEpoch()) {
+        server.copy().takeImage(primary);
+        images++;
+      }
+    } else if (watch.mayBeAstray(server)) {
+      machines.replace(server.copy());
+    } else {
       throw cause;
     }
-    machines.replace(server.copy());
   }
 
   /// Looks at all that can be seen of it.

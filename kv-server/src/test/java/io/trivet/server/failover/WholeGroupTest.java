@@ -2,6 +2,7 @@ package io.trivet.server.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,16 @@ final class WholeGroupTest {
   }
 
   @Test
+  void losesNothingWhereLogsArePruned() {
+    Long only = Long.getLong("trivet.seed");
+    LongStream seeds =
+        only == null ? LongStream.range(0, Math.ceilDiv(SEEDS, 15)) : LongStream.of(only);
+    long images = seeds.map(WholeGroupTest::runPruned).sum();
+    System.out.printf("%,d images%n", images);
+    assertThat(only != null || images > 0).isTrue();
+  }
+
+  @Test
   void doesTheSameFromTheSameSeed() {
     for (long seed = 0; seed < 3; seed++) {
       assertThat(run(seed, SimPlant.NONE).trace()).isEqualTo(run(seed, SimPlant.NONE).trace());
@@ -44,6 +55,19 @@ final class WholeGroupTest {
     long first = Long.getLong("trivet.seed", plant.firstSeed);
     assertThat(SimSeeds.conviction(plant, first, SEEDS_TO_CONVICT, seed -> run(seed, plant)))
         .isNotEmpty();
+  }
+
+  /// Tells how many images were taken.
+  private static int runPruned(long seed) {
+    return SimSeeds.run(
+        WholeGroupTest.class,
+        seed,
+        () -> {
+          Simulation simulation = Simulation.ofGroup(seed, SimPlant.NONE);
+          simulation.group().pruneLogs();
+          simulation.run(() -> {});
+          return simulation.group().images();
+        });
   }
 
   private static SimWatch run(long seed, SimPlant plant) {
