@@ -51,6 +51,10 @@ public enum CommandFlag {
   NOT_QUEUED,
   /// Allowed to a RESP2 client that listens to channels: its reply can be told from messages.
   WHILE_SUBSCRIBED,
+  /// Does the same in a transaction whichever session of the cluster executes that.
+  ANY_SESSION,
+  /// A subcommand whose first argument is a slot: it belongs where the keys of that slot are.
+  NAMES_SLOT,
   /// Sets the access clocks of its keys also for a client whose commands leave them.
   ALWAYS_TOUCHES;
 

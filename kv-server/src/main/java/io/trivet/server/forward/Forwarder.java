@@ -258,6 +258,7 @@ final class Forwarder implements Elsewhere {
     return transaction.queued().stream()
         .map(Transaction.Queued::spec)
         .filter(spec -> !spec.has(CommandFlag.MAY_REPLICATE)) // as PUBLISH, which reaches all nodes
+        .filter(spec -> !spec.has(CommandFlag.ANY_SESSION))
         .filter(spec ->
             spec.handler() instanceof SessionHandler || spec.handler() instanceof DeferredHandler)
         .findFirst()

@@ -37,6 +37,9 @@ enum Reach {
     if (spec.has(CommandFlag.PUBSUB) && spec.has(CommandFlag.MAY_REPLICATE)) {
       return LISTENERS;
     }
+    if (spec.has(CommandFlag.NAMES_SLOT)) {
+      return SHARD;
+    }
     boolean isForProxies =
         spec.hints().stream().anyMatch(hint -> hint.startsWith("request_policy"));
     if (!spec.hasKeys()) {

@@ -1,5 +1,6 @@
 package io.trivet.server.session;
 
+import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.KeyPositions;
@@ -19,6 +20,8 @@ public final class KeySlot {
 
   /// Its keys are in different slots.
   public static final int SEVERAL = -2;
+
+  private static final int SLOT_WORD = 2;
 
   private final KeyPositions positions = new KeyPositions();
 
@@ -40,7 +43,7 @@ public final class KeySlot {
   /// @param known what the keys of other commands have come to
   private int of(CommandSpec spec, Request request, @Nullable ClusterFacts joined, int known) {
     if (!spec.hasKeys() || !spec.keys(request, positions)) {
-      return known;
+      return joined != null && spec.has(CommandFlag.NAMES_SLOT) ? named(request, joined, known) : known;
     }
     int slot = known;
     for (int i = 0; i < positions.count(); i++) {
@@ -52,6 +55,15 @@ public final class KeySlot {
       }
     }
     return slot;
+  }
+
+  /// The same for a request that names a slot. What is none the command refuses, wherever it is.
+  private static int named(Request request, ClusterFacts joined, int known) {
+    long slot = request.isInt64(SLOT_WORD) ? request.int64(SLOT_WORD) : NONE;
+    if (slot < 0 || slot >= Slot.COUNT) {
+      return known;
+    }
+    return known == NONE || isSameShard(joined, known, (int) slot) ? (int) slot : SEVERAL;
   }
 
   private static boolean isSameShard(@Nullable ClusterFacts facts, int slot, int other) {

@@ -65,6 +65,24 @@ final class OneServerTest {
   }
 
   @Test
+  void whatAnySessionDoesAlikeGoesWithItsTransaction() throws IOException {
+    List<String> transaction =
+        List.of("MULTI", "SELECT 0", "INCR " + there, "PING", "ECHO a", "UNWATCH", "EXEC");
+    assertThat(client.askAll(transaction).getLast()).isEqualTo("[OK, 1, PONG, a, OK]");
+  }
+
+  @Test
+  void theKeysOfASlotAreAskedOfItsShard() throws IOException {
+    for (String key : List.of(here, there)) {
+      client.ask("SET", key, "1");
+      String slot = client.ask("CLUSTER", "KEYSLOT", key);
+      assertThat(client.ask("CLUSTER", "COUNTKEYSINSLOT", slot)).isEqualTo("1");
+      assertThat(client.ask("CLUSTER", "GETKEYSINSLOT", slot, "5")).isEqualTo("[" + key + "]");
+    }
+    assertThat(client.ask("CLUSTER", "COUNTKEYSINSLOT", "16384")).isEqualTo("ERR Invalid slot");
+  }
+
+  @Test
   void aMalformedCommandIsRefusedBeforeAnyPartOfIt() throws IOException {
     assertThat(client.ask("MSET", far, "3", here))
         .isEqualTo("ERR wrong number of arguments for 'mset' command");

@@ -20,7 +20,7 @@ final class Echo {
           .group(CommandGroup.CONNECTION)
           .summary("Answers with the message it is given.")
           .complexity("O(1)")
-          .flags(CommandFlag.LOADING, CommandFlag.STALE, CommandFlag.FAST)
+          .flags(CommandFlag.LOADING, CommandFlag.STALE, CommandFlag.FAST, CommandFlag.ANY_SESSION)
           .arguments(MESSAGE)
           .handler(Echo::execute);
 

@@ -23,7 +23,7 @@ final class Select {
           .group(CommandGroup.CONNECTION)
           .summary("Chooses the database that the connection works in.")
           .complexity("O(1)")
-          .flags(CommandFlag.LOADING, CommandFlag.STALE, CommandFlag.FAST)
+          .flags(CommandFlag.LOADING, CommandFlag.STALE, CommandFlag.FAST, CommandFlag.ANY_SESSION)
           .arguments(INDEX)
           .database(INDEX)
           .handler(Select::execute);

@@ -58,7 +58,8 @@ final class Cluster {
                       ClusterTopology.failureReports(call, session, NODE_ID)),
               subcommand("COUNTKEYSINSLOT", "3.0.0")
                   .summary("Tells how many keys this member has in a slot.")
-                  .arguments(SlotKeys.SLOT)
+                  .flags(CommandFlag.NAMES_SLOT)
+.arguments(SlotKeys.SLOT)
                   .wholeKeyspaceHandler(SlotKeys.COUNT_KEYS),
               changing("DELSLOTS", "3.0.0", "slot", "..."),
               changing("DELSLOTSRANGE", "7.0.0", "start-slot", "end-slot", "..."),
@@ -72,7 +73,8 @@ final class Cluster {
               subcommand("GETKEYSINSLOT", "3.0.0")
                   .summary("Lists keys that this member has in a slot.")
                   .complexity("O(N) where N is the number of keys asked for")
-                  .arguments(SlotKeys.SLOT, SlotKeys.COUNT)
+                  .flags(CommandFlag.NAMES_SLOT)
+.arguments(SlotKeys.SLOT, SlotKeys.COUNT)
                   .wholeKeyspaceHandler(SlotKeys.GET_KEYS),
               subcommand("HELP", "5.0.0")
                   .summary("Shows the subcommands.")

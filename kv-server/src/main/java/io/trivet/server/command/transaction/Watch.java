@@ -28,6 +28,7 @@ final class Watch {
       declaration("UNWATCH")
           .summary("Forgets which keys must not change.")
           .complexity("O(1)")
+          .flags(CommandFlag.ANY_SESSION)
           .handler(Watch::forget);
 
   private Watch() {}
