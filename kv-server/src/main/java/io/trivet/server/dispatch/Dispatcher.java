@@ -22,6 +22,7 @@ import io.trivet.server.session.BlockedCall;
 import io.trivet.server.session.Entrance;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
+import io.trivet.server.thread.RootTask;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.KeyspaceTxn;
@@ -32,6 +33,7 @@ import io.trivet.storage.keyspace.WrongTypeException;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +53,9 @@ public final class Dispatcher implements AutoCloseable {
 
   /// In place of a timeout: the call has been waiting already.
   private static final long RETRY = -2;
+
+  /// After which a publisher that is ahead of its messages tries again.
+  private static final int DELIVERY_MS = 1;
 
   private final Shared shared;
   private final KeyspaceTxn txn;
@@ -276,6 +281,8 @@ public final class Dispatcher implements AutoCloseable {
       }
       case WholeKeyspaceHandler handler -> offload.run(client, spec, handler, request);
       case DeferredHandler handler -> defer(client, parse(client, spec, request), handler);
+      case SessionHandler _ when publishes(spec) && client.session().isAheadOfDelivery() ->
+          awaitDelivery(client);
       case SessionHandler handler -> {
         Session session = client.session();
         session.reply(handler.execute(parse(client, spec, request), session), 0);
@@ -290,6 +297,15 @@ public final class Dispatcher implements AutoCloseable {
       case FlowHandler flow -> runFlow(client, flow, parse(client, spec, request));
       case ContainerHandler _ -> throw new CommandError(ErrorText.WRONG_ARITY, spec.name());
     };
+  }
+
+  private static boolean publishes(CommandSpec spec) {
+    return spec.has(CommandFlag.PUBSUB) && spec.has(CommandFlag.MAY_REPLICATE);
+  }
+
+  private static RequestState awaitDelivery(Client client) {
+    var _ = client.loop().schedule(RootTask.of(client::resume), DELIVERY_MS, TimeUnit.MILLISECONDS);
+    return RequestState.AGAIN;
   }
 
   /// What an error depends on: a command without keys has seen none, whatever was seen before it.
@@ -519,6 +535,10 @@ public final class Dispatcher implements AutoCloseable {
     if (transaction.isBroken()) {
       transaction.close();
       throw new CommandError(ErrorText.EXEC_ABORTED);
+    }
+    if (session.isAheadOfDelivery()
+        && transaction.queued().stream().anyMatch(queued -> publishes(queued.spec()))) {
+      return awaitDelivery(client);
     }
     if (exec.needsWholeKeyspace(transaction)) {
       return offload.exec(client, call.spec(), call.request().copy());

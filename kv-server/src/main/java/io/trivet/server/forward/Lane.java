@@ -24,8 +24,10 @@ import org.jspecify.annotations.Nullable;
 /// Threads: the event loop. Bounded by what each client may have under way (I36).
 final class Lane {
   private static final int RETRY_MS = 20;
-  private static final int FIRST_BYTES = 1 << 12;
   private static final int LARGE_BYTES = 1 << 20;
+
+  /// The least memory that a parcel keeps if it leaves alone.
+  static final int FIRST_BYTES = 1 << 12;
 
   private final LaneLoop loop;
   private final Target target;

@@ -1,5 +1,6 @@
 package io.trivet.server.forward;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.trivet.raft.NodeId;
@@ -8,6 +9,7 @@ import io.trivet.raft.map.MapNode;
 import io.trivet.raft.peer.PeerTransport;
 import io.trivet.server.pubsub.ChannelKind;
 import io.trivet.server.pubsub.Relay;
+import io.trivet.server.pubsub.Transit;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestEncoder;
 import io.trivet.server.resp.RespEncoder;
@@ -15,16 +17,19 @@ import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.value.Bytes;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Tells all other nodes what is published on this one: each once, and each tells its own clients.
 ///
-/// Messages to a node that is away, or that does not keep up, are lost, as they are for a client
-/// that is.
+/// Publishers wait for a node that is slow. Messages to one that is away, or answers no more, are
+/// lost, as they are for a client that is.
 ///
 /// Threads: any publishes; the lanes are on one event loop, so that messages keep their order.
 public final class MessageRelay implements Relay {
@@ -33,13 +38,14 @@ public final class MessageRelay implements Relay {
   /// As long as a connection takes to be made.
   private static final int PATIENCE_MS = 1_000;
 
-  /// What may be under way to one node (I36): what Redis lets a slow subscriber have.
+  /// What is kept for a node that does not answer (I36): what Redis lets a slow subscriber have.
   private static final long MOST_BYTES = 32L << 20;
 
   private final EventLoop executor;
   private final ClusterAccess cluster;
   private final LaneLoop loop;
-  private final Map<NodeId, Way> ways = new HashMap<>();
+  private final Map<NodeId, Way> ways = new ConcurrentHashMap<>();
+  private final Transit transit = new Transit();
 
   /// @param executor of the connections, of the same kind as the transport's own
   public MessageRelay(
@@ -55,7 +61,16 @@ public final class MessageRelay implements Relay {
   public void take(ChannelKind kind, Bytes channel, Bytes payload) {
     Bytes name = Bytes.utf8(kind == ChannelKind.SHARD ? "SPUBLISH" : "PUBLISH");
     Request request = Request.of(List.of(name, channel, payload));
-    executor.execute(() -> tellAll(request));
+    transit.hand(executor, (long) channel.length() + payload.length(), () -> tellAll(request));
+  }
+
+  @Override
+  public long pendingBytes() {
+    long most = 0;
+    for (Way way : ways.values()) {
+      most = Math.max(most, way.pendingBytes());
+    }
+    return transit.bytes() + most;
   }
 
   private void tellAll(Request request) {
@@ -70,47 +85,94 @@ public final class MessageRelay implements Relay {
     }
   }
 
-  /// The way to one node.
+  /// The way to one node. Publishers read its volatile fields, the loop writes them.
   private final class Way {
     private final NodeId node;
     private final Lane lane;
-    private long bytes;
+    private final AtomicLong bytes = new AtomicLong();
+
+    /// Since when the node owes an answer.
+    private volatile long askedNs;
+
+    private volatile boolean isAway;
     private boolean isLosing;
+    private @Nullable Batch last;
 
     Way(NodeId node) {
       this.node = node;
       this.lane = new Lane(loop, new Target.Node(node), RespEncoder.RESP2);
     }
 
+    long pendingBytes() {
+      long now = bytes.get();
+      return now > 0 && isAnswering() ? now : 0;
+    }
+
+    private boolean isAnswering() {
+      return !isAway && loop.nowNs() - askedNs < TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS);
+    }
+
     void tell(Request request) {
-      int more = RequestEncoder.mostBytes(request);
-      if (bytes > 0 && bytes + more > MOST_BYTES) {
-        if (!isLosing) {
-          LOG.warn("messages to a node are lost, it does not keep up node={}", node);
-        }
-        isLosing = true;
+      if (bytes.get() == 0) {
+        askedNs = loop.nowNs();
+      } else if (bytes.get() > MOST_BYTES && !isAnswering()) {
+        lose("it does not answer");
         return;
       }
-      Question question =
-          new Question(
-              loop,
-              this,
-              true,
-              reply -> {
-                bytes -= more;
-                isLosing = false;
-                reply.release();
-              });
-      Parcel parcel = new Parcel(question, loop.deadlineNs());
       try {
-        lane.begin(parcel, more);
+        add(request, RequestEncoder.mostBytes(request));
       } catch (OutOfMemoryError e) {
         BufferShortage.require(e);
-        LOG.warn("a message to a node is lost, no memory is left for it node={}", node);
-        return;
+        lose("no memory is left for them");
       }
-      bytes += more;
-      parcel.add(request, more, true);
+    }
+
+    private void add(Request request, int mostBytes) {
+      Batch batch = last;
+      if (batch == null || !lane.isOpen(batch.parcel)) {
+        batch = new Batch();
+        lane.begin(batch.parcel, mostBytes);
+        batch.count(Lane.FIRST_BYTES);
+        last = batch;
+      }
+      batch.parcel.add(request, mostBytes, true);
+      batch.count(mostBytes);
+    }
+
+    private void lose(String why) {
+      if (!isLosing) {
+        LOG.warn("messages to a node are lost, {} node={}", why, node);
+      }
+      isLosing = true;
+    }
+
+    /// Messages that leave together.
+    private final class Batch implements Parcel.Receiver {
+      private final Parcel parcel = new Parcel(this, loop.deadlineNs());
+      private long ownBytes;
+
+      void count(int more) {
+        ownBytes += more;
+        bytes.addAndGet(more);
+      }
+
+      @Override
+      public Object client() {
+        return Way.this;
+      }
+
+      @Override
+      public void put(ByteBuf replies) {
+        askedNs = loop.nowNs();
+        isAway = new WholeReply(replies).isError();
+        isLosing &= isAway;
+        replies.release();
+      }
+
+      @Override
+      public void end() {
+        bytes.addAndGet(-ownBytes);
+      }
     }
   }
 }

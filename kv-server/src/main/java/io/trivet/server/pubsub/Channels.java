@@ -21,11 +21,20 @@ public final class Channels {
   private final ConcurrentHashMap<Bytes, Set<Subscriber>> channels = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Bytes, Set<Subscriber>> shardChannels = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Bytes, Matching> patterns = new ConcurrentHashMap<>();
+  private final Transit transit = new Transit();
   private volatile @Nullable Relay relay;
 
   /// From now on messages are taken to other nodes too.
   public void relayTo(Relay others) {
     relay = others;
+  }
+
+  /// The memory of the messages under way that the next one would stand behind.
+  ///
+  /// @param isForOthers whether it goes to other nodes too
+  public long pendingBytes(boolean isForOthers) {
+    Relay others = relay;
+    return transit.bytes() + (isForOthers && others != null ? others.pendingBytes() : 0);
   }
 
   /// Begins a subscription.
@@ -54,17 +63,17 @@ public final class Channels {
     if (subscribers == null && patterns.isEmpty() && others == null) {
       return Publication.TO_NOBODY;
     }
-    Publication publication = new Publication();
+    Publication publication = new Publication(transit, (long) channel.length() + payload.length());
     if (others != null) {
       publication.relay(() -> others.take(ChannelKind.CHANNEL, channel, payload));
     }
     if (subscribers != null) {
-      address(publication, subscribers, ChannelKind.CHANNEL, channel, payload);
+      publication.add(subscribers, Message.ofChannel(ChannelKind.CHANNEL, channel, payload));
     }
     patterns.forEach((name, matching) -> {
       if (matching.pattern().matches(channel)) {
         Message message = Message.ofPattern(name, channel, payload);
-        matching.subscribers().forEach(each -> publication.add(each, message));
+        publication.add(matching.subscribers(), message);
       }
     });
     return publication;
@@ -77,12 +86,12 @@ public final class Channels {
     if (subscribers == null && others == null) {
       return Publication.TO_NOBODY;
     }
-    Publication publication = new Publication();
+    Publication publication = new Publication(transit, (long) channel.length() + payload.length());
     if (others != null) {
       publication.relay(() -> others.take(ChannelKind.SHARD, channel, payload));
     }
     if (subscribers != null) {
-      address(publication, subscribers, ChannelKind.SHARD, channel, payload);
+      publication.add(subscribers, Message.ofChannel(ChannelKind.SHARD, channel, payload));
     }
     return publication;
   }
@@ -106,16 +115,6 @@ public final class Channels {
 
   private ConcurrentHashMap<Bytes, Set<Subscriber>> registry(ChannelKind kind) {
     return kind == ChannelKind.SHARD ? shardChannels : channels;
-  }
-
-  private static void address(
-      Publication publication,
-      Set<Subscriber> subscribers,
-      ChannelKind kind,
-      Bytes channel,
-      Bytes payload) {
-    Message message = Message.ofChannel(kind, channel, payload);
-    subscribers.forEach(each -> publication.add(each, message));
   }
 
   private static Matching with(@Nullable Matching now, Bytes name, Subscriber subscriber) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -15,15 +16,30 @@ public final class Publication {
   private record Delivery(Subscriber subscriber, Message message) {}
 
   /// Found nobody.
-  static final Publication TO_NOBODY = new Publication();
+  static final Publication TO_NOBODY = new Publication(new Transit(), 0);
 
+  /// What one takes of the heap, with its place in a list.
+  private static final int DELIVERY_BYTES = 32;
+
+  private final Transit transit;
   private final List<Delivery> deliveries = new ArrayList<>(0);
   private @Nullable Runnable relay;
+  private long messageBytes;
 
-  Publication() {}
+  /// @param wordBytes of channel and payload
+  Publication(Transit transit, long wordBytes) {
+    this.transit = transit;
+    this.messageBytes = Transit.MESSAGE_BYTES + wordBytes;
+  }
 
-  void add(Subscriber subscriber, Message message) {
-    deliveries.add(new Delivery(subscriber, message));
+  void add(Set<Subscriber> subscribers, Message message) {
+    messageBytes += message.encoded().length;
+    subscribers.forEach(each -> deliveries.add(new Delivery(each, message)));
+  }
+
+  /// What it takes of the heap, about.
+  public long heapBytes() {
+    return messageBytes + (long) count() * DELIVERY_BYTES;
   }
 
   /// Takes the message to other nodes when it is delivered.
@@ -65,7 +81,7 @@ public final class Publication {
         others.computeIfAbsent(loop, _ -> new ArrayList<>()).add(delivery);
       }
     }
-    others.forEach((loop, all) -> loop.execute(() -> handOver(all, sequence)));
+    others.forEach((loop, all) -> transit.hand(loop, heapBytes(), () -> handOver(all, sequence)));
   }
 
   private static void handOver(List<Delivery> deliveries, long sequence) {

@@ -1,7 +1,7 @@
 package io.trivet.server.session;
 
-import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.FlowHandler;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
@@ -93,9 +93,9 @@ final class ClusterRules {
     if (beyondCluster != null) {
       return beyondCluster;
     }
-    boolean isQueued = session.inTransaction() && !spec.has(CommandFlag.NOT_QUEUED);
     if (session.entrance() == Entrance.NODE
-        && (isQueued || session.server().group().serving() instanceof ServingState.Serving)) {
+        && (leavesKeysAlone(spec)
+            || session.server().group().serving() instanceof ServingState.Serving)) {
       return otherDatabase(spec, request); // what is not here is forwarded, a transaction at EXEC
     }
     boolean writes = RoleRules.writes(spec, session.transaction());
@@ -131,6 +131,12 @@ final class ClusterRules {
       case ServingState.Standby _, ServingState.Voter _, ServingState.Unsettled _ ->
           elsewhere(shard, slot, facts);
     };
+  }
+
+  /// In a transaction only an EXEC that executes it needs a shard.
+  private boolean leavesKeysAlone(CommandSpec spec) {
+    return session.inTransaction()
+        && (spec.handler() != FlowHandler.EXEC || session.transaction().isBroken());
   }
 
   /// Commands on no key, or on all that the member has.

@@ -43,7 +43,9 @@ public final class KeySlot {
   /// @param known what the keys of other commands have come to
   private int of(CommandSpec spec, Request request, @Nullable ClusterFacts joined, int known) {
     if (!spec.hasKeys() || !spec.keys(request, positions)) {
-      return joined != null && spec.has(CommandFlag.NAMES_SLOT) ? named(request, joined, known) : known;
+      return joined != null && spec.has(CommandFlag.NAMES_SLOT)
+          ? named(request, joined, known)
+          : known;
     }
     int slot = known;
     for (int i = 0; i < positions.count(); i++) {

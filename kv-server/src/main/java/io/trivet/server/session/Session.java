@@ -11,6 +11,7 @@ import io.trivet.server.pubsub.PrimaryAnnouncement;
 import io.trivet.server.pubsub.Publication;
 import io.trivet.server.pubsub.Subscriber;
 import io.trivet.server.pubsub.Subscriptions;
+import io.trivet.server.pubsub.Transit;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
@@ -51,6 +52,13 @@ public final class Session implements SessionAccess, Subscriber {
 
   private static final int UNAUTHENTICATED_SUBSCRIPTIONS = 64;
 
+  /// With more of its messages waiting for a commit, a publisher waits.
+  private static final int UNCOMMITTED_BYTES = 1 << 18;
+
+  /// With more of all messages under way, publishers wait. From half of it on each has one message
+  /// a turn, so that those who flood do not keep others out.
+  private static final int PENDING_BYTES = 4 << 20;
+
   private final long id;
   private final ServerAccess server;
   private final Outbox outbox;
@@ -63,6 +71,7 @@ public final class Session implements SessionAccess, Subscriber {
   private final Transaction transaction = new Transaction();
   private final Subscriptions subscriptions;
   private final List<Publication> publications = new ArrayList<>(0);
+  private final Transit monitorLines = new Transit();
   private final OutputGuard outputGuard = new OutputGuard();
   private final ClientMemory.Part memoryPart;
   private final SessionActivity activity;
@@ -79,6 +88,8 @@ public final class Session implements SessionAccess, Subscriber {
   private volatile boolean isHeld;
   private volatile boolean isEvicted;
   private boolean isErrorAnswered;
+  private long uncommittedBytes;
+  private boolean hasPublishedInTurn;
   private boolean isGone;
   private Runnable whenGone = () -> {};
 
@@ -427,9 +438,22 @@ public final class Session implements SessionAccess, Subscriber {
 
   // Messages
 
+  /// Whether its next message has to wait until less is under way (I36).
+  public boolean isAheadOfDelivery() {
+    long mostBytes = hasPublishedInTurn ? PENDING_BYTES / 2 : PENDING_BYTES;
+    return uncommittedBytes > UNCOMMITTED_BYTES
+        || server.channels().pendingBytes(!isRelaying()) > mostBytes;
+  }
+
+  /// Whether what it publishes was published on another node.
+  private boolean isRelaying() {
+    return link.entrance() == Entrance.PEER && !transaction.isOpen();
+  }
+
   @Override
   public void publish(Publication publication) {
-    if (link.entrance() == Entrance.PEER && !transaction.isOpen()) {
+    hasPublishedInTurn = true;
+    if (isRelaying()) {
       publication.keep(); // another node tells this one, and all others
       publication.deliver(loop(), 0); // what it may speak of is committed there
     } else if (publication.isWanted()) {
@@ -448,9 +472,16 @@ public final class Session implements SessionAccess, Subscriber {
       if (outbox.openBytes() > 0) {
         outbox.need(known);
       }
-      outbox.whenCommitted(known, () -> all.forEach(publication -> publication.deliver(loop(), 0)));
+      all.forEach(publication -> uncommittedBytes += publication.heapBytes());
+      outbox.whenCommitted(known, () -> all.forEach(this::deliverCommitted));
     }
     publications.clear();
+  }
+
+  private void deliverCommitted(Publication publication) {
+    uncommittedBytes -= publication.heapBytes();
+    link.touch(); // what the client takes is counted anew
+    publication.deliver(loop(), 0);
   }
 
   @Override
@@ -463,8 +494,17 @@ public final class Session implements SessionAccess, Subscriber {
     put(message.first(protocol == RespEncoder.RESP3), encoded, 1, sequence);
   }
 
-  /// Shows a line of MONITOR.
+  /// Shows a line of MONITOR; from any thread. Commands do not wait for that: the client is closed
+  /// if its loop is behind by half of the memory of all clients.
   void show(byte[] line) {
+    if (memoryPart.canHold(2 * monitorLines.bytes())) {
+      monitorLines.hand(loop(), line.length, () -> putLine(line));
+    } else if (!isEvicted) {
+      evict();
+    }
+  }
+
+  private void putLine(byte[] line) {
     if (isMonitor && !isGone) {
       put(line[0], line, 1, server.saves().appendedSequence());
     }
@@ -491,6 +531,7 @@ public final class Session implements SessionAccess, Subscriber {
   ///
   /// @param nowNs on the monotonic clock: one reading serves all connections of the turn
   public void endTurn(long nowNs) {
+    hasPublishedInTurn = false;
     activity.at(nowNs);
     checkMemory(nowNs);
   }
@@ -501,7 +542,8 @@ public final class Session implements SessionAccess, Subscriber {
   }
 
   private void checkMemory(long nowNs) {
-    activity.holds(link.inputBytes() + outbox.askedBytes(), link.inputRoomBytes(), outputBytes());
+    long inputBytes = link.inputBytes() + outbox.askedBytes() + uncommittedBytes;
+    activity.holds(inputBytes, link.inputRoomBytes(), outputBytes());
     checkOutput(nowNs);
     memoryPart.takes(isGone ? 0 : memory().totalBytes());
   }

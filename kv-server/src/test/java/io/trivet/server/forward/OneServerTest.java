@@ -83,6 +83,14 @@ final class OneServerTest {
   }
 
   @Test
+  void aFaultyTransactionIsNotBlamedOnAShard() throws IOException {
+    members.move(1, 2);
+    assertThat(client.askAll(List.of("MULTI", "WATCH " + there, "INCR " + there, "INCR", "EXEC")))
+        .contains("ERR WATCH inside MULTI is not allowed")
+        .endsWith("EXECABORT Transaction discarded because of previous errors.");
+  }
+
+  @Test
   void aMalformedCommandIsRefusedBeforeAnyPartOfIt() throws IOException {
     assertThat(client.ask("MSET", far, "3", here))
         .isEqualTo("ERR wrong number of arguments for 'mset' command");

@@ -22,7 +22,11 @@ final class Ping {
           .group(CommandGroup.CONNECTION)
           .summary("Shows that the server answers.")
           .complexity("O(1)")
-          .flags(CommandFlag.FAST, CommandFlag.ANY_SESSION, CommandFlag.SENTINEL, CommandFlag.WHILE_SUBSCRIBED)
+          .flags(
+              CommandFlag.FAST,
+              CommandFlag.ANY_SESSION,
+              CommandFlag.SENTINEL,
+              CommandFlag.WHILE_SUBSCRIBED)
           .hints("request_policy:all_shards", "response_policy:all_succeeded")
           .arguments(MESSAGE)
           .surplusError(ErrorText.WRONG_ARITY)

@@ -59,7 +59,7 @@ final class Cluster {
               subcommand("COUNTKEYSINSLOT", "3.0.0")
                   .summary("Tells how many keys this member has in a slot.")
                   .flags(CommandFlag.NAMES_SLOT)
-.arguments(SlotKeys.SLOT)
+                  .arguments(SlotKeys.SLOT)
                   .wholeKeyspaceHandler(SlotKeys.COUNT_KEYS),
               changing("DELSLOTS", "3.0.0", "slot", "..."),
               changing("DELSLOTSRANGE", "7.0.0", "start-slot", "end-slot", "..."),
@@ -74,7 +74,7 @@ final class Cluster {
                   .summary("Lists keys that this member has in a slot.")
                   .complexity("O(N) where N is the number of keys asked for")
                   .flags(CommandFlag.NAMES_SLOT)
-.arguments(SlotKeys.SLOT, SlotKeys.COUNT)
+                  .arguments(SlotKeys.SLOT, SlotKeys.COUNT)
                   .wholeKeyspaceHandler(SlotKeys.GET_KEYS),
               subcommand("HELP", "5.0.0")
                   .summary("Shows the subcommands.")
