@@ -87,6 +87,12 @@ public final class ClientMemory {
       return bytes <= mostBytes;
     }
 
+    /// Whether all clients take a quarter too much, with those that are being closed: their memory
+    /// is free only when their loops come to it.
+    boolean isOverdrawn() {
+      return steps.get() * STEP_BYTES - mostBytes > mostBytes / 4;
+    }
+
     /// Whether so many bytes are much for one client.
     boolean isLarge(long bytes) {
       return bytes > mostBytes / LARGE_PART;

@@ -45,7 +45,7 @@ public final class Session implements SessionAccess, Subscriber {
   private static final Logger LOG = LoggerFactory.getLogger(Session.class);
 
   /// Messages put in one turn beyond this are handed on before its end.
-  private static final int LARGE_BATCH_BYTES = 1 << 24;
+  private static final int LARGE_BATCH_BYTES = 1 << 16;
 
   /// Unread replies to a client that has not said who it is (CVE-2025-21605).
   private static final int UNAUTHENTICATED_OUTPUT_BYTES = 16 * 1024;
@@ -491,7 +491,7 @@ public final class Session implements SessionAccess, Subscriber {
       return;
     }
     byte[] encoded = message.encoded();
-    put(message.first(protocol == RespEncoder.RESP3), encoded, 1, sequence);
+    put(message.first(protocol == RespEncoder.RESP3), encoded, sequence);
   }
 
   /// Shows a line of MONITOR; from any thread. Commands do not wait for that: the client is closed
@@ -506,25 +506,44 @@ public final class Session implements SessionAccess, Subscriber {
 
   private void putLine(byte[] line) {
     if (isMonitor && !isGone) {
-      put(line[0], line, 1, server.saves().appendedSequence());
+      put(line[0], line, server.saves().appendedSequence());
     }
   }
 
-  private void put(byte first, byte[] rest, int from, long sequence) {
+  /// One message may be copied for thousands of clients before the turn ends: so what is large is
+  /// sent and counted at once.
+  private void put(byte first, byte[] line, long sequence) {
+    if (!isEvicted && outbox.openBytes() + line.length > LARGE_BATCH_BYTES) {
+      handOn();
+      if (!isEvicted && memoryPart.isOverdrawn()) {
+        evict();
+      }
+    }
+    if (isEvicted) {
+      return;
+    }
     try {
       ByteBuf out = outbox.open();
-      out.writeByte(first);
-      out.writeBytes(rest, from, rest.length - from);
+      if (line.length > LARGE_BATCH_BYTES) {
+        out.capacity(out.writerIndex() + line.length); // and not the next power of two
+      }
+      out.writeByte(first).writeBytes(line, 1, line.length - 1);
     } catch (OutOfMemoryError e) {
+      isEvicted = true; // each further attempt would hold up the loop
       closeForBuffers(e);
       return;
     }
     outbox.need(sequence);
-    if (outbox.openBytes() > LARGE_BATCH_BYTES) {
-      outbox.seal();
-    }
     link.touch();
     checkOutput();
+    if (line.length > LARGE_BATCH_BYTES) {
+      handOn();
+    }
+  }
+
+  private void handOn() {
+    outbox.seal();
+    checkMemory();
   }
 
   /// The connection has been served for this turn of its loop.

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -55,6 +57,18 @@ final class PublishingTest {
       expected.append(MESSAGE.replace("hi", Integer.toString(i)));
     }
     assertThat(subscriber.take()).isEqualTo(expected.toString());
+  }
+
+  /// The clients of the node may take 64 MiB.
+  @Test
+  void aMessageIsNotCopiedForMoreSubscribersThanThereIsMemoryFor() {
+    List<NodeClient> all = Stream.generate(node::connect).limit(100).toList();
+    for (NodeClient each : all) {
+      each.ask("SUBSCRIBE", "c");
+      each.stopReading();
+    }
+    publisher.ask("PUBLISH", "c", "x".repeat(1 << 20));
+    assertThat(all.stream().mapToLong(NodeClient::unsentBytes).sum()).isLessThan(82L << 20);
   }
 
   @Test
