@@ -7,6 +7,7 @@ import io.trivet.raft.NodeAddress;
 import io.trivet.server.view.FailoverControl;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
@@ -15,15 +16,15 @@ import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Failovers as any member of the group can be asked for them: the primary hands over, and the
-/// others ask the primary, as a client of it, on a short-lived thread. What it answers is logged;
-/// with the name and password of masteruser and masterauth, if they are set. One that wants TLS
-/// refuses, and must be asked itself.
+/// others ask the primary, as a client of it, on a short-lived thread, with the name and password
+/// of masteruser and masterauth if they are set.
 ///
 /// Threads: any; nothing waits.
 final class AskedFailover implements FailoverControl {
@@ -61,9 +62,9 @@ final class AskedFailover implements FailoverControl {
   }
 
   @Override
-  public Answer beginFromAnywhere() {
+  public Answer beginFromAnywhere(Consumer<@Nullable String> told) {
     FailoverControl control = own;
-    Answer here = control == null ? Answer.NOT_PRIMARY : control.beginFromAnywhere();
+    Answer here = control == null ? Answer.NOT_PRIMARY : control.beginFromAnywhere(told);
     NodeAddress there = primary.get();
     if (here != Answer.NOT_PRIMARY || there == null) {
       return here;
@@ -71,10 +72,17 @@ final class AskedFailover implements FailoverControl {
     if (!isAsking.compareAndSet(false, true)) {
       return Answer.BUSY;
     }
-    Thread asking = threads.newThread(() -> ask(there));
+    Thread asking =
+        threads.newThread(() -> {
+          String failure = ask(there);
+          if (failure != null) {
+            LOG.warn("failover not confirmed primary={} reason={}", there, failure);
+          }
+          told.accept(failure);
+        });
     asking.setName("ask-failover");
     asking.start();
-    return Answer.BEGUN;
+    return Answer.PASSED_ON;
   }
 
   @Override
@@ -99,7 +107,8 @@ final class AskedFailover implements FailoverControl {
     request.writeBytes("\r\n".getBytes(UTF_8));
   }
 
-  private void ask(NodeAddress there) {
+  /// Returns what went wrong, or null.
+  private @Nullable String ask(NodeAddress there) {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(there.host(), there.port()), PATIENCE_MS);
       socket.setSoTimeout(PATIENCE_MS);
@@ -108,18 +117,27 @@ final class AskedFailover implements FailoverControl {
       List<String> words = credentials.get();
       if (!words.isEmpty()) {
         out.write(request("AUTH", words));
-        String answer = in.readLine();
-        if (answer == null || !answer.startsWith("+")) {
-          LOG.warn("failover not asked for primary={} reason=masterauth: {}", there, answer);
-          return;
+        String failure = failure(in.readLine());
+        if (failure != null) {
+          return failure;
         }
       }
       out.write(request("FAILOVER", List.of()));
-      LOG.info("failover asked for primary={} answer={}", there, in.readLine());
+      return failure(in.readLine());
     } catch (IOException e) {
-      LOG.warn("failover not asked for primary={} reason={}", there, e.getMessage());
+      return "no answer from " + there + ": " + e.getMessage();
     } finally {
       isAsking.set(false);
     }
+  }
+
+  private static @Nullable String failure(@Nullable String answer) throws EOFException {
+    if (answer == null || answer.isEmpty()) {
+      throw new EOFException("the connection was closed");
+    }
+    if (answer.startsWith("-NOAUTH") || answer.startsWith("-WRONGPASS")) {
+      return "masterauth of this node is not its password";
+    }
+    return answer.startsWith("+") ? null : answer.substring(1);
   }
 }

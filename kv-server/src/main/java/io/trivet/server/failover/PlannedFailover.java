@@ -13,6 +13,7 @@ import io.trivet.server.view.PauseControl;
 import io.trivet.storage.member.Storage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -94,7 +95,7 @@ final class PlannedFailover implements FailoverControl {
   }
 
   @Override
-  public Answer beginFromAnywhere() {
+  public Answer beginFromAnywhere(Consumer<@Nullable String> told) {
     return begin(new Request(null, MOST_MS, false));
   }
 

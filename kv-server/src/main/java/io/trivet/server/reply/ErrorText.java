@@ -118,6 +118,7 @@ public enum ErrorText {
       "SHARDDOWN Shard %s takes no writes, it has fewer copies in sync than min-in-sync: nothing of"
           + " this command was executed there"),
   CLUSTER_DISABLED("ERR This instance has cluster support disabled"),
+  FAILOVER_NOT_CONFIRMED("ERR the primary did not confirm the failover: %s"),
   FAILOVER_RUNNING("INPROG Failover already in progress"),
   NO_FAILOVER_RUNNING("ERR No failover in progress."),
 

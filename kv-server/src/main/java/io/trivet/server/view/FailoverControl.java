@@ -1,6 +1,7 @@
 package io.trivet.server.view;
 
 import io.trivet.raft.NodeId;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Changes who is primary of the group, as FAILOVER and SENTINEL FAILOVER ask for it.
@@ -11,6 +12,8 @@ public interface FailoverControl {
   enum Answer {
     /// It has begun.
     BEGUN,
+    /// The primary, which is another member, is being asked.
+    PASSED_ON,
     /// Another one is going on.
     BUSY,
     /// This node is not the primary that serves.
@@ -32,7 +35,10 @@ public interface FailoverControl {
 
   /// Asks the group, from whichever member, to move its primary to the standby: the primary hands
   /// over if it can be reached; nothing is lost in any case.
-  Answer beginFromAnywhere();
+  ///
+  /// @param told after [Answer#PASSED_ON] only, on any thread: null if the primary has begun, else
+  ///   what went wrong
+  Answer beginFromAnywhere(Consumer<@Nullable String> told);
 
   /// Gives up the hand-over that is going on.
   ///

@@ -1,6 +1,7 @@
 package io.trivet.server.view;
 
 import io.trivet.server.commit.StandbyCopies;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A node without a group: it serves everything, and nobody follows it.
@@ -45,7 +46,7 @@ public final class SingleNode implements GroupAccess, FailoverControl {
   }
 
   @Override
-  public Answer beginFromAnywhere() {
+  public Answer beginFromAnywhere(Consumer<@Nullable String> told) {
     return Answer.NO_STANDBY;
   }
 

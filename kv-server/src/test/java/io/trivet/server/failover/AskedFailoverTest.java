@@ -14,6 +14,9 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,19 +24,24 @@ import org.junit.jupiter.api.Timeout;
 final class AskedFailoverTest {
   private static final FailoverControl.Request ANY = new FailoverControl.Request(null, 0, false);
 
+  private final CompletableFuture<@Nullable String> failure = new CompletableFuture<>();
+
   @Test
   void memberThatIsNotPrimaryAsksThePrimaryOnceAtATime() throws IOException {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       NodeAddress there = new NodeAddress("127.0.0.1", server.getLocalPort());
       AskedFailover failovers = new AskedFailover(() -> there, List::of, Thread::new);
 
-      assertThat(failovers.beginFromAnywhere()).isEqualTo(Answer.BEGUN);
+      assertThat(failovers.beginFromAnywhere(failure::complete)).isEqualTo(Answer.PASSED_ON);
       try (Socket asked = server.accept()) {
         BufferedReader in =
             new BufferedReader(
                 new InputStreamReader(asked.getInputStream(), StandardCharsets.US_ASCII));
         assertThat(words(in, 3)).containsExactly("*1", "$8", "FAILOVER");
-        assertThat(failovers.beginFromAnywhere()).isEqualTo(Answer.BUSY);
+        assertThat(failovers.beginFromAnywhere(failure::complete)).isEqualTo(Answer.BUSY);
+        assertThat(failure).isNotDone();
+        asked.getOutputStream().write("-NOAUTH\r\n".getBytes(StandardCharsets.US_ASCII));
+        assertThat(failure.join()).contains("masterauth");
       }
     }
   }
@@ -45,7 +53,7 @@ final class AskedFailoverTest {
       List<String> credentials = List.of("operator", "p ä");
       AskedFailover failovers = new AskedFailover(() -> there, () -> credentials, Thread::new);
 
-      assertThat(failovers.beginFromAnywhere()).isEqualTo(Answer.BEGUN);
+      assertThat(failovers.beginFromAnywhere(failure::complete)).isEqualTo(Answer.PASSED_ON);
       try (Socket asked = server.accept()) {
         BufferedReader in =
             new BufferedReader(
@@ -54,6 +62,7 @@ final class AskedFailoverTest {
         asked.getOutputStream().write("+OK\r\n".getBytes(StandardCharsets.US_ASCII));
         assertThat(words(in, 3)).containsExactly("*1", "$8", "FAILOVER");
       }
+      assertThat(failure.join()).startsWith("no answer from " + there);
     }
   }
 
@@ -67,7 +76,9 @@ final class AskedFailoverTest {
 
   @Test
   void nobodyIsAskedWhileNoPrimaryIsKnown() {
-    assertThat(new AskedFailover(() -> null, List::of, Thread::new).beginFromAnywhere())
+    assertThat(
+            new AskedFailover(() -> null, List::of, Thread::new)
+                .beginFromAnywhere(failure::complete))
         .isEqualTo(Answer.NOT_PRIMARY);
   }
 
@@ -80,7 +91,7 @@ final class AskedFailoverTest {
     failovers.own(new Primary());
 
     assertThat(failovers.begin(ANY)).isEqualTo(Answer.BUSY);
-    assertThat(failovers.beginFromAnywhere()).isEqualTo(Answer.NO_STANDBY);
+    assertThat(failovers.beginFromAnywhere(failure::complete)).isEqualTo(Answer.NO_STANDBY);
     assertThat(failovers.abort()).isTrue();
   }
 
@@ -92,7 +103,7 @@ final class AskedFailoverTest {
     }
 
     @Override
-    public Answer beginFromAnywhere() {
+    public Answer beginFromAnywhere(Consumer<@Nullable String> told) {
       return Answer.NO_STANDBY;
     }
 

@@ -22,6 +22,7 @@ import io.trivet.server.view.PolicyControl;
 import io.trivet.server.view.ServingState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A replication group that is as the test says. A node without members is alone, and serves.
@@ -205,7 +206,7 @@ public final class FakeGroup implements GroupAccess, FailoverControl {
   }
 
   @Override
-  public Answer beginFromAnywhere() {
+  public Answer beginFromAnywhere(Consumer<@Nullable String> told) {
     return begin(new Request(null, 0, false));
   }
 

@@ -11,6 +11,7 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.FailoverRequest;
 import io.trivet.server.command.Help;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.reply.CommandError;
@@ -22,8 +23,11 @@ import io.trivet.server.view.ServerAccess;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// SENTINEL: where the primary is, and who else belongs to the group. What changes a Sentinel's own
 /// configuration is refused: a group's members are in the configuration files.
@@ -47,7 +51,11 @@ final class Sentinel {
               named("CKQUORUM", "Tells whether a failover would find a majority.")
                   .handler((Call call, ServerAccess server) -> checkQuorum(named(call, server))),
               named("FAILOVER", "Has the standby take over from the primary, without loss.")
-                  .handler(Sentinel::failover),
+                  .deferredHandler(
+                      (call, session, answer) -> failover(call, session.server(), answer::give),
+                      (call, session) ->
+                          Objects.requireNonNullElse(
+                              failover(call, session.server(), _ -> {}), Reply.OK)),
               subcommand("FLUSHCONFIG", "Does nothing: the quorum's state is always on disk.")
                   .handler((Call call, ServerAccess server) -> Reply.OK),
               named("GET-MASTER-ADDR-BY-NAME", "Tells host and port of the primary.")
@@ -177,16 +185,12 @@ final class Sentinel {
             .formatted(usable));
   }
 
-  private static Reply failover(Call call, ServerAccess server) {
+  private static @Nullable Reply failover(Call call, ServerAccess server, Consumer<Reply> later) {
     GroupFacts group = named(call, server);
     if (group.failover() != GroupFacts.Failover.NONE) {
       throw new CommandError(ErrorText.FAILOVER_RUNNING);
     }
-    return switch (server.group().failovers().beginFromAnywhere()) {
-      case BEGUN -> Reply.OK;
-      case BUSY -> throw new CommandError(ErrorText.FAILOVER_RUNNING);
-      case NOT_PRIMARY, NO_STANDBY -> throw new CommandError(ErrorText.SENTINEL_NO_GOOD_SLAVE);
-    };
+    return FailoverRequest.begin(server, ErrorText.SENTINEL_NO_GOOD_SLAVE, later);
   }
 
   private static Reply reset(Call call, ServerAccess server) {

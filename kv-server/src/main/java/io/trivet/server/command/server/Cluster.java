@@ -9,6 +9,7 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.FailoverRequest;
 import io.trivet.server.command.Help;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.command.ServerHandler;
@@ -24,6 +25,9 @@ import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// CLUSTER. In a cluster [ClusterTopology] answers most of it; a group without one says what
 /// [GroupTopology] has; a single node refuses all. What would change nodes or slots is refused:
@@ -67,7 +71,11 @@ final class Cluster {
                   .summary("Hands the role of the primary over to this member, without loss.")
                   .flags(CommandFlag.NO_ASYNC_LOADING, CommandFlag.ADMIN)
                   .arguments(FORCE)
-                  .handler(Cluster::failover),
+                  .deferredHandler(
+                      (call, session, answer) -> failover(call, session.server(), answer::give),
+                      (call, session) ->
+                          Objects.requireNonNullElse(
+                              failover(call, session.server(), _ -> {}), Reply.OK)),
               changing("FLUSHSLOTS", "3.0.0"),
               changing("FORGET", "3.0.0", "node-id"),
               subcommand("GETKEYSINSLOT", "3.0.0")
@@ -199,7 +207,7 @@ final class Cluster {
   }
 
   /// To be sent to the standby that is to take over.
-  private static Reply failover(Call call, ServerAccess server) {
+  private static @Nullable Reply failover(Call call, ServerAccess server, Consumer<Reply> later) {
     cluster(server);
     List<Bytes> options = call.all(FORCE);
     if (options.size() > 1 || options.stream().anyMatch(option -> !isForce(option))) {
@@ -211,11 +219,7 @@ final class Cluster {
     if (!options.isEmpty()) {
       throw new CommandError(ErrorText.FAILOVER_BY_ITSELF);
     }
-    return switch (server.group().failovers().beginFromAnywhere()) {
-      case BEGUN -> Reply.OK;
-      case BUSY -> throw new CommandError(ErrorText.FAILOVER_RUNNING);
-      case NOT_PRIMARY, NO_STANDBY -> throw new CommandError(ErrorText.FAILOVER_BY_ITSELF);
-    };
+    return FailoverRequest.begin(server, ErrorText.FAILOVER_BY_ITSELF, later);
   }
 
   private static boolean isForce(Bytes option) {

@@ -214,7 +214,7 @@ final class Failover {
 
   private Reply begin(FailoverControl control, @Nullable NodeId target) {
     return switch (control.begin(new FailoverControl.Request(target, timeoutMs, isForced))) {
-      case BEGUN -> Reply.OK;
+      case BEGUN, PASSED_ON -> Reply.OK;
       case BUSY -> throw new CommandError(ErrorText.FAILOVER_BUSY);
       case NOT_PRIMARY -> throw new CommandError(ErrorText.FAILOVER_ON_REPLICA);
       case NO_STANDBY -> throw new CommandError(ErrorText.FAILOVER_TARGET_OFFLINE);
