@@ -84,6 +84,7 @@ public final class Storage implements AutoCloseable {
   private final ImageOutcome imageOutcome;
   private final Recovery recovery;
   private final ColdReader coldReader;
+  private final MemoryShare memory;
   private final Evictor evictor;
   private final DiskReserve diskReserve;
   private final StandbyRoom standbyRoom;
@@ -125,12 +126,13 @@ public final class Storage implements AutoCloseable {
     this.recovery = recovery;
     this.diskReserve = new DiskReserve(disk, 0, clock, listener::diskReserve);
     this.storeSpace = new StoreSpace(disk, recovery.store(), options, listener);
+    this.memory = options.memory().share();
     this.evictor =
         new Evictor(
             recovery.keyspace(),
             this::keyspaceBytes,
             options.maxMemoryBytes(),
-            options.memory().share(),
+            memory,
             this::memoryIsShort,
             this::hurryCheckpoint);
     this.coldReader =
@@ -335,15 +337,20 @@ public final class Storage implements AutoCloseable {
     Checkpointer current = checkpointer;
     CheckpointThread checkpoints = checkpointThread;
     HousekeepingThread turns = housekeepingThread;
+    StartRoom room = new StartRoom(memory, evictor.maxBytes(), random);
     if (current == null || checkpoints == null || turns == null) {
-      return standby.truncateAfter(sequence, recovery.manifest(), 0, Set::of);
+      return standby.truncateAfter(sequence, recovery.manifest(), 0, Set::of, room);
     }
     AtomicReference<@Nullable String> cut = new AtomicReference<>();
     checkpoints.pause(() ->
         turns.between(() ->
             cut.set(
                 standby.truncateAfter(
-                    sequence, current.manifest(), current.storedSequence(), current::giveUp))));
+                    sequence,
+                    current.manifest(),
+                    current.storedSequence(),
+                    current::giveUp,
+                    room))));
     return cut.get();
   }
 

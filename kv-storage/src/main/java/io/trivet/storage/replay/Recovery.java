@@ -78,7 +78,8 @@ public record Recovery(
       long storedSequence = restore(keyspace, store, manifest);
       long openNs = clock.monotonicNs();
       keyspace.room((bytes, isCollection) -> room.isFor(keyspace, bytes, isCollection));
-      BulkLoad loads = new BulkLoad(keyspace, store, loaders, clock);
+      BulkLoad loads =
+          new BulkLoad(keyspace, store, room.forReads(keyspace, clock), loaders, clock);
       ReplayNeeds needs = ReplayNeeds.atStart(keyspace, clock.wallMs());
       long replayedBytes;
       Runnable makeRoom = () -> room.make(keyspace, clock.wallMs());

@@ -36,7 +36,7 @@ public final class Standby {
   private final CheckpointStore store;
   private final GroupLog log;
   private final BulkLoad loads;
-  private final BulkLoad loadsOfCuts; // nobody makes room meanwhile
+  private final Clock clock;
   private final ExecutorService loaders;
   private final long wholeSequence;
   private final Runnable onProgress;
@@ -53,7 +53,7 @@ public final class Standby {
     this.log = recovery.log();
     this.loaders = loaders;
     this.loads = new BulkLoad(keyspace, store, room, loaders, clock);
-    this.loadsOfCuts = new BulkLoad(keyspace, store, loaders, clock);
+    this.clock = clock;
     this.wholeSequence = Math.max(recovery.storedSequence(), log.consistentFromSequence());
     this.onProgress = onProgress;
     this.appliedAtRest = log.appendedSequence();
@@ -129,12 +129,14 @@ public final class Standby {
   /// @param manifest of the last checkpoint
   /// @param storedSequence the highest version that was written to the store since the start
   /// @param giveUp gives up the checkpoint that is under way, and names the slots of its last batch
+  /// @param room for the keys that are read anew: the housekeeping stands still meanwhile
   /// @return the file that keeps the cut frames, or null if there are none
   public @Nullable String truncateAfter(
       long sequence,
       CheckpointManifest manifest,
       long storedSequence,
-      Supplier<Set<Integer>> giveUp)
+      Supplier<Set<Integer>> giveUp,
+      StartRoom room)
       throws IOException {
     Invariant.check(!isPrimary, "the log of a primary is cut", sequence, log.appendedSequence());
     StandbyApplier current = applier;
@@ -150,7 +152,7 @@ public final class Standby {
     if (applied <= sequence) {
       return log.truncateAfter(sequence);
     }
-    String cut = takeBack(sequence, applied, manifest, giveUp.get());
+    String cut = takeBack(sequence, applied, manifest, giveUp.get(), room);
     if (current == null) {
       appliedAtRest = sequence;
     } else {
@@ -162,10 +164,16 @@ public final class Standby {
   /// A store that fails now is not one that shows too much: the log may be cut, and memory is not
   /// what it says.
   private @Nullable String takeBack(
-      long sequence, long applied, CheckpointManifest manifest, Set<Integer> unwritten)
+      long sequence,
+      long applied,
+      CheckpointManifest manifest,
+      Set<Integer> unwritten,
+      StartRoom room)
       throws IOException {
     try {
-      return new Truncation(keyspace, store, log, loadsOfCuts)
+      BulkLoad reads =
+          new BulkLoad(keyspace, store, room.forReads(keyspace, clock), loaders, clock);
+      return new Truncation(keyspace, store, log, reads, room)
           .run(sequence, applied, manifest, unwritten);
     } catch (StoreException e) {
       throw new IOException("frames behind sequence " + sequence + " are taken back in part", e);

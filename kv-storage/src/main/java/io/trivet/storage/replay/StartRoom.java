@@ -1,17 +1,20 @@
 package io.trivet.storage.replay;
 
+import io.trivet.storage.cold.ReadRoom;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.memory.MemoryShare;
+import io.trivet.storage.time.Clock;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
 
-/// Memory for what a start reads because the log names it.
+/// Memory for what a start reads because the log names it; a [Truncation] is a start of some keys.
 ///
 /// Most of that turns out to be newer in the store than in the log: the process before had changed
 /// it, written it and let it go. So it goes again where there is no more room. What the start does
 /// change stays, but that was in memory before, too.
 ///
-/// Threads: [#make] is the one that applies the log, the rest any.
+/// Threads: any; one at a time makes room.
 public final class StartRoom {
   private static final int SAMPLES = 16;
   private static final int MUCH_SHIFT = 6;
@@ -19,6 +22,10 @@ public final class StartRoom {
   private final MemoryShare memory;
   private final long maxBytes;
   private final RandomGenerator random;
+
+  /// Of collections that are being read: no key has them yet.
+  private final LongAdder readBytes = new LongAdder();
+
   private long nextBytes;
 
   /// @param memory of this member
@@ -29,30 +36,54 @@ public final class StartRoom {
     this.random = random;
   }
 
+  /// Room that is made while a collection comes: beside a full heap it may not fit as a whole.
+  ReadRoom forReads(Keyspace keyspace, Clock clock) {
+    return new ReadRoom() {
+      @Override
+      public void beginLarge() {} // nobody waits
+
+      @Override
+      public void endLarge() {}
+
+      @Override
+      public void take(long bytes, boolean isCollection) {
+        if (isCollection && bytes > 0) {
+          readBytes.add(bytes);
+          make(keyspace, clock.wallMs());
+        }
+      }
+
+      @Override
+      public void giveBack(long bytes, boolean isCollection) {
+        readBytes.add(isCollection ? -bytes : 0);
+      }
+    };
+  }
+
   boolean isFor(Keyspace keyspace, long bytes, boolean isCollection) {
-    long collections = keyspace.heapBytes() + (isCollection ? bytes : 0);
+    long collections = heapBytes(keyspace) + (isCollection ? bytes : 0);
     return !isAbove(keyspace, bytes) && collections <= memory.collectionBytes();
   }
 
   /// Lets entries go that the log has not changed, until there is room or none is left. Then it
   /// looks again only when much has come: a look at all slots takes its time.
-  void make(Keyspace keyspace, long nowMs) {
-    long used = keyspace.nativeBytes() + keyspace.heapBytes();
+  synchronized void make(Keyspace keyspace, long nowMs) {
+    long used = keyspace.nativeBytes() + heapBytes(keyspace);
     if (used < nextBytes) {
       return;
     }
-    memory.look(used, keyspace.heapBytes());
+    memory.look(used, heapBytes(keyspace));
     Residence residence = new Residence(keyspace);
     while (!isFor(keyspace, 0, false)) {
       long freed = 0;
-      if (keyspace.heapBytes() > memory.collectionBytes()) {
+      if (heapBytes(keyspace) > memory.collectionBytes()) {
         freed = residence.evictCollection(random, nowMs, SAMPLES, Long.MAX_VALUE);
       }
       if (freed == 0 && isAbove(keyspace, 0)) {
         freed = residence.evictSome(random, nowMs);
       }
       if (freed == 0) {
-        long left = keyspace.nativeBytes() + keyspace.heapBytes();
+        long left = keyspace.nativeBytes() + heapBytes(keyspace);
         nextBytes = left + (left >> MUCH_SHIFT);
         return;
       }
@@ -61,7 +92,11 @@ public final class StartRoom {
   }
 
   private boolean isAbove(Keyspace keyspace, long bytes) {
-    long heap = keyspace.heapBytes();
+    long heap = heapBytes(keyspace);
     return keyspace.nativeBytes() + heap + bytes > memory.limitBytes(maxBytes, heap);
+  }
+
+  private long heapBytes(Keyspace keyspace) {
+    return keyspace.heapBytes() + readBytes.sum();
   }
 }

@@ -51,16 +51,19 @@ final class Truncation {
   private final CheckpointStore store;
   private final GroupLog log;
   private final BulkLoad loads;
+  private final StartRoom room;
   private final Set<Name> named = new HashSet<>();
   private final Set<Integer> assigned = new HashSet<>();
   private final Set<Place> emptied = new HashSet<>();
 
-  Truncation(Keyspace keyspace, CheckpointStore store, GroupLog log, BulkLoad loads) {
+  Truncation(
+      Keyspace keyspace, CheckpointStore store, GroupLog log, BulkLoad loads, StartRoom room) {
     this.keyspace = keyspace;
     this.residence = new Residence(keyspace);
     this.store = store;
     this.log = log;
     this.loads = loads;
+    this.room = room;
   }
 
   /// A key in a space.
@@ -128,8 +131,9 @@ final class Truncation {
   }
 
   private void replay(long redoSequence, long sequence) throws IOException {
+    Runnable makeRoom = () -> room.make(keyspace, loads.nowMs());
     try (LogReplay replay =
-        new LogReplay(keyspace, ReplayNeeds.ofSome(keyspace, this::isWanted), loads)) {
+        new LogReplay(keyspace, ReplayNeeds.ofSome(keyspace, this::isWanted), loads, makeRoom)) {
       LogFrames.show(log, redoSequence, sequence, replay);
       replay.finish();
     }

@@ -106,6 +106,35 @@ final class ColdMemoryTest {
     }
   }
 
+  /// The frames that are taken back had deleted one collection, and so made room for another.
+  @Test
+  void aCutMakesRoomForWhatItBringsBack() throws IOException {
+    List<Bytes> keys = keys(2);
+    BeforeLoads loads = new BeforeLoads();
+    try (Storage storage =
+        Storage.open(directory, options, loads, random, new StorageListener() {})) {
+      StorageSteps steps = SimStorage.start(storage, () -> Long.MAX_VALUE, () -> false).steps();
+      StandbyApplier applier = follow(storage);
+      for (Bytes key : keys) {
+        push(storage, key, 100);
+        applier.step();
+      }
+      var _ = storage.checkpoint();
+      while (steps.checkpoint()) {}
+      evictAll(storage);
+      push(storage, keys.getFirst(), 1);
+      long kept = storage.log().appendedSequence();
+      feed(storage, txn -> txn.remove(keys.getFirst()));
+      while (applier.step()) {}
+      load(storage, keys.subList(1, 2));
+
+      loads.work = () -> assertThat(storage.keyspace().heapBytes()).isLessThan(LIMIT_BYTES);
+      storage.truncateAfter(kept);
+      assertThat(storage.keyspace().size(0)).isEqualTo(2);
+      assertThat(storage.keyspace().heapBytes()).isLessThan(LIMIT_BYTES);
+    }
+  }
+
   /// Each is too small to wait for room by itself, and there is always another key that can go.
   @Test
   void keysThatAreNeededTogetherAreRefusedBeforeTheyFillTheMachine() throws Exception {

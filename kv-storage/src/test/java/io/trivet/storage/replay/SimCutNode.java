@@ -111,7 +111,7 @@ final class SimCutNode {
     givenUp += unwritten.isEmpty() ? 0 : 1;
     BulkLoad loads = new BulkLoad(keyspace(), store, this::run, clock);
     String kept =
-        new Truncation(keyspace(), store, log(), loads)
+        new Truncation(keyspace(), store, log(), loads, StartRooms.none())
             .run(place, end, checkpointer.manifest(), unwritten);
     assertThat(kept).as("file of the cut frames").isNotNull();
     history.cutAfter(place);

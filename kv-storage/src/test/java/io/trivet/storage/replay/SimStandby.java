@@ -201,7 +201,7 @@ public final class SimStandby {
     if (applied <= place) {
       log().truncateAfter(place);
     } else {
-      new Truncation(keyspace(), store, log(), loads)
+      new Truncation(keyspace(), store, log(), loads, StartRooms.none())
           .run(place, applied, checkpointer.manifest(), checkpointer.giveUp());
       applier.restart(place);
     }
