@@ -17,6 +17,7 @@
     <!-- Tests with these tags need much of the machine; the profile of the same name runs them. -->
     <excluded.nemesis>nemesis</excluded.nemesis>
     <excluded.docker>docker</excluded.docker>
+    <excluded.clients>clients</excluded.clients>
   </properties>
 
   <dependencies>
@@ -108,7 +109,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <excludedGroups>${excluded.nemesis},${excluded.docker}</excludedGroups>
+          <excludedGroups>${excluded.nemesis},${excluded.docker},${excluded.clients}</excludedGroups>
         </configuration>
       </plugin>
     </plugins>
@@ -128,6 +129,14 @@
       <id>docker</id>
       <properties>
         <excluded.docker>none</excluded.docker>
+      </properties>
+    </profile>
+
+    <!-- Client libraries of other languages: mvn verify -Pclients, with micromamba; clients/run installs them. -->
+    <profile>
+      <id>clients</id>
+      <properties>
+        <excluded.clients>none</excluded.clients>
       </properties>
     </profile>
   </profiles>

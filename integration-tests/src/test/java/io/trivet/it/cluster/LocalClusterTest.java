@@ -7,17 +7,11 @@ import io.trivet.it.process.Folder;
 import io.trivet.it.process.FreePort;
 import io.trivet.it.process.KvCommand;
 import io.trivet.it.process.RedisProcess;
-import io.trivet.it.wire.Wire;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,37 +31,32 @@ final class LocalClusterTest {
   /// notice, and the rest for a busy machine.
   private static final long MAX_GAP_MS = 15_000;
 
-  private static final Pattern PROCESS = Pattern.compile("process_id:(\\d+)");
-
   @TempDir private static Path folder;
 
   /// Makes the cluster, or brings back what the test before has left dead.
   @BeforeEach
   void start() {
-    KvCommand start =
-        kv("start", "--base-port", "" + PORT, "--set", "group-promise-ms=3000", "--wait", "120");
-    assertThat(start.output()).contains("3 shards on 3 nodes serve all slots.");
-    assertThat(start.exitCode()).isZero();
+    cluster().start(PORT, 3_000);
   }
 
   @AfterAll
   static void stop() {
-    assertThat(kv("stop").output()).doesNotContain("still running");
+    cluster().stop();
   }
 
   @Test
   void nodeThatIsKilledAndLosesItsDiskTakesNothingWithItAndIsBroughtBack() throws IOException {
-    awaitWhole();
+    cluster().awaitWhole();
     try (ClusterLoad load = new ClusterLoad(ClusterClient.jedis(PORTS), "kill")) {
-      kill(PORTS.get(1));
+      KvCluster.kill(PORTS.get(1));
       load.awaitMore(800);
-      KvCommand status = kv("status");
+      KvCommand status = cluster().kv("status");
       assertThat(status.exitCode()).isEqualTo(1);
       assertThat(status.output()).contains("16384 of 16384 slots served").contains(" down ");
 
       Folder.remove(folder.resolve("n2").resolve("data"));
       start();
-      awaitWhole();
+      cluster().awaitWhole();
       load.awaitMore(800);
       assertThat(load.lost()).isEmpty();
     }
@@ -76,12 +65,14 @@ final class LocalClusterTest {
   /// docs/clients.md says what each of them does meanwhile.
   @Test
   void clientsOfAllLibrariesGoOnWhenANodeIsKilled() throws IOException {
-    awaitWhole();
+    cluster().awaitWhole();
     int seed = PORTS.get(1);
     try (ClusterLoad jedis = new ClusterLoad(ClusterClient.jedis(List.of(seed)), "jedis");
-        ClusterLoad lettuce = new ClusterLoad(ClusterClient.lettuce(seed), "lettuce");
-        ClusterLoad redisson = new ClusterLoad(ClusterClient.redisson(seed), "redisson")) {
-      kill(PORTS.getFirst());
+        ClusterLoad lettuce =
+            new ClusterLoad(ClusterClient.lettuce(ClientMode.CLUSTER, seed), "lettuce");
+        ClusterLoad redisson =
+            new ClusterLoad(ClusterClient.redisson(ClientMode.CLUSTER, seed), "redisson")) {
+      KvCluster.kill(PORTS.getFirst());
       for (ClusterLoad load : List.of(jedis, lettuce, redisson)) {
         load.awaitMore(400);
         assertThat(load.longestGapMs()).as(load.toString()).isLessThan(MAX_GAP_MS);
@@ -96,8 +87,10 @@ final class LocalClusterTest {
   void everythingIsThereAfterAllNodesWereStopped() {
     try (ClusterLoad load = new ClusterLoad(ClusterClient.jedis(PORTS), "stop")) {
       load.stop();
-      assertThat(kv("stop").output().lines()).hasSize(3).allMatch(line -> line.contains("stopped"));
-      assertThat(kv("status").output()).contains("no node of the cluster runs");
+      assertThat(cluster().kv("stop").output().lines())
+          .hasSize(3)
+          .allMatch(line -> line.contains("stopped"));
+      assertThat(cluster().kv("status").output()).contains("no node of the cluster runs");
       start();
       assertThat(load.lost()).isEmpty();
     }
@@ -117,10 +110,11 @@ final class LocalClusterTest {
 
   @Test
   void clientOfRedisClusterFindsItsWayFromAnyPort() {
-    awaitWhole();
+    cluster().awaitWhole();
     for (int port : List.of(PORT, PORT + 1, PORT + 201)) {
       HostAndPort seed = new HostAndPort("127.0.0.1", port);
-      Patience.until(() -> "all copies to be readable", () -> membersFoundFrom(seed) == 6);
+      Patience.until(
+          () -> "all copies to be readable", () -> KvCluster.membersFoundFrom(port) == 6);
       try (RedisClusterClient client = RedisClusterClient.create(Set.of(seed))) {
         for (int key = 0; key < 100; key++) {
           assertThat(client.set("sent" + key, "" + port)).isEqualTo("OK");
@@ -134,7 +128,7 @@ final class LocalClusterTest {
   /// Clients of Redis Cluster and of Sentinel alike.
   @Test
   void clientsAreSentWhereANodeSaysThatItIsNow() {
-    awaitWhole();
+    cluster().awaitWhole();
     int third = PORTS.get(2) + 3;
     try (Jedis moved = new Jedis("127.0.0.1", PORTS.get(2));
         Jedis other = new Jedis("127.0.0.1", PORT);
@@ -161,7 +155,7 @@ final class LocalClusterTest {
 
   @Test
   void redisCliFindsNothingWrong() throws IOException {
-    awaitWhole();
+    cluster().awaitWhole();
     for (int port : List.of(PORT, PORT + 1)) {
       assertThat(RedisProcess.cli("--cluster", "check", "127.0.0.1:" + port))
           .contains(
@@ -183,33 +177,11 @@ final class LocalClusterTest {
     assertThat(drill.exitCode()).isZero();
   }
 
-  private static int membersFoundFrom(HostAndPort seed) {
-    try (RedisClusterClient client = RedisClusterClient.create(Set.of(seed))) {
-      return client.getClusterNodes().size();
-    }
-  }
-
   private static boolean isPrimary(Jedis member) {
     return member.info("replication").contains("role:master");
   }
 
-  private static void awaitWhole() {
-    Patience.until(() -> kv("status").output(), () -> kv("status").exitCode() == 0);
-  }
-
-  /// kill -9 of the process that answers on a port.
-  private static void kill(int port) throws IOException {
-    try (Wire wire = Wire.connect(new InetSocketAddress("127.0.0.1", port), 1_000, 10_000)) {
-      Matcher process = PROCESS.matcher(wire.call("INFO", "server").text());
-      assertThat(process.find()).isTrue();
-      ProcessHandle.of(Long.parseLong(process.group(1))).orElseThrow().destroyForcibly();
-    }
-  }
-
-  private static KvCommand kv(String subcommand, String... options) {
-    List<String> words =
-        new ArrayList<>(List.of("cluster", subcommand, "--dir", folder.toString()));
-    words.addAll(Arrays.asList(options));
-    return KvCommand.run(words.toArray(new String[0]));
+  private static KvCluster cluster() {
+    return new KvCluster(folder);
   }
 }
