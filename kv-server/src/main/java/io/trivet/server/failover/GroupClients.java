@@ -29,4 +29,7 @@ public interface GroupClients {
 
   /// Another member is primary now, or the same elsewhere; `before` is null if there was none.
   void primaryChanged(@Nullable GroupMember before, GroupMember now);
+
+  /// A standby has come to be in sync, or is so no more.
+  void standbyChanged(GroupMember standby, GroupMember primary, boolean isInSync);
 }

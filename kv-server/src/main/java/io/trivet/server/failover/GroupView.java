@@ -140,6 +140,20 @@ final class GroupView implements GroupAccess {
     if (newest.primary() != null && !Objects.equals(newest.primary(), before.primary())) {
       clients.primaryChanged(member(before.primary()), Objects.requireNonNull(primary()));
     }
+    tellOfStandbys(before, newest);
+  }
+
+  private void tellOfStandbys(GroupConfig before, GroupConfig newest) {
+    GroupMember primary = member(newest.primary());
+    if (primary == null || before.primary() == null) {
+      return;
+    }
+    for (GroupMember member : roles.settings().dataMembers()) {
+      boolean isInSync = newest.inSync().contains(member.id());
+      if (!member.id().equals(primary.id()) && isInSync != before.inSync().contains(member.id())) {
+        clients.standbyChanged(member, primary, isInSync);
+      }
+    }
   }
 
   /// Clients reach the members there now. Who waits to hear of another primary is told if it is the

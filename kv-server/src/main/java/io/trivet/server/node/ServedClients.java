@@ -67,6 +67,11 @@ final class ServedClients implements GroupClients {
     }
   }
 
+  @Override
+  public void standbyChanged(GroupMember standby, GroupMember primary, boolean isInSync) {
+    announcement.standbyChanged(standby.client(), primary.client(), isInSync);
+  }
+
   /// Clients that came back to this node, the primary before, before they could learn of the next
   /// one would stay: READONLY is no reason for a pool to drop a connection. What was announced goes
   /// out first.

@@ -2,23 +2,34 @@ package io.trivet.server.pubsub;
 
 import io.trivet.raft.NodeAddress;
 import io.trivet.storage.value.Bytes;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Tells the clients of this node who listen for it that the group has another primary, in the
-/// words of Redis Sentinel: on the channel `+switch-master` the message
+/// Tells the clients of this node who listen for it that the group has another primary, or the
+/// primary other standbys, in the words of Redis Sentinel:
 ///
-///     GROUP OLDHOST OLDPORT NEWHOST NEWPORT
+/// | channel | when | message |
+/// |---|---|---|
+/// | `+switch-master` | another primary | `GROUP OLDHOST OLDPORT NEWHOST NEWPORT` |
+/// | `+slave` | after that, of the one before | `slave HOST:PORT HOST PORT @ GROUP PRIMARYHOST PRIMARYPORT` |
+/// | `+sdown`, `-sdown` | a standby is in sync no more, or again | the same |
+///
+/// node-redis hears all of them but the first, and asks where the primary is when it does.
 ///
 /// Threads: any, one at a time, so that messages come in the order of the epochs.
 public final class PrimaryAnnouncement {
-  private static final Bytes CHANNEL = Bytes.utf8("+switch-master");
+  private static final Bytes SWITCH = Bytes.utf8("+switch-master");
+  private static final Bytes STANDBY = Bytes.utf8("+slave");
+  private static final Bytes DOWN = Bytes.utf8("+sdown");
+  private static final Bytes UP = Bytes.utf8("-sdown");
+  private static final Set<Bytes> ALL = Set.of(SWITCH, STANDBY, DOWN, UP);
 
   private final Channels channels;
   private final String groupId;
 
-  /// Whether a message is on that channel. Clients may hear it that are not authenticated.
+  /// Whether a message is on such a channel. Clients may hear it that are not authenticated.
   public static boolean isOne(Message message) {
-    return message.channel().equals(CHANNEL);
+    return ALL.contains(message.channel());
   }
 
   /// Announcements of one group.
@@ -35,9 +46,24 @@ public final class PrimaryAnnouncement {
     if (before == null || before.equals(after)) {
       return;
     }
-    String text =
-        "%s %s %d %s %d"
-            .formatted(groupId, before.host(), before.port(), after.host(), after.port());
-    channels.publish(CHANNEL, Bytes.utf8(text)).deliver(Runnable::run, 0);
+    publish(SWITCH, groupId + " " + words(before) + " " + words(after));
+    publish(STANDBY, ofStandby(before, after));
+  }
+
+  /// A standby has come to be in sync, or is so no more.
+  public void standbyChanged(NodeAddress standby, NodeAddress primary, boolean isInSync) {
+    publish(isInSync ? UP : DOWN, ofStandby(standby, primary));
+  }
+
+  private String ofStandby(NodeAddress standby, NodeAddress primary) {
+    return "slave %s %s @ %s %s".formatted(standby, words(standby), groupId, words(primary));
+  }
+
+  private static String words(NodeAddress address) {
+    return address.host() + " " + address.port();
+  }
+
+  private void publish(Bytes channel, String text) {
+    channels.publish(channel, Bytes.utf8(text)).deliver(Runnable::run, 0);
   }
 }

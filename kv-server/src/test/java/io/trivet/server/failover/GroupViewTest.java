@@ -41,6 +41,11 @@ final class GroupViewTest {
     public void primaryChanged(@Nullable GroupMember before, GroupMember now) {
       told.add((before == null ? "" : before.client() + " ") + now.client());
     }
+
+    @Override
+    public void standbyChanged(GroupMember standby, GroupMember primary, boolean isInSync) {
+      told.add(standby.id() + (isInSync ? " follows " : " left ") + primary.id());
+    }
   }
 
   @Test
@@ -57,12 +62,28 @@ final class GroupViewTest {
     assertThat(view.facts().settings().self().client().port()).isEqualTo(7203);
   }
 
-  private static GroupConfig primary(String id) {
+  @Test
+  void standbyThatLeavesOrComesBackIsToldOfOnce() {
+    view.observed(primary("n1", "n2"));
+    view.observed(primary("n2"));
+    view.observed(primary("n2"));
+    view.observed(primary("n2", "n1"));
+
+    assertThat(told)
+        .containsExactly(
+            "127.0.0.1:7001", "127.0.0.1:7001 127.0.0.1:7002", "n1 left n2", "n1 follows n2");
+  }
+
+  private static GroupConfig primary(String id, String... standbys) {
+    InSyncSet inSync = InSyncSet.of(new Member(new NodeId(id), COPY));
+    for (String standby : standbys) {
+      inSync = inSync.with(new Member(new NodeId(standby), COPY));
+    }
     return new GroupConfig(
         new ConfigVersion(1, 1),
         new NodeId(id),
         false,
-        InSyncSet.of(new Member(new NodeId(id), COPY)),
+        inSync,
         CommitPolicy.DEFAULT,
         LogPosition.START,
         0);

@@ -262,5 +262,8 @@ final class SimNode {
 
     @Override
     public void primaryChanged(@Nullable GroupMember before, GroupMember now) {}
+
+    @Override
+    public void standbyChanged(GroupMember standby, GroupMember primary, boolean isInSync) {}
   }
 }

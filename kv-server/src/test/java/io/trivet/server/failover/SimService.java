@@ -252,6 +252,9 @@ final class SimService implements GroupClients {
   @Override
   public void primaryChanged(@Nullable GroupMember before, GroupMember now) {}
 
+  @Override
+  public void standbyChanged(GroupMember standby, GroupMember primary, boolean isInSync) {}
+
   /// An answer that waits for what it depends on.
   private final class HeldAnswer implements ReplyGate.Held {
     private final SimRequest.Answer answer;

@@ -50,6 +50,26 @@ final class SentinelClientTest {
     }
   }
 
+  /// The patterns are those of node-redis, of which the first matches nothing.
+  @Test
+  void hearsOfPrimaryAndStandbyByThePatternsOfNodeRedis() {
+    try (NodeFixture node = member("")) {
+      NodeClient client = node.connect();
+      client.ask("PSUBSCRIBE", "switch-master", "[-+]sdown", "+slave", "+sentinel", "[-+]odown");
+      var announcement = new PrimaryAnnouncement(node.access().channels(), "main");
+      NodeAddress n1 = new NodeAddress("127.0.0.1", 7001);
+      NodeAddress n2 = new NodeAddress("127.0.0.1", 7002);
+      String text = "slave 127.0.0.1:7001 127.0.0.1 7001 @ main 127.0.0.1 7002";
+
+      announcement.changed(n1, n2);
+      assertThat(client.take()).contains("+slave", text);
+      announcement.standbyChanged(n1, n2, false);
+      assertThat(client.take()).contains("+sdown", text);
+      announcement.standbyChanged(n1, n2, true);
+      assertThat(client.take()).contains("-sdown", text);
+    }
+  }
+
   @Test
   void givesThePasswordThatIsForItAlone() {
     try (NodeFixture node = member("lamp")) {

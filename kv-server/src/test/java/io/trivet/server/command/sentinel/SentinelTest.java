@@ -174,7 +174,11 @@ final class SentinelTest {
     assertThat(client.take())
         .isEqualTo("*3\r\n$7\r\nmessage\r\n$14\r\n+switch-master\r\n" + payload);
     assertThat(byPattern.take())
-        .isEqualTo("*4\r\n$8\r\npmessage\r\n$1\r\n*\r\n$14\r\n+switch-master\r\n" + payload);
+        .isEqualTo(
+            "*4\r\n$8\r\npmessage\r\n$1\r\n*\r\n$14\r\n+switch-master\r\n"
+                + payload
+                + "*4\r\n$8\r\npmessage\r\n$1\r\n*\r\n$6\r\n+slave\r\n"
+                + "$57\r\nslave 127.0.0.1:7001 127.0.0.1 7001 @ main 127.0.0.1 7002\r\n");
   }
 
   private String address(String name) {
