@@ -10,6 +10,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol.Command;
+import redis.clients.jedis.args.BitOP;
+import redis.clients.jedis.exceptions.JedisDataException;
 
 /// What a command makes of a value that the node has room for is refused before it fills the heap.
 @Timeout(120)
@@ -35,6 +37,19 @@ final class LargeResultTest {
       assertThatThrownBy(() -> jedis.sendCommand(Command.LCS, "none", "string"))
           .hasMessageContaining("more memory than the node has for answers");
       assertThat(jedis.scard("set")).isEqualTo(MEMBERS);
+    }
+  }
+
+  @Test
+  void aStringLargerThanTheHeapIsReadInParts() {
+    try (NodeProcess node = NodeProcess.start(folder);
+        Jedis jedis = new Jedis("127.0.0.1", node.port(), 60_000)) {
+      jedis.setrange("string", 280_000_000, "x");
+      assertThatThrownBy(() -> jedis.getDel("string")).hasMessageContaining("for answers");
+      assertThatThrownBy(() -> jedis.getrange("string", 0, -1)).hasMessageContaining("for answers");
+      assertThatThrownBy(() -> jedis.bitop(BitOP.NOT, "not", "string"))
+          .isInstanceOf(JedisDataException.class);
+      assertThat(jedis.getrange("string", -1, -1)).isEqualTo("x");
     }
   }
 }

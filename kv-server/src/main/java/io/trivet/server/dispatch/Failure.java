@@ -5,6 +5,7 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.keyspace.NoRoomException;
+import io.trivet.storage.keyspace.StringTooLargeException;
 import io.trivet.storage.keyspace.WrongTypeException;
 import io.trivet.storage.memory.MemoryFullException;
 import java.io.IOException;
@@ -25,6 +26,7 @@ final class Failure {
       case CommandError error -> error.reply();
       case WrongTypeException _ -> Reply.error(ErrorText.WRONG_TYPE);
       case NoRoomException _ -> Reply.error(ErrorText.OUT_OF_MEMORY);
+      case StringTooLargeException _ -> Reply.error(ErrorText.REPLY_TOO_LARGE);
       case FrameTooLargeException _ -> Reply.error(ErrorText.CHANGE_TOO_LARGE);
       case UncheckedIOException failed -> coldRead(failed).reply();
       default -> {

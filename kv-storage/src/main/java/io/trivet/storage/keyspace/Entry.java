@@ -203,7 +203,7 @@ final class Entry implements FrameKey {
 
   /// A copy of the value bytes `[from, to)`.
   Bytes valueBytes(int from, int to) {
-    byte[] bytes = new byte[to - from];
+    byte[] bytes = HeapStrings.allocate(to - from);
     Native.copyOut(valueAddress() + from, bytes, 0, bytes.length);
     return Bytes.of(bytes);
   }

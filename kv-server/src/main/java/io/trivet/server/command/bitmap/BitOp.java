@@ -19,6 +19,7 @@ import io.trivet.server.command.RequiredChoice;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.HeapStrings;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
@@ -90,7 +91,7 @@ public final class BitOp {
     }
     int length = longest(sources, txn);
     txn.keyspace().requireRoom(length, false);
-    byte[] result = new byte[length];
+    byte[] result = HeapStrings.allocate(length);
     if (txn.findString(sources.getFirst())) {
       Native.copyOut(txn.valueAddress(), result, 0, txn.valueLength());
     }
