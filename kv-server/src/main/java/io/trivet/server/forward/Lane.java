@@ -116,7 +116,9 @@ final class Lane {
       open.send(bytes, waiting);
     } else {
       bytes.release();
-      seek();
+      if (!isSeeking) {
+        seek();
+      }
     }
   }
 

@@ -1,0 +1,70 @@
+package io.trivet.server.forward;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.trivet.raft.NodeId;
+import io.trivet.server.resp.Request;
+import io.trivet.server.resp.RequestEncoder;
+import io.trivet.server.view.ClusterAccess;
+import io.trivet.server.view.ClusterFacts;
+import io.trivet.server.view.MapAccess;
+import io.trivet.server.view.NodeLinkFacts;
+import io.trivet.storage.time.SettableClock;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import org.junit.jupiter.api.Test;
+
+final class LaneTest {
+  private static final Request MESSAGE = Request.of("PUBLISH", "news", "a");
+  private static final int MESSAGES = 100;
+  private static final int PATIENCE_MS = 1_000;
+
+  /// Each wait renews itself: one for each message would soon be all that the loop does.
+  @Test
+  void waitsOnceForANodeThatIsAwayHoweverMuchItIsGiven() throws IOException {
+    try (LiveMembers members = new LiveMembers()) {
+      ClusterAccess live = members.member(1, 1).node().access().cluster();
+      Unchanging cluster =
+          new Unchanging(live.facts(), live.self(), 1, List.of(), null, new ArrayList<>());
+      EmbeddedChannel turns = new EmbeddedChannel();
+      SettableClock clock = new SettableClock();
+      LaneLoop loop =
+          new LaneLoop(
+              turns.eventLoop(), null, cluster, () -> PATIENCE_MS, clock, ByteBufAllocator.DEFAULT);
+      Lane lane = new Lane(loop, new Target.Node(new NodeId("away")), 2);
+      List<WholeReply> replies = new ArrayList<>();
+      for (int i = 0; i < MESSAGES; i++) {
+        Parcel parcel = new Parcel(new Question(loop, this, true, replies::add), loop.deadlineNs());
+        lane.begin(parcel, RequestEncoder.mostBytes(MESSAGE));
+        parcel.add(MESSAGE, RequestEncoder.mostBytes(MESSAGE), true);
+        turns.runPendingTasks();
+      }
+      assertThat(cluster.waits).hasSize(1);
+
+      clock.advanceMs(PATIENCE_MS + 1);
+      cluster.waits.removeFirst().run();
+      assertThat(replies).hasSize(MESSAGES).allMatch(WholeReply::isError);
+      assertThat(cluster.waits).isEmpty();
+      replies.forEach(WholeReply::release);
+    }
+  }
+
+  private record Unchanging(
+      ClusterFacts facts,
+      NodeId self,
+      int shard,
+      List<NodeLinkFacts> links,
+      MapAccess maps,
+      List<Runnable> waits)
+      implements ClusterAccess {
+    @Override
+    public void await(
+        ClusterFacts seen, long timeoutMs, ScheduledExecutorService loop, Runnable resume) {
+      waits.add(resume);
+    }
+  }
+}
