@@ -230,9 +230,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext ctx) {
     writer.writable();
-    if (isSated) {
-      touch();
-    }
+    touch(); // what the client has read counts no more
   }
 
   @Override

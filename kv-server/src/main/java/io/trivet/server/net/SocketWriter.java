@@ -94,7 +94,8 @@ final class SocketWriter {
     }
   }
 
-  /// Most replies fit into the socket and need no place in the channel's queue.
+  /// Most replies fit into the socket and need no place in the channel's queue. A large one goes
+  /// there whole: its memory is kept, and has to count, until its last byte has left.
   ///
   /// @return how many bytes the socket took
   private int sendAtOnce(ByteBuf bytes) {
@@ -103,6 +104,7 @@ final class SocketWriter {
     if (bareSocket == null
         || handedOver == null
         || !handedOver.isEmpty()
+        || bytes.readableBytes() > BLOCK_BYTES
         || !bytes.hasMemoryAddress()) {
       return 0;
     }

@@ -112,7 +112,7 @@ public final class ClientRegistry implements ClientDirectory {
       if (mostNs > 0 && session.mayIdle() && session.idleNs() > mostNs) {
         session.loop().execute(() -> session.closeIfIdle(mostNs));
       } else if (session.hasOutput()) {
-        session.loop().execute(session::checkOutput);
+        session.loop().execute(session::checkMemory);
       }
     }
     evict(config);

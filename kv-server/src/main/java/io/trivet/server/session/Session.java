@@ -594,7 +594,7 @@ public final class Session implements SessionAccess, Subscriber {
   }
 
   /// Closes the client if it leaves too much unread.
-  void checkOutput() {
+  private void checkOutput() {
     checkOutput(server.clock().monotonicNs());
   }
 

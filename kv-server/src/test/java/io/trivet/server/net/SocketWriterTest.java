@@ -47,7 +47,10 @@ final class SocketWriterTest {
       loop.submit(
               () -> {
                 writer.write(channel.alloc().directBuffer().writeBytes(large));
-                int taken = large.length - (int) writer.unsentBytes();
+                assertThat(writer.unsentBytes())
+                    .as("all is kept")
+                    .isGreaterThanOrEqualTo(large.length);
+                int taken = (int) channel.unsafe().outboundBuffer().currentProgress();
                 read.writeBytes(reader.getInputStream().readNBytes(taken));
                 writer.write(channel.alloc().directBuffer().writeByte('!'));
                 writer.closeWhenSent();

@@ -78,6 +78,11 @@ public final class NodeClient implements Client, LocalLink, Outbox.Sender {
     isReading = false;
   }
 
+  /// Takes what it has left unread, which no turn of the loop notices.
+  public void drain() {
+    unsentBytes = 0;
+  }
+
   /// Goes away.
   public void disconnect() {
     abort();

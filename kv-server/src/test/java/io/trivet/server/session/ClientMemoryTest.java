@@ -26,6 +26,20 @@ final class ClientMemoryTest {
     }
   }
 
+  @Test
+  void whatAnIdleClientHasReadCountsNoMore() throws Exception {
+    try (NodeFixture node = member()) {
+      NodeClient idle = leavesUnread(node, 700_000);
+      idle.drain();
+      node.sweep();
+
+      NodeClient next = leavesUnread(node, 800_000);
+
+      assertThat(idle.isClosed()).isFalse();
+      assertThat(next.isClosed()).isFalse();
+    }
+  }
+
   private NodeFixture member() {
     return new NodeFixture(AllCommands.declared(), null, new SettableClock(), memory);
   }
