@@ -55,8 +55,11 @@ public final class SharedOptions {
         throw new IllegalArgumentException("the map's " + option + ": " + e.reason(), e);
       }
     }
-    return isAlways(node) || isAlways(values)
-        ? values
+    if (isAlways(values)) {
+      return values;
+    }
+    return isAlways(node)
+        ? values.with(DurabilityOptions.APPENDFSYNC, AppendFsync.EVERYSEC)
         : values.with(DurabilityOptions.APPENDFSYNC, node);
   }
 

@@ -117,10 +117,7 @@ final class AskedFailover implements FailoverControl {
       List<String> words = credentials.get();
       if (!words.isEmpty()) {
         out.write(request("AUTH", words));
-        String failure = failure(in.readLine());
-        if (failure != null) {
-          return failure;
-        }
+        var _ = in.readLine(); // a primary without a password refuses one, and serves all the same
       }
       out.write(request("FAILOVER", List.of()));
       return failure(in.readLine());
@@ -135,7 +132,7 @@ final class AskedFailover implements FailoverControl {
     if (answer == null || answer.isEmpty()) {
       throw new EOFException("the connection was closed");
     }
-    if (answer.startsWith("-NOAUTH") || answer.startsWith("-WRONGPASS")) {
+    if (answer.startsWith("-NOAUTH")) {
       return "masterauth of this node is not its password";
     }
     return answer.startsWith("+") ? null : answer.substring(1);

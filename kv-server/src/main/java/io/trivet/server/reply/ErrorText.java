@@ -97,8 +97,8 @@ public enum ErrorText {
   MAP_REFUSED("ERR the map is not taken: %s"),
   FAILOVER_TO_MASTER("ERR You should send CLUSTER FAILOVER to a replica"),
   FAILOVER_BY_ITSELF(
-      "ERR a shard without its primary fails over by itself; if that would lose writes, FAILOVER"
-          + " FORCE tells which"),
+      "ERR a shard without its primary fails over by itself, unless cluster-replica-no-failover is"
+          + " yes; if that would lose writes, FAILOVER FORCE tells which"),
   NOT_IN_CLUSTER("ERR %s is not allowed in cluster mode"),
   SORT_IN_CLUSTER(
       "ERR %s option of SORT denied in cluster mode when keys formed by the pattern may be in"

@@ -21,6 +21,14 @@ final class ConfigTest {
   }
 
   @Test
+  void aDiskThatAsksForMoreThanItsMapStillSyncsEachSecond() throws Exception {
+    Config node = ConfigLoader.load(null, List.of("--appendfsync=always"));
+    Config member =
+        node.ofMember(Path.of("1"), 7001, "one", List.of(), Map.of("appendfsync", "no"));
+    assertThat(member.get(DurabilityOptions.APPENDFSYNC)).isEqualTo(AppendFsync.EVERYSEC);
+  }
+
+  @Test
   void changesAllOptionsOrNone() throws Exception {
     Config config = ConfigLoader.load(null, List.of());
     assertThatThrownBy(() -> set(config, "hz", "44", "maxmemory", "x"))

@@ -19,6 +19,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(30)
 final class AskedFailoverTest {
@@ -46,8 +48,9 @@ final class AskedFailoverTest {
     }
   }
 
-  @Test
-  void memberWithCredentialsSaysThemFirst() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"+OK", "-ERR AUTH <password> called without any password configured"})
+  void memberWithCredentialsSaysThemFirst(String answer) throws IOException {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       NodeAddress there = new NodeAddress("127.0.0.1", server.getLocalPort());
       List<String> credentials = List.of("operator", "p ä");
@@ -59,7 +62,7 @@ final class AskedFailoverTest {
             new BufferedReader(
                 new InputStreamReader(asked.getInputStream(), StandardCharsets.ISO_8859_1));
         assertThat(words(in, 7)).containsExactly("*3", "$4", "AUTH", "$8", "operator", "$3", "p ä");
-        asked.getOutputStream().write("+OK\r\n".getBytes(StandardCharsets.US_ASCII));
+        asked.getOutputStream().write((answer + "\r\n").getBytes(StandardCharsets.US_ASCII));
         assertThat(words(in, 3)).containsExactly("*1", "$8", "FAILOVER");
       }
       assertThat(failure.join()).startsWith("no answer from " + there);
