@@ -139,5 +139,50 @@
         <excluded.clients>none</excluded.clients>
       </properties>
     </profile>
+
+    <!-- Processes start as the launcher's do, in half the time: mvn verify -Ptrained. -->
+    <profile>
+      <id>trained</id>
+      <properties>
+        <trivet.trained>${maven.multiModuleProjectDirectory}/kv-cli/target</trivet.trained>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <version>3.6.4</version>
+            <executions>
+              <execution>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${maven.multiModuleProjectDirectory}/kv</executable>
+                  <commandlineArgs>--version</commandlineArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <trivet.trained>${trivet.trained}</trivet.trained>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <trivet.trained>${trivet.trained}</trivet.trained>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

@@ -13,6 +13,11 @@
   <artifactId>kv-raft</artifactId>
   <description>Group configuration and cluster metadata as replicated state machines.</description>
 
+  <properties>
+    <!-- The long tests are simulations, on one thread each. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.alipay.sofa</groupId>

@@ -13,6 +13,11 @@
   <artifactId>kv-storage</artifactId>
   <description>Native memory, keyspace, log, checkpoint, recovery.</description>
 
+  <properties>
+    <!-- The long tests are simulations, on one thread each. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.rocksdb</groupId>

@@ -27,6 +27,9 @@ public final class NodeProcess implements AutoCloseable {
           "-XX:+UseCompactObjectHeaders",
           "-Djava.library.path=" + System.getProperty("java.library.path"));
 
+  /// Where the launcher has its jars and its class cache; empty if processes go without.
+  private static final String TRAINED = System.getProperty("trivet.trained", "");
+
   private static final Pattern PRIVATE_KB = Pattern.compile("RssAnon:\\s*(\\d+) kB");
   private static final int HEAP_MB = 256;
   private static final int HEAP_PERCENT = 40;
@@ -45,6 +48,9 @@ public final class NodeProcess implements AutoCloseable {
   /// @param heapMb the most that its heap may take, and that of nodes which it starts, in MiB
   public static List<String> kv(int heapMb) {
     List<String> command = new ArrayList<>(JVM);
+    if (!TRAINED.isEmpty()) {
+      command.addAll(List.of("-XX:AOTCache=" + TRAINED + "/kv.aot", "-Xlog:disable"));
+    }
     command.addAll(List.of("-Xmx" + heapMb + "m", "-cp", classPath(), "io.trivet.cli.Main"));
     return command;
   }
@@ -193,6 +199,13 @@ public final class NodeProcess implements AutoCloseable {
 
   /// The class path of these tests without the tests: folders before packaging, jars after it.
   private static String classPath() {
+    if (!TRAINED.isEmpty()) {
+      return TRAINED
+          + "/kv-cli.jar"
+          + File.pathSeparator
+          + TRAINED
+          + "/lib/*"; // as the cache has it
+    }
     return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
         .filter(entry -> !entry.endsWith("test-classes") && !entry.endsWith("-tests.jar"))
         .collect(Collectors.joining(File.pathSeparator));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.memory.Native;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.LongAdder;
@@ -31,7 +32,7 @@ final class SlotTableTest {
   @Test
   void everyKeyIsFoundWhileItGrowsAndShrinks() {
     SplittableRandom random = new SplittableRandom(1);
-    Set<Long> expected = new HashSet<>();
+    Set<Long> expected = new LinkedHashSet<>(); // which finds its first one at once
     for (int limit : new int[] {10, 3_000, MANY, 5_000, 20_000, 0}) {
       while (expected.size() != limit) {
         long number = random.nextInt(MANY * 2);
@@ -94,7 +95,7 @@ final class SlotTableTest {
       }
     }
     for (long number = 0; number < 30_000; number++) {
-      assertThat(seen).contains(number);
+      assertThat(seen.contains(number)).as("key %d", number).isTrue();
     }
   }
 
