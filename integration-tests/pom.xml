@@ -107,6 +107,15 @@
         </executions>
       </plugin>
       <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <!-- These servers end before the optimising compiler has paid. Those of the nemesis have it. -->
+            <trivet.compilerLevel>1</trivet.compilerLevel>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+      <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <excludedGroups>${excluded.nemesis},${excluded.docker},${excluded.clients}</excludedGroups>

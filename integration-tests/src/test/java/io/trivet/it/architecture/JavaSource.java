@@ -27,18 +27,16 @@ record JavaSource(Path file, List<Type> types, List<Method> methods) {
   static List<JavaSource> parse(List<Path> files) {
     var compiler = ToolProvider.getSystemJavaCompiler();
     var manager = compiler.getStandardFileManager(null, null, null);
+    Iterable<? extends JavaFileObject> objects =
+        manager.getJavaFileObjectsFromPaths(files.stream().map(SourceTree::absolute).toList());
+    var task = (JavacTask) compiler.getTask(null, manager, null, null, null, objects);
     var parsed = new ArrayList<JavaSource>();
-    for (Path file : files) {
-      Iterable<? extends JavaFileObject> object =
-          manager.getJavaFileObjects(SourceTree.absolute(file));
-      var task = (JavacTask) compiler.getTask(null, manager, null, null, null, object);
-      try {
-        for (CompilationUnitTree unit : task.parse()) {
-          parsed.add(Scan.of(file, unit, Trees.instance(task)));
-        }
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
+    try {
+      for (CompilationUnitTree unit : task.parse()) {
+        parsed.add(Scan.of(manager.asPath(unit.getSourceFile()), unit, Trees.instance(task)));
       }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
     return parsed;
   }

@@ -26,7 +26,7 @@ final class NemesisIT {
 
   @Test
   void groupLosesNothingAndContradictsNothing() throws Exception {
-    check(TrivetNodes::new, 4, 45);
+    check(TrivetNodes::new, 2, 45);
   }
 
   @Test

@@ -25,6 +25,7 @@ public final class NodeProcess implements AutoCloseable {
           "--enable-native-access=ALL-UNNAMED",
           "--sun-misc-unsafe-memory-access=allow",
           "-XX:+UseCompactObjectHeaders",
+          "-XX:TieredStopAtLevel=" + Integer.getInteger("trivet.compilerLevel", 4),
           "-Djava.library.path=" + System.getProperty("java.library.path"));
 
   /// Where the launcher has its jars and its class cache; empty if processes go without.
