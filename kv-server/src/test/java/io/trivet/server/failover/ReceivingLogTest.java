@@ -102,6 +102,9 @@ final class ReceivingLogTest {
       assertThat(new ReceivingLog(next).mayGoOnAt(4 * FRAME_BYTES + 1)).as("next start").isFalse();
       assertThat(next.log().recovery().isDamaged()).isFalse();
       assertThat(next.log().appendedSequence()).isEqualTo(4 * FRAME_BYTES + 1);
+
+      next.beginEpoch(next.nextEpoch());
+      assertThat(new ReceivingLog(next).mayGoOnAt(4 * FRAME_BYTES + 1)).as("was primary").isTrue();
     }
     assertThat(received.mayGoOnAt(0)).isTrue();
   }

@@ -97,6 +97,7 @@ public final class Storage implements AutoCloseable {
   private volatile @Nullable Housekeeping housekeeping;
   private @Nullable KeyspaceTxn housekeepingTxn;
   private volatile @Nullable VerificationStep verification;
+  private volatile boolean isLogAnew;
   private boolean isClosed;
 
   /// The work that no client waits for, and who does it.
@@ -124,6 +125,7 @@ public final class Storage implements AutoCloseable {
     this.images = images;
     this.imageOutcome = imageOutcome;
     this.recovery = recovery;
+    this.isLogAnew = recovery.isLogAnew();
     this.diskReserve = new DiskReserve(disk, 0, clock, listener::diskReserve);
     this.storeSpace = new StoreSpace(disk, recovery.store(), options, listener);
     this.memory = options.memory().share();
@@ -201,9 +203,9 @@ public final class Storage implements AutoCloseable {
 
   /// Whether this start, or one before it after which the log did not go on, was forced to cut the
   /// log before what the checkpoint shows. The log goes on behind that, so it says nothing of what
-  /// this copy lacks.
+  /// this copy lacks. That ends with [#beginEpoch]: what the copy has is the group's data then.
   public boolean isLogAnew() {
-    return recovery.isLogAnew();
+    return isLogAnew;
   }
 
   /// What the start did with an image of another node's data.
@@ -273,6 +275,7 @@ public final class Storage implements AutoCloseable {
     standby.stopFollowing();
     images.forgetIncoming();
     log().openEpoch(epoch);
+    isLogAnew = false;
     keyspace().epoch(epoch);
     placeNewDatabases();
     log().write();
