@@ -297,7 +297,7 @@ final class Following implements StandbyCopy, LinkListener {
               switch (decided) {
                 case JoinRule.Fenced(int promisedEpoch) -> answer.accept(new Fenced(promisedEpoch));
                 case JoinRule.FollowFrom(long sequence) ->
-                    disk.execute(() -> prepare(epoch, sequence, firstSequence, answer));
+                    disk.execute(() -> prepare(epoch, sequence, primary, firstSequence, answer));
                 case JoinRule.TakeImage(long sequence) ->
                     disk.execute(() -> keepAside("forced", sequence, answer));
                 case JoinRule.NotKnownYet() ->
@@ -405,12 +405,16 @@ final class Following implements StandbyCopy, LinkListener {
   /// thread.
   ///
   /// @param firstSequence where the primary's log begins
-  void prepare(int epoch, long sequence, long firstSequence, Consumer<Meeting> answer) {
+  void prepare(
+      int epoch, long sequence, Lineage primary, long firstSequence, Consumer<Meeting> answer) {
     if (epoch != followedEpoch) {
       answer.accept(new Failed("epoch " + epoch + " is not followed any more"));
       return;
     }
-    if (files.difference() != null || sequence < firstSequence || !received.mayGoOnAt(sequence)) {
+    if (files.difference() != null
+        || sequence < firstSequence
+        || !received.mayGoOnAt(sequence)
+        || received.isImageAheadOf(primary)) {
       replace(sequence, answer);
       return;
     }

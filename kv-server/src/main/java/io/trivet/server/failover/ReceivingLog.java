@@ -1,5 +1,7 @@
 package io.trivet.server.failover;
 
+import io.trivet.raft.LogPosition;
+import io.trivet.raft.group.Lineage;
 import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogReceiver;
@@ -34,6 +36,15 @@ final class ReceivingLog {
   /// Whether the frames behind `sequence` are all that this copy lacks, once it is cut there.
   boolean mayGoOnAt(long sequence) {
     return sequence >= log.firstSequence() && !storage.isLogAnew();
+  }
+
+  /// Whether the data here is an image that may show frames which neither this log nor the
+  /// primary's has: that one was put back to an older state, or forced. Its own frames of those
+  /// sequences would be passed over as known (I14).
+  boolean isImageAheadOf(Lineage primary) {
+    LogPosition end =
+        new LogPosition(log.recovery().consistentFromEpoch(), log.consistentFromSequence());
+    return log.appendedSequence() < end.sequence() && !primary.has(end);
   }
 
   /// Lets frames come in at the end of the log, where it has been cut off behind `sequence`. Blocks

@@ -6,6 +6,8 @@ import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.Member;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.group.Lineage;
+import io.trivet.raft.group.Lineage.EpochStart;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class FollowingTest {
   private static final String DIVERGED = "glob:**/diverged-*";
+  private static final Lineage EMPTY = new Lineage(List.of(), 0);
 
   private final Random random = new Random(1);
   private final List<Object> told = new ArrayList<>();
@@ -42,12 +45,12 @@ final class FollowingTest {
       Following following = following(storage);
       SomeFrames.fill(storage.log(), 1);
       long common = storage.log().appendedSequence();
-      following.prepare(0, common, Long.MAX_VALUE, told::add);
-      following.prepare(0, 0, Long.MAX_VALUE, told::add);
+      following.prepare(0, common, EMPTY, Long.MAX_VALUE, told::add);
+      following.prepare(0, 0, EMPTY, Long.MAX_VALUE, told::add);
       assertThat(folder.resolve("wal")).isDirectoryNotContaining(DIVERGED);
 
       SomeFrames.fill(storage.log(), common + 1);
-      following.prepare(0, common, Long.MAX_VALUE, told::add);
+      following.prepare(0, common, EMPTY, Long.MAX_VALUE, told::add);
       assertThat(folder.resolve("wal")).isDirectoryContaining(DIVERGED);
       assertThat(told).hasSize(3).hasOnlyElementsOfType(StandbyCopy.ImageWanted.class);
     }
@@ -63,7 +66,7 @@ final class FollowingTest {
       Following following = following(standby);
       send(images.open(Images.idOf(0)), following);
       images.letGo();
-      following.prepare(0, 0, 0, told::add);
+      following.prepare(0, 0, EMPTY, 0, told::add);
       following.close();
       following.finishApplying();
       assertThat(told).containsExactly(new StandbyCopy.Follow(0));
@@ -71,6 +74,38 @@ final class FollowingTest {
     try (Storage standby = open(folder.resolve("standby"))) {
       assertThat(standby.imageOutcome()).isEqualTo(ImageOutcome.NONE);
     }
+  }
+
+  /// The log here is empty, so it agrees with each of them.
+  @Test
+  void imageIsMadeWholeOnlyByALogThatHasAllThatItMayShow(@TempDir Path folder) throws Exception {
+    long end;
+    try (Storage primary = open(folder.resolve("primary"));
+        Storage standby = open(folder.resolve("standby"))) {
+      SomeFrames.fill(primary.log(), 1);
+      end = primary.log().appendedSequence();
+      primary.start(() -> end, () -> false, Thread.ofPlatform().daemon().factory());
+      Images images = new Images(primary, random, Long.MAX_VALUE);
+      send(images.open(Images.idOf(0)), following(standby));
+      images.letGo();
+    }
+    try (Storage standby = open(folder.resolve("standby"))) {
+      Following following = following(standby);
+
+      following.prepare(0, 0, withNextEpoch(end / 2, end / 2), 0, told::add);
+      following.prepare(0, 0, withNextEpoch(end / 2, 2 * end), 0, told::add);
+      following.prepare(0, 0, withNextEpoch(end, 2 * end), 0, told::add);
+
+      following.close();
+      following.finishApplying();
+      var wanted = new StandbyCopy.ImageWanted(Images.idOf(0));
+      assertThat(told).containsExactly(wanted, wanted, new StandbyCopy.Follow(0));
+    }
+  }
+
+  private static Lineage withNextEpoch(long startSequence, long endSequence) {
+    return new Lineage(
+        List.of(new EpochStart(1, 0), new EpochStart(2, startSequence)), endSequence);
   }
 
   private static void send(ImageFeed image, Following following) throws IOException {

@@ -11,10 +11,10 @@ import java.util.List;
 /// both are where it goes on.
 ///
 /// ```
-///  0                8                16
-///  +----------------+----------------+
-///  | sequence       | end sequence   |
-///  +----------------+----------------+
+///  0                8                16          20
+///  +----------------+----------------+-----------+
+///  | sequence       | end sequence   | end epoch |
+///  +----------------+----------------+-----------+
 /// ```
 ///
 /// Persistent, little-endian, inside a [io.trivet.storage.frame.MetadataFile] named `beginning`.
@@ -22,12 +22,19 @@ import java.util.List;
 ///
 /// @param sequence the redo sequence of the copy, the end of a frame; 0: the log has no frame yet
 /// @param endSequence no row of the copy shows a frame above it; at least `sequence`
-public record LogBeginning(long sequence, long endSequence) {
+/// @param endEpoch of the frame that ends there in the log that the copy was made from; 0: unknown,
+///   as in a file that ends before it
+public record LogBeginning(long sequence, long endSequence, int endEpoch) {
 
   public LogBeginning {
     if (sequence < 0 || endSequence < sequence) {
       throw new IllegalArgumentException("a log from " + sequence + ", complete at " + endSequence);
     }
+  }
+
+  /// One whose end epoch is unknown; [#replaceLog] looks it up.
+  public LogBeginning(long sequence, long endSequence) {
+    this(sequence, endSequence, 0);
   }
 
   /// Takes a whole log away and begins another in its place, without a frame. The bytes that were
@@ -46,7 +53,7 @@ public record LogBeginning(long sequence, long endSequence) {
     wal.syncDirectory();
     LogFiles files = new LogFiles(wal);
     files.writeEpochs(epochsBefore(epochs));
-    files.writeBeginning(this);
+    files.writeBeginning(new LogBeginning(sequence, endSequence, epochs.epochOf(endSequence)));
   }
 
   /// True if the checkpoint beside the log, which begins at `redoSequence` and has no version above

@@ -136,12 +136,17 @@ final class LogFiles {
   /// @throws CorruptFrameException if the file is not what was written
   @Nullable LogBeginning readBeginning() throws IOException {
     ByteBuffer payload = beginning.read();
-    return payload == null ? null : new LogBeginning(payload.getLong(), payload.getLong());
+    return payload == null
+        ? null
+        : new LogBeginning(
+            payload.getLong(), payload.getLong(), payload.hasRemaining() ? payload.getInt() : 0);
   }
 
   void writeBeginning(LogBeginning stored) throws IOException {
-    ByteBuffer payload = ByteBuffer.allocate(2 * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-    beginning.replace(payload.putLong(stored.sequence()).putLong(stored.endSequence()).flip());
+    ByteBuffer payload =
+        ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    payload.putLong(stored.sequence()).putLong(stored.endSequence()).putInt(stored.endEpoch());
+    beginning.replace(payload.flip());
   }
 
   /// The log has caught up. Durable after the next sync of the directory; until then it does no

@@ -153,6 +153,7 @@ final class LogRecovery implements LogTail.Lineage {
             wasCleanStop,
             forcedCut != null && !forcedCut.isKnown(),
             forcedCut != null && forcedCut.isAnew(),
+            beginning == null ? 0 : beginning.endEpoch(),
             frames,
             endSequence,
             tail.cutBytes(),

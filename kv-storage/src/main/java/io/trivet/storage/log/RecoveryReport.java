@@ -10,6 +10,8 @@ import java.util.List;
 ///   nobody has taken note of ([GroupLog#lossIsKnown])
 /// @param isAnew it was cut before what the checkpoint shows, and goes on behind that: it says
 ///   nothing of the frames that are missing between
+/// @param consistentFromEpoch of the frame that ends at [GroupLog#consistentFromSequence], if there
+///   is such a bound; 0: unknown
 /// @param frames handed to the visitor
 /// @param endSequence where the log goes on
 /// @param cutBytes how much was erased behind that, a torn tail; 0 if there was none
@@ -18,6 +20,7 @@ public record RecoveryReport(
     boolean wasCleanStop,
     boolean isDamaged,
     boolean isAnew,
+    int consistentFromEpoch,
     long frames,
     long endSequence,
     long cutBytes,

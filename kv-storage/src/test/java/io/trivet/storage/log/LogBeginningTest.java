@@ -7,7 +7,10 @@ import io.trivet.storage.disk.SimCrash;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.disk.SimFault;
 import io.trivet.storage.frame.CorruptFrameException;
+import io.trivet.storage.frame.MetadataFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -35,8 +38,17 @@ class LogBeginningTest {
     assertThat(log.epochs().entries()).isEqualTo(EPOCHS.entries().subList(0, 2));
     assertThat(log.epochs().epochOf(REDO)).isEqualTo(5);
     assertThat(log.consistentFromSequence()).isEqualTo(END);
+    assertThat(log.recovery().consistentFromEpoch()).isEqualTo(7);
     log.close();
     assertThat(live(disk, REDO, END, 2)).isEqualTo(REDO + 2L * LogImage.FRAME_BYTES);
+  }
+
+  @Test
+  void aFileWithoutTheEndEpochIsRead() throws IOException {
+    SimDisk disk = begun();
+    ByteBuffer bytes = ByteBuffer.allocate(2 * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    new MetadataFile(disk, LogFiles.BEGINNING, 11).replace(bytes.putLong(REDO).putLong(END).flip());
+    assertThat(new LogFiles(disk).readBeginning()).isEqualTo(new LogBeginning(REDO, END, 0));
   }
 
   @Test
