@@ -232,6 +232,9 @@ public final class GroupNode implements AutoCloseable {
     }
     GroupLog log = data.storage().log();
     Disk known = RealDisk.at(directory.resolve(MEMBER));
+    if (!MemberFiles.areIn(known)) {
+      data.storage().requireWhole(); // it can only found the group
+    }
     MemberFiles.renewAfterLoss(known, node.random(), log);
     MemberFiles files =
         MemberFiles.open(

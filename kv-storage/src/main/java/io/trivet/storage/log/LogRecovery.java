@@ -100,11 +100,11 @@ final class LogRecovery implements LogTail.Lineage {
   }
 
   /// The highest version in the checkpoint that this log has had: those of a copy from another node
-  /// come before their frames.
+  /// come before their frames, unless a forced start gives these up.
   private long storedSequence() {
     LogBeginning begun = beginning;
     boolean isAhead = begun != null && begun.explains(fromSequence, storedSequence);
-    return isAhead ? fromSequence : storedSequence;
+    return isAhead && !options.forceTruncate() ? fromSequence : storedSequence;
   }
 
   /// True if the log began at the redo sequence, and so may have no frame yet.
@@ -137,7 +137,7 @@ final class LogRecovery implements LogTail.Lineage {
       files.writeEpochs(epochs);
     }
     long consistentFromSequence = beginning == null ? 0 : beginning.endSequence();
-    if (consistentFromSequence <= endSequence) {
+    if (consistentFromSequence <= endSequence || options.forceTruncate()) {
       consistentFromSequence = 0;
       noteBeginning(left, endSequence);
     }

@@ -176,7 +176,10 @@ public final class Storage implements AutoCloseable {
       recovery =
           Recovery.run(
               disk,
-              options.log(),
+              // A member that was started by force begins anew with the same options.
+              image == ImageOutcome.INSTALLED
+                  ? options.log().withForceTruncate(false)
+                  : options.log(),
               new RocksHome(directory.checkpoint(), options.rocks()),
               options.databases(),
               random::nextLong,
@@ -218,6 +221,21 @@ public final class Storage implements AutoCloseable {
   /// there is no such bound.
   public long consistentFromSequence() {
     return log().consistentFromSequence();
+  }
+
+  /// Refuses data that only the log of another node can make whole (I14): frames of this one would
+  /// get sequences that rows show already, and a replay would pass them over.
+  ///
+  /// @throws IOException if it is such; the message says what to do
+  public void requireWhole() throws IOException {
+    long end = log().appendedSequence();
+    if (end < consistentFromSequence()) {
+      throw new IOException(
+          "%s is an image of another node's data that needs the log up to sequence %d, and has it"
+                  .formatted(recovery.store().describe(), consistentFromSequence())
+              + " up to %d. Take the data of another member, or start once with".formatted(end)
+              + " --force-truncate-log yes: of the writes between, some keys show more than others");
+    }
   }
 
   /// Where an image of this node's data may be made; the next start deletes it.
@@ -272,6 +290,7 @@ public final class Storage implements AutoCloseable {
   /// @param epoch never used before in this group (I1)
   public synchronized void beginEpoch(int epoch) throws IOException {
     requireOpen();
+    requireWhole();
     standby.stopFollowing();
     images.forgetIncoming();
     log().openEpoch(epoch);

@@ -3,8 +3,10 @@ package io.trivet.storage.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.frame.CorruptFrameException;
 import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.log.EpochTable;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.RocksHome;
 import io.trivet.storage.store.SlotCount;
@@ -110,6 +112,54 @@ class ForcedStartTest {
       }
     }
     assertThat(keys(OPTIONS)).containsExactly(STORED, LOGGED, LATER);
+  }
+
+  /// Its primary is lost, and it is taken out of the group.
+  @Test
+  void anImageThatIsNotWholeIsWrittenToOnlyByForce() throws IOException {
+    receiveImage();
+    try (TestNode member = TestNode.member(directory, OPTIONS)) {
+      assertThatThrownBy(() -> member.storage().beginEpoch(2))
+          .hasMessageContaining("--force-truncate-log yes");
+    }
+  }
+
+  @Test
+  void whatIsWrittenToAnImageThatIsNotWholeStays() throws IOException {
+    receiveImage();
+    open(OPTIONS);
+    try (TestNode node = TestNode.start(directory, FORCED);
+        TestNode.Client client = node.client()) {
+      client.put(STORED, LATER);
+    }
+    try (TestNode node = TestNode.start(directory, OPTIONS);
+        TestNode.Client client = node.client()) {
+      assertThat(client.get(STORED)).isEqualTo(LATER);
+    }
+  }
+
+  /// Else a member that was started by force would ask for one image after the other.
+  @Test
+  void theStartThatInstallsAnImageForcesNothing() throws IOException {
+    receiveImage();
+    try (TestNode member = TestNode.member(directory, FORCED)) {
+      assertThat(member.storage().isLogAnew()).isFalse();
+      assertThat(member.storage().consistentFromSequence()).isPositive();
+    }
+  }
+
+  /// The next start installs an image with one key, whose slot is ahead of the redo sequence.
+  private void receiveImage() throws IOException {
+    long redo;
+    EpochTable epochs;
+    try (TestNode node = TestNode.start(directory, OPTIONS);
+        TestNode.Client client = node.client()) {
+      client.put(STORED, STORED);
+      redo = node.storage().checkpointNow(TestNode.TIMEOUT_MS).redoSequence();
+      epochs = node.storage().log().epochs();
+    }
+    claim(10 * redo);
+    new ImageMark(1, redo, 20 * redo, epochs).write(RealDisk.at(directory.resolve("checkpoint")));
   }
 
   /// A life with one key in the checkpoint, these in the log, and a damaged last frame; returns
