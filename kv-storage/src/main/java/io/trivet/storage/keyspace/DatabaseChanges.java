@@ -14,10 +14,13 @@ public final class DatabaseChanges {
     this.keyspace = txn.keyspace();
   }
 
-  /// Empties a numbered database at once: it gets a new space (I13), unless it is empty.
+  /// Empties a numbered database at once: it gets a new space (I13), unless it is empty. Then the
+  /// answer waits for whatever has emptied it (I21).
   public void flush(int database) {
     if (keyspace.size(database) > 0) {
       assign(database, keyspace.databases().fresh());
+    } else {
+      txn.observeAll();
     }
   }
 
