@@ -8,6 +8,7 @@ import io.trivet.cli.group.Verify;
 import io.trivet.cli.log.Log;
 import io.trivet.storage.disk.FileFailure;
 import java.io.IOException;
+import java.util.Locale;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -44,6 +45,7 @@ public final class Main {
 
   /// Runs the command line and ends the process with its exit code.
   public static void main(String[] args) {
+    Locale.setDefault(Locale.ROOT); // programs read our numbers, and not all locales have 0 to 9
     System.exit(commandLine().execute(args));
   }
 

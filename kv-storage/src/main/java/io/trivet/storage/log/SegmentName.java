@@ -1,5 +1,6 @@
 package io.trivet.storage.log;
 
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 /// The file name of a WAL segment: its first sequence in 20 decimal digits, so that the order of
@@ -13,14 +14,14 @@ final class SegmentName {
   private SegmentName() {}
 
   static String of(long firstSequence) {
-    return "%020d".formatted(firstSequence) + SUFFIX;
+    return String.format(Locale.ROOT, "%020d", firstSequence) + SUFFIX;
   }
 
   /// The file that keeps bytes which were cut off the log at `sequence`; `attempt` tells several
   /// cuts at the same place apart.
   static String lost(long sequence, int attempt) {
     String number = attempt == 0 ? "" : "-" + attempt;
-    return "lost-%020d".formatted(sequence) + number + SUFFIX;
+    return String.format(Locale.ROOT, "lost-%020d", sequence) + number + SUFFIX;
   }
 
   /// The file that keeps frames of a lineage that the group has left, cut off by a truncation;

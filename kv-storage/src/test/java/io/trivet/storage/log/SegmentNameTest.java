@@ -3,6 +3,7 @@ package io.trivet.storage.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.disk.SimDisk;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -39,6 +40,17 @@ class SegmentNameTest {
       assertThat(writer.get()).isEqualTo(log.writtenSequence());
     } finally {
       threads.shutdown();
+    }
+  }
+
+  @Test
+  void aNameHasTheSameDigitsInEveryLocale() {
+    Locale before = Locale.getDefault(Locale.Category.FORMAT);
+    Locale.setDefault(Locale.Category.FORMAT, Locale.forLanguageTag("fa-IR"));
+    try {
+      assertThat(SegmentName.of(42)).isEqualTo("00000000000000000042.wal");
+    } finally {
+      Locale.setDefault(Locale.Category.FORMAT, before);
     }
   }
 
