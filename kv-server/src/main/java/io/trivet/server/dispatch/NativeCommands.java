@@ -58,8 +58,8 @@ public final class NativeCommands {
     if (request.count() != 3) {
       return false;
     }
+    out.ensureWritable(5); // first: what is thrown behind a change ends the process
     txn.putString(slot, request.place(1), request.length(1), request.place(2), request.length(2));
-    out.ensureWritable(5);
     long at = out.memoryAddress() + out.writerIndex();
     Native.putInt(at, '+' | ('O' << 8) | ('K' << 16) | ('\r' << 24));
     Native.putByte(at + 4, (byte) '\n');

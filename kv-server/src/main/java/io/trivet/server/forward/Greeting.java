@@ -29,7 +29,7 @@ record Greeting(String shardId, int protocol) {
   static final String NODE = "0".repeat(ID_BYTES);
 
   static ByteBuf encode(String shardId, int protocol) {
-    return Unpooled.directBuffer(BYTES)
+    return Unpooled.buffer(BYTES)
         .writeInt(MAGIC)
         .writeByte(VERSION)
         .writeByte(protocol)

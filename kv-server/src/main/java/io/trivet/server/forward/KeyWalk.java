@@ -1,9 +1,9 @@
 package io.trivet.server.forward;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.trivet.raft.map.SlotRange;
 import io.trivet.server.resp.Request;
+import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
 import io.trivet.storage.value.Bytes;
@@ -67,8 +67,14 @@ final class KeyWalk {
     reply.number(); // two elements, the first of which is a string of some length
     reply.number();
     String next = Long.toUnsignedString(after(shard, Long.parseUnsignedLong(reply.text())));
-    ByteBuf out = ByteBufAllocator.DEFAULT.directBuffer();
     String head = "*2\r\n$" + next.length() + "\r\n" + next + "\r\n";
+    ByteBuf out;
+    try {
+      out = reply.bytes().alloc().directBuffer(head.length() + reply.bytes().readableBytes());
+    } catch (OutOfMemoryError e) {
+      BufferShortage.require(e);
+      return Question.withoutMemory(false);
+    }
     out.writeCharSequence(head, StandardCharsets.US_ASCII);
     reply.copyRest(out);
     return out;
