@@ -17,6 +17,12 @@ public interface Elsewhere {
   /// Whether the client waits for another member.
   boolean isAwaited();
 
+  /// The client waits for no keys any more. It is resumed with what another member has taken for it
+  /// already, or else closed.
+  ///
+  /// @return false if it waits for none there
+  boolean recallWait();
+
   /// The client is gone.
   void disconnected();
 }

@@ -271,6 +271,11 @@ final class Forwarder implements Elsewhere {
   }
 
   @Override
+  public boolean recallWait() {
+    return ownLane.recall();
+  }
+
+  @Override
   public void disconnected() {
     ownLane.close();
     copyWait.close();

@@ -29,6 +29,7 @@ final class OwnLane {
   private @Nullable Lane waiting;
   private @Nullable Lane watching;
   private boolean isUnblocked;
+  private boolean isRecalled;
   private int watchedShard = NOTHING;
 
   OwnLane(Client client, LaneLoop lanes, PendingRequests pending) {
@@ -54,16 +55,53 @@ final class OwnLane {
       client.onLoop(() -> unblock(own, shard, isError));
       return true;
     });
-    pending.await(
-        own,
-        call,
-        reply -> {
-          waiting = null;
-          leave(own, !isUnblocked && !reply.isError()); // CLIENT UNBLOCK may be on its way still
-          session.waiting(null);
-          pending.answer(reply.bytes());
-        });
+    pending.await(own, call, reply -> waited(own, reply));
     return RequestState.WAITING;
+  }
+
+  private void waited(Lane own, WholeReply reply) {
+    waiting = null;
+    leave(own, !isUnblocked && !reply.isError()); // what ends the wait may be on its way still
+    client.session().waiting(null);
+    if (isRecalled && isEmptyHanded(reply)) {
+      reply.release();
+      client.session().closeAfterReply();
+      client.touch();
+    } else {
+      pending.answer(reply.bytes());
+    }
+  }
+
+  private static boolean isEmptyHanded(WholeReply reply) {
+    String error = error(reply);
+    return error.startsWith(ErrorText.UNBLOCKED.text()) || ShardError.isOne(error);
+  }
+
+  /// The text of an error; empty for another reply.
+  private static String error(WholeReply reply) {
+    return reply.isError() ? reply.bytes().toString(StandardCharsets.ISO_8859_1).substring(1) : "";
+  }
+
+  /// Ends the wait of a client that sends nothing more, by a request behind it. Closing the lane
+  /// would lose an element that is on its way here.
+  ///
+  /// @return false if there is none, or no memory for that
+  boolean recall() {
+    Lane own = waiting;
+    if (own == null) {
+      return false;
+    }
+    isRecalled = true;
+    isUnblocked = true;
+    try {
+      pending.tell(own, Request.of("PING"));
+    } catch (OutOfMemoryError e) {
+      BufferShortage.require(e);
+      return false;
+    }
+    // Once it has left: the client may be gone, so no next primary gets it.
+    lanes.execute(own::bind);
+    return true;
   }
 
   private void leave(Lane own, boolean isClean) {
@@ -152,8 +190,7 @@ final class OwnLane {
   private void executed(Lane own, WholeReply reply) {
     leave(own, !reply.isError());
     ByteBuf bytes = reply.bytes();
-    if (reply.isError()
-        && ShardError.isOne(bytes.toString(StandardCharsets.ISO_8859_1).substring(1))) {
+    if (ShardError.isOne(error(reply))) {
       bytes.release();
       boolean isNew = client.session().protocol() == RespEncoder.RESP3;
       bytes = Unpooled.copiedBuffer(isNew ? "_\r\n" : "*-1\r\n", StandardCharsets.US_ASCII);

@@ -204,6 +204,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     append((ByteBuf) message);
     if (isParked || isSated) {
       touch();
+      endRecalledWait();
       checkInput();
     } else {
       process();
@@ -406,6 +407,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     }
     if (!input.isReadable()) {
       releaseInput();
+    } else {
+      endRecalledWait();
     }
     checkInput();
   }
@@ -490,13 +493,28 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
 
   /// Nothing more will come: ends when all is answered, and without waiting for other clients.
   private void endAfterLastInput(boolean isExhausted) {
-    if (isExhausted || session.waitsForOthers()) {
+    if (isExhausted || (session.waitsForOthers() && leavesWait())) {
       loop.dispatcher().disconnected(this);
       session.closeAfterReply();
       touch();
     } else if (isParked) {
       lastAnswerTimeout =
           loop.eventLoop().schedule(this::abortWait, LAST_ANSWER_MS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /// Ends the wait for others; false if an element may have been taken, which the client must get.
+  private boolean leavesWait() {
+    return session.blockedCall() != null
+        ? loop.dispatcher().endWait(this)
+        : elsewhere == null || !elsewhere.recallWait();
+  }
+
+  /// Another node recalls a wait for keys by whatever it sends behind it.
+  private void endRecalledWait() {
+    BlockedCall wait = session.blockedCall();
+    if (wait != null && entrance == Entrance.PEER) {
+      var _ = wait.end(true);
     }
   }
 

@@ -123,7 +123,7 @@ public final class BlockedCall {
   /// Ends the wait from outside: CLIENT UNBLOCK.
   ///
   /// @return false if it has ended already
-  boolean end(boolean isError) {
+  public boolean end(boolean isError) {
     Reply reply = isError ? Reply.error(ErrorText.UNBLOCKED) : handler.atTimeout().apply(call);
     return waiter.end(this, reply);
   }

@@ -131,6 +131,45 @@ final class EndOfServiceTest {
     assertThat(client.rest(5_000)).isEqualTo(":1\r\n<closed>");
   }
 
+  @Test
+  void aStopLetsAnElementArriveThatWasTakenElsewhere() throws Exception {
+    LiveMembers.Member member = members.member(1, 1);
+    NodeFixture other = members.member(2, 2).node();
+    assertThat(client.ask("RPUSH", there, "a")).isEqualTo("1");
+    other.holdLog();
+    long before = other.access().saves().appendedSequence();
+    send("BLPOP " + there + " 0");
+    await(() -> other.access().saves().appendedSequence() > before);
+    Thread stop = Thread.ofPlatform().start(member.listener()::close);
+    await(() -> stop.getState() == Thread.State.TIMED_WAITING || !stop.isAlive());
+    member.listener().passLoops().join();
+    other.releaseLog();
+    assertThat(client.rest(5_000)).endsWith("\r\na\r\n<closed>");
+    stop.join();
+  }
+
+  @Test
+  void aClientThatSendsNoMoreGetsWhatIsThereAndWaitsForNothing() throws IOException {
+    String pop = "BLPOP " + there + " 0";
+    send("RPUSH " + there + " a b", pop, pop, pop, "PING");
+    client.endOutput();
+    assertThat(client.rest(4_000)).contains("\r\na\r\n").endsWith("\r\nb\r\n<closed>");
+    assertThat(members.member(2, 2).node().access().clients().blockedCount()).isZero();
+  }
+
+  @Test
+  void theWaitOfAClientThatHasLeftGoesToNoNextPrimary() throws IOException {
+    members.member(3, 2).node().connect().ask("RPUSH", there, "a");
+    members.silence(2, 2);
+    send("BLPOP " + there + " 0");
+    client.endOutput();
+    assertThat(client.rest(4_000)).isEqualTo("<closed>");
+    members.move(2, 3);
+    try (RedisTalk other = members.talk()) {
+      assertThat(other.ask("LLEN", there)).isEqualTo("1");
+    }
+  }
+
   private void send(String... lines) throws IOException {
     client.send((String.join("\r\n", lines) + "\r\n").getBytes(StandardCharsets.US_ASCII));
   }

@@ -60,6 +60,11 @@ public final class RedisTalk implements AutoCloseable {
     socket.getOutputStream().write(raw);
   }
 
+  /// Says that nothing more will be sent.
+  public void endOutput() throws IOException {
+    socket.shutdownOutput();
+  }
+
   /// All bytes that come until the server closes or is silent for a while.
   public String rest(int silenceMs) throws IOException {
     socket.setSoTimeout(silenceMs);
