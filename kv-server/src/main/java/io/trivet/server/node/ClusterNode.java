@@ -148,6 +148,9 @@ final class ClusterNode implements ServingPart, MapAccess {
         opened.attendant.start();
         opened.seek();
       } else {
+        if (opened.awaitsGroup(map)) {
+          opened.attendant.start();
+        }
         opened.begin(map);
       }
       isWhole = true;
@@ -158,6 +161,17 @@ final class ClusterNode implements ServingPart, MapAccess {
         opened.close(false);
       }
     }
+  }
+
+  /// Whether the home member has no vote yet, and so opens no port before the others have the map.
+  /// Whoever brings it to them asks this node for it.
+  private boolean awaitsGroup(ClusterMap map) {
+    int home = homeShard(map.shardsOf(self));
+    return home != ClusterAccess.NO_SHARD && !Files.exists(directory(home).resolve("raft"));
+  }
+
+  private Path directory(int shard) {
+    return config.get(DurabilityOptions.DIR).resolve("shard-" + shard);
   }
 
   /// Asks the seeds each second, until there is a map.
@@ -488,7 +502,7 @@ final class ClusterNode implements ServingPart, MapAccess {
 
   private MemberPlan plan(ClusterMap map, MapShard shard, boolean isHome) {
     int port = config.get(NetworkOptions.PORT);
-    Path directory = config.get(DurabilityOptions.DIR).resolve("shard-" + shard.number());
+    Path directory = directory(shard.number());
     Supplier<List<GroupMember>> group = () -> group(shard);
     ClusterAccess seen = seenFrom(shard.number());
     return new MemberPlan(

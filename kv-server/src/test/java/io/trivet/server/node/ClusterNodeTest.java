@@ -81,6 +81,15 @@ final class ClusterNodeTest {
     }
   }
 
+  /// `kv cluster create` needs that to give the map to the others.
+  @Test
+  void aNodeThatStartsWithAMapThatTheOthersLackTellsIt() throws Exception {
+    mapFile(1).write(map);
+    try (RunningServer first = start(1)) {
+      assertThat(answer(first, "CLUSTER", "MAP")).isEqualTo(MapText.encode(map));
+    }
+  }
+
   /// Empty while the node's port goes over to its member.
   private static String answer(RunningServer node, String... words) {
     try (RedisTalk client = node.talk()) {
