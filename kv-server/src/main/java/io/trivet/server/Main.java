@@ -7,8 +7,10 @@ import io.trivet.server.config.ConfigSource;
 import io.trivet.server.node.Server;
 import io.trivet.server.process.DescriptorLimit;
 import io.trivet.server.process.FatalError;
+import io.trivet.server.process.Machine;
 import io.trivet.server.process.ProcessLog;
 import io.trivet.server.process.SystemCalls;
+import io.trivet.server.thread.BufferShortage;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
@@ -31,6 +33,7 @@ public final class Main {
     DescriptorLimit.requireEnough(); // before the log is opened, which would fail without a word
     Thread.setDefaultUncaughtExceptionHandler((_, thrown) -> FatalError.halt(thrown));
     SystemCalls.ignoreHangUp();
+    BufferShortage.keepBelow(Machine.directBytes());
     ConfigSource source = ConfigSource.of(arguments, System.in);
     AtomicReference<@Nullable Server> running = new AtomicReference<>();
     Thread stopper = Server.THREADS.newThread(() -> stopBySignal(running.get()));

@@ -104,6 +104,41 @@ final class ScarcityTest {
     }
   }
 
+  /// What one turn of the loop has for all of them is more than there is.
+  @Test
+  void aCrowdThatReadsGetsItsRepliesAndMessages() throws IOException {
+    try (NodeProcess node = NodeProcess.startPoor(folder, 4096, 16, "--io-threads", "1");
+        Wire other = Wire.connect(node.port())) {
+      String value = "v".repeat(5 * VALUE_BYTES);
+      other.call("SET", "key", value);
+      List<Wire> crowd = new ArrayList<>();
+      for (int i = 0; i < 400; i++) {
+        crowd.add(Wire.connect(node.port()));
+      }
+      awaitClients(other, 1 + crowd.size());
+      node.signal("STOP");
+      for (Wire each : crowd) {
+        each.send(List.of("GET", "key"));
+        each.send(List.of("SUBSCRIBE", "c"));
+        each.flush();
+      }
+      node.signal("CONT");
+      for (Wire each : crowd) {
+        assertThat(each.read().text()).isEqualTo(value);
+        assertThat(each.read().children()).hasSize(3);
+      }
+      for (String message : List.of(value, "short")) {
+        other.call("PUBLISH", "c", message);
+        for (Wire each : crowd) {
+          assertThat(each.read().children().getLast().text()).isEqualTo(message);
+        }
+      }
+      for (Wire each : crowd) {
+        each.close();
+      }
+    }
+  }
+
   /// Whether it is made on the event loop or on a worker.
   @Test
   void anAnswerWithoutMemoryClosesItsClientOnly() throws IOException {
@@ -118,6 +153,17 @@ final class ScarcityTest {
         assertThat(other.call("STRLEN", "key1").text()).isEqualTo(length);
       }
       assertThat(node.log()).contains("no memory is left").doesNotContain(" ERROR ");
+    }
+  }
+
+  /// The reply takes 32 MiB, which the JVM has.
+  @Test
+  void theLastMemoryForBuffersStaysForTheLog() throws IOException {
+    try (NodeProcess node = NodeProcess.startPoor(folder, 4096, 34);
+        Wire client = Wire.connect(node.port())) {
+      client.call("SETRANGE", "key", "30000000", "v");
+      assertThatThrownBy(() -> client.call("GET", "key")).isInstanceOf(IOException.class);
+      assertThat(node.log()).contains("no memory is left", "OutOfDirectMemoryError");
     }
   }
 

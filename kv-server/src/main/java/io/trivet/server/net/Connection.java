@@ -18,6 +18,7 @@ import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestDecoder;
 import io.trivet.server.resp.RequestEncoder;
 import io.trivet.server.session.BlockedCall;
+import io.trivet.server.session.ClientMemory;
 import io.trivet.server.session.Entrance;
 import io.trivet.server.session.Outbox;
 import io.trivet.server.session.Session;
@@ -45,9 +46,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: its event loop.
 final class Connection extends ChannelInboundHandlerAdapter implements Client, Outbox.Sender {
-
-  /// Replies of one turn beyond this are handed on before its end.
-  private static final int LARGE_BATCH_BYTES = 1 << 20;
 
   /// What is read ahead while the node is busy with a request.
   private static final int READ_AHEAD_BYTES = 1 << 20;
@@ -328,11 +326,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
       input = bytes;
       return;
     }
-    if (input.refCnt() > 1 || input.writableBytes() < bytes.readableBytes()) {
-      makeRoom(grown(bytes.readableBytes()));
+    try {
+      if (input.refCnt() > 1 || input.writableBytes() < bytes.readableBytes()) {
+        makeRoom(grown(bytes.readableBytes()));
+      }
+      input.writeBytes(bytes);
+    } finally {
+      bytes.release();
     }
-    input.writeBytes(bytes);
-    bytes.release();
   }
 
   /// Room for more bytes: for a request that is known to be long, but never for more than twice
@@ -463,7 +464,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
       loop.dispatcher().disconnected(this);
       closeBehindReplies();
     } else if (isWaiting && wait != null) {
-      putBack(wait.restAt(session.server().clock().monotonicNs()));
+      try {
+        putBack(wait.restAt(session.server().clock().monotonicNs()));
+      } catch (OutOfMemoryError e) {
+        session.closeForBuffers(e);
+      }
       resume();
     }
   }
@@ -557,9 +562,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
 
   /// Whether there is room for one more reply.
   private boolean takesReplies() {
-    if (outbox.openBytes() >= LARGE_BATCH_BYTES) {
-      outbox.seal();
-      session.checkMemory();
+    if (outbox.openBytes() >= ClientMemory.LEAST_BATCH_BYTES && session.hasLargeBatch()) {
+      session.handOn();
       isSated = session.isSated();
     }
     return !isSated;

@@ -14,7 +14,6 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.GlobalEventExecutor;
-import io.netty.util.internal.PlatformDependent;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.commit.ReplyGate;
 import io.trivet.server.dispatch.Client;
@@ -69,13 +68,6 @@ public final class Listener implements AutoCloseable {
   private final Surplus surplus = new Surplus();
   private final ChannelGroup clients = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private volatile boolean isClosed;
-
-  /// How much the buffers of all clients may take: half of what the process has for them. The other
-  /// half is for growing ones, which are there twice for a moment, and for the members of a group.
-  public static long bufferBytes() {
-    long direct = PlatformDependent.maxDirectMemory();
-    return Math.min(direct, Runtime.getRuntime().maxMemory()) / 2;
-  }
 
   /// Gives each event loop a dispatcher of its own.
   public Listener(

@@ -16,8 +16,8 @@ import io.trivet.server.metrics.MetricSpecs;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.net.IoTransport;
 import io.trivet.server.net.ListenAddress;
-import io.trivet.server.net.Listener;
 import io.trivet.server.process.FatalError;
+import io.trivet.server.process.Machine;
 import io.trivet.server.process.Supervision;
 import io.trivet.server.pubsub.Channels;
 import io.trivet.server.session.ClientMemory;
@@ -116,7 +116,7 @@ public final class Server {
             transport,
             shared,
             new Channels(),
-            new ClientMemory(Listener.bufferBytes()),
+            new ClientMemory(Machine.clientBytes()),
             null,
             Shares.of(config, 1),
             withCheckpoint -> startThread("shutdown", () -> stop(withCheckpoint)),

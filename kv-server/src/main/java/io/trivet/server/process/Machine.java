@@ -13,15 +13,30 @@ public final class Machine {
   public static long memoryBytes() {
     long physical =
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
-    String most =
-        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
-            .getVMOption("MaxRAM")
-            .getValue();
-    return Math.min(physical, Long.parseLong(most));
+    return Math.min(physical, option("MaxRAM"));
   }
 
   /// The most that the JVM's heap may take.
   public static long heapBytes() {
     return Runtime.getRuntime().maxMemory();
+  }
+
+  /// The most that the JVM's direct buffers may take.
+  public static long directBytes() {
+    long given = option("MaxDirectMemorySize");
+    return given > 0 ? given : heapBytes();
+  }
+
+  /// How much the buffers of all clients may take: half of what the process has for them. The other
+  /// half is for growing ones, which are there twice for a moment, and for the members of a group.
+  public static long clientBytes() {
+    return Math.min(directBytes(), heapBytes()) / 2;
+  }
+
+  private static long option(String name) {
+    return Long.parseLong(
+        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+            .getVMOption(name)
+            .getValue());
   }
 }

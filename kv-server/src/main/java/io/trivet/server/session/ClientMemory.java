@@ -10,18 +10,36 @@ import java.util.function.Predicate;
 /// The memory that the buffers of all clients of a node take together, whichever member serves
 /// them, and how much there is for them (I36).
 ///
-/// Counted in steps, so that a client that reads what it is answered changes nothing here.
+/// Counted in steps, so that a client that reads what it is answered changes nothing here. The more
+/// clients there are, the smaller the steps: what is not counted stays a small part of the whole.
 ///
 /// Threads: any; each part belongs to the loop of its session.
 public final class ClientMemory {
-  private static final int STEP_BYTES = 1 << 16;
+  /// No client's replies are handed on in smaller batches.
+  public static final int LEAST_BATCH_BYTES = 1 << 10;
+
+  private static final int MOST_BATCH_BYTES = 1 << 20;
+  private static final int MOST_STEP_BYTES = 1 << 16;
+
+  /// One batch of each client is this part of it at most.
+  private static final int BATCHES_PART = 8;
+
+  /// Beyond the limit all clients are compared each time that they have taken this part more.
+  private static final int SLACK_PART = 64;
 
   /// One client may leave this part of it unread before its next request waits.
   private static final int LARGE_PART = 8;
 
   private final long mostBytes;
   private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
-  private final AtomicLong steps = new AtomicLong();
+  private final AtomicLong countedBytes = new AtomicLong();
+  private final AtomicLong slackBytes = new AtomicLong();
+
+  /// A power of two.
+  private volatile int batchBytes = MOST_BATCH_BYTES;
+
+  /// What the client took that was closed last.
+  private volatile long closedBytes;
 
   /// Closes clients when one takes more, and all together then take more than `mostBytes`.
   public ClientMemory(long mostBytes) {
@@ -31,11 +49,18 @@ public final class ClientMemory {
   /// A client that may have to be closed.
   void add(Session session) {
     sessions.add(session);
+    divide();
   }
 
   /// It is gone.
   void remove(Session session) {
     sessions.remove(session);
+    divide();
+  }
+
+  private void divide() {
+    long bytes = mostBytes / BATCHES_PART / Math.max(1, sessions.size());
+    batchBytes = Math.clamp(Long.highestOneBit(bytes), LEAST_BATCH_BYTES, MOST_BATCH_BYTES);
   }
 
   /// Closes the clients that take most, out of those that count and may be closed, until all that
@@ -51,6 +76,7 @@ public final class ClientMemory {
     for (Sized each : staying) {
       if (excess > 0 && mayClose.test(each.session())) {
         excess -= each.bytes();
+        closedBytes = each.bytes();
         each.session().evict();
       }
     }
@@ -65,21 +91,32 @@ public final class ClientMemory {
 
   /// What one client takes.
   final class Part {
-    private long ownSteps;
+    private long ownBytes;
 
     private Part() {}
 
     /// The client takes so many bytes now.
     void takes(long bytes) {
-      long now = bytes / STEP_BYTES;
-      long more = now - ownSteps;
+      long now = bytes < LEAST_BATCH_BYTES ? 0 : bytes & -stepBytes();
+      long more = now - ownBytes;
       if (more == 0) {
         return;
       }
-      ownSteps = now;
-      if (steps.addAndGet(more) * STEP_BYTES > mostBytes && more > 0) {
+      ownBytes = now;
+      if (countedBytes.addAndGet(more) > mostBytes && more > 0 && slackBytes.addAndGet(-more) < 0) {
+        slackBytes.set(mostBytes / SLACK_PART);
         shrink(mostBytes, _ -> true, _ -> true);
       }
+    }
+
+    /// How many bytes of replies may gather in one turn before they are sent and counted.
+    int batchBytes() {
+      return batchBytes;
+    }
+
+    /// The same for messages, and the step in which the client is counted.
+    int stepBytes() {
+      return Math.min(batchBytes, MOST_STEP_BYTES);
     }
 
     /// Whether there is memory for so many bytes, if no other client takes any.
@@ -87,10 +124,11 @@ public final class ClientMemory {
       return bytes <= mostBytes;
     }
 
-    /// Whether all clients take a quarter too much, with those that are being closed: their memory
-    /// is free only when their loops come to it.
-    boolean isOverdrawn() {
-      return steps.get() * STEP_BYTES - mostBytes > mostBytes / 4;
+    /// Whether the client is to be closed before it takes so many bytes. So it is while all take a
+    /// quarter too much, with those that are being closed, whose memory is free only when their
+    /// loops come to it; but not if these are much larger.
+    boolean wouldOverdraw(long bytes) {
+      return countedBytes.get() - mostBytes > mostBytes / 4 && 2 * bytes >= closedBytes;
     }
 
     /// Whether so many bytes are much for one client.

@@ -201,6 +201,11 @@ public final class Outbox implements ReplyGate.Held {
     }
   }
 
+  /// The next batch begins with no more room than this, however large the last one was.
+  void expectAtMost(int bytes) {
+    lastBatchBytes = Math.min(lastBatchBytes, bytes);
+  }
+
   private void hold(Batch batch) {
     heldBytes += batch.bytes.readableBytes();
     if (waiting.size() >= SEPARATE_BATCHES) {

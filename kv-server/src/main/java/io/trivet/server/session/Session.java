@@ -44,9 +44,6 @@ import org.slf4j.LoggerFactory;
 public final class Session implements SessionAccess, Subscriber {
   private static final Logger LOG = LoggerFactory.getLogger(Session.class);
 
-  /// Messages put in one turn beyond this are handed on before its end.
-  private static final int LARGE_BATCH_BYTES = 1 << 16;
-
   /// Unread replies to a client that has not said who it is (CVE-2025-21605).
   private static final int UNAUTHENTICATED_OUTPUT_BYTES = 16 * 1024;
 
@@ -406,7 +403,7 @@ public final class Session implements SessionAccess, Subscriber {
   /// @throws OutOfMemoryError the same, if it is other memory
   public void closeForBuffers(OutOfMemoryError error) {
     BufferShortage.require(error);
-    LOG.warn("client closed, no memory is left for its buffers id={}", id);
+    LOG.warn("client closed, no memory is left for its buffers id={} why={}", id, error.toString());
     abort();
   }
 
@@ -513,9 +510,10 @@ public final class Session implements SessionAccess, Subscriber {
   /// One message may be copied for thousands of clients before the turn ends: so what is large is
   /// sent and counted at once.
   private void put(byte first, byte[] line, long sequence) {
-    if (!isEvicted && outbox.openBytes() + line.length > LARGE_BATCH_BYTES) {
+    int largeBytes = memoryPart.stepBytes();
+    if (!isEvicted && outbox.openBytes() + line.length > largeBytes) {
       handOn();
-      if (!isEvicted && memoryPart.isOverdrawn()) {
+      if (!isEvicted && memoryPart.wouldOverdraw(outputBytes() + line.length)) {
         evict();
       }
     }
@@ -524,7 +522,7 @@ public final class Session implements SessionAccess, Subscriber {
     }
     try {
       ByteBuf out = outbox.open();
-      if (line.length > LARGE_BATCH_BYTES) {
+      if (line.length > largeBytes) {
         out.capacity(out.writerIndex() + line.length); // and not the next power of two
       }
       out.writeByte(first).writeBytes(line, 1, line.length - 1);
@@ -536,13 +534,20 @@ public final class Session implements SessionAccess, Subscriber {
     outbox.need(sequence);
     link.touch();
     checkOutput();
-    if (line.length > LARGE_BATCH_BYTES) {
+    if (line.length > largeBytes) {
       handOn();
     }
   }
 
-  private void handOn() {
+  /// Whether more replies have gathered in this turn than each client may have.
+  public boolean hasLargeBatch() {
+    return outbox.openBytes() >= memoryPart.batchBytes();
+  }
+
+  /// Sends and counts what has gathered, before the turn ends.
+  public void handOn() {
     outbox.seal();
+    outbox.expectAtMost(memoryPart.stepBytes());
     checkMemory();
   }
 

@@ -6,6 +6,8 @@ import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;
 import io.trivet.storage.time.SettableClock;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class ClientMemoryTest {
@@ -37,6 +39,32 @@ final class ClientMemoryTest {
 
       assertThat(idle.isClosed()).isFalse();
       assertThat(next.isClosed()).isFalse();
+    }
+  }
+
+  @Test
+  void manyClientsCountThoughEachTakesLittle() throws Exception {
+    try (NodeFixture node = member()) {
+      List<NodeClient> all = Stream.generate(() -> leavesUnread(node, 20_000)).limit(70).toList();
+
+      assertThat(all).filteredOn(each -> !each.isClosed()).hasSizeBetween(45, 60);
+    }
+  }
+
+  @Test
+  void aSubscriberStaysWhileAFarLargerClientIsBeingClosed() throws Exception {
+    try (NodeFixture busy = member();
+        NodeFixture node = member()) {
+      NodeClient subscriber = node.connect();
+      subscriber.ask("SUBSCRIBE", "c");
+      NodeClient larger = leavesUnread(busy, 900_000);
+      leavesUnread(node, 600_000);
+
+      node.connect().ask("PUBLISH", "c", "x".repeat(70_000));
+      busy.pass(1);
+
+      assertThat(larger.isClosed()).isTrue();
+      assertThat(subscriber.take()).endsWith("x\r\n");
     }
   }
 
