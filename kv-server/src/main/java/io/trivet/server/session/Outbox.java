@@ -168,6 +168,7 @@ public final class Outbox implements ReplyGate.Held {
           first.action.run();
         }
       }
+      tellIfEmpty();
     }
   }
 
@@ -276,8 +277,12 @@ public final class Outbox implements ReplyGate.Held {
       leaving = null;
       sender.send(last);
     }
+    tellIfEmpty();
+  }
+
+  private void tellIfEmpty() {
     Runnable action = whenEmpty;
-    if (action != null && waiting.isEmpty()) {
+    if (action != null && waiting.isEmpty() && (isClosed || actions.isEmpty())) {
       whenEmpty = null;
       action.run();
     }
@@ -319,13 +324,10 @@ public final class Outbox implements ReplyGate.Held {
     return place;
   }
 
-  /// Runs an action once everything put so far has been sent.
+  /// Runs an action once everything put so far has been sent, and none waits for a commit.
   public void whenEmpty(Runnable action) {
-    if (waiting.isEmpty()) {
-      action.run();
-    } else {
-      whenEmpty = action;
-    }
+    whenEmpty = action;
+    tellIfEmpty();
   }
 
   /// Takes nothing more, and drops the first batch that has not passed the gate, with all behind

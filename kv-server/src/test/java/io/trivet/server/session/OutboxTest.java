@@ -71,6 +71,16 @@ final class OutboxTest {
     assertThat(outbox.holdsData()).isFalse();
   }
 
+  /// As the message of a client that wants no replies, and leaves.
+  @Test
+  void theEndWaitsForActions() {
+    outbox.whenCommitted(5, () -> sent.append("message"));
+    outbox.whenEmpty(() -> sent.append(", end"));
+    watermark.advance(5);
+    gate.release();
+    assertThat(sent).hasToString("message, end");
+  }
+
   @Test
   void muchIsSentBeforeTheRestIsThere() {
     Outbox.Place place = outbox.reserve();
