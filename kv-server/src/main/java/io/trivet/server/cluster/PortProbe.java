@@ -1,7 +1,5 @@
 package io.trivet.server.cluster;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.trivet.raft.NodeAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -26,9 +24,11 @@ final class PortProbe {
     }
   }
 
+  /// Says that it has no command, and waits until an event loop closes the connection for that. Any
+  /// command would wait for the end of a CLIENT PAUSE.
   private static boolean hears(Socket socket) {
     try {
-      socket.getOutputStream().write("PING\r\n".getBytes(US_ASCII));
+      socket.shutdownOutput();
       int _ = socket.getInputStream().read();
       return true;
     } catch (SocketTimeoutException e) {

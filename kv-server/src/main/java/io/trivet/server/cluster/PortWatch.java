@@ -52,15 +52,17 @@ public final class PortWatch {
   /// When a shard was last to be handed over.
   private final Map<Integer, Long> handedOverNs = new HashMap<>();
 
-  /// What came of the tries in one tenure.
+  /// What came of the tries of one port in one tenure.
   private static final class Tries {
     final Tenure tenure;
+    final NodeAddress port;
     boolean isUnderWay;
     boolean wasReached;
     int failures;
 
-    Tries(Tenure tenure) {
+    Tries(Tenure tenure, NodeAddress port) {
       this.tenure = tenure;
+      this.port = port;
     }
   }
 
@@ -109,7 +111,10 @@ public final class PortWatch {
 
   private void look(Tenure tenure, NodeAddress port) {
     Tries known = tries.get(tenure.shard());
-    Tries present = known == null || !known.tenure.equals(tenure) ? new Tries(tenure) : known;
+    Tries present =
+        known == null || !known.tenure.equals(tenure) || !known.port.equals(port)
+            ? new Tries(tenure, port)
+            : known;
     tries.put(tenure.shard(), present);
     if (!present.isUnderWay) {
       present.isUnderWay = true;

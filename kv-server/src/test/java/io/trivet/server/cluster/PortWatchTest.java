@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.map.MapNode;
 import io.trivet.storage.time.SettableClock;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -88,6 +89,19 @@ final class PortWatchTest {
   }
 
   @Test
+  void portThatIsAnnouncedAnewWasNeverReached() {
+    ClusterTable table = table(N2);
+    PortWatch watch = watch(N2, table);
+    look(watch, 1);
+    List<MapNode> nodes = new ArrayList<>(Maps.of(3, 3).nodes());
+    nodes.set(0, new MapNode(N1, "", new NodeAddress("127.0.0.1", 8000), nodes.getFirst().peer()));
+    table.adopt(Maps.of(Maps.CLUSTER, 2, nodes, 3));
+    isReachable = false;
+    look(watch, 9);
+    assertThat(watch.unreached()).isEmpty();
+  }
+
+  @Test
   void nobodyTriesHisOwnPortOrThatOfAPrimaryThatDoesNotServe() {
     ClusterTable table = table(N2);
     serve(table, N2, new Tenure(2, 1));
@@ -141,6 +155,24 @@ final class PortWatchTest {
       assertThat(PortProbe.answers(port)).as("taken by nobody").isFalse();
     }
     assertThat(PortProbe.answers(port)).as("refused").isFalse();
+  }
+
+  /// As during CLIENT PAUSE, which a failover would end.
+  @Test
+  void portThatHoldsAllCommandsBackIsReached() throws Exception {
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Thread paused = Thread.ofPlatform().start(() -> answerNothing(server));
+      assertThat(PortProbe.answers(new NodeAddress("127.0.0.1", server.getLocalPort()))).isTrue();
+      paused.join();
+    }
+  }
+
+  private static void answerNothing(ServerSocket server) {
+    try (Socket client = server.accept()) {
+      var _ = client.getInputStream().readAllBytes();
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
   }
 
   private static void answerOnce(ServerSocket server, String answer) {
