@@ -97,11 +97,17 @@ final class ClusterStart implements Callable<Integer> {
     founding.adopt();
     founding.awaitServed(waitSeconds);
     int port = cluster.ports().getFirst().address().port();
+    int count = founding.map().shards().size();
     out.printf(
-        "%d shards on %d nodes serve all slots. Connect with%n"
+        "%d %s on %d nodes %s all slots. Connect with%n"
             + "  redis-cli -p %d       any client, any key%n"
             + "  redis-cli -c -p %d    clients of Redis Cluster, which go to the shards themselves%n",
-        founding.map().shards().size(), cluster.ports().size(), port, port);
+        count,
+        count == 1 ? "shard" : "shards",
+        cluster.ports().size(),
+        count == 1 ? "serves" : "serve",
+        port,
+        port);
     return ExitCode.OK;
   }
 

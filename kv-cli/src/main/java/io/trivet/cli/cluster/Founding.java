@@ -49,8 +49,12 @@ record Founding(List<Founder> founders, ClusterMap map) {
     }
     if (shards != null && shards != begun.shards().size()) {
       throw new IOException(
-          "these nodes are cluster %s already, of %d shards, not %d"
-              .formatted(begun.clusterId(), begun.shards().size(), shards));
+          "these nodes are cluster %s already, of %d shard%s, not %d"
+              .formatted(
+                  begun.clusterId(),
+                  begun.shards().size(),
+                  begun.shards().size() == 1 ? "" : "s",
+                  shards));
     }
     return new Founding(founders, begun);
   }

@@ -3,6 +3,7 @@ package io.trivet.server.node;
 import io.trivet.server.config.AppendFsync;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
+import io.trivet.server.config.GroupSettings;
 import io.trivet.storage.replay.StartReport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +25,11 @@ final class StartLog {
         report.replayMs(),
         config.get(DurabilityOptions.DIR));
     AppendFsync policy = config.get(DurabilityOptions.APPENDFSYNC);
-    LOG.info("durable appendfsync={}: {}", policy.word(), promise(policy));
+    String proviso =
+        GroupSettings.of(config) == null
+            ? ""
+            : " (unless the group has another policy, which a later line tells)";
+    LOG.info("durable appendfsync={}: {}{}", policy.word(), promise(policy), proviso);
   }
 
   private static String promise(AppendFsync policy) {

@@ -275,7 +275,7 @@ public enum ErrorText {
           + " nothing has changed. Look again with FAILOVER FORCE"),
   FORCE_NOT_NEEDED(
       "ERR FAILOVER FORCE: nothing need be lost, this member is primary or becomes it by itself;"
-          + " nothing has changed"),
+          + " nothing has changed. In a cluster it waits while cluster-replica-no-failover is yes"),
   FORCE_PRIMARY_LIVES(
       "ERR FAILOVER FORCE: the primary is heard here, nothing has changed. Use FAILOVER on the"
           + " primary"),
