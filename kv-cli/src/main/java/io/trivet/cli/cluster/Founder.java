@@ -31,7 +31,7 @@ record Founder(
   private static final String UNKNOWN_HOST = "*:";
 
   private static final List<String> ALL_SERVED =
-      List.of("cluster_state:ok", "cluster_slots_fail:0");
+      List.of("cluster_state:ok", "cluster_slots_pfail:0", "cluster_slots_fail:0");
 
   /// Asks a node who it is.
   ///

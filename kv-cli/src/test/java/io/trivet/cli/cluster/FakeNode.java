@@ -62,7 +62,7 @@ final class FakeNode implements AutoCloseable {
       case "MAP" -> map.isEmpty() ? "$-1\r\n" : bulk(map);
       case "INFO" ->
           bulk(
-              "cluster_state:%s\r\ncluster_slots_fail:0\r\n"
+              "cluster_state:%s\r\ncluster_slots_pfail:0\r\ncluster_slots_fail:0\r\n"
                   .formatted(map.isEmpty() ? "fail" : "ok"));
       default -> adopt(words.get(2));
     };

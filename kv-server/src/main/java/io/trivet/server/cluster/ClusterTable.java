@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 /// minute. So a shard whose primary is silent is named at its standby, which holds commands back
 /// until it is appointed. A node that is cut off itself names the last primary known.
 ///
+/// A primary may be silent here only, because the way between the two nodes is broken. Nobody
+/// replaces it then, so clients are sent to it as long as a third node reports that it serves.
+///
 /// A group all of whose members lost their disks begins anew with epoch 1. So a lower epoch counts
 /// once nobody has named the highest for so long.
 ///
@@ -46,7 +49,9 @@ public final class ClusterTable {
   public static final int FRESH_MS = 3_000;
 
   /// Who had the highest epoch of a shard, whether or not it still serves.
-  private record Primary(int epoch, NodeId node, long heardNs) {}
+  ///
+  /// @param isReported whether the last word of it is a third node's, and holds
+  private record Primary(int epoch, NodeId node, long heardNs, boolean isReported) {}
 
   /// What a node said last.
   private record Word(NodeId node, Served served, long heardNs) {}
@@ -136,10 +141,33 @@ public final class ClusterTable {
         || isKnown
         || tenure.epoch() > known.epoch()
         || isOld(known.heardNs(), nowNs)) {
-      primaries.put(tenure.shard(), new Primary(tenure.epoch(), node, nowNs));
+      primaries.put(tenure.shard(), new Primary(tenure.epoch(), node, nowNs, false));
       return !isKnown;
     }
     return false;
+  }
+
+  /// A third node hears that this one serves. Of a primary that was heard here a moment ago that
+  /// says nothing: it may have died since.
+  public void reported(NodeId node, Tenure tenure) {
+    synchronized (this) {
+      long nowNs = clock.monotonicNs();
+      Primary known = primaries.get(tenure.shard());
+      boolean isNewer = known == null || tenure.epoch() > known.epoch();
+      boolean isSame =
+          known != null && tenure.epoch() == known.epoch() && node.equals(known.node());
+      boolean isRenewed = known != null && isSame && known.isReported();
+      boolean isMissed = known != null && isSame && isOld(known.heardNs(), nowNs);
+      if (node.equals(self) || words.containsKey(node) || !(isNewer || isRenewed || isMissed)) {
+        return;
+      }
+      primaries.put(tenure.shard(), new Primary(tenure.epoch(), node, nowNs, true));
+      if (isRenewed) {
+        return;
+      }
+      derive(facts.map());
+    }
+    changed();
   }
 
   private static boolean isOld(long heardNs, long nowNs) {
@@ -168,12 +196,27 @@ public final class ClusterTable {
 
   private void drop(Predicate<Word> isOver) {
     synchronized (this) {
-      if (!words.values().removeIf(isOver)) {
+      boolean isReportOver = dropOldReports(clock.monotonicNs());
+      if (!words.values().removeIf(isOver) && !isReportOver) {
         return;
       }
       derive(facts.map());
     }
     changed();
+  }
+
+  /// Tells whether there were any.
+  @GuardedBy("this")
+  private boolean dropOldReports(long nowNs) {
+    boolean isAny = false;
+    for (Map.Entry<Integer, Primary> entry : primaries.entrySet()) {
+      Primary known = entry.getValue();
+      if (known.isReported() && isOld(known.heardNs(), nowNs)) {
+        entry.setValue(new Primary(known.epoch(), known.node(), known.heardNs(), false));
+        isAny = true;
+      }
+    }
+    return isAny;
   }
 
   /// The cluster as clients of one port see it.
@@ -205,7 +248,10 @@ public final class ClusterTable {
   private ShardFacts facts(ClusterMap map, MapShard shard) {
     Primary newest = primaries.get(shard.number());
     MapNode last = newest == null ? null : map.node(newest.node());
-    MapNode primary = node(map, next(map, shard, last == null ? shard.first() : last.id()));
+    NodeId lastId = last == null ? shard.first() : last.id();
+    boolean isReported =
+        newest != null && last != null && newest.isReported() && !words.containsKey(lastId);
+    MapNode primary = node(map, isReported ? lastId : next(map, shard, lastId));
     List<ShardMember> standbys =
         Stream.of(shard.first(), shard.second())
             .filter(copy -> !copy.equals(primary.id()))
@@ -226,6 +272,7 @@ public final class ClusterTable {
         standbys,
         readable,
         newest != null && last != null && serves(shard.number(), newest),
+        isReported,
         unservedSinceNs(shard.number()));
   }
 

@@ -50,7 +50,7 @@ final class HearingLink extends SimpleChannelInboundHandler<TalkMessage> {
         talk.heard(speaker, state);
         compareMaps(state.mapVersion());
       }
-      case TalkMessage.Beat() when speaker != null -> talk.beaten(speaker);
+      case TalkMessage.Beat beat when speaker != null -> talk.beaten(speaker, beat);
       case TalkMessage.Newest(String text) when speaker != null -> take(text);
       default -> close("it says what is not its turn to say");
     }

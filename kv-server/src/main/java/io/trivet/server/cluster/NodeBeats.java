@@ -38,6 +38,11 @@ final class NodeBeats {
     });
   }
 
+  /// Whether a node beats.
+  boolean isThere(NodeAddress node) {
+    return pulse.of(node) == State.BEATS;
+  }
+
   /// A node has beaten.
   void heard(NodeAddress node) {
     silence.put(node, 0);

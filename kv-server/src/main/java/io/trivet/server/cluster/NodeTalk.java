@@ -1,6 +1,7 @@
 package io.trivet.server.cluster;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.trivet.raft.NodeAddress;
@@ -41,6 +42,9 @@ import org.slf4j.LoggerFactory;
 public final class NodeTalk implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeTalk.class);
   private static final int TELL_MS = 1_000;
+  private static final int BEATS_PER_REPORT = TELL_MS / NodeBeats.BEAT_MS;
+  private static final ByteBuf BEAT =
+      Unpooled.unreleasableBuffer(TalkDecoder.encode(new TalkMessage.Beat(List.of())).asReadOnly());
 
   private final PeerTransport transport;
   private final @Nullable PeerTls tls;
@@ -64,6 +68,7 @@ public final class NodeTalk implements AutoCloseable {
   private @Nullable ClusterMap followed;
   private volatile boolean isClosed;
   private String lastReason = "";
+  private long beatCount;
 
   /// Begins to talk with the nodes of the table's map, as soon as there is one.
   ///
@@ -214,7 +219,8 @@ public final class NodeTalk implements AutoCloseable {
   }
 
   /// A node has beaten.
-  void beaten(NodeId node) {
+  void beaten(NodeId node, TalkMessage.Beat beat) {
+    beat.reports().forEach(report -> table.reported(report.node(), report.tenure()));
     SpeakingLink there = spoken.get(node);
     if (there != null) {
       beats.heard(there.node().peer());
@@ -282,8 +288,21 @@ public final class NodeTalk implements AutoCloseable {
   private void beat() {
     beats.beat();
     if (isWell.getAsBoolean()) {
-      spoken.values().forEach(SpeakingLink::beat);
+      ByteBuf beat = beatCount++ % BEATS_PER_REPORT == 0 ? TalkDecoder.encode(reports()) : BEAT;
+      spoken.values().forEach(link -> link.beat(beat));
+      beat.release();
     }
+  }
+
+  /// Only what was heard at first hand, so that no report outlives its primary.
+  private TalkMessage reports() {
+    return new TalkMessage.Beat(
+        table.facts().shards().stream()
+            .filter(shard -> shard.isServed() && beats.isThere(shard.primary().node().peer()))
+            .map(shard ->
+                new TalkMessage.Report(
+                    shard.primary().node().id(), new Tenure(shard.number(), shard.epoch())))
+            .toList());
   }
 
   /// Says what this node serves, to itself as well.

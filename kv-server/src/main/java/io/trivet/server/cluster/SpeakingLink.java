@@ -1,7 +1,6 @@
 package io.trivet.server.cluster;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -23,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 final class SpeakingLink {
   private static final int CONNECT_MS = 1_000;
   private static final long SILENT_NS = TimeUnit.SECONDS.toNanos(5);
-  private static final ByteBuf BEAT =
-      Unpooled.unreleasableBuffer(TalkDecoder.encode(new TalkMessage.Beat()).asReadOnly());
 
   private final NodeTalk talk;
   private final MapNode node;
@@ -69,10 +66,12 @@ final class SpeakingLink {
   }
 
   /// Says that this node is there, if there is a connection.
-  void beat() {
+  ///
+  /// @param bytes stay the caller's
+  void beat(ByteBuf bytes) {
     Channel channel = link.channel();
     if (channel != null) {
-      TalkDecoder.send(channel, BEAT.duplicate());
+      TalkDecoder.send(channel, bytes.retainedDuplicate());
     }
   }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|---|
 /// | `hello FORMAT CLUSTER NODE` | who connected | first, once |
 /// | `state VERSION SHARD:EPOCH... SHARD... !SHARD:EPOCH... @HOST:PORT` | the same | at once, at each change, and each second |
-/// | `beat` | the same | every 100 ms |
+/// | `beat NODE=SHARD:EPOCH...` | the same | every 100 ms; each second with the tenures that others tell it |
 /// | `want` | the other one | after `state`, if its map is older than that VERSION |
 /// | `map`, a line end, the text of the map | who connected | after `want` |
 /// | the same | the other one | after `state`, if its map is newer than that VERSION |
@@ -51,7 +51,16 @@ sealed interface TalkMessage {
   }
 
   /// The sender is there.
-  record Beat() implements TalkMessage {}
+  ///
+  /// @param reports for nodes that do not hear those primaries themselves
+  record Beat(List<Report> reports) implements TalkMessage {
+    public Beat {
+      reports = List.copyOf(reports);
+    }
+  }
+
+  /// The sender hears from a third node that it serves.
+  record Report(NodeId node, Tenure tenure) {}
 
   /// The state has come, and the map that it names is wanted.
   record Want() implements TalkMessage {}
@@ -79,7 +88,10 @@ sealed interface TalkMessage {
               .flatMap(words -> words)
               .map(" "::concat)
               .collect(Collectors.joining("", "state " + mapVersion, ""));
-      case Beat() -> "beat";
+      case Beat(List<Report> reports) ->
+          reports.stream()
+              .map(report -> " " + report.node() + "=" + word(report.tenure()))
+              .collect(Collectors.joining("", "beat", ""));
       case Want() -> "want";
       case Seek(NodeId node) -> "seek " + FORMAT + " " + node.text();
       case Withheld(String reason) -> "withheld " + reason;
@@ -104,7 +116,7 @@ sealed interface TalkMessage {
         require(words.size() >= 2, text);
         yield state(Long.parseLong(words.get(1)), words.subList(2, words.size()));
       }
-      case "beat" -> new Beat();
+      case "beat" -> new Beat(words.stream().skip(1).map(TalkMessage::report).toList());
       case "want" -> new Want();
       case "seek" -> {
         require(words.size() == 3 && words.get(1).equals(Integer.toString(FORMAT)), text);
@@ -133,6 +145,12 @@ sealed interface TalkMessage {
       }
     }
     return new State(mapVersion, new Served(tenures, copies), unreached, moved);
+  }
+
+  private static Report report(String word) {
+    int sign = word.indexOf('=');
+    require(sign > 0, word);
+    return new Report(new NodeId(word.substring(0, sign)), tenure(word.substring(sign + 1)));
   }
 
   private static String word(Tenure tenure) {

@@ -159,7 +159,7 @@ final class ClusterRules {
   private CommandError elsewhere(ShardFacts shard, int slot, ClusterFacts facts) {
     boolean isHere =
         shard.number() == cluster.shard() && shard.primary().isOn(cluster.self()); // not any more
-    return shard.isServed() && !isHere
+    return shard.takesClients() && !isHere
         ? new CommandError(ErrorText.MOVED, slot, shard.address().place())
         : down(shard, facts);
   }

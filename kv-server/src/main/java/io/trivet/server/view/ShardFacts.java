@@ -15,6 +15,7 @@ import java.util.List;
 /// @param readable those of them that say they can be read
 /// @param isServed whether the primary says that it serves, and said so lately; if not, it may be
 ///   about to
+/// @param isReported whether the primary is silent here, and a third node hears that it serves
 /// @param unservedSinceNs when it was last known to be served, on the node's monotonic clock; not
 ///   before the node knew of it and took clients. Of no meaning while it is served
 public record ShardFacts(
@@ -25,6 +26,7 @@ public record ShardFacts(
     List<ShardMember> standbys,
     List<ShardMember> readable,
     boolean isServed,
+    boolean isReported,
     long unservedSinceNs) {
 
   public ShardFacts {
@@ -35,6 +37,11 @@ public record ShardFacts(
   /// The number of the shard.
   public int number() {
     return shard.number();
+  }
+
+  /// Whether a client that goes to the primary itself is served there.
+  public boolean takesClients() {
+    return isServed || isReported;
   }
 
   /// When it was last known to be served. From there counts how long commands wait for its next

@@ -38,6 +38,31 @@ final class ClusterTableTest {
     assertThat(shard(1).primary().isOn(N2)).isTrue();
   }
 
+  @Test
+  void reportCountsOfAPrimaryThatIsLongSilentAndWhileItIsRenewed() {
+    table.adopt(Maps.of(3, 3));
+    Tenure tenure = new Tenure(3, 6);
+    hear(N3, tenure);
+    table.lost(N3);
+    table.reported(N3, tenure);
+    assertThat(shard(3).takesClients()).as("it may have died just now").isFalse();
+    clock.advanceMs(ClusterTable.FRESH_MS + 1);
+    table.reported(N3, new Tenure(3, 5));
+    assertThat(shard(3).takesClients()).as("of an older epoch").isFalse();
+    for (int i = 0; i < 2; i++) {
+      table.reported(N3, tenure);
+      clock.advanceMs(ClusterTable.FRESH_MS);
+      table.look();
+      assertThat(shard(3).takesClients()).isTrue();
+    }
+    clock.advanceMs(1);
+    table.look();
+    assertThat(shard(3).takesClients()).as("not renewed").isFalse();
+    table.reported(N3, tenure);
+    hear(N3);
+    assertThat(shard(3).takesClients()).as("its own word goes first").isFalse();
+  }
+
   /// As after the loss of all its members' disks; the nodes that have no part in it stayed up.
   @Test
   void findsAShardWhoseGroupBeganAnew() {

@@ -180,6 +180,21 @@ final class NodeTalkTest {
   }
 
   @Test
+  void nodeLearnsFromAThirdOneOfAPrimaryThatItDoesNotHear() throws IOException {
+    TalkingNode first = start(1);
+    TalkingNode second = start(2);
+    second.table.adopt(map(1, 3));
+    start(3).table.adopt(map(1, 3));
+    MapNode missed = second.place;
+    places.set(1, new MapNode(missed.id(), "", missed.client(), places.get(3).peer()));
+    first.table.adopt(map(1, 3)); // it looks for the second where nobody listens
+    first.serve(1, 4);
+    Await.until("reported", () -> second.shard(1).isReported());
+    assertThat(second.shard(1).primary().isOn(first.place.id())).isTrue();
+    assertThat(second.shard(1).isServed()).isFalse();
+  }
+
+  @Test
   void nodesKnowWhichOthersBeat() throws IOException {
     TalkingNode first = start(1);
     TalkingNode second = start(2);

@@ -27,6 +27,8 @@ final class TalkDecoderTest {
               new Served(List.of(new Tenure(1, 4), new Tenure(12, 5)), List.of(2, 9)),
               List.of(new Tenure(3, 8)),
               new NodeAddress("::1", 7000)),
+          new TalkMessage.Beat(List.of()),
+          new TalkMessage.Beat(List.of(new TalkMessage.Report(new NodeId("n2"), new Tenure(3, 8)))),
           new TalkMessage.Want(),
           new TalkMessage.Newest("trivet-map 1\nzone å\n"));
 
@@ -38,6 +40,8 @@ final class TalkDecoderTest {
             "hello 1 c0ffee n1",
             "state 7",
             "state 7 1:4 12:5 2 9 !3:8 @[::1]:7000",
+            "beat",
+            "beat n2=3:8",
             "want",
             "map\ntrivet-map 1\nzone å\n");
     ByteBuf first = TalkDecoder.first(new TalkMessage.Want());

@@ -49,7 +49,8 @@ final class SimClusterWatch {
     check(Integer.parseInt(words[1]) == slot, "slot %d is not that of '%s'", slot, why);
     check(cluster.isCopy(port, slot), "nobody has slot %d there: %s", slot, why);
     ShardFacts shard = Objects.requireNonNull(node.facts().ofSlot(slot));
-    check(shard.isServed(), "%s sends a client where nobody says that he serves: %s", node, why);
+    check(
+        shard.takesClients(), "%s sends a client where nobody says that he serves: %s", node, why);
     return port;
   }
 
@@ -82,7 +83,7 @@ final class SimClusterWatch {
         before == null ? 0 : before.epoch());
     SimCopy primary = announced.get(new Tenure(now.number(), Math.max(1, now.epoch())));
     check(
-        !now.isServed() || (primary != null && now.primary().isOn(primary.id)),
+        !now.takesClients() || (primary != null && now.primary().isOn(primary.id)),
         "%s names a primary of shard %d that never said it serves",
         node,
         now.number());

@@ -72,7 +72,7 @@ final class KeyWalkTest {
     for (List<SlotRange> slots : ranges) {
       MapShard shard = new MapShard(shards.size() + 1, slots, NODE, NODE, NODE);
       ShardMember member = new ShardMember("", node, address);
-      shards.add(new ShardFacts(shard, "", 1, member, List.of(), List.of(), true, 0));
+      shards.add(new ShardFacts(shard, "", 1, member, List.of(), List.of(), true, false, 0));
     }
     return new ClusterFacts(null, shards, Set.of());
   }

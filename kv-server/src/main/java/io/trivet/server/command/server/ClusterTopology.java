@@ -146,13 +146,14 @@ final class ClusterTopology {
   private String info() {
     int assigned = slotCount(facts.shards());
     int served = slotCount(facts.shards().stream().filter(ShardFacts::isServed).toList());
+    int reported = slotCount(facts.shards().stream().filter(ShardFacts::isReported).toList());
     StringBuilder text = new StringBuilder();
-    boolean isOk = served > 0 && facts.isMajorityHeard();
+    boolean isOk = served + reported > 0 && facts.isMajorityHeard();
     line(text, "cluster_state", isOk ? "ok" : "fail");
     line(text, "cluster_slots_assigned", assigned);
     line(text, "cluster_slots_ok", served);
-    line(text, "cluster_slots_pfail", 0);
-    line(text, "cluster_slots_fail", assigned - served);
+    line(text, "cluster_slots_pfail", reported);
+    line(text, "cluster_slots_fail", assigned - served - reported);
     line(text, "cluster_known_nodes", places.size());
     line(text, "cluster_size", facts.shards().size());
     line(
@@ -203,7 +204,10 @@ final class ClusterTopology {
   }
 
   private boolean isHeard(ShardMember member) {
-    return member.isOn(cluster.self()) || facts.isHeard(member.node().id());
+    return member.isOn(cluster.self())
+        || facts.isHeard(member.node().id())
+        || facts.shards().stream()
+            .anyMatch(shard -> shard.isReported() && shard.primary().equals(member));
   }
 
   private String line(Place place, Place myself) {
@@ -292,7 +296,7 @@ final class ClusterTopology {
     }
     ShardFacts shard = place.shard();
     boolean isOnline =
-        place.isPrimary() ? shard.isServed() : shard.readable().contains(place.member());
+        place.isPrimary() ? shard.takesClients() : shard.readable().contains(place.member());
     return isOnline ? "online" : "loading";
   }
 

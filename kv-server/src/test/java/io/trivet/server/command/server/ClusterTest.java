@@ -92,6 +92,17 @@ final class ClusterTest {
   }
 
   @Test
+  void clientsAreSentToAPrimaryThatOnlyOthersHear() {
+    port.table().lost(new NodeId("n3"));
+    port.table().reported(new NodeId("n3"), new Tenure(3, 7));
+    assertThat(client.ask("GET", "foo")).isEqualTo("-MOVED 12182 127.0.0.1:7203\r\n");
+    assertThat(text(client, "CLUSTER", "NODES"))
+        .contains(":7203@17002 master - 0 0 7 connected 10923-16383\n");
+    assertThat(text(client, "CLUSTER", "INFO").lines())
+        .contains("cluster_slots_pfail:5461", "cluster_slots_fail:0");
+  }
+
+  @Test
   void slotsNameNobodyWhoIsSilent() {
     port.table().lost(new NodeId("n3"));
     assertThat(client.ask("CLUSTER", "SLOTS"))
