@@ -56,16 +56,32 @@ record ShardView(MapShard shard, GroupSurvey group) {
         : group.members().stream().filter(each -> !each.equals(primary)).findFirst().orElse(null);
   }
 
-  /// What to do if no copy serves though all are there, as after a power cut of all machines; empty
-  /// if that is not so.
+  /// What to do if no copy serves because of `min-in-sync`, or though all are there, as after a
+  /// power cut of all machines; empty if that is not so.
   String wayOut() {
-    if (group.primary() != null || !group.members().stream().allMatch(MemberView::answers)) {
+    if (group.primary() != null) {
+      return "";
+    }
+    for (MemberView copy : group.members()) {
+      if (waitsForSecondCopy(copy)) {
+        ServerAddress client = copy.member().client();
+        return "shard %d: %s waits for a second copy in sync. To go on with one: redis-cli -h %s -p %d config set min-in-sync 1"
+            .formatted(shard.number(), copy.member().id(), client.host(), client.port());
+      }
+    }
+    if (!group.members().stream().allMatch(MemberView::answers)) {
       return "";
     }
     MemberView longest =
         group.members().stream().max(Comparator.comparingLong(ShardView::logEnd)).orElseThrow();
     return "shard %d: no copy serves. If that stays so, as after a power cut of all machines, see what would be lost: kv group failover %s --force --to %s"
         .formatted(shard.number(), longest.member().client(), longest.member().id());
+  }
+
+  private static boolean waitsForSecondCopy(MemberView copy) {
+    return copy.field("member_role").equals("primary")
+        && copy.field("min_in_sync").equals("2")
+        && copy.inSync().size() == 1;
   }
 
   private static long logEnd(MemberView copy) {

@@ -78,6 +78,21 @@ final class ClusterSurveyTest {
     assertThat(shard(0, "n1", "n1").wayOut()).isEmpty();
   }
 
+  @Test
+  void primaryThatWaitsForASecondCopyNeedsNoForce() {
+    MapShard shard = MAP.shards().getFirst();
+    List<GroupMember> copies = ShardView.copies(MAP, shard, _ -> Login.NONE);
+    Map<String, String> alone =
+        Map.of("member_role", "primary", "in_sync", "n2", "min_in_sync", "2");
+    MemberView waiting = new MemberView(copies.getLast(), alone, "");
+    for (String problem : List.of("does not answer", "")) {
+      MemberView other = new MemberView(copies.getFirst(), Map.of(), problem);
+      assertThat(new ShardView(shard, new GroupSurvey(List.of(other, waiting))).wayOut())
+          .startsWith("shard 1: n2 waits for a second copy")
+          .endsWith("redis-cli -h 127.0.0.1 -p 7101 config set min-in-sync 1");
+    }
+  }
+
   private static NodeInfo up(int process) {
     return new NodeInfo(Map.of("process_id", Integer.toString(process)), "");
   }
