@@ -91,9 +91,7 @@ public enum ErrorText {
   UNKNOWN_NODE("ERR Unknown node %s"),
   NOT_A_MASTER("ERR The specified node is not a master"),
   NO_MAP("ERR the node is in no cluster yet: make one with kv cluster create"),
-  MAP_DECIDES(
-      "ERR %s is not served: nodes, shards and slots are those of the cluster's map, which kv"
-          + " cluster changes"),
+  MAP_DECIDES("ERR %s is not served: nodes, shards and slots stay as kv cluster create made them"),
   MAP_REFUSED("ERR the map is not taken: %s"),
   FAILOVER_TO_MASTER("ERR You should send CLUSTER FAILOVER to a replica"),
   FAILOVER_BY_ITSELF(

@@ -183,7 +183,7 @@ final class Cluster {
           argument.equals("...") ? repeated("more", bytes("more")).optional() : bytes(argument));
     }
     return subcommand(name, since)
-        .summary("Not served: `kv cluster` changes the map of the cluster.")
+        .summary("Not served: `kv cluster create` makes the map of the cluster.")
         .arguments(syntax.toArray(new Argument[0]));
   }
 

@@ -268,7 +268,7 @@ final class ClusterTest {
             "MEET 127.0.0.1 7000")) {
       assertThat(client.ask(("CLUSTER " + words).split(" ")))
           .startsWith("-ERR CLUSTER " + words.replaceAll(" .*", "") + " is not served: ")
-          .contains("kv cluster");
+          .contains("kv cluster create");
     }
   }
 
