@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /// `kv group start`: makes a group's files if there are none, starts the members that do not run,
-/// and waits until a primary serves.
+/// and waits until these answer and a primary serves.
 @Command(
     name = "start",
     mixinStandardHelpOptions = true,
@@ -68,23 +68,35 @@ final class GroupStart implements Callable<Integer> {
     GroupSurvey view =
         Polling.await(
             () -> GroupSurvey.of(group.members()),
-            now -> now.primary() != null || hasEnded(started),
+            now -> (now.primary() != null && allAnswer(started, now)) || ended(started) != null,
             TimeUnit.SECONDS.toMillis(waitSeconds));
     MemberView primary = view.primary();
     if (primary == null) {
       throw new IOException(missing(group, view));
     }
     out.println(primary.member().id() + " is primary of epoch " + primary.field("epoch"));
+    LocalNode ended = ended(started);
+    if (ended != null) {
+      out.flush();
+      throw new IOException(ended.id() + " " + ended.lastWords());
+    }
     return ExitCode.OK;
   }
 
-  private static boolean hasEnded(List<LocalNode> started) throws IOException {
+  private static boolean allAnswer(List<LocalNode> started, GroupSurvey view) {
+    List<String> ids = started.stream().map(LocalNode::id).toList();
+    return view.members().stream()
+        .filter(each -> ids.contains(each.member().id()))
+        .allMatch(MemberView::answers);
+  }
+
+  private static @Nullable LocalNode ended(List<LocalNode> started) throws IOException {
     for (LocalNode node : started) {
       if (node.process() == null) {
-        return true;
+        return node;
       }
     }
-    return false;
+    return null;
   }
 
   /// Why no primary serves, as far as can be told.
