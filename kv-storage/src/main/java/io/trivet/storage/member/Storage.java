@@ -597,16 +597,24 @@ public final class Storage implements AutoCloseable {
         recovery.store().figures());
   }
 
-  /// Makes a last checkpoint, if it takes no longer than `timeoutMs`, and closes. Without it the
-  /// next start replays more log; nothing is lost.
+  /// Makes a last checkpoint, if all is committed and it takes no longer than `timeoutMs`, and
+  /// closes. Without it the next start replays more log; nothing is lost.
   public void close(long timeoutMs) throws IOException {
     try {
-      if (checkpointer != null && log().failure() == null) {
+      if (checkpointer != null && log().failure() == null && commitsAll()) {
         checkpointNow(timeoutMs);
       }
     } finally {
       close();
     }
+  }
+
+  /// Syncs the log, which commits all on a single node. A member that has left its group hears of
+  /// no further commit, and a checkpoint would wait for it in vain (I9).
+  private boolean commitsAll() throws IOException {
+    long end = log().appendedSequence();
+    log().sync();
+    return committedSequence.getAsLong() >= end;
   }
 
   /// Closes without a checkpoint. Transactions must be closed before; a second call does nothing.

@@ -13,6 +13,7 @@ import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +66,25 @@ class StorageTest {
           node.stop();
         }
       }
+    }
+    try (TestNode node = start()) {
+      check(node, model);
+    }
+  }
+
+  /// As that of a standby whose primary is being written to.
+  @Test
+  void aStopDoesNotWaitForACommitThatCannotCome() throws IOException {
+    KeyspaceModel model = new KeyspaceModel(3);
+    Workload workload = new Workload(new SplittableRandom(1), 50, 40);
+    AtomicLong committed = new AtomicLong();
+    try (TestNode node = TestNode.primary(directory.resolve("data"), OPTIONS, committed::get)) {
+      node.storage().keyspace().limits(Workload.SMALL);
+      run(node, workload, model, 50);
+      long half = node.storage().log().appendedSequence();
+      run(node, workload, model, 50);
+      committed.set(half);
+      node.storage().close(2_000);
     }
     try (TestNode node = start()) {
       check(node, model);

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A running storage on the real file system and the real RocksDB, whose writes are committed when
@@ -61,6 +62,17 @@ final class TestNode implements AutoCloseable {
         Storage.open(directory, options, clock, new SplittableRandom(1), new StorageListener() {});
     long committed = storage.startReport().redoSequence();
     storage.start(() -> committed, () -> false, Thread.ofPlatform().daemon().factory());
+    return new TestNode(storage, clock);
+  }
+
+  /// One that writes, and is told what is committed.
+  static TestNode primary(Path directory, StorageOptions options, LongSupplier committed)
+      throws IOException {
+    Clock clock = new SystemClock();
+    Storage storage =
+        Storage.open(directory, options, clock, new SplittableRandom(1), new StorageListener() {});
+    storage.beginEpoch(storage.nextEpoch());
+    storage.start(committed, () -> true, Thread.ofPlatform().daemon().factory());
     return new TestNode(storage, clock);
   }
 
