@@ -72,6 +72,7 @@ final class LogRecovery implements LogTail.Lineage {
 
   RecoveredLog run() throws IOException {
     files.deleteUnfinished();
+    LocalDigits.rename(disk, files);
     beginning = files.readBeginning();
     segments = findSegments();
     LogFiles.Truncation decided = cutSegments();

@@ -168,12 +168,7 @@ final class LogTail {
   }
 
   private String unusedLostName(long sequence) throws IOException {
-    List<String> used = disk.list();
-    int attempt = 0;
-    while (used.contains(SegmentName.lost(sequence, attempt))) {
-      attempt++;
-    }
-    return SegmentName.lost(sequence, attempt);
+    return SegmentName.unusedLost(sequence, disk.list());
   }
 
   private void rewrite(long first, long from, long to) throws IOException {

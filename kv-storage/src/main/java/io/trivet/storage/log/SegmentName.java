@@ -1,5 +1,6 @@
 package io.trivet.storage.log;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -22,6 +23,15 @@ final class SegmentName {
   static String lost(long sequence, int attempt) {
     String number = attempt == 0 ? "" : "-" + attempt;
     return String.format(Locale.ROOT, "lost-%020d", sequence) + number + SUFFIX;
+  }
+
+  /// The first such name that is not among those in use.
+  static String unusedLost(long sequence, List<String> used) {
+    int attempt = 0;
+    while (used.contains(lost(sequence, attempt))) {
+      attempt++;
+    }
+    return lost(sequence, attempt);
   }
 
   /// The file that keeps frames of a lineage that the group has left, cut off by a truncation;
