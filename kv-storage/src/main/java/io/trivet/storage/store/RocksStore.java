@@ -1,6 +1,8 @@
 package io.trivet.storage.store;
 
 import io.trivet.storage.disk.SystemError;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +24,9 @@ import org.rocksdb.WriteOptions;
 /// Threads: as the port says. [#close] comes last, after every reader is done.
 final class RocksStore implements CheckpointStore {
 
+  private static final Charset FILE_NAMES =
+      Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"), StandardCharsets.UTF_8);
+
   private final Path directory;
   private final RocksSettings settings;
   private final RocksDB database;
@@ -39,6 +44,7 @@ final class RocksStore implements CheckpointStore {
   /// Opens a store, or makes an empty one, which must not be there yet.
   static RocksStore open(Path directory, RocksOptions options, boolean isNew)
       throws StoreException {
+    requireSpellable(directory.toString(), FILE_NAMES);
     RocksDB.loadLibrary();
     RocksSettings settings = new RocksSettings(options, isNew);
     RocksDB database = null;
@@ -50,6 +56,21 @@ final class RocksStore implements CheckpointStore {
     } finally {
       if (database == null) {
         settings.close();
+      }
+    }
+  }
+
+  /// Refuses a path that would be another one for RocksDB. That gets it in the modified UTF-8 of
+  /// JNI, whatever the encoding of file names is, and so with other bytes for an emoji.
+  static void requireSpellable(String path, Charset fileNames) throws StoreException {
+    int most = fileNames.equals(StandardCharsets.UTF_8) ? 0xFFFF : 0x7F;
+    for (int character : path.codePoints().toArray()) {
+      if (character > most) {
+        throw new StoreException(
+            "checkpoint in %s: RocksDB cannot use a path with the character U+%04X."
+                    .formatted(path, character)
+                + " Rename the folder, or set dir to a symbolic link to it",
+            null);
       }
     }
   }
