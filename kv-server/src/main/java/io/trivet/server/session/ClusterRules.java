@@ -141,6 +141,9 @@ final class ClusterRules {
 
   /// Commands on no key, or on all that the member has.
   private @Nullable CommandError withoutKeys(boolean writes) {
+    if (cluster.shard() == ClusterAccess.NO_SHARD) {
+      return new CommandError(ErrorText.CLUSTER_DOWN); // the node waits for its map or its members
+    }
     return switch (session.server().group().serving()) {
       case ServingState.Serving _ -> null;
       case ServingState.TooFewCopies _ -> writes ? new CommandError(ErrorText.NO_REPLICAS) : null;

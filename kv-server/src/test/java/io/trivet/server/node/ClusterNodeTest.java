@@ -90,6 +90,15 @@ final class ClusterNodeTest {
     }
   }
 
+  @Test
+  void aNodeThatAwaitsItsMembersRefusesCommandsOnAllKeys() throws Exception {
+    try (RunningServer first = start(1)) {
+      for (String command : List.of("DBSIZE", "KEYS *", "SCAN 0", "FLUSHALL")) {
+        assertThat(answer(first, command.split(" "))).contains("CLUSTERDOWN The cluster is down");
+      }
+    }
+  }
+
   /// Empty while the node's port goes over to its member.
   private static String answer(RunningServer node, String... words) {
     try (RedisTalk client = node.talk()) {
