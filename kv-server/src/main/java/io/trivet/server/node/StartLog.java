@@ -4,6 +4,7 @@ import io.trivet.server.config.AppendFsync;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupSettings;
+import io.trivet.storage.log.RecoveryReport;
 import io.trivet.storage.replay.StartReport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +25,15 @@ final class StartLog {
         report.storeMs(),
         report.replayMs(),
         config.get(DurabilityOptions.DIR));
+    RecoveryReport log = report.log();
+    if (log.isDamaged() || !log.lostFiles().isEmpty()) {
+      LOG.warn(
+          "the log was cut forced={} sequence={} cutBytes={} keptIn={}",
+          log.isDamaged(),
+          log.endSequence(),
+          log.cutBytes(),
+          log.lostFiles());
+    }
     AppendFsync policy = config.get(DurabilityOptions.APPENDFSYNC);
     String proviso =
         GroupSettings.of(config) == null
