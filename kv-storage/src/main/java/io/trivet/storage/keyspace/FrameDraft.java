@@ -85,7 +85,7 @@ final class FrameDraft implements AutoCloseable {
   }
 
   long appendedSequence() {
-    return appender().appendedSequence();
+    return appender == null ? 0 : appender.appendedSequence();
   }
 
   @Override

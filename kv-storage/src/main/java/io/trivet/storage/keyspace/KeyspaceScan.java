@@ -22,7 +22,11 @@ import org.jspecify.annotations.Nullable;
 /// copy of the data that orders the keys of a slot by another seed begins that slot anew: so a key
 /// that exists during the whole walk is shown at least once, across failover too.
 ///
-/// Threads: any that may read the disk, with its own transaction, which may hold all slots already.
+/// What a slot has, even that it has nothing, is read under its lock: in the middle of a
+/// transaction a key may be missing that is there before and after (I15). The answer depends on all
+/// that was appended by then, since that may be why a key is not seen (I21).
+///
+/// Threads: any that may read the disk, with its own transaction, which holds all slots or none.
 public final class KeyspaceScan {
 
   private static final long ORDER_END = 1L << 32;
@@ -48,15 +52,41 @@ public final class KeyspaceScan {
     this.coldKeys = coldKeys;
   }
 
-  /// Number of keys, with those that the transaction made and without those that it removed.
+  /// Number of keys, with those that the transaction made and without those that it removed. The
+  /// transaction holds all slots from now on.
   public long size() {
+    if (!txn.holdsAll()) {
+      txn.lockAll();
+    }
+    txn.observeAll();
     return txn.keyspace().size(txn.database());
   }
 
-  /// Number of keys in a slot; read without its lock, so about a moment ago.
+  /// Number of keys in a slot.
   public long size(int slot) {
-    SlotTable table = keyspace.tableIfAny(slot, keyspace.databases().space(txn.database()));
-    return table == null ? 0 : table.liveKeys();
+    if (keyspace.tables(slot).length == 0) {
+      return 0;
+    }
+    enter(slot);
+    try {
+      SlotTable table = keyspace.tableIfAny(slot, keyspace.databases().space(txn.database()));
+      return table == null ? 0 : table.liveKeys();
+    } finally {
+      leave(slot);
+    }
+  }
+
+  private void enter(int slot) {
+    if (!txn.holds(slot)) {
+      keyspace.locks().lock(slot);
+    }
+    txn.observeAll();
+  }
+
+  private void leave(int slot) {
+    if (!txn.holds(slot)) {
+      keyspace.locks().unlock(slot);
+    }
   }
 
   /// A living key of the slot that is walked.
@@ -184,10 +214,7 @@ public final class KeyspaceScan {
       if (keyspace.tables(slot).length == 0) {
         return toOrder;
       }
-      boolean lockHere = !txn.holds(slot);
-      if (lockHere) {
-        keyspace.locks().lock(slot);
-      }
+      enter(slot);
       long next;
       try {
         Space current = keyspace.databases().space(txn.database());
@@ -195,9 +222,7 @@ public final class KeyspaceScan {
         SlotTable table = keyspace.tableIfAny(slot, current);
         next = table == null ? ORDER_END : visitMemory(table);
       } finally {
-        if (lockHere) {
-          keyspace.locks().unlock(slot);
-        }
+        leave(slot);
       }
       long end = rounded(Math.min(toOrder, complete ? next : shorten(visitStore(next))));
       for (Found each : found) {
@@ -255,7 +280,6 @@ public final class KeyspaceScan {
       }
       long expiresAtMs = RecordDescriptor.expiresAtMs(record);
       if (!RecordDescriptor.isTombstone(record) && isAlive(expiresAtMs)) {
-        txn.observe(RecordDescriptor.version(record));
         found.add(new Found(order, bytes, RecordDescriptor.kind(record), expiresAtMs));
       }
     }

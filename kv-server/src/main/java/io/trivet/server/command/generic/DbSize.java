@@ -23,13 +23,12 @@ public final class DbSize {
           .hints("request_policy:all_shards", "response_policy:agg_sum")
           .flags(READONLY, FAST)
           .categories(AclCategory.KEYSPACE)
-          .handler(DbSize::execute);
+          .wholeKeyspaceHandler(DbSize::execute);
 
   private DbSize() {}
 
   /// Keys count until their deletion, also if their expiry has passed.
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    txn.observeAll();
     return Reply.integer(txn.scan().size());
   }
 }

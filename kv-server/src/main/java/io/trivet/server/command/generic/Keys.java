@@ -39,7 +39,6 @@ public final class Keys {
     GlobPattern wanted = GlobPattern.of(call.get(PATTERN));
     List<Bytes> found = new ArrayList<>();
     ReplySize size = new ReplySize();
-    txn.observeAll();
     txn.scan()
         .scan(
             0,

@@ -25,7 +25,6 @@ public final class RandomKey {
   private RandomKey() {}
 
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    txn.observeAll();
     return Reply.bulkOrAbsent(txn.scan().randomKey(txn.random()));
   }
 }

@@ -52,7 +52,6 @@ public final class Scan {
     String typeName = type == null ? null : type.toString();
     List<Bytes> found = new ArrayList<>();
     ReplySize size = new ReplySize();
-    txn.observeAll();
     long next =
         txn.scan()
             .scan(

@@ -51,7 +51,6 @@ final class SlotKeys {
   }
 
   private static Reply count(Call call, KeyspaceTxn txn) {
-    txn.observeAll();
     return Reply.integer(txn.scan().size(slot(call.get(SLOT), ErrorText.INVALID_SLOT)));
   }
 
@@ -60,7 +59,6 @@ final class SlotKeys {
     int slot = slot(most < 0 ? most : call.get(SLOT), ErrorText.INVALID_SLOT_OR_COUNT);
     List<Bytes> found = new ArrayList<>();
     ReplySize size = new ReplySize();
-    txn.observeAll();
     txn.scan()
         .scanSlot(
             slot,
