@@ -3,6 +3,7 @@ package io.trivet.server.session;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.CompositeByteBuf;
+import io.netty.buffer.Unpooled;
 import io.trivet.server.commit.ReplyGate;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -177,17 +178,21 @@ public final class Outbox implements ReplyGate.Held {
     return neededByOpen > 0 || !actions.isEmpty() || atGate != null;
   }
 
-  /// Closes the batch: sends it if it may leave, else leaves it to the gate.
+  /// Closes the batch: sends it if it may leave, else leaves it to the gate. One without bytes, of
+  /// replies that were not wanted, holds back what follows like any other.
   public void seal() {
     ByteBuf buffer = open;
     if (buffer == null) {
-      return;
+      if (neededByOpen == 0) {
+        return;
+      }
+      buffer = Unpooled.EMPTY_BUFFER;
     }
     open = null;
     long needed = neededByOpen;
     neededByOpen = 0;
     highestSealed = Math.max(highestSealed, needed);
-    if (isClosed || !buffer.isReadable()) {
+    if (isClosed || (!buffer.isReadable() && needed == 0)) {
       buffer.release();
       return;
     }

@@ -385,8 +385,8 @@ public final class Session implements SessionAccess, Subscriber {
       } catch (OutOfMemoryError e) {
         closeForBuffers(e);
       }
-      outbox.need(sequence);
     }
+    outbox.need(sequence); // of an unwanted reply too: later ones and WAIT say that it is done
     traits.replyMode(mode.afterReply());
     isErrorAnswered = reply instanceof Reply.Failure;
     if (reply instanceof Reply.Failure(String text)) {

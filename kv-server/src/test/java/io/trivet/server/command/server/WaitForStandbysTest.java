@@ -40,6 +40,16 @@ final class WaitForStandbysTest {
   }
 
   @Test
+  void waitsForAWriteWhoseReplyWasNotWanted() {
+    node.group().acknowledge("n2", end(), false);
+    client.send("CLIENT", "REPLY", "SKIP");
+    client.send("SET", "k", "unanswered");
+    assertThat(client.ask("WAIT", "1", "0")).isEmpty();
+    node.group().acknowledge("n2", end(), false);
+    assertThat(client.take()).isEqualTo(":1\r\n");
+  }
+
+  @Test
   void answersHowManyThereAreWhenTheTimeIsUp() {
     node.group().acknowledge("n2", end(), false);
     assertThat(client.ask("WAIT", "2", "100")).isEmpty();
