@@ -38,7 +38,15 @@ final class Blocking {
   }
 
   /// Registers a call whose attempt found nothing; its slots are still locked.
-  void wait(Client client, Call call, BlockingHandler handler, List<Bytes> keys, long deadlineNs) {
+  ///
+  /// @param observedSequence what the attempt depended on, and so an answer that nothing came (I21)
+  void wait(
+      Client client,
+      Call call,
+      BlockingHandler handler,
+      List<Bytes> keys,
+      long deadlineNs,
+      long observedSequence) {
     Request own = call.request().copy();
     Call kept = call.spec().parse(own);
     kept.reuse(call.spec(), own, call.databaseIndex());
@@ -46,19 +54,21 @@ final class Blocking {
     if (remembered != null) {
       kept.remember(remembered);
     }
-    BlockedCall blocked = new BlockedCall(new Wait(client), kept, handler, keys, deadlineNs);
+    Wait wait = new Wait(client, observedSequence);
+    BlockedCall blocked = new BlockedCall(wait, kept, handler, keys, deadlineNs);
     shared.blockedCalls().add(blocked);
     client.session().blockedCall(blocked);
     if (deadlineNs != BlockedCall.NEVER) {
       long delayNs = deadlineNs - shared.clock().monotonicNs();
       blocked.timeout(
-          client.loop().schedule(() -> timeOut(client, blocked), delayNs, TimeUnit.NANOSECONDS));
+          client.loop().schedule(() -> wait.timeOut(blocked), delayNs, TimeUnit.NANOSECONDS));
     }
   }
 
   /// A call that is between two attempts and waits for no key; it can be cancelled like any.
   BlockedCall suspended(Client client, Call call, BlockingHandler handler, long deadlineNs) {
-    BlockedCall blocked = new BlockedCall(new Wait(client), call, handler, List.of(), deadlineNs);
+    Wait wait = new Wait(client, shared.endOfLog());
+    BlockedCall blocked = new BlockedCall(wait, call, handler, List.of(), deadlineNs);
     shared.blockedCalls().add(blocked);
     client.session().blockedCall(blocked);
     return blocked;
@@ -176,20 +186,22 @@ final class Blocking {
     }
   }
 
-  private void timeOut(Client client, BlockedCall blocked) {
-    if (take(client, blocked)) {
-      Reply reply = blocked.handler().atTimeout().apply(blocked.call());
-      client.session().reply(reply, KeyspaceTxn.INITIAL_STATE);
-      client.resume();
-    }
-  }
-
   /// How a client of this loop learns of the end of its wait.
   private final class Wait implements BlockedCall.Waiter {
     private final Client client;
+    private final long observedSequence;
 
-    Wait(Client client) {
+    Wait(Client client, long observedSequence) {
       this.client = client;
+      this.observedSequence = observedSequence;
+    }
+
+    private void timeOut(BlockedCall blocked) {
+      if (take(client, blocked)) {
+        Reply reply = blocked.handler().atTimeout().apply(blocked.call());
+        client.session().reply(reply, observedSequence);
+        client.resume();
+      }
     }
 
     @Override
@@ -209,7 +221,7 @@ final class Blocking {
         return false;
       }
       shared.blockedCalls().remove(call);
-      answered(call, reply, KeyspaceTxn.INITIAL_STATE);
+      answered(call, reply, observedSequence);
       return true;
     }
 

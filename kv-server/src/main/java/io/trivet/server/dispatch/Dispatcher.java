@@ -405,7 +405,8 @@ public final class Dispatcher implements AutoCloseable {
         if (timeoutMs == BlockingHandler.NOT_AT_ALL) {
           reply = handler.atTimeout().apply(call);
         } else {
-          blocking.wait(client, call, handler, locks.keys(), deadlineNs);
+          txn.commit(); // the deletion of keys that it found expired
+          blocking.wait(client, call, handler, locks.keys(), deadlineNs, txn.observedSequence());
           return RequestState.WAITING;
         }
       }

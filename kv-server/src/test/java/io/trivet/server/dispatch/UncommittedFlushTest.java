@@ -60,6 +60,25 @@ final class UncommittedFlushTest {
   }
 
   @Test
+  void theTimeoutOfABlockingCallWaitsForTheFlushThatLeftItNothing() {
+    writer.send("FLUSHDB");
+    reader.send("BLPOP", "k", "1");
+    node.pass(1000);
+    assertThat(reader.take()).isEmpty();
+    node.releaseLog();
+    assertThat(reader.take()).isEqualTo("*-1\r\n");
+  }
+
+  @Test
+  void aReplyStaysBehindAFlushWhoseReplyWasNotWanted() {
+    writer.send("CLIENT", "REPLY", "OFF");
+    writer.send("FLUSHDB");
+    assertThat(writer.ask("CLIENT", "REPLY", "ON")).isEmpty();
+    node.releaseLog();
+    assertThat(writer.take()).isEqualTo("+OK\r\n");
+  }
+
+  @Test
   void otherDatabasesDoNotWait() {
     writer.send("FLUSHDB");
     reader.ask("SELECT", "1");
