@@ -71,7 +71,8 @@ final class QueueExecution {
 
   /// A key as it is now, for WATCH; its slot is locked and nothing is left to commit.
   Transaction.Watched watched(int database, Bytes key, KeyspaceTxn txn) {
-    return new Transaction.Watched(database, key, version(key, txn), shared.endOfLog());
+    return new Transaction.Watched(
+        database, key, txn.space(), version(key, txn), shared.endOfLog());
   }
 
   /// Whether the key is not what it was at WATCH. One that was absent, and is, may have come and
@@ -79,6 +80,7 @@ final class QueueExecution {
   private static boolean isChanged(Transaction.Watched watched, KeyspaceTxn txn) {
     long version = version(watched.key(), txn);
     return version != watched.version()
+        || (version != Transaction.Watched.ABSENT && txn.space() != watched.space())
         || (version == Transaction.Watched.ABSENT
             && txn.version(watched.key()) > watched.sequence());
   }

@@ -23,9 +23,10 @@ public final class Transaction {
 
   /// A key as it was at WATCH.
   ///
+  /// @param space that the database had: one frame gives its version to keys of several
   /// @param version of the key, or [#ABSENT]
   /// @param sequence up to where the log had come
-  public record Watched(int databaseIndex, Bytes key, long version, long sequence) {
+  public record Watched(int databaseIndex, Bytes key, int space, long version, long sequence) {
     /// There was no such key, or its time had come.
     public static final long ABSENT = -1;
   }

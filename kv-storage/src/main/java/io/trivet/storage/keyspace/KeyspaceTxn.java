@@ -107,6 +107,11 @@ public final class KeyspaceTxn implements AutoCloseable {
     return database;
   }
 
+  /// The number of the space that the database has; under any slot lock.
+  public int space() {
+    return keyspace.databases().space(database).id();
+  }
+
   public long nowMs() {
     return nowMs;
   }
