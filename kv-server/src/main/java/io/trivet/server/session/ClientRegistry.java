@@ -108,7 +108,11 @@ public final class ClientRegistry implements ClientDirectory {
     traffic.sample(server.clock().monotonicNs());
     Config config = server.config();
     long mostNs = TimeUnit.SECONDS.toNanos(config.get(NetworkOptions.TIMEOUT));
+    boolean mayStray = StrayClient.mayBeOn(server);
     for (Session session : sessions.values()) {
+      if (mayStray && session.subscriptions().isAny()) {
+        session.loop().execute(session.stray()::checkSubscriber);
+      }
       if (mostNs > 0 && session.mayIdle() && session.idleNs() > mostNs) {
         session.loop().execute(() -> session.closeIfIdle(mostNs));
       } else if (session.hasOutput()) {

@@ -72,6 +72,7 @@ public final class Session implements SessionAccess, Subscriber {
   private final OutputGuard outputGuard = new OutputGuard();
   private final ClientMemory.Part memoryPart;
   private final SessionActivity activity;
+  private final StrayClient stray;
   private final @Nullable ClusterRules cluster;
   private volatile int protocol = RespEncoder.RESP2;
   private volatile int databaseIndex;
@@ -112,6 +113,7 @@ public final class Session implements SessionAccess, Subscriber {
     this.connectedAtNs = server.clock().monotonicNs();
     this.subscriptions = new Subscriptions(server.channels(), this);
     this.activity = new SessionActivity(connectedAtNs);
+    this.stray = new StrayClient(this, server.clock().wallMs());
     this.cluster = server.cluster() == null ? null : new ClusterRules(server.cluster(), this);
   }
 
@@ -322,6 +324,10 @@ public final class Session implements SessionAccess, Subscriber {
   public boolean awaitsPrimary(Runnable resume) {
     isHeld = cluster != null && cluster.holds(resume);
     return isHeld;
+  }
+
+  StrayClient stray() {
+    return stray;
   }
 
   /// What the client is told of a refusal.

@@ -65,9 +65,14 @@ final class SessionRules {
       return cluster.refusal(spec, request);
     }
     ServingState serving = session.server().group().serving();
-    return serving instanceof ServingState.Serving
-        ? null
-        : RoleRules.refusal(serving, spec, request, session);
+    if (serving instanceof ServingState.Serving) {
+      return null;
+    }
+    CommandError refusal = RoleRules.refusal(serving, spec, request, session);
+    if (serving instanceof ServingState.Standby) {
+      session.stray().judged(spec, refusal != null);
+    }
+    return refusal;
   }
 
   /// Why a client may not connect, or null.

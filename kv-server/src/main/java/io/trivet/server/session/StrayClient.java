@@ -1,0 +1,79 @@
+package io.trivet.server.session;
+
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.FlowHandler;
+import io.trivet.server.pubsub.ChannelKind;
+import io.trivet.server.view.GroupFacts;
+import io.trivet.server.view.ServerAccess;
+import io.trivet.server.view.ServingState;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+
+/// Closes a client that takes the standby of a group without a cluster for its primary. Members
+/// learn of a new primary one after the other, so one may send a client back to the former; and
+/// libraries ask again only when their connection ends, whatever it answers.
+///
+/// Threads: the session's loop.
+final class StrayClient {
+  /// So long refusals leave the connection open: a pipeline gets all its answers.
+  private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(1);
+
+  /// So long after a change of the primary other members may still name the former.
+  private static final long NEWS_MS = 3_000;
+
+  private final Session session;
+  private final long connectedAtMs;
+  private boolean wasRefused;
+  private long firstRefusedNs;
+
+  StrayClient(Session session, long connectedAtMs) {
+    this.session = session;
+    this.connectedAtMs = connectedAtMs;
+  }
+
+  /// A standby has judged a command. A transaction is not closed before its EXEC: a library would
+  /// send the rest of it to the primary, without MULTI.
+  void judged(CommandSpec spec, boolean isRefused) {
+    boolean isExec = spec.handler() == FlowHandler.EXEC;
+    boolean fails = isRefused || (isExec && wasRefused && session.transaction().isBroken());
+    if (!fails || session.isReadOnly()) {
+      return;
+    }
+    long nowNs = session.server().clock().monotonicNs();
+    if (!wasRefused) {
+      wasRefused = true;
+      firstRefusedNs = nowNs;
+    } else if (nowNs - firstRefusedNs >= PATIENCE_NS && (isExec || !session.inTransaction())) {
+      session.closeAfterReply();
+    }
+  }
+
+  /// Whether this node may have such clients; any thread may ask.
+  static boolean mayBeOn(ServerAccess server) {
+    return server.cluster() == null && server.group().serving() instanceof ServingState.Standby;
+  }
+
+  /// Closes a subscriber that came just after this node was primary: it is refused nothing, and
+  /// hears nothing.
+  void checkSubscriber() {
+    GroupFacts group = session.server().group().facts();
+    GroupFacts.PrimaryChange change = group == null ? null : group.lastChange();
+    if (group == null || change == null || !group.settings().self().id().equals(change.from())) {
+      return;
+    }
+    long knownAtMs = change.atMs() + NEWS_MS;
+    if (connectedAtMs < knownAtMs
+        && session.server().clock().wallMs() >= knownAtMs
+        && listensToClients()) {
+      session.abort();
+    }
+  }
+
+  /// The channels of a Sentinel begin with a sign.
+  private boolean listensToClients() {
+    return Arrays.stream(ChannelKind.values())
+        .flatMap(kind -> session.subscriptions().all(kind).stream())
+        .map(name -> name.array())
+        .anyMatch(name -> name.length == 0 || (name[0] != '+' && name[0] != '-'));
+  }
+}
