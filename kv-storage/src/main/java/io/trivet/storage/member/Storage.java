@@ -11,6 +11,7 @@ import io.trivet.storage.cold.ColdReader;
 import io.trivet.storage.digest.Verification;
 import io.trivet.storage.digest.VerificationStep;
 import io.trivet.storage.disk.Disk;
+import io.trivet.storage.disk.DiskFullException;
 import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.KeyspaceTxn;
@@ -612,9 +613,12 @@ public final class Storage implements AutoCloseable {
   /// Syncs the log, which commits all on a single node. A member that has left its group hears of
   /// no further commit, and a checkpoint would wait for it in vain (I9).
   private boolean commitsAll() throws IOException {
-    long end = log().appendedSequence();
-    log().sync();
-    return committedSequence.getAsLong() >= end;
+    try {
+      long end = log().flush();
+      return committedSequence.getAsLong() >= end;
+    } catch (DiskFullException e) {
+      return false;
+    }
   }
 
   /// Closes without a checkpoint. Transactions must be closed before; a second call does nothing.
