@@ -32,6 +32,10 @@ final class LogRecovery implements LogTail.Lineage {
           + " --force-truncate-log yes:"
           + " the log then ends here, and what follows is kept in lost-*.wal";
 
+  /// RocksDB takes a damaged length in its last records for a torn write, and opens an older state.
+  private static final String CHECKPOINT_WENT_BACK =
+      "; or the checkpoint is older than this log, being an old copy or damaged in its MANIFEST";
+
   private final Disk disk;
   private final LogOptions options;
   private final long fromSequence;
@@ -343,7 +347,9 @@ final class LogRecovery implements LogTail.Lineage {
           disk.describe(SegmentName.of(end.sequence)),
           0,
           end.sequence,
-          "the segment is missing, but the log was synced up to sequence " + provenSequence,
+          "the segment is missing, but the log was synced up to sequence "
+              + provenSequence
+              + (segments.isEmpty() ? "" : CHECKPOINT_WENT_BACK),
           WHAT_TO_DO);
     }
     long first = segments.get(end.segment);

@@ -47,6 +47,7 @@ public final class RocksHome implements StoreHome {
 
   @Override
   public CheckpointStore open() throws StoreException {
+    RocksManifest.check(directory);
     return RocksStore.open(directory, options, false);
   }
 }

@@ -35,6 +35,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What cannot be read is said, with its place and a way out; it is never taken for missing (I35).
@@ -42,6 +43,7 @@ class CheckpointDamageTest {
 
   private static final int KEYS = 300;
   private static final int FLIPS = 40;
+  private static final String WENT_BACK = "the checkpoint is older than this log";
   private static final StorageOptions OPTIONS =
       StorageOptions.defaults()
           .withDatabases(2)
@@ -91,6 +93,20 @@ class CheckpointDamageTest {
   }
 
   @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aRecordOfTheManifestWithAnotherTypeIsRefused() throws IOException {
+    for (int bit = 2; bit < Byte.SIZE; bit++) {
+      Path copy = copy(whole, "type" + bit);
+      Path file = file(copy, "MANIFEST");
+      byte[] bytes = Files.readAllBytes(file);
+      int secondRecord = 7 + bytes[4];
+      bytes[secondRecord + 6] ^= (byte) (1 << bit);
+      Files.write(file, bytes);
+      refusesAsDamaged(copy);
+    }
+  }
+
+  @Test
   void aFileThatIsGoneIsRefused() throws IOException {
     for (String name : List.of("CURRENT", "MANIFEST", ".sst")) {
       Path copy = copy(whole, "without" + name);
@@ -108,6 +124,15 @@ class CheckpointDamageTest {
       Files.write(file, Arrays.copyOf(bytes, bytes.length / 2));
       assertThat(readAll(copy)).as(name).isPositive();
     }
+  }
+
+  @Test
+  void aStoreThatWentBackBehindItsLogIsRefused() throws IOException {
+    Path old = copy(whole, "old");
+    fill(whole);
+    deleteAll(whole.resolve("checkpoint"));
+    copyAll(old.resolve("checkpoint"), whole.resolve("checkpoint"));
+    assertThatThrownBy(() -> open(whole, OPTIONS)).hasMessageContaining(WENT_BACK);
   }
 
   @Test
@@ -265,6 +290,9 @@ class CheckpointDamageTest {
       assertThat(e)
           .hasMessageContaining(directory.toString())
           .hasMessageContaining(CorruptStoreException.WAY_OUT);
+      refused++;
+    } catch (CorruptFrameException e) {
+      assertThat(e).hasMessageContaining(WENT_BACK);
       refused++;
     }
     return refused;
