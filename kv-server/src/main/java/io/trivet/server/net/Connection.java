@@ -183,6 +183,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
       session.reply(refusal.reply(), 0);
       session.closeAfterReply();
       touch();
+    } else if (session.isShutOut()) {
+      abort();
     }
   }
 

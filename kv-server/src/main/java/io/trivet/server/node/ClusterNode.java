@@ -621,6 +621,9 @@ final class ClusterNode implements ServingPart, MapAccess {
   }
 
   private String absence() {
+    if (table.facts().isCutOff(node.clock().monotonicNs())) {
+      return "it hears no majority of the nodes";
+    }
     return table.facts().map() == null ? "it has no map: " + wayToMap() : "";
   }
 

@@ -84,6 +84,7 @@ public enum ErrorText {
   MOVED("MOVED %s %s"),
   ASK("ASK %s %s"),
   CLUSTER_DOWN("CLUSTERDOWN The cluster is down"),
+  CUT_OFF("CLUSTERDOWN This node hears no majority of the cluster; see kv cluster status"),
   SLOT_NOT_SERVED("CLUSTERDOWN Hash slot not served"),
   CROSS_SLOT("CROSSSLOT Keys in request don't hash to the same slot"),
   INVALID_SLOT("ERR Invalid slot"),

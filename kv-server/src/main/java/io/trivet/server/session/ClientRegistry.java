@@ -113,7 +113,9 @@ public final class ClientRegistry implements ClientDirectory {
       if (mayStray && session.subscriptions().isAny()) {
         session.loop().execute(session.stray()::checkSubscriber);
       }
-      if (mostNs > 0 && session.mayIdle() && session.idleNs() > mostNs) {
+      if (session.isShutOut()) {
+        session.loop().execute(session::abort);
+      } else if (mostNs > 0 && session.mayIdle() && session.idleNs() > mostNs) {
         session.loop().execute(() -> session.closeIfIdle(mostNs));
       } else if (session.hasOutput()) {
         session.loop().execute(session::checkMemory);

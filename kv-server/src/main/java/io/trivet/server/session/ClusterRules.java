@@ -59,6 +59,27 @@ final class ClusterRules {
     return refusal;
   }
 
+  /// Whether the client is closed without a word because the node is cut off: several libraries
+  /// look for another node only when their connections fail. A standby that can be read keeps its
+  /// clients, and the node's own port stays open for its operator. Any thread may ask.
+  boolean shutsOut() {
+    return session.entrance() == Entrance.MEMBER
+        && cluster.shard() != ClusterAccess.NO_SHARD
+        && cluster.facts().isCutOff(nowNs())
+        && switch (session.server().group().serving()) {
+          case ServingState.Serving _, ServingState.TooFewCopies _ -> false;
+          case ServingState.Standby standby ->
+              isNamedPrimary() || RoleRules.stale(standby, session) != null;
+          case ServingState.Voter _, ServingState.Unsettled _ -> true;
+        };
+  }
+
+  /// Whether clients were last told to write here.
+  private boolean isNamedPrimary() {
+    ShardFacts shard = cluster.facts().shard(cluster.shard());
+    return shard != null && shard.primary().isOn(cluster.self());
+  }
+
   /// A refusal of this member in words for the door through which the client came.
   CommandError worded(CommandError refusal) {
     return session.entrance().joinsSlots()

@@ -345,6 +345,11 @@ public final class Session implements SessionAccess, Subscriber {
     return SessionRules.needsMemory(spec, this);
   }
 
+  /// Whether the client is to be closed, so that it looks for another node.
+  public boolean isShutOut() {
+    return cluster != null && cluster.shutsOut();
+  }
+
   /// Why the client may not even connect, or null.
   public @Nullable CommandError admission() {
     CommandError refusal = SessionRules.admission(this);

@@ -7,6 +7,7 @@ import io.trivet.raft.map.SlotRange;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// What a node knows of its cluster at one moment: the map, and who serves which slot.
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterFacts {
   /// Those of a node that has no map yet: no slot is anybody's.
   public static final ClusterFacts NONE = new ClusterFacts(null, List.of(), Set.of());
+
+  private static final long CUT_OFF_NS = TimeUnit.SECONDS.toNanos(2);
 
   private final @Nullable ClusterMap map;
   private final List<ShardFacts> shards;
@@ -64,6 +67,19 @@ public final class ClusterFacts {
   /// off, or have begun just now: what it knows can be old.
   public boolean isMajorityHeard() {
     return map != null && isMajority(map, heard);
+  }
+
+  /// Whether this node has been without a majority and without any primary for longer than a
+  /// failover takes. If the cluster goes on elsewhere, all that it could tell a client is wrong.
+  ///
+  /// @param nowNs the node's monotonic clock
+  public boolean isCutOff(long nowNs) {
+    for (ShardFacts shard : shards) {
+      if (shard.takesClients() || nowNs - shard.unservedSinceNs() < CUT_OFF_NS) {
+        return false;
+      }
+    }
+    return map != null && !isMajorityHeard();
   }
 
   /// Whether these are most nodes of a map.

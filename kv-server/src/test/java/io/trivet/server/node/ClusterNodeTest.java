@@ -14,6 +14,7 @@ import io.trivet.server.cluster.Seeds;
 import io.trivet.server.config.Config;
 import io.trivet.server.redis.RedisTalk;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -99,9 +100,32 @@ final class ClusterNodeTest {
     }
   }
 
+  @Test
+  void aNodeThatIsLeftAloneTakesNoClientsOfAShardUntilAnotherIsBack() throws Exception {
+    for (int node = 1; node <= nodes.size(); node++) {
+      mapFile(node).write(map);
+    }
+    try (RunningServer first = start(1)) {
+      try (RunningServer _ = start(2);
+          RunningServer _ = start(3)) {
+        RunningServer.await(() -> answer(first, "SET", "key", "value").equals("OK"));
+      }
+      RunningServer.await(() -> first.page("/ready").contains("hears no majority"));
+      assertThat(answer(first.port() + 1, "PING")).isEmpty();
+      assertThat(answer(first, "PING")).isEqualTo("PONG");
+      try (RunningServer _ = start(2)) {
+        RunningServer.await(() -> answer(first.port() + 1, "PING").equals("PONG"));
+      }
+    }
+  }
+
   /// Empty while the node's port goes over to its member.
   private static String answer(RunningServer node, String... words) {
-    try (RedisTalk client = node.talk()) {
+    return answer(node.port(), words);
+  }
+
+  private static String answer(int port, String... words) {
+    try (RedisTalk client = new RedisTalk(new Socket(HOST, port))) {
       return String.valueOf(client.ask(words));
     } catch (IOException closed) {
       return "";

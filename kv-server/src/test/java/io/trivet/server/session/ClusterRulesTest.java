@@ -2,9 +2,11 @@ package io.trivet.server.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.raft.NodeId;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.ShardPort;
 import io.trivet.server.view.ServingState;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -48,6 +50,50 @@ final class ClusterRulesTest {
     assertThat(client.ask("PUBLISH", "foo", "x")).isEqualTo(":0\r\n");
     assertThat(client.ask("GET")).startsWith("-ERR wrong number of arguments");
     assertThat(client.ask("ZINTER", "x", "foo")).startsWith("-ERR");
+  }
+
+  @Test
+  void nodeThatIsCutOffSendsItsClientsAwayUntilItHearsAnother() {
+    NodeClient operator = port.node().connect(Entrance.NODE);
+    port.node().group().becomeStandby(null);
+    cutOff(1_900);
+    assertThat(client.isClosed()).isFalse();
+    cutOff(100);
+    assertThat(client.isClosed()).isTrue();
+    for (String subcommand : List.of("SLOTS", "SHARDS", "NODES")) {
+      assertThat(operator.ask("CLUSTER", subcommand)).startsWith("-CLUSTERDOWN This node hears no");
+    }
+    port.hear("n3", 1);
+    assertThat(operator.ask("CLUSTER", "SLOTS")).startsWith("*3");
+    assertThat(port.node().connect().session().isShutOut()).isFalse();
+  }
+
+  @Test
+  void standbyThatIsCutOffKeepsItsClientsWhileItCanBeRead() {
+    port.node().group().becomeStandby("n2");
+    port.hear("n2", 2, 1, 2);
+    cutOff(2_000);
+    assertThat(client.isClosed()).isFalse();
+    port.node().group().staleness(5_001);
+    port.node().sweep();
+    assertThat(client.isClosed()).isTrue();
+  }
+
+  /// In a larger cluster a shard may have its majority among the few.
+  @Test
+  void nodeThatKnowsAPrimaryIsNotCutOff() {
+    port.table().lost(new NodeId("n2"));
+    port.table().lost(new NodeId("n3"));
+    port.node().pass(2_000);
+    assertThat(client.ask("CLUSTER", "SLOTS")).startsWith("*3");
+  }
+
+  private void cutOff(int forMs) {
+    port.hear("n1", 1);
+    port.table().lost(new NodeId("n2"));
+    port.table().lost(new NodeId("n3"));
+    port.node().pass(forMs);
+    port.node().sweep();
   }
 
   @Test

@@ -53,6 +53,15 @@ final class ClusterTopology {
             .toList();
   }
 
+  /// For answers by which clients route. After an error they ask another node.
+  private static ClusterTopology forRouting(SessionAccess session) {
+    ClusterTopology topology = new ClusterTopology(session);
+    if (topology.facts.isCutOff(session.server().clock().monotonicNs())) {
+      throw new CommandError(ErrorText.CUT_OFF);
+    }
+    return topology;
+  }
+
   /// CLUSTER INFO.
   static Reply info(Call call, SessionAccess session) {
     return Reply.verbatim(new ClusterTopology(session).info());
@@ -70,7 +79,7 @@ final class ClusterTopology {
 
   /// CLUSTER NODES.
   static Reply nodes(Call call, SessionAccess session) {
-    ClusterTopology topology = new ClusterTopology(session);
+    ClusterTopology topology = forRouting(session);
     Place myself = topology.myself();
     return Reply.verbatim(
         topology.places.stream()
@@ -80,7 +89,7 @@ final class ClusterTopology {
 
   /// CLUSTER REPLICAS, and SLAVES.
   static Reply replicas(Call call, SessionAccess session, BytesArg nodeId) {
-    ClusterTopology topology = new ClusterTopology(session);
+    ClusterTopology topology = forRouting(session);
     Place wanted = topology.place(call.get(nodeId).toString());
     if (!wanted.isPrimary()) {
       throw new CommandError(ErrorText.NOT_A_MASTER);
@@ -103,7 +112,7 @@ final class ClusterTopology {
   /// that cannot be read are left out: clients take all that they find for reads.
   static Reply slots(Call call, SessionAccess session) {
     record Range(SlotRange slots, ShardFacts shard) {}
-    ClusterTopology topology = new ClusterTopology(session);
+    ClusterTopology topology = forRouting(session);
     return Reply.array(
         topology.facts.shards().stream()
             .flatMap(shard -> shard.shard().slots().stream().map(slots -> new Range(slots, shard)))
@@ -114,7 +123,7 @@ final class ClusterTopology {
 
   /// CLUSTER SHARDS.
   static Reply shards(Call call, SessionAccess session) {
-    ClusterTopology topology = new ClusterTopology(session);
+    ClusterTopology topology = forRouting(session);
     return Reply.array(topology.facts.shards().stream().map(topology::shard).toList());
   }
 
