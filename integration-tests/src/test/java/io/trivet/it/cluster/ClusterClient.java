@@ -18,6 +18,7 @@ import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
 import org.redisson.client.codec.StringCodec;
 import org.redisson.config.Config;
+import org.redisson.config.ConstantDelay;
 import org.redisson.config.ReadMode;
 import redis.clients.jedis.ClusterCommandObjects;
 import redis.clients.jedis.DefaultJedisClientConfig;
@@ -110,6 +111,9 @@ record ClusterClient(
           .useClusterServers()
           .addNodeAddress(url(port))
           .setTimeout(1_000)
+          .setScanInterval(500)
+          .setRetryDelay(new ConstantDelay(Duration.ofMillis(250)))
+          .setRetryAttempts(24)
           .setReadMode(mode == ClientMode.STANDBY_READS ? ReadMode.SLAVE : ReadMode.MASTER);
     }
     RedissonClient client = Redisson.create(config);
