@@ -37,7 +37,7 @@ final class DeferredTest {
   void saveTellsWhyItFailed() {
     client.send("SAVE");
     node.saves().fail("the disk is gone");
-    assertThat(client.take()).startsWith("-ERR the checkpoint failed: ").contains("disk is gone");
+    assertThat(client.take()).matches("-ERR the checkpoint failed: [^:]*disk is gone\r\n");
   }
 
   @Test

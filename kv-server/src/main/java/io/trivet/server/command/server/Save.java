@@ -14,6 +14,7 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.view.SaveControl;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.SessionAccess;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -78,8 +79,9 @@ final class Save {
     if (failure == null) {
       return Reply.OK;
     }
-    Throwable cause = failure.getCause();
-    return Reply.error(ErrorText.SAVE_FAILED, String.valueOf(cause == null ? failure : cause));
+    Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
+    return Reply.error(
+        ErrorText.SAVE_FAILED, Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
   }
 
   private static Reply begin(Call call, ServerAccess server) {
