@@ -29,8 +29,8 @@ import picocli.CommandLine.Spec;
     name = "show",
     mixinStandardHelpOptions = true,
     description = {
-      "Prints the frames of a WAL segment, of the frames that a truncation cut off"
-          + " (diverged-EPOCH.wal), or of all segments of a directory, and their effects in words.",
+      "Prints the frames of a WAL segment, of the frames that were cut off the log"
+          + " (diverged-*.wal, lost-*.wal), or of all segments of a directory, and their effects in words.",
       "",
       "A frame is one command, transaction or script. Its line has its sequence (the position of"
           + " its end in the log), the epoch, the primary's wall time and its size; the lines below"

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// One file of a log for people to look into: a WAL segment, or a copy of frames that a truncation
-/// cut off. Nothing is changed, and the log may be open elsewhere.
+/// or a recovery cut off. Nothing is changed, and the log may be open elsewhere.
 ///
 /// Use: [#next] until it returns false; the frame's fields are valid until the next call.
 ///
@@ -24,12 +24,13 @@ public final class FrameFile implements AutoCloseable {
   private final Disk disk;
   private final String name;
   private final SegmentFrames frames;
-  private boolean isHeaderTold;
+  private boolean hasHeaderToTell;
 
-  private FrameFile(Disk disk, String name, SegmentFrames frames) {
+  private FrameFile(Disk disk, String name, SegmentFrames frames, boolean isHeaderDamaged) {
     this.disk = disk;
     this.name = name;
     this.frames = frames;
+    this.hasHeaderToTell = isHeaderDamaged;
   }
 
   /// Opens a file.
@@ -48,11 +49,15 @@ public final class FrameFile implements AutoCloseable {
       first = SegmentName.firstSequence(name);
     } else if (descriptor != null) {
       first = descriptor.firstSequence();
+    } else if (SegmentName.lostAt(name) >= 0) {
+      SegmentFrames rest = SegmentFrames.openBare(disk, name, SegmentName.lostAt(name));
+      return new FrameFile(disk, name, rest, false);
     } else {
       throw new CorruptFrameException(
           disk.describe(name), 0, -1, "no header of a segment", WHAT_TO_DO);
     }
-    return new FrameFile(disk, name, SegmentFrames.open(disk, name, first));
+    SegmentFrames frames = SegmentFrames.open(disk, name, first);
+    return new FrameFile(disk, name, frames, frames.descriptor() == null);
   }
 
   /// The names of the segments of a log, in its order, without those that end at or before
@@ -80,8 +85,8 @@ public final class FrameFile implements AutoCloseable {
   /// @throws CorruptFrameException if there are other bytes than a frame, once also for a damaged
   ///   header; the position stays, and [#skipDamage] goes on
   public boolean next() throws IOException {
-    if (frames.descriptor() == null && !isHeaderTold) {
-      isHeaderTold = true;
+    if (hasHeaderToTell) {
+      hasHeaderToTell = false;
       throw damaged(0, frames.firstSequence(), "a damaged segment header");
     }
     FrameFault fault = frames.next();

@@ -28,6 +28,7 @@ final class SegmentFrames implements AutoCloseable {
   private final long fileBytes;
   private final @Nullable SegmentDescriptor descriptor;
 
+  private int headerBytes = SegmentDescriptor.HEADER_BYTES;
   private long windowFrom; // file offsets [windowFrom, windowTo) lie in the buffer
   private long windowTo;
   private long position; // sequence of the next frame
@@ -65,6 +66,13 @@ final class SegmentFrames implements AutoCloseable {
     }
   }
 
+  /// Opens a file that has the bytes from `firstSequence` on and no header.
+  static SegmentFrames openBare(Disk disk, String name, long firstSequence) throws IOException {
+    SegmentFrames frames = open(disk, name, firstSequence);
+    frames.headerBytes = 0;
+    return frames;
+  }
+
   /// The header; null if it is damaged, or is that of another segment.
   @Nullable SegmentDescriptor descriptor() {
     return descriptor;
@@ -76,7 +84,7 @@ final class SegmentFrames implements AutoCloseable {
 
   /// The sequence behind the last byte of the file.
   long limitSequence() {
-    return Math.max(firstSequence, firstSequence + fileBytes - SegmentDescriptor.HEADER_BYTES);
+    return Math.max(firstSequence, firstSequence + fileBytes - headerBytes);
   }
 
   /// The sequence at which the next frame is expected.
@@ -86,7 +94,7 @@ final class SegmentFrames implements AutoCloseable {
 
   /// The offset in the file of a sequence.
   long offset(long sequence) {
-    return sequence - firstSequence + SegmentDescriptor.HEADER_BYTES;
+    return sequence - firstSequence + headerBytes;
   }
 
   void seek(long sequence) {
@@ -178,7 +186,7 @@ final class SegmentFrames implements AutoCloseable {
   }
 
   private long sequenceAt(long offset) {
-    return offset - SegmentDescriptor.HEADER_BYTES + firstSequence;
+    return offset - headerBytes + firstSequence;
   }
 
   private int index(long offset) {

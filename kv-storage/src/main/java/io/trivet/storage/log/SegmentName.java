@@ -2,6 +2,7 @@ package io.trivet.storage.log;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// The file name of a WAL segment: its first sequence in 20 decimal digits, so that the order of
@@ -11,6 +12,7 @@ final class SegmentName {
   static final String SUFFIX = ".wal";
 
   private static final Pattern SEGMENT = Pattern.compile("[0-9]{20}\\.wal");
+  private static final Pattern LOST = Pattern.compile("lost-00([0-9]{18})(-[0-9]+)?\\.wal");
 
   private SegmentName() {}
 
@@ -23,6 +25,12 @@ final class SegmentName {
   static String lost(long sequence, int attempt) {
     String number = attempt == 0 ? "" : "-" + attempt;
     return String.format(Locale.ROOT, "lost-%020d", sequence) + number + SUFFIX;
+  }
+
+  /// The sequence in such a name; -1 if it is none.
+  static long lostAt(String name) {
+    Matcher lost = LOST.matcher(name);
+    return lost.matches() ? Long.parseLong(lost.group(1)) : -1;
   }
 
   /// The first such name that is not among those in use.

@@ -58,6 +58,14 @@ class LogDamageTest {
     byte[] lost = image.disk.bytes("lost-00000000000000001160.wal");
     assertThat(lost).hasSize(5 * LogImage.FRAME_BYTES);
     assertThat(lost).endsWith(Arrays.copyOfRange(before, LogImage.offset(6), LogImage.offset(10)));
+    try (FrameFile kept = FrameFile.open(image.disk, "lost-00000000000000001160.wal")) {
+      assertThat(kept.skipDamage()).isTrue();
+      for (int frames = 7; frames <= 10; frames++) {
+        assertThat(kept.next()).isTrue();
+        assertThat(kept.sequence()).isEqualTo((long) frames * LogImage.FRAME_BYTES);
+      }
+      assertThat(kept.next()).isFalse();
+    }
   }
 
   @Test
