@@ -119,6 +119,15 @@ final class ClusterNodeTest {
     }
   }
 
+  @Test
+  void aNodeWithoutAMapGivesClientsNoTableToRouteBy() throws Exception {
+    try (RunningServer first = start(1)) {
+      for (String subcommand : List.of("SLOTS", "SHARDS", "NODES")) {
+        assertThat(answer(first, "CLUSTER", subcommand)).contains("in no cluster yet");
+      }
+    }
+  }
+
   /// Empty while the node's port goes over to its member.
   private static String answer(RunningServer node, String... words) {
     return answer(node.port(), words);

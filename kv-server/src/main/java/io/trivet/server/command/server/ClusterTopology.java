@@ -53,9 +53,13 @@ final class ClusterTopology {
             .toList();
   }
 
-  /// For answers by which clients route. After an error they ask another node.
+  /// For answers by which clients route. After an error they ask another node; an empty table
+  /// node-redis keeps for good.
   private static ClusterTopology forRouting(SessionAccess session) {
     ClusterTopology topology = new ClusterTopology(session);
+    if (topology.facts.map() == null) {
+      throw new CommandError(ErrorText.NO_MAP);
+    }
     if (topology.facts.isCutOff(session.server().clock().monotonicNs())) {
       throw new CommandError(ErrorText.CUT_OFF);
     }
