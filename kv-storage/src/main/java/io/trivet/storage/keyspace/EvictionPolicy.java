@@ -44,6 +44,11 @@ public enum EvictionPolicy {
     return deletes;
   }
 
+  /// Whether a key may be deleted that has an expiry, or has none.
+  public boolean mayDelete(boolean expires) {
+    return deletes && (expires || !sparesLasting);
+  }
+
   /// Whether access clocks count how often entries are used, not how recently.
   public boolean countsFrequency() {
     return this == VOLATILE_LFU || this == ALLKEYS_LFU;

@@ -102,7 +102,7 @@ public final class EvictionSource {
 
     private boolean mayGo(long record) {
       return !RecordDescriptor.isTombstone(record)
-          && (!policy.sparesLasting() || RecordDescriptor.expires(record))
+          && policy.mayDelete(RecordDescriptor.expires(record))
           && (!onlyCollections || RecordDescriptor.isExpanded(record));
     }
 

@@ -70,7 +70,7 @@ public final class Deletions {
     if (evictor.isAbove() && tombstoneBytes() > 0) {
       evictor.checkpointSoon();
     }
-    boolean isHopeless = isStuck && tombstoneBytes() == 0;
+    boolean isHopeless = isStuck && tombstoneBytes() == 0 && evictor.policy().deletes();
     evictor.settle(isHopeless, isHopeless);
     return deleted == KEYS_AT_ONCE;
   }
@@ -99,12 +99,14 @@ public final class Deletions {
     }
   }
 
+  /// Asks the policy again under the lock: it and the key may have changed since the choice.
   private void delete(EvictionSource.Victim victim, long nowMs) {
     txn.begin(victim.database(), nowMs);
     txn.keepAccessClock();
     txn.lock(victim.slot());
     try {
-      if (txn.remove(victim.key())) {
+      boolean expires = txn.expiresAtMs(victim.key()) != KeyspaceTxn.NEVER;
+      if (evictor.policy().mayDelete(expires) && txn.remove(victim.key())) {
         keyspace.countEvicted(1);
         laterBytes += victim.remainingBytes();
       }

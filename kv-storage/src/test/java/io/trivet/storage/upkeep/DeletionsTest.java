@@ -6,12 +6,14 @@ import io.trivet.storage.checkpoint.SimCheckpoint;
 import io.trivet.storage.keyspace.EvictionPolicy;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.memory.MemoryBudget;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 /// The policies of a cache: which keys are deleted, how many, and when no more may come.
@@ -101,6 +103,69 @@ class DeletionsTest {
         steps(() -> deletions.step(new SplittableRandom(7), 0));
         assertThat(keyspace(node).size(0)).as("keys left").isBetween(KEYS * 2L / 3, KEYS * 4L / 5);
       }
+    }
+  }
+
+  @Test
+  void sparesAKeyThatWasMadeToLastSinceItWasChosen() throws IOException {
+    Bytes chosen = Bytes.utf8("b"); // of a lower slot than the other
+    Bytes other = Bytes.utf8("a");
+    try (SimCheckpoint node = new SimCheckpoint();
+        KeyspaceTxn client = keyspace(node).transaction(node.log().appender())) {
+      long nowMs = node.clock.wallMs();
+      node.change("b", txn -> txn.putString(chosen, chosen, nowMs + 1_000));
+      node.change("a", txn -> txn.putString(other, other, nowMs + 2_000));
+      stepBeside(
+          node,
+          evictor(node, 1, EvictionPolicy.VOLATILE_TTL, 5),
+          () -> {
+            client.begin(0, nowMs);
+            client.lock(Slot.of(chosen.array()));
+            client.putString(chosen, Bytes.utf8("for ever"));
+            client.commit();
+            client.unlock();
+          });
+      assertThat(node.get("b")).isEqualTo("for ever");
+      assertThat(node.get("a")).isNull();
+    }
+  }
+
+  @Test
+  void deletesNothingOnceThePolicyIsNoeviction() throws IOException {
+    try (SimCheckpoint node = filled()) {
+      Evictor evictor = evictor(node, 1, EvictionPolicy.VOLATILE_LRU, 5);
+      stepBeside(
+          node,
+          evictor,
+          () -> evictor.options(HousekeepingOptions.defaults().withMaxMemoryBytes(1)));
+      assertThat(keyspace(node).size(0)).isEqualTo(KEYS);
+      assertThat(evictor.isFull()).isFalse();
+    }
+  }
+
+  /// Makes a step; something else happens when its first sample has come to the second table.
+  private static void stepBeside(SimCheckpoint node, Evictor evictor, Runnable meanwhile) {
+    RandomGenerator zeros =
+        new RandomGenerator() {
+          private int tables;
+
+          @Override
+          public int nextInt(int bound) {
+            boolean isCell = 1 < bound && bound < Slot.COUNT;
+            if (isCell && ++tables == 2) {
+              meanwhile.run();
+            }
+            return 0;
+          }
+
+          @Override
+          public long nextLong() {
+            return 0;
+          }
+        };
+    try (KeyspaceTxn txn = keyspace(node).transaction(node.log().appender())) {
+      new Deletions(keyspace(node), txn, node.log(), evictor, () -> 0)
+          .step(zeros, node.clock.wallMs());
     }
   }
 
