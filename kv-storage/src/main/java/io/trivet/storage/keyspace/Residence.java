@@ -386,6 +386,9 @@ public final class Residence {
   private long evictFrom(
       int slot, RandomGenerator random, long nowMs, int samples, Choice choice, long inUseBytes) {
     SlotTable[] tables = keyspace.tables(slot);
+    if (tables.length == 0) {
+      return 0; // freed between the look at the slot and its lock
+    }
     SlotTable table = tables[random.nextInt(tables.length)];
     if (table.isBeingCheckpointed() || !choice.isIn(table)) {
       return 0;
