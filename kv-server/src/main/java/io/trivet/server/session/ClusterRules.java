@@ -66,12 +66,23 @@ final class ClusterRules {
     return session.entrance() == Entrance.MEMBER
         && cluster.shard() != ClusterAccess.NO_SHARD
         && cluster.facts().isCutOff(nowNs())
+        && !hearsOtherMember()
         && switch (session.server().group().serving()) {
           case ServingState.Serving _, ServingState.TooFewCopies _ -> false;
           case ServingState.Standby standby ->
               isNamedPrimary() || RoleRules.stale(standby, session) != null;
           case ServingState.Voter _, ServingState.Unsettled _ -> true;
         };
+  }
+
+  /// Two members are a majority of their shard: it goes on nowhere else, and may wait here for its
+  /// operator's word.
+  private boolean hearsOtherMember() {
+    ClusterFacts facts = cluster.facts();
+    ShardFacts shard = facts.shard(cluster.shard());
+    return shard != null
+        && shard.shard().members().stream()
+            .anyMatch(member -> !member.equals(cluster.self()) && facts.isHeard(member));
   }
 
   /// Whether clients were last told to write here.

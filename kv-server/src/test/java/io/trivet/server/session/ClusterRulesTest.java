@@ -3,6 +3,9 @@ package io.trivet.server.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.NodeId;
+import io.trivet.raft.map.ClusterMap;
+import io.trivet.server.cluster.Maps;
+import io.trivet.server.cluster.Served;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.ShardPort;
 import io.trivet.server.view.ServingState;
@@ -86,6 +89,18 @@ final class ClusterRulesTest {
     port.table().lost(new NodeId("n3"));
     port.node().pass(2_000);
     assertThat(client.ask("CLUSTER", "SLOTS")).startsWith("*3");
+  }
+
+  /// It may wait for FAILOVER FORCE, or for CONFIG SET min-in-sync.
+  @Test
+  void shardThatHasItsMajorityAmongTheFewKeepsItsPortOpen() {
+    ClusterMap larger = Maps.of(Maps.CLUSTER, 2, 5, 3);
+    port.table().adopt(larger);
+    port.node().group().serving(new ServingState.Unsettled());
+    cutOff(2_000);
+    assertThat(client.isClosed()).isTrue();
+    port.hear(larger.shards().getFirst().voter().text(), new Served(List.of(), List.of()));
+    assertThat(port.node().connect().session().isShutOut()).isFalse();
   }
 
   private void cutOff(int forMs) {
