@@ -22,6 +22,7 @@ final class LastAnswers {
   private final ReleasePermit permit;
   private final GroupClients clients;
   private long end = UNKNOWN;
+  private long endOfCommands = UNKNOWN;
   private long asked;
   private CompletableFuture<?> commands = new CompletableFuture<>();
   private @Nullable CompletableFuture<?> round;
@@ -41,6 +42,17 @@ final class LastAnswers {
   void begin() {
     commands = clients.finishCommands().toCompletableFuture();
     end = UNKNOWN;
+    endOfCommands = UNKNOWN;
+  }
+
+  /// Whether those commands have ended, and what they appended is committed and lies within
+  /// `sequence`. Unlike [#haveLeft] it comes true while others append. To be asked again and again.
+  boolean areCommittedWithin(long sequence) {
+    if (endOfCommands == UNKNOWN && commands.isDone()) {
+      endOfCommands = endOfLog.getAsLong();
+    }
+    return endOfCommands != UNKNOWN
+        && Math.min(sequence, watermark.committedSequence()) >= endOfCommands;
   }
 
   /// Whether all have left. To be asked again and again.

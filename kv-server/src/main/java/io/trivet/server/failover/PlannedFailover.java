@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A hand-over that an operator asked for: writes are held, those before them are answered, and the
-/// standby applies the rest of the log. Then reads are held as well, because their answers could
-/// not leave any more, and when nobody awaits one the epoch is released. Up to the release it can
-/// be given up without a trace; after it this node is primary no more, whatever comes (I25). A
+/// A hand-over that an operator asked for: writes are held, those before them are committed, and
+/// the standby applies the rest of the log. Then reads are held as well, because their answers
+/// could not leave any more, and when nobody awaits one the epoch is released. Up to the release it
+/// can be given up without a trace; after it this node is primary no more, whatever comes (I25). A
 /// release that another change of the configuration is in the way of is tried again until the time
 /// is over. If it is forced, the release does not wait longer than the time given: what the standby
 /// lacks then was not acknowledged to anybody.
@@ -142,14 +142,18 @@ final class PlannedFailover implements FailoverControl {
     }
   }
 
-  /// Until the standby shows everything, and all are answered.
+  /// Until the standby shows everything, and all are answered. The log need not come to rest before
+  /// reads are held: they append the deletion of each expired key that they meet.
   private void look() {
     NodeId to = target;
     if (stage != GroupFacts.Failover.WAITING_FOR_STANDBY || to == null) {
       return;
     }
     long end = storage.log().appendedSequence();
-    boolean isDone = answers.haveLeft() && applied(to) >= end;
+    boolean isDone =
+        held == PauseControl.Scope.DATA
+            ? answers.haveLeft() && applied(to) >= end
+            : answers.areCommittedWithin(applied(to));
     boolean isTimeUp = group.nowNs() - deadlineNs >= 0;
     if (!inSync().contains(to)) {
       giveUp("the standby is not in sync any more");

@@ -20,6 +20,7 @@ import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ListValue;
 import io.trivet.storage.value.ValueType;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -95,6 +96,20 @@ final class SimService implements GroupClients {
       gate.hold(waiting);
     }
     gate.release();
+  }
+
+  /// Appends as a read does that meets an expired key, unless reads are held. On the event loop.
+  void appendAsRead() {
+    boolean isHeld = isPaused() && paused == PauseControl.Scope.DATA;
+    if (!isHeld && server.isServing() && storage.log().hasRoom(ROOM_BYTES)) {
+      try {
+        with(1, aside(0), false, () -> txn.putString(aside(0), Bytes.utf8("text")));
+        txn.unlock();
+        storage.log().endBatch();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
   }
 
   private boolean isTaken(SimRequest request) {

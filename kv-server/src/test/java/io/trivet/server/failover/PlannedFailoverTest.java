@@ -1,0 +1,51 @@
+package io.trivet.server.failover;
+
+import static io.trivet.raft.agent.SimWorld.MS;
+
+import io.trivet.server.view.FailoverControl;
+import java.io.IOException;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// A hand-over comes to its end under load.
+@ExtendWith(SimSeeds.class)
+final class PlannedFailoverTest {
+  private static final int SEEDS = Integer.getInteger("trivet.seeds", 3);
+
+  @Test
+  void readsThatKeepMeetingExpiredKeysDoNotHoldItUp() {
+    long first = Long.getLong("trivet.seed", 0);
+    long end = Long.getLong("trivet.seed") == null ? SEEDS : first + 1;
+    for (long seed = first; seed < end; seed++) {
+      Simulation simulation = Simulation.ofGroup(seed, SimPlant.NONE);
+      SimSeeds.run(
+          PlannedFailoverTest.class,
+          seed,
+          () -> {
+            simulation.run(() -> handsOver(simulation));
+            return simulation;
+          });
+    }
+  }
+
+  private static void handsOver(Simulation simulation) throws IOException {
+    SimulatedGroup group = simulation.group();
+    if (!group.isHopeful()) {
+      return;
+    }
+    SimServer one = Objects.requireNonNull(group.copy(0).server(), "one");
+    SimServer other = Objects.requireNonNull(group.copy(1).server(), "other");
+    SimServer primary = one.isServing() ? one : other;
+    read(primary);
+    var _ = primary.access().failovers().begin(new FailoverControl.Request(null, 2_000, false));
+    simulation.await(3_000 * MS, () -> !primary.isServing(), () -> primary + " stays primary");
+  }
+
+  private static void read(SimServer primary) {
+    if (primary.isServing()) {
+      primary.laterOnLoop(0, primary.service()::appendAsRead);
+      primary.later(MS, () -> read(primary));
+    }
+  }
+}
