@@ -116,8 +116,12 @@ final class DataMember implements LogListener {
     role.agent(agent);
     following.connect(agent, way.open(following, following, disk));
     oversee(storage, data, view, node, clockNs);
+    watchLease(view.roles(), node.clients(), pulse.isKept());
+  }
+
+  private void watchLease(RoleState roles, GroupClients clients, boolean isInCluster) {
     LeaseWatch watch =
-        new LeaseWatch(group, agent.lease(), role::isServing, view.roles(), node.clients(), health);
+        new LeaseWatch(group, agent.lease(), role::isServing, roles, clients, health, isInCluster);
     group.execute(watch::start);
   }
 

@@ -119,6 +119,7 @@ final class Following implements StandbyCopy, LinkListener {
     link()
         .stop(() ->
             disk.execute(() -> {
+              disconnected();
               received.close();
               done.run();
             }));
@@ -369,12 +370,16 @@ final class Following implements StandbyCopy, LinkListener {
       answered(loss);
       return;
     }
+    disconnected();
+    if (loss == Loss.REFUSED || loss == Loss.RESET) {
+      agent().lostPrimary(epoch);
+    }
+  }
+
+  private void disconnected() {
     if (isConnected) {
       isConnected = false;
       lostNs = clockNs.getAsLong();
-    }
-    if (loss == Loss.REFUSED || loss == Loss.RESET) {
-      agent().lostPrimary(epoch);
     }
   }
 

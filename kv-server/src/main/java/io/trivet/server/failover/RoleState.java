@@ -29,6 +29,9 @@ final class RoleState {
   @GuardedBy("this")
   private boolean isClosed;
 
+  @GuardedBy("this")
+  private boolean isCutOff;
+
   private volatile ServingState serving;
   private volatile Runnable listener = () -> {};
 
@@ -81,9 +84,16 @@ final class RoleState {
       }
       isServing = serves;
       hasLease = isLeased;
+      isCutOff = false;
       serving = derived();
     }
     listener.run();
+  }
+
+  /// This primary is cut off, until it has a lease again or is primary no more.
+  synchronized void cutOff() {
+    isCutOff = true;
+    serving = derived();
   }
 
   /// Whether a standby's data must not be read now.
@@ -104,7 +114,7 @@ final class RoleState {
     }
     boolean isReadable = !isServing && !isClosed;
     return !isReadable || primaryAddress() == null || config.isPrimary(settings.self().id())
-        ? new ServingState.Unsettled()
+        ? new ServingState.Unsettled(isCutOff)
         : new ServingState.Standby(primaryAddress(), stalenessMs);
   }
 

@@ -69,7 +69,7 @@ final class SessionRules {
       return null;
     }
     CommandError refusal = RoleRules.refusal(serving, spec, request, session);
-    if (serving instanceof ServingState.Standby) {
+    if (serving instanceof ServingState.Standby || serving.isCutOff()) {
       session.stray().judged(spec, refusal != null);
     }
     return refusal;

@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
 
 /// Closes a client that takes the standby of a group without a cluster for its primary. Members
 /// learn of a new primary one after the other, so one may send a client back to the former; and
-/// libraries ask again only when their connection ends, whatever it answers.
+/// libraries ask again only when their connection ends, whatever it answers. The same goes for a
+/// client that comes back to a primary that is cut off.
 ///
 /// Threads: the session's loop.
 final class StrayClient {
@@ -31,7 +32,7 @@ final class StrayClient {
     this.connectedAtMs = connectedAtMs;
   }
 
-  /// A standby has judged a command. A transaction is not closed before its EXEC: a library would
+  /// The member has judged a command. A transaction is not closed before its EXEC: a library would
   /// send the rest of it to the primary, without MULTI.
   void judged(CommandSpec spec, boolean isRefused) {
     boolean isExec = spec.handler() == FlowHandler.EXEC;

@@ -12,6 +12,12 @@ public sealed interface ServingState {
   /// Reads and writes: a single node, or the primary that holds its lease and has copies enough.
   ServingState SERVING = new Serving();
 
+  /// Whether this is the primary of a group without a cluster, and no majority has answered it for
+  /// longer than a failover takes.
+  default boolean isCutOff() {
+    return false;
+  }
+
   /// Everything is served. There is one, [#SERVING].
   record Serving() implements ServingState {}
 
@@ -48,5 +54,10 @@ public sealed interface ServingState {
 
   /// A node with data that must not answer from them: it does not know its role yet, is appointed
   /// and does not serve yet, or has lost its lease.
-  record Unsettled() implements ServingState {}
+  record Unsettled(boolean isCutOff) implements ServingState {
+    /// One that is not cut off.
+    public Unsettled() {
+      this(false);
+    }
+  }
 }

@@ -131,6 +131,11 @@ final class SimService implements GroupClients {
     return access != null && access.serving() instanceof ServingState.Standby;
   }
 
+  /// Whether a client waits for an answer.
+  boolean holdsAnswers() {
+    return !held.isEmpty();
+  }
+
   /// Whether writes are held back.
   boolean isPaused() {
     return server.machine().wallMs() < pausedUntilMs;

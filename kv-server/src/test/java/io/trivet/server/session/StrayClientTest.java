@@ -7,6 +7,7 @@ import io.trivet.raft.NodeId;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;
 import io.trivet.server.view.GroupFacts.PrimaryChange;
+import io.trivet.server.view.ServingState;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,16 @@ final class StrayClientTest {
     assertThat(client.session().closesAfterReply()).isFalse();
     assertThat(client.ask(command, "foo")).startsWith(refusal);
     assertThat(client.session().closesAfterReply()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void primaryWithoutALeaseClosesSuchAClientOnlyIfItIsCutOff(boolean isCutOff) {
+    node.group().serving(new ServingState.Unsettled(isCutOff));
+    client.ask("GET", "foo");
+    node.pass(1_000);
+    assertThat(client.ask("GET", "foo")).startsWith("-CLUSTERDOWN");
+    assertThat(client.session().closesAfterReply()).isEqualTo(isCutOff);
   }
 
   @Test

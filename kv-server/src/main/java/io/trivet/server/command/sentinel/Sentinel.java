@@ -135,11 +135,12 @@ final class Sentinel {
   }
 
   /// Replies with host and port of the primary, also of one that is down and has no successor yet;
-  /// with nothing if there has been none.
+  /// with nothing if there has been none, or if it is this member and cut off: clients then ask the
+  /// next one.
   private static Reply address(Call call, ServerAccess server) {
     GroupFacts group = group(server);
     GroupMember primary = group.primaryMember();
-    if (primary == null || !isNamed(call.get(NAME), group)) {
+    if (primary == null || !isNamed(call.get(NAME), group) || server.group().serving().isCutOff()) {
       return Reply.absentArray();
     }
     return Reply.array(

@@ -11,6 +11,7 @@ import io.trivet.server.pubsub.PrimaryAnnouncement;
 import io.trivet.server.view.FailoverControl.Answer;
 import io.trivet.server.view.GroupFacts.Failover;
 import io.trivet.server.view.HexId;
+import io.trivet.server.view.ServingState;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -45,6 +46,15 @@ final class SentinelTest {
       voter.group().becomeStandby("n1");
       assertThat(voter.connect().ask("SENTINEL", "get-master-addr-by-name", "main")).isEqualTo(N1);
     }
+  }
+
+  @Test
+  void primaryThatIsCutOffDoesNotNameItself() {
+    node.group().becomePrimary(3, "n1", "n2");
+    node.group().serving(new ServingState.Unsettled(false));
+    assertThat(address("main")).isEqualTo(N1);
+    node.group().serving(new ServingState.Unsettled(true));
+    assertThat(address("main")).isEqualTo("*-1\r\n");
   }
 
   @Test
