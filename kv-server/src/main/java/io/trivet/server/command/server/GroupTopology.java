@@ -41,12 +41,13 @@ final class GroupTopology {
     return Reply.bulk(id(group(server), group(server).settings().self()));
   }
 
-  /// CLUSTER SLOTS: one range, its primary first; nothing while no primary is known.
+  /// CLUSTER SLOTS: one range, its primary first. A member that cannot know the primary refuses, so
+  /// that clients ask another.
   static Reply slots(Call call, ServerAccess server) {
     GroupFacts group = group(server);
     GroupMember primary = group.primaryMember();
-    if (primary == null) {
-      return Reply.emptyArray();
+    if (primary == null || server.group().serving().isCutOff()) {
+      throw new CommandError(ErrorText.CLUSTER_DOWN);
     }
     List<Reply> range = new ArrayList<>();
     range.add(Reply.integer(0));

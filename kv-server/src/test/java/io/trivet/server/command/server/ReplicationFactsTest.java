@@ -15,6 +15,7 @@ import io.trivet.server.view.GroupFacts.LogEnds;
 import io.trivet.server.view.GroupFacts.PrimaryChange;
 import io.trivet.server.view.GroupFacts.StandbyState;
 import io.trivet.server.view.HexId;
+import io.trivet.server.view.ServingState;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -197,6 +198,15 @@ final class ReplicationFactsTest {
     assertThat(client.ask("CLUSTER", "MYID")).contains(HexId.ofNode("main", "n1"));
     node.group().losePrimary();
     assertThat(client.ask("CLUSTER", "INFO").lines()).contains("cluster_state:fail");
+  }
+
+  @Test
+  void memberThatCannotKnowThePrimaryGivesClientsNoTableToRouteBy() {
+    node.group().becomeStandby(null);
+    assertThat(client.ask("CLUSTER", "SLOTS")).startsWith("-CLUSTERDOWN");
+    node.group().becomePrimary(3, "n1", "n2");
+    node.group().serving(new ServingState.Unsettled(true));
+    assertThat(client.ask("CLUSTER", "SLOTS")).startsWith("-CLUSTERDOWN");
   }
 
   private List<String> info(String section) {
