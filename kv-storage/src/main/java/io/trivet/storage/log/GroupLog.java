@@ -495,9 +495,14 @@ public final class GroupLog implements AutoCloseable {
     wakeSyncer();
   }
 
-  /// Changes the policy from the next step of the syncer on.
+  /// Changes the policy from the next step of the syncer on. What was written under `always` is
+  /// synced all the same: its replies wait for that.
   public void setSyncPolicy(SyncPolicy policy) {
+    boolean wasAlways = syncPolicy == SyncPolicy.ALWAYS;
     syncPolicy = policy;
+    if (wasAlways) {
+      isSyncRequested.set(true);
+    }
     wakeSyncer();
   }
 

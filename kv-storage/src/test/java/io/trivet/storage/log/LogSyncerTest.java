@@ -117,6 +117,16 @@ class LogSyncerTest {
   }
 
   @Test
+  void whatWasWrittenUnderAlwaysIsSyncedWhateverPolicyFollows() throws IOException {
+    log.setSyncPolicy(SyncPolicy.ALWAYS);
+    append(1);
+    log.write();
+    log.setSyncPolicy(SyncPolicy.NO);
+    syncer.step(0);
+    assertThat(log.durableSequence()).isEqualTo(232);
+  }
+
+  @Test
   void failedSyncIsFinal() throws IOException {
     log.setSyncPolicy(SyncPolicy.ALWAYS);
     append(1);
