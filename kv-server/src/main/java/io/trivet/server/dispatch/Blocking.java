@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// Threads: the event loop's, but for [#retryAll].
 final class Blocking {
 
+  private static final long POSTPONED_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
   private record Answer(BlockedCall call, Reply reply) {}
 
   private final Shared shared;
@@ -72,6 +74,27 @@ final class Blocking {
     shared.blockedCalls().add(blocked);
     client.session().blockedCall(blocked);
     return blocked;
+  }
+
+  /// Has a call attempt again a little later, or give up at its deadline: nothing may be written
+  /// now. On the client's loop.
+  void postpone(Client client, BlockedCall due) {
+    long deadlineNs = due.deadlineNs();
+    BlockedCall later = suspended(client, due.call(), due.handler(), deadlineNs);
+    long leftNs =
+        deadlineNs == BlockedCall.NEVER
+            ? Long.MAX_VALUE
+            : deadlineNs - shared.clock().monotonicNs();
+    Runnable next =
+        () -> {
+          if (leftNs > POSTPONED_NS) {
+            later.waiter().retry(later);
+          } else {
+            var _ = later.end(false);
+          }
+        };
+    later.timeout(
+        client.loop().schedule(next, Math.min(leftNs, POSTPONED_NS), TimeUnit.NANOSECONDS));
   }
 
   /// When a call that starts to wait now gives up.

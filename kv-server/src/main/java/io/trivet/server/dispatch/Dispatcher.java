@@ -77,10 +77,14 @@ public final class Dispatcher implements AutoCloseable {
   /// clock serves both.
   private long startedNs;
 
+  /// The time of the batch is not older than this.
+  private long renewedNs;
+
   /// A dispatcher with a transaction of its own.
   public Dispatcher(Shared shared, KeyspaceTxn txn) {
     this.shared = shared;
     this.txn = txn;
+    this.renewedNs = shared.clock().monotonicNs();
     this.blocking = new Blocking(shared, this);
     this.exec = new QueueExecution(shared, blocking);
     this.offload = new Offload(shared, exec);
@@ -93,14 +97,23 @@ public final class Dispatcher implements AutoCloseable {
     return shared.clock();
   }
 
-  /// Begins a batch of requests: they share one reading of the clock.
+  /// Begins a batch of requests: they share one reading of the clock, for a millisecond at most.
   public void beginBatch() {
     nowMs = shared.clock().wallMs();
   }
 
   /// Begins the requests that a connection has ready: the first one's duration counts from here.
   public void beginRequests() {
-    startedNs = shared.clock().monotonicNs();
+    startAt(shared.clock().monotonicNs());
+  }
+
+  /// The next request begins. By the time of long ago a key would expire as it is set.
+  private void startAt(long nowNs) {
+    startedNs = nowNs;
+    if (nowNs - renewedNs >= Clock.NS_PER_MS) {
+      renewedNs = nowNs;
+      beginBatch();
+    }
   }
 
   /// Executes one request. Its words need to be valid only during the call.
@@ -239,7 +252,7 @@ public final class Dispatcher implements AutoCloseable {
     }
     long endedNs = shared.clock().monotonicNs();
     long durationNs = endedNs - startedNs;
-    startedNs = endedNs;
+    startAt(endedNs);
     if (outcome == RequestState.DONE || (outcome == RequestState.WAITING && !isOffloaded(spec))) {
       shared.observer().executed(spec, session, request, durationNs, session.isErrorAnswered());
     }
@@ -462,6 +475,11 @@ public final class Dispatcher implements AutoCloseable {
     if (isClosed) {
       return; // and the client is gone
     }
+    if (!shared.mayWrite().getAsBoolean() || shared.clientPause().holdsWrites()) {
+      reads.end();
+      blocking.postpone(client, waiting);
+      return;
+    }
     beginBatch();
     Call call = waiting.call();
     RequestState outcome;
@@ -473,6 +491,9 @@ public final class Dispatcher implements AutoCloseable {
     } catch (ColdMissException miss) {
       loadAndRetry(client, waiting, reads, miss);
       return;
+    } catch (RuntimeException e) {
+      client.session().reply(Failure.reply(e, call.spec().name()), shared.endOfLog());
+      outcome = RequestState.DONE;
     }
     reads.end();
     if (outcome == RequestState.DONE) {

@@ -46,6 +46,7 @@ final class Offload {
 
   RequestState exec(Client client, CommandSpec spec, Request request) {
     Session session = client.session();
+    session.transaction().lend();
     submit(
         client,
         spec,
@@ -78,7 +79,7 @@ final class Offload {
               .loop()
               .execute(() -> {
                 if (spec.handler() == FlowHandler.EXEC) {
-                  client.session().transaction().close();
+                  client.session().transaction().takeBack();
                 }
                 client.session().reply(reply, sequence);
                 client.resume();

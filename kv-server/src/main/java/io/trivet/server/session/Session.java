@@ -702,13 +702,14 @@ public final class Session implements SessionAccess, Subscriber {
   public void disconnected() {
     isGone = true;
     memoryPart.takes(0);
-    transaction.close();
+    transaction.abandon(() -> {
+      subscriptions.endAll();
+      monitors.remove(this);
+    });
     ClientWait ended = wait;
     if (ended != null) {
       ended.end(false);
     }
-    subscriptions.endAll();
-    monitors.remove(this);
     whenGone.run();
   }
 

@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /// What MULTI has queued and WATCH has noted in one session.
 ///
-/// Threads: the session's event loop. Bounded by the session's query buffer limit, which counts
-/// [#queuedBytes], and by the memory of all clients, which counts [#heapBytes].
+/// Threads: the session's event loop; a worker while it is lent. Bounded by the session's query
+/// buffer limit, which counts [#queuedBytes], and by the memory of all clients, which counts
+/// [#heapBytes].
 public final class Transaction {
 
   /// What a queued command, and each of its words, takes on the heap beside its bytes, about.
@@ -34,6 +35,7 @@ public final class Transaction {
   private final List<Queued> queued = new ArrayList<>(0);
   private final List<Watched> watched = new ArrayList<>(0);
   private @Nullable Runnable endElsewhere;
+  private @Nullable Runnable onReturn; // null unless it is lent
   private boolean isWatchLost;
   private volatile boolean isOpen;
   private boolean isBroken;
@@ -127,6 +129,33 @@ public final class Transaction {
     if (end != null) {
       endElsewhere = null;
       end.run();
+    }
+  }
+
+  /// A worker executes the queue from now on, until [#takeBack].
+  public void lend() {
+    onReturn = () -> {};
+  }
+
+  /// The worker is done, and the transaction over.
+  public void takeBack() {
+    Runnable next = onReturn;
+    onReturn = null;
+    close();
+    if (next != null) {
+      next.run();
+    }
+  }
+
+  /// The client is gone. What a worker executes is executed to its end first (I15).
+  ///
+  /// @param next ends what else a queued command may change in the session
+  void abandon(Runnable next) {
+    if (onReturn == null) {
+      close();
+      next.run();
+    } else {
+      onReturn = next;
     }
   }
 

@@ -107,6 +107,41 @@ final class BlockingTest {
     assertThat(client.take()).endsWith("list\r\n$1\r\na\r\n");
   }
 
+  @Test
+  void whoIsDueWhileNothingMayBeWrittenIsServedLater() {
+    awaitDisk();
+    node.mayWrite(false);
+    node.disk().release();
+    node.pass(1_000);
+    assertThat(client.take()).isEmpty();
+    node.mayWrite(true);
+    node.pass(1_000);
+    assertThat(client.take()).endsWith("list\r\n$1\r\na\r\n");
+  }
+
+  @Test
+  void nothingIsTakenDuringAPauseAndTheTimeoutHolds() {
+    awaitDisk("2");
+    other.ask("CLIENT", "PAUSE", "5000", "WRITE");
+    node.disk().release();
+    node.pass(1_999);
+    assertThat(client.take()).isEmpty();
+    node.pass(1);
+    assertThat(client.take()).isEqualTo("*-1\r\n");
+    assertThat(other.ask("LLEN", "list")).isEqualTo(":1\r\n");
+  }
+
+  @Test
+  void aLaterAttemptThatFailsIsAnswered() {
+    client.send("AWAIT", "list");
+    duringAttempt =
+        () -> {
+          throw new IllegalStateException("of the test");
+        };
+    other.ask("FLUSHDB");
+    assertThat(client.take()).startsWith("-ERR");
+  }
+
   /// As a worker does after SORT or FLUSHDB.
   @Test
   void waitersAreListedWhileOthersComeAndGo() {
@@ -135,8 +170,12 @@ final class BlockingTest {
   }
 
   private void awaitDisk() {
+    awaitDisk("0");
+  }
+
+  private void awaitDisk(String timeout) {
     node.disk().put(0, "{cold}other", "x");
-    client.send("BLPOP", "list", "cold", "0");
+    client.send("BLPOP", "list", "cold", timeout);
     node.disk().forget("cold");
     node.disk().hold();
     other.ask("RPUSH", "list", "a");

@@ -88,6 +88,7 @@ public final class NodeFixture implements AutoCloseable {
   private int nextPort = 50_000;
   private boolean isLogHeld;
   private boolean isDiskShort;
+  private volatile boolean mayWrite = true;
   private volatile long roomBytes = Long.MAX_VALUE;
   private volatile long mostClients = 1_000;
   private final AtomicBoolean isMemoryFull = new AtomicBoolean();
@@ -174,7 +175,7 @@ public final class NodeFixture implements AutoCloseable {
             pause,
             recorder,
             log::appendedSequence,
-            () -> true,
+            () -> mayWrite,
             clock);
     dispatcher = new Dispatcher(shared, keyspace.transaction(log.appender()));
   }
@@ -250,6 +251,11 @@ public final class NodeFixture implements AutoCloseable {
   /// Lets the disk have less free space than is reserved, or more again.
   public void diskShort(boolean isShort) {
     isDiskShort = isShort;
+  }
+
+  /// Lets transactions change nothing, as on a primary without its lease, or change keys again.
+  public void mayWrite(boolean isTrue) {
+    mayWrite = isTrue;
   }
 
   /// Keys that are not in memory.
