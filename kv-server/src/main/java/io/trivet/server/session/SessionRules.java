@@ -11,6 +11,7 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RespEncoder;
+import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ServingState;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +63,11 @@ final class SessionRules {
       CommandSpec spec, Request request, Session session) {
     ClusterRules cluster = session.cluster();
     if (cluster != null) {
-      return cluster.refusal(spec, request);
+      CommandError refusal = cluster.refusal(spec, request);
+      if ((refusal != null || spec.handler() == FlowHandler.EXEC) && isStandbyOfAll(session)) {
+        session.stray().judged(spec, refusal != null);
+      }
+      return refusal;
     }
     ServingState serving = session.server().group().serving();
     if (serving instanceof ServingState.Serving) {
@@ -73,6 +78,16 @@ final class SessionRules {
       session.stray().judged(spec, refusal != null);
     }
     return refusal;
+  }
+
+  /// Whether this is the standby's port of a cluster's only shard, which clients of Sentinel can
+  /// use.
+  private static boolean isStandbyOfAll(Session session) {
+    ClusterAccess cluster = session.server().cluster();
+    return session.entrance() == Entrance.MEMBER
+        && session.server().group().serving() instanceof ServingState.Standby
+        && cluster != null
+        && cluster.facts().shards().size() == 1;
   }
 
   /// Why a client may not connect, or null.

@@ -9,10 +9,10 @@ import io.trivet.server.view.ServingState;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
-/// Closes a client that takes the standby of a group without a cluster for its primary. Members
-/// learn of a new primary one after the other, so one may send a client back to the former; and
-/// libraries ask again only when their connection ends, whatever it answers. The same goes for a
-/// client that comes back to a primary that is cut off.
+/// Closes a client that takes a former primary for the present one. Members learn of a new primary
+/// one after the other, so one may send a client back to the former; and libraries ask again only
+/// when their connection ends, whatever it answers. The same goes for a client that comes back to a
+/// primary that is cut off.
 ///
 /// Threads: the session's loop.
 final class StrayClient {
@@ -44,12 +44,14 @@ final class StrayClient {
     if (!wasRefused) {
       wasRefused = true;
       firstRefusedNs = nowNs;
-    } else if (nowNs - firstRefusedNs >= PATIENCE_NS && (isExec || !session.inTransaction())) {
+    } else if (nowNs - firstRefusedNs >= PATIENCE_NS
+        && (isExec || !session.inTransaction())
+        && (session.server().group().serving().isCutOff() || connectedAtMs < knownAtMs())) {
       session.closeAfterReply();
     }
   }
 
-  /// Whether this node may have such clients; any thread may ask.
+  /// Whether this node may have such subscribers; any thread may ask.
   static boolean mayBeOn(ServerAccess server) {
     return server.cluster() == null && server.group().serving() instanceof ServingState.Standby;
   }
@@ -57,17 +59,22 @@ final class StrayClient {
   /// Closes a subscriber that came just after this node was primary: it is refused nothing, and
   /// hears nothing.
   void checkSubscriber() {
-    GroupFacts group = session.server().group().facts();
-    GroupFacts.PrimaryChange change = group == null ? null : group.lastChange();
-    if (group == null || change == null || !group.settings().self().id().equals(change.from())) {
-      return;
-    }
-    long knownAtMs = change.atMs() + NEWS_MS;
+    long knownAtMs = knownAtMs();
     if (connectedAtMs < knownAtMs
         && session.server().clock().wallMs() >= knownAtMs
         && listensToClients()) {
       session.abort();
     }
+  }
+
+  /// Until when clients may have been sent here as to the primary. Who comes later wants a standby,
+  /// and may follow its MOVED.
+  private long knownAtMs() {
+    GroupFacts group = session.server().group().facts();
+    GroupFacts.PrimaryChange change = group == null ? null : group.lastChange();
+    return group != null && change != null && group.settings().self().id().equals(change.from())
+        ? change.atMs() + NEWS_MS
+        : Long.MIN_VALUE;
   }
 
   /// The channels of a Sentinel begin with a sign.

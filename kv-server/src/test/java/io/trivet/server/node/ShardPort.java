@@ -26,7 +26,12 @@ public final class ShardPort implements AutoCloseable {
 
   /// The port of the member of a shard; of the node itself if that is 0.
   public ShardPort(int shard) {
-    table.adopt(Maps.of(3, 3));
+    this(shard, 3);
+  }
+
+  /// The same in a cluster of so many shards.
+  public ShardPort(int shard, int shards) {
+    table.adopt(Maps.of(3, shards));
     node =
         new NodeFixture(
             AllCommands.declared(),

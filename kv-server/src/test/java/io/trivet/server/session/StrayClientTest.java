@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.raft.NodeId;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;
+import io.trivet.server.node.ShardPort;
 import io.trivet.server.view.GroupFacts.PrimaryChange;
 import io.trivet.server.view.ServingState;
 import org.junit.jupiter.api.AfterEach;
@@ -21,6 +22,10 @@ final class StrayClientTest {
 
   @BeforeEach
   void handOver() {
+    handOver(node);
+  }
+
+  private static void handOver(NodeFixture node) {
     node.group().becomeStandby("n2");
     long nowMs = node.clock().wallMs();
     node.group()
@@ -53,6 +58,31 @@ final class StrayClientTest {
     node.pass(1_000);
     assertThat(client.ask("GET", "foo")).startsWith("-CLUSTERDOWN");
     assertThat(client.session().closesAfterReply()).isEqualTo(isCutOff);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"INCR", "GET"})
+  void clientThatCameWhenAllKnewOfTheChangeStays(String command) {
+    node.pass(3_000);
+    NodeClient later = node.connect();
+    later.ask(command, "foo");
+    node.pass(1_000);
+    later.ask(command, "foo");
+    assertThat(later.session().closesAfterReply()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1,true", "3,false"})
+  void inAClusterOnlyThePortOfAnOnlyShardClosesIt(int shards, boolean closes) {
+    try (ShardPort port = new ShardPort(1, shards)) {
+      handOver(port.node());
+      port.hear("n2", 2, 1);
+      NodeClient stray = port.node().connect();
+      stray.ask("INCR", "bar");
+      port.node().pass(1_000);
+      assertThat(stray.ask("INCR", "bar")).startsWith("-MOVED");
+      assertThat(stray.session().closesAfterReply()).isEqualTo(closes);
+    }
   }
 
   @Test
