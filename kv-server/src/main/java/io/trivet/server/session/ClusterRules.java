@@ -91,6 +91,11 @@ final class ClusterRules {
     return shard != null && shard.primary().isOn(cluster.self());
   }
 
+  /// See [Session#isEarly].
+  boolean isEarly() {
+    return cluster.shard() == ClusterAccess.NO_SHARD && session.entrance() == Entrance.MEMBER;
+  }
+
   /// A refusal of this member in words for the door through which the client came.
   CommandError worded(CommandError refusal) {
     return session.entrance().joinsSlots()
@@ -142,14 +147,16 @@ final class ClusterRules {
       return usesData ? withoutKeys(writes) : null;
     }
     if (slot == KeySlot.SEVERAL) {
-      return new CommandError(ErrorText.CROSS_SLOT);
+      return new CommandError(isEarly() ? ErrorText.SLOT_NOT_SERVED : ErrorText.CROSS_SLOT);
     }
     ShardFacts shard = facts.ofSlot(slot);
     if (shard == null) {
       return new CommandError(ErrorText.SLOT_NOT_SERVED);
     }
     if (shard.number() != cluster.shard()) {
-      return elsewhere(shard, slot, facts);
+      return isEarly() // such a client may know nothing of MOVED
+          ? new CommandError(ErrorText.SLOT_NOT_SERVED)
+          : elsewhere(shard, slot, facts);
     }
     if (!usesData) {
       return null; // as in Redis, clients may listen to a standby

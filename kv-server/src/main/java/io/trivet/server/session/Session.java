@@ -137,6 +137,11 @@ public final class Session implements SessionAccess, Subscriber {
     return link.entrance() == Entrance.NODE;
   }
 
+  @Override
+  public boolean isEarly() {
+    return cluster != null && cluster.isEarly();
+  }
+
   /// Through which door the client came.
   public Entrance entrance() {
     return link.entrance();

@@ -261,6 +261,22 @@ final class ClusterRulesTest {
     }
   }
 
+  /// As after a lost disk. The clients of a node's own port know nothing of slots.
+  @Test
+  void nodeThatAwaitsItsMembersServesNothingThoughTheOthersDo() {
+    try (ShardPort own = new ShardPort(0)) {
+      own.hear("n2", 2, 1, 2);
+      own.hear("n3", 1, 3);
+      NodeClient early = own.node().connect();
+      assertThat(List.of("GET foo", "MGET foo bar", "SPUBLISH foo x", "CONFIG SET min-in-sync 2"))
+          .allSatisfy(line -> assertThat(early.ask(line.split(" "))).startsWith("-CLUSTERDOWN"));
+      assertThat(early.ask("CLUSTER", "INFO")).contains("cluster_state:fail");
+      assertThat(early.ask("CLUSTER", "SLOTS")).startsWith("*3");
+      assertThat(own.node().connect(Entrance.NODE).ask("CLUSTER", "INFO"))
+          .contains("cluster_state:ok");
+    }
+  }
+
   @Test
   void waitsAnewForEachOutage() {
     port.hear("n3", 1);

@@ -161,7 +161,7 @@ final class ClusterTopology {
     int served = slotCount(facts.shards().stream().filter(ShardFacts::isServed).toList());
     int reported = slotCount(facts.shards().stream().filter(ShardFacts::isReported).toList());
     StringBuilder text = new StringBuilder();
-    boolean isOk = served + reported > 0 && facts.isMajorityHeard();
+    boolean isOk = served + reported > 0 && facts.isMajorityHeard() && !session.isEarly();
     line(text, "cluster_state", isOk ? "ok" : "fail");
     line(text, "cluster_slots_assigned", assigned);
     line(text, "cluster_slots_ok", served);

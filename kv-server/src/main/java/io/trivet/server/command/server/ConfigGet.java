@@ -137,9 +137,13 @@ final class ConfigGet {
 
   private static @Nullable GroupPolicyChange policyChange(
       List<Setting> settings, SessionAccess session) {
-    if (session.isOnOwnPort()
-        && settings.stream().map(Setting::name).anyMatch(GroupPolicyChange::isOfPolicy)) {
-      throw new CommandError(ErrorText.POLICY_OF_ALL_SHARDS);
+    if (settings.stream().map(Setting::name).anyMatch(GroupPolicyChange::isOfPolicy)) {
+      if (session.isOnOwnPort()) {
+        throw new CommandError(ErrorText.POLICY_OF_ALL_SHARDS);
+      }
+      if (session.isEarly() && Cluster.cluster(session.server()).facts().map() != null) {
+        throw new CommandError(ErrorText.CLUSTER_DOWN); // no shard would hear of it
+      }
     }
     try {
       return GroupPolicyChange.of(settings, access(session), session.server());
