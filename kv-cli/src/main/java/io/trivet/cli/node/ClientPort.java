@@ -3,6 +3,7 @@ package io.trivet.cli.node;
 import io.trivet.cli.resp.RespClient;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.cli.resp.ServerAddress;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.UnknownHostException;
 
@@ -11,6 +12,9 @@ import java.net.UnknownHostException;
 /// @param address where it is
 /// @param login with which it is entered
 public record ClientPort(ServerAddress address, Login login) {
+  private static final String CLOSED =
+      "it closes the connection. So does a shard's port on a node that runs and hears no majority:"
+          + " give kv cluster status the node's own port";
 
   /// Connects, and logs in.
   ///
@@ -44,8 +48,15 @@ public record ClientPort(ServerAddress address, Login login) {
     }
   }
 
-  private IOException silent(IOException e) {
+  /// A failure of a connection to this port, in words for the operator.
+  IOException silent(IOException e) {
     String reason = e instanceof UnknownHostException ? "no such host" : e.getMessage();
-    return new IOException(address + " does not answer: " + reason, e);
+    return new IOException(address + " does not answer: " + (isClosed(e) ? CLOSED : reason), e);
+  }
+
+  /// A port that closes with a request unread resets, which has no exception of its own.
+  private static boolean isClosed(IOException e) {
+    return e instanceof EOFException
+        || String.valueOf(e.getMessage()).startsWith("Connection reset");
   }
 }

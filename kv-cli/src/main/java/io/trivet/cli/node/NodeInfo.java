@@ -29,7 +29,12 @@ public record NodeInfo(Map<String, String> fields, String problem) {
   /// Asks; waits for a second at most.
   public static NodeInfo ask(ClientPort port) {
     try (RespClient client = port.connect(TIMEOUT_MS)) {
-      Map<String, String> fields = InfoFields.ask(client).fields();
+      Map<String, String> fields;
+      try {
+        fields = InfoFields.ask(client).fields();
+      } catch (IOException e) {
+        throw port.silent(e);
+      }
       return new NodeInfo(fields, fields.isEmpty() ? Login.MISSING : "");
     } catch (IOException e) {
       return new NodeInfo(Map.of(), String.valueOf(e.getMessage()));

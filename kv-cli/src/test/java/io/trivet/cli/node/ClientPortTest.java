@@ -1,5 +1,6 @@
 package io.trivet.cli.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.cli.resp.ScriptedServer;
@@ -9,6 +10,17 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 final class ClientPortTest {
+
+  @Test
+  void portThatClosesItsClientsIsNotTakenForThatOfADeadNode() throws IOException {
+    try (ScriptedServer server = new ScriptedServer(_ -> "")) {
+      for (Login login : new Login[] {Login.NONE, new Login(Bytes.utf8("sesame"))}) {
+        ClientPort port = new ClientPort(new ServerAddress("127.0.0.1", server.port()), login);
+        assertThatThrownBy(() -> port.call(10_000, "PING")).hasMessageContaining("no majority");
+        assertThat(NodeInfo.ask(port).problem()).startsWith(port.address() + " does not answer");
+      }
+    }
+  }
 
   @Test
   void refusedPasswordIsNoSilence() throws IOException {
