@@ -93,7 +93,7 @@ final class Forwarder implements Elsewhere {
       session.reply(Reply.error(ErrorText.CROSS_SHARD), 0);
       return RequestState.DONE;
     }
-    ShardFacts shard = slot == KeySlot.NONE ? null : facts.ofSlot(slot);
+    ShardFacts shard = slot == KeySlot.NONE ? anyShard(facts) : facts.ofSlot(slot);
     if (shard == null) {
       return null;
     }
@@ -117,6 +117,12 @@ final class Forwarder implements Elsewhere {
     return followsSyntax(spec, request)
         ? ownLane.await(shard.number(), spec.parse(request.copy()))
         : RequestState.DONE;
+  }
+
+  /// For what needs data and names no key: only a primary answers that as one server does.
+  private ShardFacts anyShard(ClusterFacts facts) {
+    ShardFacts own = facts.shard(cluster.shard());
+    return own == null ? facts.shards().getFirst() : own;
   }
 
   /// Whether commands on keys of this member may be under way still: it served them no more when
@@ -200,13 +206,13 @@ final class Forwarder implements Elsewhere {
     if (!pending.isEmpty() && queues(transaction, Reach.LISTENERS)) {
       return pending.hold();
     }
-    if (slot == KeySlot.NONE && watched == 0) {
+    if (slot == KeySlot.NONE && watched == 0 && !needsData(transaction)) {
       return null;
     }
     ShardFacts shard =
         switch (slot) {
           case KeySlot.SEVERAL -> null;
-          case KeySlot.NONE -> facts.shard(watched);
+          case KeySlot.NONE -> watched == 0 ? anyShard(facts) : facts.shard(watched);
           default -> facts.ofSlot(slot);
         };
     if (shard != null) {
@@ -245,6 +251,13 @@ final class Forwarder implements Elsewhere {
     transaction.close();
     client.session().reply(reason.reply(), 0);
     return RequestState.DONE;
+  }
+
+  private boolean needsData(Transaction transaction) {
+    return transaction.queued().stream()
+        .map(queued -> lanes.reach(queued.spec()))
+        .anyMatch(
+            reach -> reach != Reach.HERE && reach != Reach.LISTENERS && reach != Reach.WRITTEN);
   }
 
   /// Whether a queued command reaches so far.

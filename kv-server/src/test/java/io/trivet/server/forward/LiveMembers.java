@@ -73,6 +73,11 @@ final class LiveMembers implements AutoCloseable {
 
   /// @param tls between the nodes; null for plain text
   LiveMembers(@Nullable PeerTls tls) throws IOException {
+    this(tls, NODES);
+  }
+
+  /// @param shards how many of the three there are
+  LiveMembers(@Nullable PeerTls tls, int shards) throws IOException {
     for (int i = 1; i <= NODES; i++) {
       int peer = freePort();
       nodes.add(
@@ -95,13 +100,15 @@ final class LiveMembers implements AutoCloseable {
     }
     for (MapNode node : nodes) {
       ClusterTable table = new ClusterTable(node.id(), new SkippingClock());
-      table.adopt(Maps.of(Maps.CLUSTER, 1, nodes, NODES));
+      table.adopt(Maps.of(Maps.CLUSTER, 1, nodes, shards));
       tables.add(table);
     }
-    for (int i = 1; i <= NODES; i++) {
+    for (int i = 1; i <= shards; i++) {
       add(i, i);
     }
-    add(3, 2);
+    if (shards > 1) {
+      add(3, 2);
+    }
     add(2, 1);
     add(3, 1);
     hear(1, 1, 1);
