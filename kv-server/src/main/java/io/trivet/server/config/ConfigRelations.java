@@ -2,9 +2,14 @@ package io.trivet.server.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /// What must hold between options, checked when the server starts.
 final class ConfigRelations {
+  /// What a node that forwards says in words of its own.
+  private static final List<String> BETWEEN_NODES =
+      List.of("MULTI", "EXEC", "UNWATCH", "PUBLISH", "SPUBLISH");
+
   private ConfigRelations() {}
 
   /// Notes as a problem each relation that the values break.
@@ -39,6 +44,14 @@ final class ConfigRelations {
     if (peerPort > ClusterOptions.LAST_PORT || peerPort == port) {
       problems.add(
           place, "cluster-port: %d cannot be the port for other nodes".formatted(peerPort));
+    }
+    for (String name : BETWEEN_NODES) {
+      if (values.get(SecurityOptions.RENAME_COMMAND).containsKey(name.toLowerCase(Locale.ROOT))) {
+        problems.add(
+            place,
+            "cluster-enabled: the nodes send %s to each other: take its rename-command line out"
+                .formatted(name));
+      }
     }
   }
 

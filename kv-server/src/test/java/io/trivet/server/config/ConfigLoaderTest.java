@@ -376,6 +376,18 @@ final class ConfigLoaderTest {
     assertThat(GroupSettings.credentials(load("requirepass own\n"))).isEmpty();
   }
 
+  /// Else a forwarded transaction is executed piecemeal, and messages stay on their node.
+  @Test
+  void whatNodesSayToEachOtherKeepsItsNameInACluster() throws Exception {
+    String cluster = "node-id n1\ncluster-enabled yes\n";
+    for (String name : List.of("MULTI", "EXEC", "UNWATCH", "PUBLISH", "SPUBLISH")) {
+      String line = "rename-command " + name + " other\n";
+      assertThatThrownBy(() -> load(cluster + line)).hasMessageContaining("send " + name);
+      assertThat(load(line).warnings()).isEmpty();
+    }
+    assertThat(load(cluster + "rename-command FLUSHALL other\n").warnings()).isEmpty();
+  }
+
   @Test
   void aSeedWithoutAPortStopsTheStart() {
     assertThatThrownBy(() -> load("cluster-seeds a:1 b\n")).hasMessageContaining("HOST:PORT");
