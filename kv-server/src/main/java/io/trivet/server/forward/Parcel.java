@@ -121,7 +121,8 @@ final class Parcel {
     introduce(MULTI);
     for (Transaction.Queued queued : transaction.queued()) {
       introduce(queued.request());
-      isWrite |= queued.spec().has(CommandFlag.WRITE);
+      isWrite |=
+          queued.spec().has(CommandFlag.WRITE) || queued.spec().has(CommandFlag.MAY_REPLICATE);
     }
     add(EXEC, RequestEncoder.mostBytes(EXEC), isWrite);
   }

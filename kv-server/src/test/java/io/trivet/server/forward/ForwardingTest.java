@@ -158,6 +158,13 @@ final class ForwardingTest {
   }
 
   @Test
+  void aTransactionThatMayHavePublishedIsNeverExecutedAgain() throws IOException {
+    members.replaceOnce(2, 2, "", "EXEC");
+    List<String> requests = List.of("MULTI", "SPUBLISH " + members.key(2, 1) + " news", "EXEC");
+    assertThat(client.askAll(requests).getLast()).isEqualTo(IN_DOUBT);
+  }
+
+  @Test
   void whatWasNotAnsweredWhenAReaderLosesItsServerIsReadAgain() throws IOException {
     String key = members.key(2, 1);
     assertThat(client.ask("SET", key, "value")).isEqualTo("OK");
