@@ -112,7 +112,7 @@ final class Forwarder implements Elsewhere {
       return pending.hold();
     }
     if (reach == Reach.WATCHED) {
-      return ownLane.watch(shard.number(), request);
+      return watch(shard, request);
     }
     return followsSyntax(spec, request)
         ? ownLane.await(shard.number(), spec.parse(request.copy()))
@@ -123,6 +123,14 @@ final class Forwarder implements Elsewhere {
   private ShardFacts anyShard(ClusterFacts facts) {
     ShardFacts own = facts.shard(cluster.shard());
     return own == null ? facts.shards().getFirst() : own;
+  }
+
+  /// This member may have ceased to serve since the client's last WATCH.
+  private RequestState watch(ShardFacts shard, Request request) {
+    if (shard.number() == cluster.shard()) {
+      client.session().transaction().endTenure();
+    }
+    return ownLane.watch(shard.number(), request);
   }
 
   /// Whether commands on keys of this member may be under way still: it served them no more when
@@ -221,12 +229,14 @@ final class Forwarder implements Elsewhere {
     if (shard != null && watched == 0 && isHere(shard)) {
       return isBehindOthers() ? pending.hold() : null;
     }
-    if (shard != null && shard.number() == cluster.shard() && !transaction.watched().isEmpty()) {
-      return changed(transaction); // whoever serves them now does not know how they were
-    }
-    boolean isOneShard = shard != null && (watched == 0 || watched == shard.number());
-    if (shard == null || !isOneShard || !transaction.watched().isEmpty()) {
+    boolean isWatchedHere = !transaction.watched().isEmpty();
+    if (shard == null
+        || (watched != 0 && watched != shard.number())
+        || (isWatchedHere && shard.number() != cluster.shard())) {
       return drop(transaction, new CommandError(ErrorText.CROSS_SHARD));
+    }
+    if (isWatchedHere) {
+      return changed(transaction); // whoever serves them now does not know how they were
     }
     CommandSpec bound = boundToSession(transaction);
     if (bound != null) {

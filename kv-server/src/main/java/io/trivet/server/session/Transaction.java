@@ -114,10 +114,6 @@ public final class Transaction {
   }
 
   /// Nobody can tell any more whether watched keys have changed: they count as changed.
-  public void loseWatch() {
-    isWatchLost = true;
-  }
-
   public boolean isWatchLost() {
     return isWatchLost;
   }

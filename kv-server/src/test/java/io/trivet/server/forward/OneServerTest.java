@@ -258,6 +258,24 @@ final class OneServerTest {
     assertThat(client.askAll(increment).getLast()).isEqualTo("[6]");
   }
 
+  /// Nil would have the client try again for ever.
+  @Test
+  void aTransactionThatWatchesTwoShardsIsRefused() throws IOException {
+    for (String key : List.of(there, here)) {
+      List<String> requests =
+          List.of("WATCH " + there, "WATCH " + here, "MULTI", "INCR " + key, "EXEC");
+      assertThat(client.askAll(requests).getLast()).isEqualTo(CROSS_SHARD);
+    }
+  }
+
+  @Test
+  void keysOfOneShardAreNotRefusedWhenItLeavesBetweenTwoWatches() throws IOException {
+    assertThat(client.ask("WATCH", here)).isEqualTo("OK");
+    members.member(1, 1).node().group().serving(new ServingState.Unsettled());
+    assertThat(client.askAll(List.of("WATCH " + here, "MULTI", "INCR " + here, "EXEC")))
+        .containsExactly("OK", "OK", "QUEUED", "(nil)");
+  }
+
   @Test
   void aWatchedKeyCountsAsChangedAfterAWaitElsewhere() throws IOException {
     assertThat(client.ask("WATCH", there)).isEqualTo("OK");
