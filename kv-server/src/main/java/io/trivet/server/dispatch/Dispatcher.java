@@ -154,7 +154,7 @@ public final class Dispatcher implements AutoCloseable {
     }
     if (shared.clientPause().holds(spec, session.transaction())) {
       session.held();
-      shared.clientPause().hold(client.loop(), client::resume);
+      shared.clientPause().hold(spec, session.transaction(), client.loop(), client::resume);
       return RequestState.AGAIN;
     }
     if (session.inTransaction() && !spec.has(CommandFlag.NOT_QUEUED)) {

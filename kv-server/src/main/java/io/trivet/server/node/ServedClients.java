@@ -51,12 +51,12 @@ final class ServedClients implements GroupClients {
 
   @Override
   public void pause(PauseControl.Scope scope, long forMs) {
-    pauses.pause(scope, forMs);
+    pauses.pauseForHandOver(scope, forMs);
   }
 
   @Override
   public void resume() {
-    pauses.unpause();
+    pauses.unpauseAfterHandOver();
   }
 
   @Override

@@ -5,20 +5,40 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.view.PauseControl;
 import io.trivet.storage.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// Holds back commands while CLIENT PAUSE says so. Clients that are held are parked, so nothing of
-/// them is decoded meanwhile.
+/// Holds back commands while CLIENT PAUSE or a hand-over says so. Clients that are held are parked,
+/// so nothing of them is decoded meanwhile.
 ///
 /// Threads: any. Bounded by the number of connections, each of which is held once.
 public final class ClientPause implements PauseControl {
 
   /// What is held until when, if anything is.
   private record State(boolean isOn, Scope scope, long untilNs) {
-    boolean isOnAt(long nowNs) {
-      return isOn && untilNs - nowNs > 0;
+    long leftNs(long nowNs) {
+      return isOn ? Math.max(0, untilNs - nowNs) : 0;
+    }
+
+    /// For how long it holds a command.
+    long leftNs(CommandSpec spec, Transaction transaction, long nowNs) {
+      boolean covers =
+          scope == Scope.ALL
+              || (spec.handler() == FlowHandler.EXEC
+                  ? transaction.queued().stream().anyMatch(queued -> holds(scope, queued.spec()))
+                  : holds(scope, spec));
+      return covers ? leftNs(nowNs) : 0;
+    }
+
+    /// The same, at least so strict and so long.
+    State atLeast(Scope wanted, long forMs, long nowNs) {
+      long leftNs = leftNs(nowNs);
+      Scope stricter = leftNs > 0 && scope.compareTo(wanted) > 0 ? scope : wanted;
+      long forNs = Math.min(MOST_NS, TimeUnit.MILLISECONDS.toNanos(forMs));
+      return new State(true, stricter, nowNs + Math.max(leftNs, forNs));
     }
   }
 
@@ -29,7 +49,9 @@ public final class ClientPause implements PauseControl {
 
   private final Clock clock;
   private final ConcurrentLinkedQueue<Runnable> held = new ConcurrentLinkedQueue<>();
-  private volatile State state = NONE;
+  private volatile State ofOperator = NONE;
+  private volatile State ofHandOver = NONE;
+  private volatile boolean mayBeOn;
 
   public ClientPause(Clock clock) {
     this.clock = clock;
@@ -37,47 +59,51 @@ public final class ClientPause implements PauseControl {
 
   @Override
   public synchronized void pause(Scope scope, long forMs) {
-    State now = state;
-    long nowNs = clock.monotonicNs();
-    long leftNs = now.isOnAt(nowNs) ? now.untilNs() - nowNs : 0;
-    Scope stricter = leftNs > 0 && now.scope().compareTo(scope) > 0 ? now.scope() : scope;
-    long forNs = Math.min(MOST_NS, TimeUnit.MILLISECONDS.toNanos(forMs));
-    state = new State(true, stricter, nowNs + Math.max(leftNs, forNs));
+    ofOperator = ofOperator.atLeast(scope, forMs, clock.monotonicNs());
+    mayBeOn = true;
   }
 
   @Override
   public void unpause() {
-    state = NONE;
+    ofOperator = NONE;
+    resumeAll();
+  }
+
+  @Override
+  public synchronized void pauseForHandOver(Scope scope, long forMs) {
+    ofHandOver = ofHandOver.atLeast(scope, forMs, clock.monotonicNs());
+    mayBeOn = true;
+  }
+
+  @Override
+  public void unpauseAfterHandOver() {
+    ofHandOver = NONE;
     resumeAll();
   }
 
   @Override
   public boolean holdsWrites() {
-    return state.isOnAt(clock.monotonicNs());
+    long nowNs = clock.monotonicNs();
+    return ofOperator.leftNs(nowNs) > 0 || ofHandOver.leftNs(nowNs) > 0;
   }
 
   /// Whether a command must wait now. Costs one read while nothing is paused.
   public boolean holds(CommandSpec spec, Transaction transaction) {
-    State now = state;
-    if (!now.isOn()) {
+    if (!mayBeOn) {
       return false;
     }
-    if (!now.isOnAt(clock.monotonicNs())) {
-      unpauseIfStill(now);
+    if (!holdsWrites()) {
+      noteEnd();
       return false;
     }
-    return now.scope() == Scope.ALL
-        || (spec.handler() == FlowHandler.EXEC
-            ? transaction.queued().stream().anyMatch(queued -> holds(now.scope(), queued.spec()))
-            : holds(now.scope(), spec));
+    return leftNs(spec, transaction) > 0;
   }
 
-  /// Resumes somebody when the pause is over; `resume` is called on `loop`.
-  public void hold(ScheduledExecutorService loop, Runnable resume) {
+  /// Resumes the client of a command when a pause is over; `resume` is called on `loop`.
+  public void hold(
+      CommandSpec spec, Transaction transaction, ScheduledExecutorService loop, Runnable resume) {
     Runnable onLoop = () -> loop.execute(resume);
-    held.add(onLoop);
-    State now = state;
-    long delayNs = Math.max(0, now.untilNs() - clock.monotonicNs());
+    held.add(onLoop); // first: the pause may end in between
     var _ =
         loop.schedule(
             () -> {
@@ -85,23 +111,27 @@ public final class ClientPause implements PauseControl {
                 resume.run();
               }
             },
-            delayNs,
+            leftNs(spec, transaction),
             TimeUnit.NANOSECONDS);
-    if (!now.isOn() && held.remove(onLoop)) {
-      onLoop.run(); // the pause ended in between
-    }
   }
 
-  private synchronized void unpauseIfStill(State ended) {
-    if (state.equals(ended)) {
-      state = NONE;
-    }
+  private long leftNs(CommandSpec spec, Transaction transaction) {
+    long nowNs = clock.monotonicNs();
+    return Math.max(
+        ofOperator.leftNs(spec, transaction, nowNs), ofHandOver.leftNs(spec, transaction, nowNs));
   }
 
+  private synchronized void noteEnd() {
+    mayBeOn = holdsWrites();
+  }
+
+  /// Takes all out first: a client that the other pause holds comes back at once.
   private void resumeAll() {
+    List<Runnable> all = new ArrayList<>();
     for (Runnable next = held.poll(); next != null; next = held.poll()) {
-      next.run();
+      all.add(next);
     }
+    all.forEach(Runnable::run);
   }
 
   private static boolean holds(Scope scope, CommandSpec spec) {

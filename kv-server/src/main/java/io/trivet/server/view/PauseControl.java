@@ -21,6 +21,12 @@ public interface PauseControl {
   /// Ends the pause.
   void unpause();
 
+  /// Pauses for a hand-over. That pause and an operator's neither end nor prolong each other.
+  void pauseForHandOver(Scope scope, long forMs);
+
+  /// Ends the pause of a hand-over.
+  void unpauseAfterHandOver();
+
   /// Whether writes are held back now, so that keys must not expire either.
   boolean holdsWrites();
 }

@@ -8,6 +8,7 @@ import io.trivet.server.dispatch.WorkerPool;
 import io.trivet.server.net.IoTransport;
 import io.trivet.server.net.Listener;
 import io.trivet.server.pubsub.PrimaryAnnouncement;
+import io.trivet.server.view.PauseControl;
 import io.trivet.storage.keyspace.Keyspace;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -62,6 +63,36 @@ final class ServedClientsTest {
     end.countDown();
     finished.join();
     assertThat(answers).hasValue(LOOPS);
+  }
+
+  @Test
+  void anOperatorsPauseOutlastsAHandOver() {
+    node.connect().ask("CLIENT", "PAUSE", "1000", "WRITE");
+    clients.pause(PauseControl.Scope.DATA, 10_000);
+    NodeClient reader = node.connect();
+    NodeClient writer = node.connect();
+    assertThat(reader.ask("GET", "k")).isEmpty();
+    assertThat(writer.ask("SET", "k", "v")).isEmpty();
+    clients.resume();
+    assertThat(reader.take()).isEqualTo("$-1\r\n");
+    assertThat(writer.take()).isEmpty();
+    node.pass(1_001);
+    assertThat(writer.take()).isEqualTo("+OK\r\n");
+  }
+
+  @Test
+  void aHandOverHoldsWritesWhateverBecomesOfAnOperatorsPause() {
+    NodeClient operator = node.connect();
+    operator.ask("CLIENT", "PAUSE", "100", "ALL");
+    clients.pause(PauseControl.Scope.WRITE, 10_000);
+    NodeClient writer = node.connect();
+    assertThat(writer.ask("SET", "k", "v")).isEmpty();
+    assertThat(operator.ask("CLIENT", "UNPAUSE")).isEmpty();
+    node.pass(101);
+    assertThat(operator.take()).isEqualTo("+OK\r\n");
+    assertThat(writer.take()).isEmpty();
+    clients.resume();
+    assertThat(writer.take()).isEqualTo("+OK\r\n");
   }
 
   private void awaitEnd() {
