@@ -36,8 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /// One client's state.
 ///
-/// Longer than other files because it is what a client is: each of its parts is a class of its own,
-/// and this one joins them.
+/// Longer than other files because it joins all parts of a client, each a class of its own.
 ///
 /// Threads: the connection's event loop; a worker while the connection is parked for it. What
 /// others may see of it, [#facts], [#endWait] and identity, is for any.
