@@ -26,7 +26,6 @@ import io.trivet.server.view.SessionAccess;
 import io.trivet.storage.value.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -48,13 +47,6 @@ public final class Session implements SessionAccess, Subscriber {
 
   private static final int UNAUTHENTICATED_SUBSCRIPTIONS = 64;
 
-  /// With more of its messages waiting for a commit, a publisher waits.
-  private static final int UNCOMMITTED_BYTES = 1 << 18;
-
-  /// With more of all messages under way, publishers wait. From half of it on each has one message
-  /// a turn, so that those who flood do not keep others out.
-  private static final int PENDING_BYTES = 4 << 20;
-
   private final long id;
   private final ServerAccess server;
   private final Outbox outbox;
@@ -66,7 +58,7 @@ public final class Session implements SessionAccess, Subscriber {
   private final ClientTraits traits = new ClientTraits();
   private final Transaction transaction = new Transaction();
   private final Subscriptions subscriptions;
-  private final List<Publication> publications = new ArrayList<>(0);
+  private final Publisher publisher;
   private final Transit monitorLines = new Transit();
   private final OutputGuard outputGuard = new OutputGuard();
   private final ClientMemory.Part memoryPart;
@@ -85,8 +77,6 @@ public final class Session implements SessionAccess, Subscriber {
   private volatile boolean isHeld;
   private volatile boolean isEvicted;
   private boolean isErrorAnswered;
-  private long uncommittedBytes;
-  private boolean hasPublishedInTurn;
   private boolean isGone;
   private Runnable whenGone = () -> {};
 
@@ -111,6 +101,7 @@ public final class Session implements SessionAccess, Subscriber {
     this.isAuthenticated = isTrusted();
     this.connectedAtNs = server.clock().monotonicNs();
     this.subscriptions = new Subscriptions(server.channels(), this);
+    this.publisher = new Publisher(server, link, outbox, transaction);
     this.activity = new SessionActivity(connectedAtNs);
     this.stray = new StrayClient(this, server.clock().wallMs());
     this.cluster = server.cluster() == null ? null : new ClusterRules(server.cluster(), this);
@@ -407,9 +398,7 @@ public final class Session implements SessionAccess, Subscriber {
     if (reply instanceof Reply.Failure(String text)) {
       countError(text);
     }
-    if (!publications.isEmpty()) {
-      deliver(sequence);
-    }
+    publisher.answered(sequence);
   }
 
   /// Closes the client if it is memory for its bytes that lacks. What its last request did is done;
@@ -452,48 +441,12 @@ public final class Session implements SessionAccess, Subscriber {
 
   /// Whether its next message has to wait until less is under way (I36).
   public boolean isAheadOfDelivery() {
-    long mostBytes = hasPublishedInTurn ? PENDING_BYTES / 2 : PENDING_BYTES;
-    return uncommittedBytes > UNCOMMITTED_BYTES
-        || server.channels().pendingBytes(!isRelaying()) > mostBytes;
-  }
-
-  /// Whether what it publishes was published on another node.
-  private boolean isRelaying() {
-    return link.entrance() == Entrance.PEER && !transaction.isOpen();
+    return publisher.isAheadOfDelivery();
   }
 
   @Override
   public void publish(Publication publication) {
-    hasPublishedInTurn = true;
-    if (isRelaying()) {
-      publication.keep(); // another node tells this one, and all others
-      publication.deliver(loop(), 0); // what it may speak of is committed there
-    } else if (publication.isWanted()) {
-      publications.add(publication);
-    }
-  }
-
-  /// The clients of other members of the node, and other nodes, know nothing of this log: they are
-  /// told when it is committed, and the publisher is answered then.
-  private void deliver(long sequence) {
-    long known = Math.max(sequence, server.saves().appendedSequence());
-    if (server.cluster() == null) {
-      publications.forEach(publication -> publication.deliver(loop(), known));
-    } else {
-      List<Publication> all = List.copyOf(publications);
-      if (outbox.openBytes() > 0) {
-        outbox.need(known);
-      }
-      all.forEach(publication -> uncommittedBytes += publication.heapBytes());
-      outbox.whenCommitted(known, () -> all.forEach(this::deliverCommitted));
-    }
-    publications.clear();
-  }
-
-  private void deliverCommitted(Publication publication) {
-    uncommittedBytes -= publication.heapBytes();
-    link.touch(); // what the client takes is counted anew
-    publication.deliver(loop(), 0);
+    publisher.publish(publication);
   }
 
   @Override
@@ -570,7 +523,7 @@ public final class Session implements SessionAccess, Subscriber {
   ///
   /// @param nowNs on the monotonic clock: one reading serves all connections of the turn
   public void endTurn(long nowNs) {
-    hasPublishedInTurn = false;
+    publisher.endTurn();
     activity.at(nowNs);
     checkMemory(nowNs);
   }
@@ -581,7 +534,7 @@ public final class Session implements SessionAccess, Subscriber {
   }
 
   private void checkMemory(long nowNs) {
-    long inputBytes = link.inputBytes() + outbox.askedBytes() + uncommittedBytes;
+    long inputBytes = link.inputBytes() + outbox.askedBytes() + publisher.uncommittedBytes();
     activity.holds(inputBytes, link.inputRoomBytes(), outputBytes());
     checkOutput(nowNs);
     memoryPart.takes(isGone ? 0 : memory().totalBytes());

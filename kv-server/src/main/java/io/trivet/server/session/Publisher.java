@@ -1,0 +1,95 @@
+package io.trivet.server.session;
+
+import io.trivet.server.pubsub.Publication;
+import io.trivet.server.view.ServerAccess;
+import java.util.ArrayList;
+import java.util.List;
+
+/// What one client publishes: kept until its request is answered, and never heard ahead of the
+/// writes that it may speak of.
+///
+/// Threads: those of its session.
+final class Publisher {
+  /// With more of its messages waiting for a commit, a publisher waits.
+  private static final int UNCOMMITTED_BYTES = 1 << 18;
+
+  /// With more of all messages under way, publishers wait. From half of it on each has one message
+  /// a turn, so that those who flood do not keep others out.
+  private static final int PENDING_BYTES = 4 << 20;
+
+  private final ServerAccess server;
+  private final ClientLink link;
+  private final Outbox outbox;
+  private final Transaction transaction;
+  private final List<Publication> publications = new ArrayList<>(0);
+  private long uncommittedBytes;
+  private boolean hasPublishedInTurn;
+
+  Publisher(ServerAccess server, ClientLink link, Outbox outbox, Transaction transaction) {
+    this.server = server;
+    this.link = link;
+    this.outbox = outbox;
+    this.transaction = transaction;
+  }
+
+  /// Whether its next message has to wait until less is under way (I36).
+  boolean isAheadOfDelivery() {
+    long mostBytes = hasPublishedInTurn ? PENDING_BYTES / 2 : PENDING_BYTES;
+    return uncommittedBytes > UNCOMMITTED_BYTES
+        || server.channels().pendingBytes(!isRelaying()) > mostBytes;
+  }
+
+  /// Whether what it publishes was published on another node.
+  private boolean isRelaying() {
+    return link.entrance() == Entrance.PEER && !transaction.isOpen();
+  }
+
+  void publish(Publication publication) {
+    hasPublishedInTurn = true;
+    if (isRelaying()) {
+      publication.keep(); // another node tells this one, and all others
+      publication.deliver(link.loop(), 0); // what it may speak of is committed there
+    } else if (publication.isWanted()) {
+      publications.add(publication);
+    }
+  }
+
+  /// The request is answered, with bytes that leave when `sequence` is committed.
+  void answered(long sequence) {
+    if (!publications.isEmpty()) {
+      deliver(sequence);
+    }
+  }
+
+  void endTurn() {
+    hasPublishedInTurn = false;
+  }
+
+  /// Memory of its messages that wait for a commit.
+  long uncommittedBytes() {
+    return uncommittedBytes;
+  }
+
+  /// The clients of other members of the node, and other nodes, know nothing of this log: they are
+  /// told when it is committed, and the publisher is answered then.
+  private void deliver(long sequence) {
+    long known = Math.max(sequence, server.saves().appendedSequence());
+    if (server.cluster() == null) {
+      publications.forEach(publication -> publication.deliver(link.loop(), known));
+    } else {
+      List<Publication> all = List.copyOf(publications);
+      if (outbox.openBytes() > 0) {
+        outbox.need(known);
+      }
+      all.forEach(publication -> uncommittedBytes += publication.heapBytes());
+      outbox.whenCommitted(known, () -> all.forEach(this::deliverCommitted));
+    }
+    publications.clear();
+  }
+
+  private void deliverCommitted(Publication publication) {
+    uncommittedBytes -= publication.heapBytes();
+    link.touch(); // what the client takes is counted anew
+    publication.deliver(link.loop(), 0);
+  }
+}
