@@ -13,8 +13,10 @@ final class PolicyTest {
 
   @Test
   void policyIsTheGroupsAndWinsOverTheFileAfterAFailover() throws IOException {
-    try (LiveGroup group = new LiveGroup(folder);
+    try (LiveGroup group =
+            new LiveGroup(folder, "appendfsync no", "checkpoint-interval-ms 3600000");
         WriteLoad load = new WriteLoad(group, "policy", 2)) {
+      load.awaitMore(1); // on no disk, and no checkpoint will put it there
       int primary = group.primary();
       int standby = LiveGroup.other(primary);
       assertThat(group.call(standby, "CONFIG", "SET", "min-in-sync", "2").text())

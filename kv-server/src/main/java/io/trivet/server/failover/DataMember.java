@@ -117,6 +117,7 @@ final class DataMember implements LogListener {
     following.connect(agent, way.open(following, following, disk));
     oversee(storage, data, view, node, clockNs);
     watchLease(view.roles(), node.clients(), pulse.isKept());
+    group.execute(new StandstillSync(group, log, data.watermark())::look);
   }
 
   private void watchLease(RoleState roles, GroupClients clients, boolean isInCluster) {
