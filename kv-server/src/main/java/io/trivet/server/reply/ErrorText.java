@@ -12,6 +12,7 @@ public enum ErrorText {
   UNKNOWN_SUBCOMMAND("ERR unknown subcommand '%s'. Try %s HELP."),
   UNKNOWN_SUBCOMMAND_OR_ARITY(
       "ERR unknown subcommand or wrong number of arguments for '%s'. Try %s HELP."),
+  NO_SCRIPTS("ERR scripts are not supported"),
   WRONG_TYPE("WRONGTYPE Operation against a key holding the wrong kind of value"),
   NO_SUCH_KEY("ERR no such key"),
   INDEX_OUT_OF_RANGE("ERR index out of range"),
