@@ -27,6 +27,7 @@ final class CopyWait {
   private final LaneLoop lanes;
   private final PendingRequests pending;
   private final List<Lane> own = new ArrayList<>();
+  private boolean isGone;
 
   CopyWait(Client client, LaneLoop lanes, PendingRequests pending) {
     this.client = client;
@@ -72,12 +73,17 @@ final class CopyWait {
 
   /// Ends the wait of a client that is gone.
   void close() {
+    isGone = true;
+    closeLanes();
+  }
+
+  private void closeLanes() {
     own.forEach(Lane::close);
     own.clear();
   }
 
   private void end() {
-    close();
+    closeLanes();
     client.session().waiting(null);
   }
 
@@ -100,7 +106,7 @@ final class CopyWait {
 
     @Override
     public void answer(ByteBuf reply) {
-      if (isEnough(reply, wanted)) {
+      if (isGone || isEnough(reply, wanted)) {
         pending.answer(reply);
         return;
       }
@@ -108,7 +114,7 @@ final class CopyWait {
       client
           .session()
           .waiting(isError -> {
-            client.onLoop(() -> unblock(isError));
+            client.onLoop(() -> pending.goOn(() -> unblock(isError)));
             return true;
           });
       Gathering.of(new InTime(spec), spec, wanted, shards);

@@ -52,7 +52,7 @@ final class OwnLane {
     waiting = own;
     isUnblocked = false;
     session.waiting(isError -> {
-      client.onLoop(() -> unblock(own, shard, isError));
+      client.onLoop(() -> pending.goOn(() -> unblock(own, shard, isError)));
       return true;
     });
     pending.await(own, call, reply -> waited(own, reply));

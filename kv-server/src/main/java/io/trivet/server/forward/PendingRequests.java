@@ -168,9 +168,20 @@ final class PendingRequests implements Asker {
   }
 
   private Parcel begin(Lane lane, int mostBytes, boolean isWrite, Consumer<WholeReply> answered) {
-    Parcel parcel = new Parcel(new Question(lanes, client, isWrite, answered), lanes.deadlineNs());
+    Consumer<WholeReply> next = reply -> goOn(() -> answered.accept(reply));
+    Parcel parcel = new Parcel(new Question(lanes, client, isWrite, next), lanes.deadlineNs());
     lane.begin(parcel, mostBytes);
     return parcel;
+  }
+
+  /// Runs a later step of the client's command. Without memory for what that asks the client is
+  /// closed, as at the first step.
+  void goOn(Runnable step) {
+    try {
+      step.run();
+    } catch (OutOfMemoryError e) {
+      client.session().closeForBuffers(e);
+    }
   }
 
   @Override

@@ -506,6 +506,20 @@ final class OneServerTest {
     assertThat(other.ask("LLEN", there)).isEqualTo("1");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aWaitThatCannotBeEndedWithoutMemoryEndsWithItsClient(boolean isForCopies)
+      throws IOException {
+    String id = client.ask("CLIENT", "ID");
+    client.ask("DEL", there);
+    send(isForCopies ? "WAIT 2 0" : "BLPOP " + there + " 0");
+    awaitBlocked(1);
+    members.buffers().mostBytes(1_000);
+    assertThat(unblock(id, "TIMEOUT")).isTrue();
+    assertThat(client.rest(5_000)).endsWith("<closed>");
+    awaitBlocked(0);
+  }
+
   private boolean unblock(String id, String how) {
     try {
       return other.ask("CLIENT", "UNBLOCK", id, how).equals("1");
