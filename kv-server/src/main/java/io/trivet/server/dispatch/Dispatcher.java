@@ -23,10 +23,12 @@ import io.trivet.server.session.Entrance;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.server.thread.RootTask;
+import io.trivet.server.view.ServingState;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.NoRoomException;
+import io.trivet.storage.keyspace.ReadOnlyException;
 import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.keyspace.WrongTypeException;
@@ -87,7 +89,7 @@ public final class Dispatcher implements AutoCloseable {
     this.renewedNs = shared.clock().monotonicNs();
     this.blocking = new Blocking(shared, this);
     this.exec = new QueueExecution(shared, blocking);
-    this.offload = new Offload(shared, exec);
+    this.offload = new Offload(shared, exec, this);
     this.residence = new Residence(txn.keyspace());
     this.coldWaits = new ColdWaits(shared.coldLoader(), residence);
   }
@@ -232,6 +234,15 @@ public final class Dispatcher implements AutoCloseable {
     }
   }
 
+  /// Refuses a write that was admitted, and found that the node may write no more.
+  void refuseLate(Session session, CommandSpec spec) {
+    boolean isPrimary = session.server().group().serving() instanceof ServingState.TooFewCopies;
+    refuse(
+        session,
+        spec,
+        new CommandError(isPrimary ? ErrorText.NO_REPLICAS : ErrorText.CLUSTER_DOWN));
+  }
+
   private RequestState execute(Client client, CommandSpec spec, Request request) {
     Session session = client.session();
     RequestState outcome;
@@ -239,6 +250,9 @@ public final class Dispatcher implements AutoCloseable {
       outcome = run(client, spec, request);
     } catch (ColdMissException miss) {
       outcome = load(client, spec, miss);
+    } catch (ReadOnlyException _) {
+      refuseLate(session, spec);
+      outcome = RequestState.DONE;
     } catch (NoRoomException need) {
       MemoryRoom room = shared.memoryRoom();
       room.await(need.bytes(), need.isCollection(), coldWaits.resumption(client));
@@ -491,6 +505,9 @@ public final class Dispatcher implements AutoCloseable {
     } catch (ColdMissException miss) {
       loadAndRetry(client, waiting, reads, miss);
       return;
+    } catch (ReadOnlyException _) {
+      blocking.postpone(client, waiting);
+      outcome = RequestState.WAITING;
     } catch (RuntimeException e) {
       client.session().reply(Failure.reply(e, call.spec().name()), shared.endOfLog());
       outcome = RequestState.DONE;

@@ -12,6 +12,7 @@ import io.trivet.server.session.Session;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.ReadOnlyException;
 import io.trivet.storage.keyspace.Residence;
 import java.io.IOException;
 import java.util.List;
@@ -28,10 +29,12 @@ final class Offload {
 
   private final Shared shared;
   private final QueueExecution exec;
+  private final Dispatcher dispatcher;
 
-  Offload(Shared shared, QueueExecution exec) {
+  Offload(Shared shared, QueueExecution exec, Dispatcher dispatcher) {
     this.shared = shared;
     this.exec = exec;
+    this.dispatcher = dispatcher;
   }
 
   RequestState run(Client client, CommandSpec spec, WholeKeyspaceHandler handler, Request request) {
@@ -73,7 +76,7 @@ final class Offload {
           Reply reply = execute(txn, spec.name(), database, locksAll, work);
           long sequence = txn.observedSequence();
           long durationNs = shared.clock().monotonicNs() - startedNs;
-          boolean isFailed = reply instanceof Reply.Failure;
+          boolean isFailed = reply == null || reply instanceof Reply.Failure;
           shared.observer().executed(spec, client.session(), request, durationNs, isFailed);
           client
               .loop()
@@ -81,13 +84,18 @@ final class Offload {
                 if (spec.handler() == FlowHandler.EXEC) {
                   client.session().transaction().takeBack();
                 }
-                client.session().reply(reply, sequence);
+                if (reply == null) {
+                  dispatcher.refuseLate(client.session(), spec);
+                } else {
+                  client.session().reply(reply, sequence);
+                }
                 client.resume();
               });
         });
   }
 
-  private Reply execute(
+  /// Returns null if it would write, and the node may not any more.
+  private @Nullable Reply execute(
       KeyspaceTxn txn,
       String command,
       int database,
@@ -101,7 +109,7 @@ final class Offload {
     }
   }
 
-  private Reply execute(
+  private @Nullable Reply execute(
       KeyspaceTxn txn,
       String command,
       int database,
@@ -119,6 +127,8 @@ final class Offload {
       } catch (ColdMissException miss) {
         txn.breakOff(miss);
         missed = miss;
+      } catch (ReadOnlyException _) {
+        return null;
       } catch (RuntimeException e) {
         txn.breakOff(e);
         return Failure.reply(e, command);

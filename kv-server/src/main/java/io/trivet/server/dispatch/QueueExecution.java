@@ -102,6 +102,12 @@ final class QueueExecution {
         return Reply.absentArray();
       }
     }
+    for (Transaction.Queued queued : transaction.queued()) {
+      if (queued.spec().has(CommandFlag.WRITE)) {
+        txn.requireWritable(); // before anything of the queue has happened
+        break;
+      }
+    }
     int database = session.databaseIndex();
     txn.keepUndo(); // nobody knows yet how large the frame will be
     try {

@@ -580,7 +580,7 @@ public final class KeyspaceTxn implements AutoCloseable {
 
   /// Changes of single entries.
   ///
-  /// @throws IllegalStateException if the transaction is read-only
+  /// @throws ReadOnlyException if the transaction is read-only
   EntryChanges changes() {
     requireWritable();
     return changes;
@@ -770,9 +770,12 @@ public final class KeyspaceTxn implements AutoCloseable {
     return entry;
   }
 
-  void requireWritable() {
+  /// Makes sure that changes may follow.
+  ///
+  /// @throws ReadOnlyException if the transaction is read-only
+  public void requireWritable() {
     if (isReadOnly) {
-      throw new IllegalStateException("a change in a read-only transaction");
+      throw new ReadOnlyException();
     }
   }
 }
