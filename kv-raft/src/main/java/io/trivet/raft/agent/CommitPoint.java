@@ -47,6 +47,10 @@ public final class CommitPoint {
   @GuardedBy("lock")
   private @Nullable AckLevel awaitedLevel;
 
+  /// Whether commits wait for the primary's own sync, so that it can become the last copy.
+  @GuardedBy("lock")
+  private boolean isOwnSyncAwaited;
+
   /// Written under the lock, before the next.
   private volatile long committed;
 
@@ -70,6 +74,7 @@ public final class CommitPoint {
       tenure = begun;
       awaited = null;
       awaitedLevel = null;
+      isOwnSyncAwaited = false;
       committed = 0;
       ownWritten = 0;
       ownDurable = 0;
@@ -170,6 +175,7 @@ public final class CommitPoint {
       standbys.clear();
       awaited = null;
       awaitedLevel = null;
+      isOwnSyncAwaited = false;
       takesWrites = false;
     }
   }
@@ -209,6 +215,17 @@ public final class CommitPoint {
     boolean isMore;
     synchronized (lock) {
       awaitedLevel = level;
+      isMore = advance();
+    }
+    tell(isMore);
+  }
+
+  /// Lets commits wait until the primary has synced them, or no more. It holds commits back and
+  /// never lets one pass.
+  void awaitOwnSync(boolean isAwaited) {
+    boolean isMore;
+    synchronized (lock) {
+      isOwnSyncAwaited = isAwaited;
       isMore = advance();
     }
     tell(isMore);
@@ -262,6 +279,9 @@ public final class CommitPoint {
       return false;
     }
     long sequence = now.committedSequence(progress);
+    if (isOwnSyncAwaited) {
+      sequence = Math.min(sequence, ownDurable);
+    }
     Member candidate = awaited;
     if (candidate != null) {
       sequence = Math.min(sequence, heldSequence(candidate, now.config().policy().ackLevel()));

@@ -114,6 +114,7 @@ final class Petitions {
   /// Proposes what is wanted now and allowed.
   void tick(long nowNs, boolean isServing) {
     Member overdue = overdue(nowNs);
+    commitPoint.awaitOwnSync(overdue != null);
     stopAwaiting(nowNs);
     if (isOpen || nowNs - notBeforeNs < 0) {
       return;
@@ -149,7 +150,8 @@ final class Petitions {
     return first;
   }
 
-  /// The last copy has synced all that it is alone with.
+  /// The last copy has synced all that it is alone with. Commits wait for that meanwhile: those
+  /// that need no standby would be ahead of every sync.
   private void shrink(Member standby, boolean isServing) {
     Proposal shrink = new Shrink(config.at(), world.self().node(), standby.node(), floor());
     if (!propose(shrink, isServing) && !isSyncing) {

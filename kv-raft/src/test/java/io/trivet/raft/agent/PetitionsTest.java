@@ -29,6 +29,8 @@ final class PetitionsTest {
   private static final long MS = 1_000_000;
   private static final long WROTE = 100_000_000;
   private static final GroupConfig LONE = Configs.lone(AckLevel.WRITTEN);
+  private static final CommitPolicy LAX =
+      new CommitPolicy(WritePolicy.PRIMARY, AckLevel.WRITTEN, 1);
 
   private boolean isThere;
   private boolean isDeaf;
@@ -51,6 +53,7 @@ final class PetitionsTest {
           config -> {});
 
   private long own;
+  private long synced;
 
   @BeforeEach
   void beginAlone() {
@@ -115,9 +118,8 @@ final class PetitionsTest {
   /// stand if it lacked the floor.
   @Test
   void standbyIsAdmittedWithAFloorThatItHolds() {
-    CommitPolicy alone = new CommitPolicy(WritePolicy.PRIMARY, AckLevel.WRITTEN, 1);
     ConfigVersion next = new ConfigVersion(LONE.epoch(), LONE.at().version() + 1);
-    GroupConfig lax = new GroupConfig(next, A, false, LONE.inSync(), alone, LONE.floor(), 0);
+    GroupConfig lax = new GroupConfig(next, A, false, LONE.inSync(), LAX, LONE.floor(), 0);
     point.observing(lax);
     petitions.observed(lax);
     long held = own - 10_000;
@@ -176,18 +178,55 @@ final class PetitionsTest {
     assertThat(quorum.proposals).singleElement().isInstanceOf(Proposal.Shrink.class);
   }
 
+  /// Where commits do not wait for the standby, no sync would ever catch up with them.
+  @Test
+  void silentStandbyIsTakenOutThoughThePrimaryCommitsAloneAllTheTime() {
+    admitted(LAX);
+    for (int i = 0; i < 10; i++) {
+      writeUnsynced();
+      tickAfter(100);
+    }
+    assertThat(quorum.proposals).singleElement().isInstanceOf(Proposal.Shrink.class);
+  }
+
+  @Test
+  void commitsWaitForNoSyncWhenTheStandbyIsBackInTime() {
+    admitted(LAX);
+    for (int i = 0; i < 10 && synced == WROTE; i++) {
+      writeUnsynced();
+      tickAfter(100);
+    }
+    writeUnsynced();
+    assertThat(point.committedSequence()).isEqualTo(synced);
+
+    standbyHolds(own);
+    tickAfter(20);
+
+    assertThat(point.committedSequence()).isEqualTo(own);
+    assertThat(quorum.proposals).isEmpty();
+  }
+
   private void admitted() {
+    admitted(CommitPolicy.DEFAULT);
+  }
+
+  private void admitted(CommitPolicy policy) {
     ConfigVersion next = new ConfigVersion(LONE.epoch(), LONE.at().version() + 1);
     GroupConfig pair = Configs.pair(AckLevel.WRITTEN);
-    GroupConfig both =
-        new GroupConfig(next, A, false, pair.inSync(), pair.policy(), pair.floor(), 0);
+    GroupConfig both = new GroupConfig(next, A, false, pair.inSync(), policy, pair.floor(), 0);
     point.observing(both);
     petitions.observed(both);
   }
 
   private void write(long bytes) {
     own += bytes;
-    point.own(own, own);
+    synced = own;
+    point.own(own, synced);
+  }
+
+  private void writeUnsynced() {
+    own += 100;
+    point.own(own, synced);
   }
 
   private void standbyHolds(long sequence) {
@@ -203,6 +242,22 @@ final class PetitionsTest {
     @Override
     public boolean hearsAt(long nowNs) {
       return !isDeaf;
+    }
+
+    @Override
+    public long writtenSequence() {
+      return own;
+    }
+
+    @Override
+    public long durableSequence() {
+      return synced;
+    }
+
+    @Override
+    public void sync(Runnable done) {
+      synced = own;
+      done.run();
     }
 
     @Override
