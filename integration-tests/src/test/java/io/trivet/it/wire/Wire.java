@@ -92,6 +92,16 @@ public final class Wire implements AutoCloseable {
     return reply();
   }
 
+  /// How long the server may be silent from now on.
+  public void patienceMs(int ms) throws IOException {
+    socket.setSoTimeout(ms);
+  }
+
+  /// Has [#close] reset the connection, as the end of a process with unread replies does.
+  public void resetAtClose() throws IOException {
+    socket.setSoLinger(true, 0);
+  }
+
   @Override
   public void close() throws IOException {
     socket.close();
