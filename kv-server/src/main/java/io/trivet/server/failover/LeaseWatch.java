@@ -2,6 +2,7 @@ package io.trivet.server.failover;
 
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.agent.Lease;
+import io.trivet.server.view.ServingState;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -79,7 +80,7 @@ final class LeaseWatch {
         isServing.getAsBoolean() && !isLeased(lease, nowNs) && health.isWellAt(nowNs);
     unansweredNs = isUnanswered ? unansweredNs + LOOK_NS : 0;
     long mostNs = TimeUnit.MILLISECONDS.toNanos(roles.settings().promiseMs() + FAILOVER_MS);
-    if (unansweredNs > mostNs && !roles.serving().isCutOff()) {
+    if (unansweredNs > mostNs && !roles.serving().equals(ServingState.CUT_OFF)) {
       LOG.warn("no majority answers this primary, its clients are closed");
       roles.cutOff();
       var _ = clients.cut();

@@ -74,7 +74,7 @@ final class SessionRules {
       return null;
     }
     CommandError refusal = RoleRules.refusal(serving, spec, request, session);
-    if (serving instanceof ServingState.Standby || serving.isCutOff()) {
+    if (serving instanceof ServingState.Standby || serving.equals(ServingState.CUT_OFF)) {
       session.stray().judged(spec, refusal != null);
     }
     return refusal;

@@ -46,7 +46,8 @@ final class StrayClient {
       firstRefusedNs = nowNs;
     } else if (nowNs - firstRefusedNs >= PATIENCE_NS
         && (isExec || !session.inTransaction())
-        && (session.server().group().serving().isCutOff() || connectedAtMs < knownAtMs())) {
+        && (session.server().group().serving().equals(ServingState.CUT_OFF)
+            || connectedAtMs < knownAtMs())) {
       session.closeAfterReply();
     }
   }

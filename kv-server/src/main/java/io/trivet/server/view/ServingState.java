@@ -12,11 +12,9 @@ public sealed interface ServingState {
   /// Reads and writes: a single node, or the primary that holds its lease and has copies enough.
   ServingState SERVING = new Serving();
 
-  /// Whether this is the primary of a group without a cluster, and no majority has answered it for
-  /// longer than a failover takes.
-  default boolean isCutOff() {
-    return false;
-  }
+  /// The primary of a group without a cluster that no majority has answered for longer than a
+  /// failover takes.
+  ServingState CUT_OFF = new Unsettled(true);
 
   /// Everything is served. There is one, [#SERVING].
   record Serving() implements ServingState {}

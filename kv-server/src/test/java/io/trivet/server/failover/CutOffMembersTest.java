@@ -3,6 +3,7 @@ package io.trivet.server.failover;
 import static io.trivet.raft.agent.SimWorld.MS;
 
 import io.trivet.server.view.GroupFacts;
+import io.trivet.server.view.ServingState;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Set;
@@ -64,6 +65,6 @@ final class CutOffMembersTest {
   }
 
   private static boolean isCutOff(SimServer server) {
-    return server.access().serving().isCutOff();
+    return server.access().serving().equals(ServingState.CUT_OFF);
   }
 }

@@ -20,6 +20,7 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.HexId;
 import io.trivet.server.view.ServerAccess;
+import io.trivet.server.view.ServingState;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -140,7 +141,9 @@ final class Sentinel {
   private static Reply address(Call call, ServerAccess server) {
     GroupFacts group = group(server);
     GroupMember primary = group.primaryMember();
-    if (primary == null || !isNamed(call.get(NAME), group) || server.group().serving().isCutOff()) {
+    if (primary == null
+        || !isNamed(call.get(NAME), group)
+        || server.group().serving().equals(ServingState.CUT_OFF)) {
       return Reply.absentArray();
     }
     return Reply.array(

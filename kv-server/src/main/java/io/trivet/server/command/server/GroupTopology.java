@@ -8,6 +8,7 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.HexId;
 import io.trivet.server.view.ServerAccess;
+import io.trivet.server.view.ServingState;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -46,7 +47,7 @@ final class GroupTopology {
   static Reply slots(Call call, ServerAccess server) {
     GroupFacts group = group(server);
     GroupMember primary = group.primaryMember();
-    if (primary == null || server.group().serving().isCutOff()) {
+    if (primary == null || server.group().serving().equals(ServingState.CUT_OFF)) {
       throw new CommandError(ErrorText.CLUSTER_DOWN);
     }
     List<Reply> range = new ArrayList<>();
