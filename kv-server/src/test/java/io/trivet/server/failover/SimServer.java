@@ -4,7 +4,6 @@ import static io.trivet.raft.agent.SimWorld.MS;
 
 import io.trivet.raft.AckLevel;
 import io.trivet.raft.CommitPolicy;
-import io.trivet.raft.WritePolicy;
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.agent.SimWorld;
 import io.trivet.raft.peer.PeerIo;
@@ -24,6 +23,7 @@ import io.trivet.storage.checkpoint.CheckpointReport;
 import io.trivet.storage.disk.SimCrash;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.log.LogFailedException;
+import io.trivet.storage.log.SyncPolicy;
 import io.trivet.storage.member.SimStorage;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.member.StorageListener;
@@ -58,6 +58,7 @@ final class SimServer implements StorageListener, AgentScheduler {
   private final StandbySessions sessions;
   private final GroupView view;
   private final DataMember member;
+  private boolean isAlways;
   private boolean isWired;
   private boolean isClosed;
 
@@ -67,6 +68,7 @@ final class SimServer implements StorageListener, AgentScheduler {
     this.copy = copy;
     this.machine = copy.machine;
     this.run = run;
+    this.isAlways = group.policy().ackLevel() == AckLevel.SYNCED;
     this.groupThread = new SimThread(run, false, MS / 10, 5 * MS);
     this.diskThread = new SimThread(run, true, copy.diskNs, 200 * MS);
     this.catchUpThread = new SimThread(run, true, copy.diskNs, 200 * MS);
@@ -92,7 +94,7 @@ final class SimServer implements StorageListener, AgentScheduler {
             null);
     links.open(sessions);
     group.network.listen(settings.self().peer().port(), loop, links::accept);
-    view = new GroupView(settings, service, List::of, policy -> {}, machine, Thread::new);
+    view = new GroupView(settings, service, List::of, this::follow, machine, Thread::new);
     byte[] boot =
         group.plant == SimPlant.CLEAN_STOP_HOLDS_FOR_EVER && copy.promises.list().contains("boot")
             ? copy.promises.bytes("boot")
@@ -256,9 +258,18 @@ final class SimServer implements StorageListener, AgentScheduler {
   }
 
   /// An operator asks for another policy.
-  void changePolicy(WritePolicy writes, int minInSync) {
-    AckLevel level = group.policy().ackLevel();
-    view.policies().change(new CommitPolicy(writes, level, minInSync), _ -> {});
+  void changePolicy(CommitPolicy wanted) {
+    view.policies().change(wanted, _ -> {});
+  }
+
+  /// Puts the group's `appendfsync` in force, as a node does.
+  private void follow(CommitPolicy policy) {
+    boolean isSynced = policy.ackLevel() == AckLevel.SYNCED;
+    if (isSynced != isAlways) {
+      isAlways = isSynced;
+      SyncPolicy lax = world.chance(50) ? SyncPolicy.EVERYSEC : SyncPolicy.NO;
+      storage.log().setSyncPolicy(isSynced ? SyncPolicy.ALWAYS : lax);
+    }
   }
 
   /// An operator asks for a hand-over, and may think better of it.

@@ -21,6 +21,7 @@ import io.trivet.storage.member.StorageOptions;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -50,6 +51,7 @@ final class SimulatedGroup {
   private final List<SimCopy> copies;
   private final List<SimClient> clients = new ArrayList<>();
   private final boolean isPolicyChanged;
+  private final Set<AckLevel> levels = EnumSet.noneOf(AckLevel.class);
   private StorageOptions options;
   private long number;
   private int images;
@@ -269,13 +271,32 @@ final class SimulatedGroup {
     for (SimCopy copy : copies) {
       SimServer server = copy.server();
       if (isPolicyChanged && server != null && server.isServing()) {
-        server.changePolicy(writes, minInSync);
+        server.changePolicy(new CommitPolicy(writes, policy.ackLevel(), minInSync));
         if (writes == WritePolicy.PRIMARY) {
           world.after(
               world.between(50 * MS, 300 * MS), () -> machines.isolate(copy.machine, 1500 * MS));
         }
       }
     }
+  }
+
+  /// An operator turns `appendfsync always` on and off, again and again.
+  void changeLevels() {
+    for (SimCopy copy : copies) {
+      SimServer server = copy.server();
+      if (server != null && server.isServing()) {
+        CommitPolicy now = quorum.newest().policy();
+        AckLevel other = now.ackLevel() == AckLevel.SYNCED ? AckLevel.WRITTEN : AckLevel.SYNCED;
+        levels.add(now.ackLevel());
+        server.changePolicy(new CommitPolicy(now.writePolicy(), other, now.minInSync()));
+      }
+    }
+    world.after(world.between(100 * MS, 1500 * MS), this::changeLevels);
+  }
+
+  /// Whether that has come about.
+  boolean hadBothLevels() {
+    return levels.size() > 1;
   }
 
   private StorageOptions chooseOptions(AckLevel level) {

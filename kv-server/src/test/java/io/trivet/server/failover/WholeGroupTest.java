@@ -42,6 +42,15 @@ final class WholeGroupTest {
   }
 
   @Test
+  void losesNothingWhereAppendfsyncChanges() {
+    Long only = Long.getLong("trivet.seed");
+    LongStream seeds =
+        only == null ? LongStream.range(0, Math.ceilDiv(SEEDS, 15)) : LongStream.of(only);
+    long changed = seeds.filter(WholeGroupTest::runWithLevels).count();
+    assertThat(only != null || changed > 0).isTrue();
+  }
+
+  @Test
   void doesTheSameFromTheSameSeed() {
     for (long seed = 0; seed < 3; seed++) {
       assertThat(run(seed, SimPlant.NONE).trace()).isEqualTo(run(seed, SimPlant.NONE).trace());
@@ -67,6 +76,19 @@ final class WholeGroupTest {
           simulation.group().pruneLogs();
           simulation.run(() -> {});
           return simulation.group().images();
+        });
+  }
+
+  /// Tells whether the level changed.
+  private static boolean runWithLevels(long seed) {
+    return SimSeeds.run(
+        WholeGroupTest.class,
+        seed,
+        () -> {
+          Simulation simulation = Simulation.ofGroup(seed, SimPlant.NONE);
+          simulation.group().changeLevels();
+          simulation.run(() -> {});
+          return simulation.group().hadBothLevels();
         });
   }
 
