@@ -145,14 +145,20 @@ final class Databases {
   }
 
   /// The assignment as it is now; under any slot lock.
+  ///
+  /// A space is left only for one with a higher number. An empty one above all that live is not
+  /// dead, but may be still to come: its frame waits for a cold key, or a flush was refused here
+  /// and the next primary gives the same number.
   DatabaseMap map() {
     List<Integer> numbered = new ArrayList<>();
     for (int i = 0; i < byNumber.length && placed[i]; i++) {
       numbered.add(byNumber[i].id());
     }
     List<Integer> dead = new ArrayList<>();
+    int newest = Arrays.stream(byNumber).mapToInt(Space::id).max().orElseThrow();
     for (Space space : spaces.values()) {
-      if (space.database() == Space.NONE) {
+      boolean mayCome = space.id() > newest && space.liveKeys() == 0;
+      if (space.database() == Space.NONE && !mayCome) {
         dead.add(space.id());
       }
     }
