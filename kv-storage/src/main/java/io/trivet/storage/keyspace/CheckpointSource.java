@@ -211,8 +211,11 @@ public final class CheckpointSource {
       long enough = sink.bytes() + lockBytes;
       int stop = Math.min(cell + CELLS_AT_ONCE, table.cellCount());
       for (; cell < stop && sink.bytes() < enough; cell++) {
-        if (table.isDirty(cell) && !drain(cell)) {
-          return fromOrder; // what was before it is clean by now
+        if (table.isDirty(cell)) {
+          drainInOrder(cell, fromOrder);
+        }
+        if (open != null) {
+          return open.order; // what is before it has been shown
         }
       }
       long next = cell < table.capacity() ? drainRun(cell) : drainRest(cell);
@@ -223,6 +226,36 @@ public final class CheckpointSource {
           table.storedKeys(),
           isWhole ? table.lastSequence() : SlotTable.UNKNOWN);
       return next;
+    }
+
+    /// Shows a dirty entry, or stops at one that is open then. Large collections are opened by
+    /// their hash order, and none that the walk has passed: two that change in turn would hold it
+    /// for ever.
+    private void drainInOrder(int cell, long fromOrder) {
+      CollectionValue collection = collection(table.record(cell));
+      if (collection == null || !isLarge(table.record(cell), collection)) {
+        drainWhole(cell);
+        return;
+      }
+      boolean goesOn = order(cell) >= fromOrder;
+      while (goesOn && table.isDirty(cell)) {
+        goesOn = drain(firstDirty(cell, fromOrder));
+      }
+    }
+
+    /// Of a dirty cell and those behind it in its run, the dirty one that is next in hash order.
+    private int firstDirty(int cell, long fromOrder) {
+      int first = cell;
+      for (int next = cell + 1; table.record(next) != 0; next++) {
+        if (table.isDirty(next) && order(next) >= fromOrder && order(next) < order(first)) {
+          first = next;
+        }
+      }
+      return first;
+    }
+
+    private long order(int cell) {
+      return KeyHash.order(table.hashOf(table.record(cell)));
     }
 
     /// Goes on with the entry that was shown in part; returns whether it has been shown to its end.
@@ -241,7 +274,7 @@ public final class CheckpointSource {
     private long drainRun(int cell) {
       long limit = table.orderOfBucket(cell);
       for (int next = cell; table.record(next) != 0; next++) {
-        if (KeyHash.order(table.hashOf(table.record(next))) < limit) {
+        if (order(next) < limit) {
           drainWhole(next);
         }
       }
@@ -267,7 +300,7 @@ public final class CheckpointSource {
       long record = table.record(cell);
       CollectionValue collection = collection(record);
       if (collection != null && isLarge(record, collection) && !showPart(record, collection)) {
-        open = new OpenEntry(KeyHash.order(table.hashOf(record)), keyOf(record));
+        open = new OpenEntry(order(cell), keyOf(record));
         return false;
       }
       open = null;

@@ -157,6 +157,31 @@ class CollectionPartsTest {
     }
   }
 
+  /// While one is written the others change. All keys between them are shown, too.
+  @Test
+  void collectionsThatChangeInTurnHoldNothingUp() throws IOException {
+    int collections = 4;
+    try (SimCheckpoint node = node()) {
+      for (int i = 0; i < collections; i++) {
+        fill(node, Bytes.utf8("{slot}busy" + i), FIELDS / 2);
+      }
+      for (int i = 0; i < 20; i++) {
+        node.set("{slot}quiet" + i, "text");
+      }
+      CheckpointSource source = new CheckpointSource(node.recovery.keyspace());
+      DirtyBatch batch = new DirtyBatch();
+      long position = 0;
+      for (int drains = 0; position != CheckpointSource.DONE; drains++) {
+        assertThat(drains).isLessThan(1000);
+        position = source.drain(Slot.of(KEY.array()), position, PART_BYTES, batch);
+        fill(node, Bytes.utf8("{slot}busy" + drains % collections), FIELDS / 2);
+      }
+      node.store.write(batch.rows());
+      assertThat(node.rows(StoreKey.ENTRY)).isEqualTo(collections + 20);
+      assertThatNothingIsHalf(node);
+    }
+  }
+
   /// Each row has the whole key in its name.
   @Test
   void aLongKeyMakesPartsNoLarger() throws IOException {
