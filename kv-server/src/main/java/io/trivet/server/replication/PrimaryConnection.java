@@ -1,5 +1,6 @@
 package io.trivet.server.replication;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -162,7 +163,7 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
   /// Begins the conversation; the handler is in the pipeline.
   void greet() {
     Channel channel = link.channel();
-    var _ = channel.write(channel.alloc().buffer().writeInt(LinkCodec.MAGIC));
+    var _ = channel.write(Unpooled.copyInt(LinkCodec.MAGIC));
     link.send(
         new Hello(
             target.epoch(), LinkCodec.VERSION, settings.groupId(), copy.self(), copy.config()));
