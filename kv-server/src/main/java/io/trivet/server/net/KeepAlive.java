@@ -16,13 +16,17 @@ final class KeepAlive {
 
   private static final int PROBES = 3;
 
+  /// Linux refuses longer times.
+  private static final int MOST_SECONDS = 32_767;
+
   private KeepAlive() {}
 
   /// Sets it for a connection; 0 seconds ask never.
-  static void set(Channel channel, int seconds) {
-    if (seconds == 0) {
+  static void set(Channel channel, int wantedSeconds) {
+    if (wantedSeconds == 0) {
       return;
     }
+    int seconds = Math.min(wantedSeconds, MOST_SECONDS);
     int apart = Math.max(1, seconds / PROBES);
     channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
     switch (channel) {
