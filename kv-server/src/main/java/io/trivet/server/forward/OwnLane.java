@@ -27,7 +27,7 @@ final class OwnLane {
   private final LaneLoop lanes;
   private final PendingRequests pending;
   private @Nullable Lane waiting;
-  private @Nullable Lane watching;
+  private @Nullable Lane watching; // null also if the watch of `watchedShard` is lost
   private boolean isUnblocked;
   private boolean isRecalled;
   private int watchedShard = NOTHING;
@@ -126,7 +126,7 @@ final class OwnLane {
   /// Has WATCH executed. From then on the connection counts: if it ends, EXEC does nothing.
   RequestState watch(int shard, Request request) {
     Session session = client.session();
-    if (session.transaction().isWatchLost()) {
+    if (session.transaction().isWatchLost() || (watchedShard == shard && watching == null)) {
       session.reply(Reply.OK, 0); // EXEC will do nothing anyway
       return RequestState.DONE;
     }
@@ -137,21 +137,26 @@ final class OwnLane {
     }
     Lane own = watching == null ? lanes.spares().borrow(shard, session.protocol()) : watching;
     watching = own;
-    pending.ask(
-        own,
-        request,
-        false,
-        reply -> {
-          if (!reply.isError()) {
-            own.bind();
-            watchedShard = shard;
-            session.transaction().watchElsewhere(this::unwatch);
-          } else if (watchedShard == NOTHING) {
-            close();
-          }
-          pending.answer(reply.bytes());
-        });
+    pending.ask(own, request, false, reply -> watched(own, shard, reply));
     return RequestState.WAITING;
+  }
+
+  private void watched(Lane own, int shard, WholeReply reply) {
+    ByteBuf bytes = reply.bytes();
+    if (!reply.isError()) {
+      own.bind();
+      watchedShard = shard;
+      client.session().transaction().watchElsewhere(this::unwatch);
+    } else if (watchedShard == NOTHING) {
+      close();
+    } else if (ShardError.isOne(error(reply))) {
+      // The connection is lost with what was watched before, though the shard may well be served.
+      own.close();
+      watching = null;
+      bytes.release();
+      bytes = Unpooled.copiedBuffer("+OK\r\n", StandardCharsets.US_ASCII);
+    }
+    pending.answer(bytes);
   }
 
   private void unwatch() {

@@ -304,6 +304,22 @@ final class OneServerTest {
     assertThat(client.ask("GET", there)).isEqualTo("(nil)");
   }
 
+  @Test
+  void moreKeysMayBeWatchedAfterTheirShardHasMoved() throws IOException {
+    List<String> increment = List.of("MULTI", "INCR " + there, "EXEC");
+    assertThat(client.ask("WATCH", there)).isEqualTo("OK");
+    move(2, 3);
+    assertThat(client.askAll(List.of("WATCH " + there, "WATCH " + there))).containsOnly("OK");
+    assertThat(client.askAll(increment).getLast()).isEqualTo("(nil)");
+    assertThat(client.ask("WATCH", there)).isEqualTo("OK");
+    assertThat(client.askAll(increment).getLast()).isEqualTo("[1]");
+    assertThat(client.ask("WATCH", there)).isEqualTo("OK");
+    move(2, 2);
+    assertThat(client.askAll(List.of("WATCH " + there, "UNWATCH", "WATCH " + there)))
+        .containsOnly("OK");
+    assertThat(client.askAll(increment).getLast()).isEqualTo("[1]");
+  }
+
   /// Positions in its log may have come to be those of other changes meanwhile.
   @Test
   void whatWasWatchedHereCountsAsChangedWhenTheShardHasBeenAway() throws IOException {
