@@ -102,10 +102,13 @@ public final class Channels {
     return kind == ChannelKind.PATTERN ? patterns.keySet() : registry(kind).keySet();
   }
 
-  /// How many listen to a name.
-  public int subscribers(ChannelKind kind, Bytes name) {
-    Set<Subscriber> found = registry(kind).get(name);
-    return found == null ? 0 : found.size();
+  /// Who listens to a name, in no order. It changes as they come and go.
+  public Collection<Subscriber> subscribers(ChannelKind kind, Bytes name) {
+    if (kind == ChannelKind.PATTERN) {
+      Matching matching = patterns.get(name);
+      return matching == null ? Set.of() : matching.subscribers();
+    }
+    return registry(kind).getOrDefault(name, Set.of());
   }
 
   /// How many names somebody listens to.

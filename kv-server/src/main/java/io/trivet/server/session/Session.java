@@ -128,6 +128,11 @@ public final class Session implements SessionAccess, Subscriber {
   }
 
   @Override
+  public boolean isOnShardPort() {
+    return cluster != null && link.entrance() == Entrance.MEMBER;
+  }
+
+  @Override
   public boolean isEarly() {
     return cluster != null && cluster.isEarly();
   }

@@ -21,6 +21,10 @@ public interface SessionAccess {
   /// Whether the client came by the node's own port in a cluster, which is for everybody.
   boolean isOnOwnPort();
 
+  /// Whether the client came by the port of a shard's member in a cluster, and so takes that member
+  /// for a node.
+  boolean isOnShardPort();
+
   /// Whether the client came to a node of a cluster that waits for its map or for its members. It
   /// reaches no shard, and is closed when the node's own port opens.
   boolean isEarly();

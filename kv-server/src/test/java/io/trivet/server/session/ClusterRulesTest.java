@@ -8,7 +8,9 @@ import io.trivet.server.cluster.Maps;
 import io.trivet.server.cluster.Served;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.ShardPort;
+import io.trivet.server.pubsub.ChannelKind;
 import io.trivet.server.view.ServingState;
+import io.trivet.storage.value.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,6 +55,30 @@ final class ClusterRulesTest {
     assertThat(client.ask("PUBLISH", "foo", "x")).isEqualTo(":0\r\n");
     assertThat(client.ask("GET")).startsWith("-ERR wrong number of arguments");
     assertThat(client.ask("ZINTER", "x", "foo")).startsWith("-ERR");
+  }
+
+  /// Clients of a cluster add up what all members answer, and those of a node share its channels.
+  @Test
+  void tellsOfItsOwnSubscribersAndTheNodesPortOfAll() {
+    NodeClient operator = port.node().connect(Entrance.NODE);
+    try (ShardPort neighbour = new ShardPort(2)) {
+      Session stranger = neighbour.node().connect().session();
+      for (ChannelKind kind : ChannelKind.values()) {
+        port.node().access().channels().add(kind, Bytes.utf8("bar"), stranger);
+        port.node().access().channels().add(kind, Bytes.utf8("baz"), stranger);
+        port.node().connect().ask(kind.began(), "bar");
+      }
+      for (String counts : List.of("NUMSUB", "SHARDNUMSUB")) {
+        assertThat(client.ask("PUBSUB", counts, "bar")).endsWith(":1\r\n");
+        assertThat(operator.ask("PUBSUB", counts, "bar")).endsWith(":2\r\n");
+      }
+      for (String names : List.of("CHANNELS", "SHARDCHANNELS")) {
+        assertThat(client.ask("PUBSUB", names)).isEqualTo("*1\r\n$3\r\nbar\r\n");
+        assertThat(operator.ask("PUBSUB", names)).startsWith("*2");
+      }
+      assertThat(client.ask("PUBSUB", "NUMPAT")).isEqualTo(":1\r\n");
+      assertThat(operator.ask("PUBSUB", "NUMPAT")).isEqualTo(":2\r\n");
+    }
   }
 
   @Test

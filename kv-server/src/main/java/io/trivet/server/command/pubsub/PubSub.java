@@ -13,15 +13,19 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Help;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.pubsub.ChannelKind;
+import io.trivet.server.pubsub.Subscriber;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
-import io.trivet.server.view.ServerAccess;
+import io.trivet.server.view.SessionAccess;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
 /// PUBSUB: which channels somebody listens to.
+///
+/// On the port of a shard's member only the clients of that member count: clients of a cluster add
+/// up what all members answer, and a node has several.
 final class PubSub {
   private static final BytesArg PATTERN = pattern("pattern").optional();
   private static final BytesArg SHARD_PATTERN = pattern("pattern").optional();
@@ -35,8 +39,8 @@ final class PubSub {
           .complexity("O(N) where N is the number of channels")
           .arguments(PATTERN)
           .surplusError(ErrorText.UNKNOWN_SUBCOMMAND_OR_ARITY)
-          .handler((Call call, ServerAccess server) ->
-              names(call, PATTERN, ChannelKind.CHANNEL, server));
+          .handler((Call call, SessionAccess session) ->
+              names(call, PATTERN, ChannelKind.CHANNEL, session));
 
   private static final CommandSpec NUMPAT =
       subcommand("NUMPAT", "2.8.0")
@@ -49,8 +53,8 @@ final class PubSub {
           .summary("Counts who listens to channels, patterns left aside.")
           .complexity("O(N) where N is the number of channels asked for")
           .arguments(CHANNELS)
-          .handler((Call call, ServerAccess server) ->
-              counts(call, CHANNELS, ChannelKind.CHANNEL, server));
+          .handler((Call call, SessionAccess session) ->
+              counts(call, CHANNELS, ChannelKind.CHANNEL, session));
 
   private static final CommandSpec SHARDCHANNELS =
       subcommand("SHARDCHANNELS", "7.0.0")
@@ -58,16 +62,16 @@ final class PubSub {
           .complexity("O(N) where N is the number of channels of shards")
           .arguments(SHARD_PATTERN)
           .surplusError(ErrorText.UNKNOWN_SUBCOMMAND_OR_ARITY)
-          .handler((Call call, ServerAccess server) ->
-              names(call, SHARD_PATTERN, ChannelKind.SHARD, server));
+          .handler((Call call, SessionAccess session) ->
+              names(call, SHARD_PATTERN, ChannelKind.SHARD, session));
 
   private static final CommandSpec SHARDNUMSUB =
       subcommand("SHARDNUMSUB", "7.0.0")
           .summary("Counts who listens to channels of shards.")
           .complexity("O(N) where N is the number of channels asked for")
           .arguments(SHARD_CHANNELS)
-          .handler((Call call, ServerAccess server) ->
-              counts(call, SHARD_CHANNELS, ChannelKind.SHARD, server));
+          .handler((Call call, SessionAccess session) ->
+              counts(call, SHARD_CHANNELS, ChannelKind.SHARD, session));
 
   static final CommandSpec SPEC =
       CommandSpec.named("PUBSUB")
@@ -90,11 +94,11 @@ final class PubSub {
     return CommandSpec.named("PUBSUB|" + name)
         .since(since)
         .group(CommandGroup.PUBSUB)
-        .flags(CommandFlag.PUBSUB, CommandFlag.LOADING, CommandFlag.STALE);
+        .flags(CommandFlag.PUBSUB, CommandFlag.LOADING, CommandFlag.STALE, CommandFlag.ANY_SESSION);
   }
 
-  private static Reply names(Call call, BytesArg pattern, ChannelKind kind, ServerAccess server) {
-    Collection<Bytes> names = server.channels().names(kind);
+  private static Reply names(Call call, BytesArg pattern, ChannelKind kind, SessionAccess session) {
+    Collection<Bytes> names = names(kind, session);
     Bytes wanted = call.find(pattern);
     if (wanted == null) {
       return Reply.bulks(List.copyOf(names));
@@ -103,17 +107,35 @@ final class PubSub {
     return Reply.bulks(names.stream().filter(glob::matches).toList());
   }
 
-  private static Reply patterns(Call call, ServerAccess server) {
-    return Reply.integer(server.channels().count(ChannelKind.PATTERN));
+  private static Collection<Bytes> names(ChannelKind kind, SessionAccess session) {
+    Collection<Bytes> all = session.server().channels().names(kind);
+    return session.isOnShardPort()
+        ? all.stream().filter(name -> count(kind, name, session) > 0).toList()
+        : all;
+  }
+
+  private static Reply patterns(Call call, SessionAccess session) {
+    return Reply.integer(names(ChannelKind.PATTERN, session).size());
   }
 
   /// Replies with names and counts alternating, the same in both versions of the protocol.
-  private static Reply counts(Call call, Repeated names, ChannelKind kind, ServerAccess server) {
+  private static Reply counts(Call call, Repeated names, ChannelKind kind, SessionAccess session) {
     List<Reply> counts = new ArrayList<>();
     for (Bytes name : call.all(names)) {
       counts.add(Reply.bulk(name));
-      counts.add(Reply.integer(server.channels().subscribers(kind, name)));
+      counts.add(Reply.integer(count(kind, name, session)));
     }
     return Reply.array(counts);
+  }
+
+  private static long count(ChannelKind kind, Bytes name, SessionAccess session) {
+    Collection<Subscriber> all = session.server().channels().subscribers(kind, name);
+    return session.isOnShardPort()
+        ? all.stream().filter(subscriber -> isOfSameMember(subscriber, session)).count()
+        : all.size();
+  }
+
+  private static boolean isOfSameMember(Subscriber subscriber, SessionAccess session) {
+    return subscriber instanceof SessionAccess other && other.server().equals(session.server());
   }
 }
