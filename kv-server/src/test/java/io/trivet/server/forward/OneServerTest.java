@@ -242,6 +242,15 @@ final class OneServerTest {
   }
 
   @Test
+  void aTransactionMayAskForCopiesWhereverItsKeysAre() throws IOException {
+    for (String key : List.of(here, there)) {
+      List<String> transaction =
+          List.of("MULTI", "INCR " + key, "WAIT 1 0", "WAITAOF 0 1 0", "EXEC");
+      assertThat(client.askAll(transaction).getLast()).matches("\\[1, 0, \\[[01], 0]]");
+    }
+  }
+
+  @Test
   void watchedKeysOfOtherMembersCount() throws IOException {
     assertThat(client.askAll(List.of("SET " + there + " 1", "WATCH " + there, "GET " + there)))
         .containsExactly("OK", "OK", "1");
