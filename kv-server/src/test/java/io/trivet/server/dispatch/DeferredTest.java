@@ -41,6 +41,15 @@ final class DeferredTest {
   }
 
   @Test
+  void aCheckpointThatCannotBeginIsNotSaidToHaveStarted() {
+    node.saves().refuse("a voter keeps no data");
+    String refusal = "-ERR the checkpoint failed: a voter keeps no data\r\n";
+    assertThat(client.ask("SAVE")).isEqualTo(refusal);
+    assertThat(client.ask("BGSAVE")).isEqualTo(refusal);
+    assertThat(client.ask("BGREWRITEAOF")).isEqualTo(refusal);
+  }
+
+  @Test
   void saveSurvivesTheEndOfItsClient() {
     client.send("SAVE");
     client.disconnect();

@@ -16,6 +16,7 @@ public final class FakeSaves implements SaveControl {
   private final List<CompletableFuture<Boolean>> running = new ArrayList<>();
   private final List<Waiter> waiters = new ArrayList<>();
   private long durable;
+  private String refusal = "";
 
   FakeSaves(GroupLog log) {
     this.log = log;
@@ -35,6 +36,11 @@ public final class FakeSaves implements SaveControl {
     all.forEach(each -> each.completeExceptionally(new IllegalStateException(reason)));
   }
 
+  /// No checkpoint begins any more, as on a member without data.
+  public void refuse(String reason) {
+    refusal = reason;
+  }
+
   /// The log is on disk.
   public void sync() {
     durable = log.appendedSequence();
@@ -45,6 +51,9 @@ public final class FakeSaves implements SaveControl {
 
   @Override
   public CompletionStage<?> save() {
+    if (!refusal.isEmpty()) {
+      return CompletableFuture.failedFuture(new IllegalStateException(refusal));
+    }
     CompletableFuture<Boolean> save = new CompletableFuture<>();
     running.add(save);
     return save;

@@ -15,6 +15,8 @@ import io.trivet.server.view.SaveControl;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.SessionAccess;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -86,14 +88,18 @@ final class Save {
 
   private static Reply begin(Call call, ServerAccess server) {
     requireIdle(server.saves());
-    var _ = server.saves().save();
-    return STARTED;
+    return begun(server.saves(), STARTED);
   }
 
   private static Reply rewrite(Call call, ServerAccess server) {
-    boolean isSaving = server.saves().isSaving();
-    var _ = server.saves().save();
-    return isSaving ? REWRITE_SCHEDULED : REWRITE_STARTED;
+    return begun(server.saves(), server.saves().isSaving() ? REWRITE_SCHEDULED : REWRITE_STARTED);
+  }
+
+  /// Begins a checkpoint and answers `started`, unless it fails at once, as on a member without
+  /// data.
+  private static Reply begun(SaveControl saves, Reply started) {
+    CompletableFuture<?> save = saves.save().toCompletableFuture();
+    return save.state() == Future.State.FAILED ? outcome(save.exceptionNow()) : started;
   }
 
   private static Reply last(Call call, ServerAccess server) {
