@@ -134,9 +134,9 @@ public final class CommandTable {
           shown(request, 1, NAME_SHOWN),
           container.name().toUpperCase(Locale.ROOT));
     }
-    // Redisson takes "unknown command" for a lack of EVALSHA_RO, and sends EVALSHA again for ever.
-    if (shown(request, 0, NAME_SHOWN).equalsIgnoreCase("EVALSHA")) {
-      return new CommandError(ErrorText.NO_SCRIPTS);
+    MissingCommand missing = MissingCommand.named(shown(request, 0, NAME_SHOWN));
+    if (missing != null) {
+      return new CommandError(missing.refusal());
     }
     StringBuilder arguments = new StringBuilder();
     for (int word = 1; word < request.count() && arguments.length() < NAME_SHOWN; word++) {
