@@ -1,4 +1,5 @@
-/// What the command line sees of the server: [Main], which runs a node, and [ConfiguredPassword].
+/// What the command line sees of the server: [Main], which runs a node, [ConfiguredDir] and
+/// [ConfiguredPassword].
 @NullMarked
 package io.trivet.server;
 

@@ -4,6 +4,7 @@ import io.trivet.cli.node.LocalNode;
 import io.trivet.cli.node.LocalNodes;
 import io.trivet.cli.node.LocalPorts;
 import io.trivet.cli.resp.ServerAddress;
+import io.trivet.server.ConfiguredDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,9 @@ final class ClusterFiles {
 
   private static final String HOST = "127.0.0.1";
   private static final String ENABLED = "cluster-enabled yes";
+
+  /// The file that a node has in its `dir` once it is in a cluster.
+  private static final String MAP = "map";
 
   /// How far the ports between nodes are above the base port where those are free.
   private static final int PEER_DISTANCE = 10_000;
@@ -93,10 +97,12 @@ final class ClusterFiles {
             .formatted(folder, first);
   }
 
-  /// Whether a node has data.
+  /// Whether a node has data, where it was given its place or where its file has it now.
   static boolean areUsed(Path folder) throws IOException {
     for (int i = 0; i < read(folder).size(); i++) {
-      if (Files.exists(data(folder, LocalNodes.id(i)))) {
+      String id = LocalNodes.id(i);
+      Path named = ConfiguredDir.of(LocalNode.configFile(folder, id));
+      if (Files.exists(data(folder, id)) || (named != null && Files.exists(named.resolve(MAP)))) {
         return true;
       }
     }

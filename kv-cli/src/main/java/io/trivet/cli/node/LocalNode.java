@@ -1,6 +1,7 @@
 package io.trivet.cli.node;
 
 import io.trivet.cli.resp.ServerAddress;
+import io.trivet.server.ConfiguredDir;
 import io.trivet.server.ConfiguredPassword;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -61,6 +62,28 @@ public final class LocalNode {
     return noted()
         .or(() -> ProcessHandle.allProcesses().filter(this::isOurs).findFirst())
         .orElse(null);
+  }
+
+  /// Looks whether its file still names the `dir` of the place from which the folder of the nodes
+  /// was moved or copied: it would begin there without keys, or change those of the original.
+  ///
+  /// @throws IOException if so
+  void requireOwnData() throws IOException {
+    Path own = folder.resolve("data");
+    Path named = ConfiguredDir.of(configFile);
+    if (named == null || !named.endsWith(Path.of(id, "data")) || !Files.exists(own)) {
+      return;
+    }
+    boolean isLeftBehind =
+        !Files.exists(named)
+            || (!Files.isSameFile(named, own)
+                && Files.exists(configFile(named.resolve("../..").normalize(), id)));
+    if (isLeftBehind) {
+      throw new IOException(
+          ("%s says dir %s, and there is data in %s: the folder was moved or copied. Correct dir in"
+                  + " that file and in those beside it, or take the data away that is not meant")
+              .formatted(configFile, named, own));
+    }
   }
 
   /// Starts it, if it does not run.

@@ -80,7 +80,13 @@ public record LocalNodes(List<LocalNode> all) {
   /// Starts those that do not run, side by side.
   ///
   /// @return those that were started
+  /// @throws IOException before any is started, if their folder was moved or copied
   public List<LocalNode> start() throws IOException {
+    for (LocalNode node : all) {
+      if (node.process() == null) {
+        node.requireOwnData();
+      }
+    }
     List<LocalNode> started = new ArrayList<>();
     for (LocalNode node : all) {
       if (node.start()) {

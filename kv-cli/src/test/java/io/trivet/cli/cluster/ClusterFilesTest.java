@@ -52,6 +52,17 @@ final class ClusterFilesTest {
     assertThat(ClusterFiles.areUsed(folder)).isTrue();
   }
 
+  /// Else they would be made anew, and the nodes would begin without keys.
+  @Test
+  void filesAreUsedThoughTheDataWasPutElsewhere(@TempDir Path disk) throws IOException {
+    write(3);
+    Files.writeString(
+        LocalNode.configFile(folder, "n2"), "dir \"" + disk + "\"\n", StandardOpenOption.APPEND);
+    assertThat(ClusterFiles.areUsed(folder)).isFalse();
+    Files.createFile(disk.resolve("map"));
+    assertThat(ClusterFiles.areUsed(folder)).isTrue();
+  }
+
   @Test
   void portThatTheOperatorChangedCounts() throws IOException {
     write(3);
