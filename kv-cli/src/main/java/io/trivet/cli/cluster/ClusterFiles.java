@@ -51,15 +51,22 @@ final class ClusterFiles {
     return nodes;
   }
 
-  /// Writes the files of a new cluster.
+  /// Writes the files of a new cluster, in the place of those of a cluster if there are any.
   ///
   /// @param basePort the first node's port
   /// @param directives further lines for all of them
-  /// @throws IOException if a port is in use or a file cannot be written
+  /// @throws IOException if a port is in use or a file is no cluster's or cannot be written
   static void write(Path folder, int basePort, int nodes, int shards, List<String> directives)
       throws IOException {
     requireSizes(nodes, shards);
+    int replaced = exist(folder) ? read(folder).size() : 0;
+    if (replaced == 0) {
+      LocalNodes.requireNoFiles(folder, nodes);
+    }
     requirePorts(basePort, nodes, shards);
+    for (int i = nodes; i < replaced; i++) {
+      Files.delete(LocalNode.configFile(folder, LocalNodes.id(i)));
+    }
     int peerPort = LocalPorts.freeRow(basePort + PEER_DISTANCE, nodes);
     Files.createDirectories(folder);
     for (int i = nodes - 1; i >= 0; i--) {

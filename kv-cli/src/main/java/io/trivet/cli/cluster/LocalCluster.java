@@ -51,8 +51,11 @@ public record LocalCluster(List<ClientPort> ports, LocalNodes nodes) {
   public static LocalCluster open(Path folder, LoginOptions login) throws IOException {
     Path full = LocalNodes.full(folder);
     if (!ClusterFiles.exist(full)) {
-      throw new IOException(
-          "no cluster in " + full + ": kv cluster start --dir " + folder + " makes one");
+      String advice =
+          LocalNodes.areIn(full)
+              ? "n1.conf lacks the line cluster-enabled yes; for a group there is kv group"
+              : "kv cluster start --dir " + folder + " makes one";
+      throw new IOException("no cluster in " + full + ": " + advice);
     }
     List<ServerAddress> addresses = ClusterFiles.read(full);
     List<ClientPort> ports = new ArrayList<>();

@@ -35,7 +35,7 @@ record DrillGround(List<Shard> shards, LocalNodes nodes) {
   ///
   /// @throws IOException if it has neither, or none of its nodes runs: that is not waited for
   static DrillGround open(Path dir, LoginOptions login) throws IOException {
-    if (LocalCluster.exists(dir)) {
+    if (LocalCluster.exists(dir) || !LocalNodes.areIn(dir)) {
       LocalCluster cluster = LocalCluster.openRunning(dir, login);
       return new DrillGround(cluster.shards(), cluster.nodes());
     }

@@ -23,7 +23,7 @@ final class GroupFiles {
 
   /// Whether the folder has a group.
   static boolean exist(Path folder) {
-    return Files.exists(LocalNode.configFile(folder, LocalNodes.id(0)));
+    return LocalNodes.areIn(folder);
   }
 
   /// The members, from the first one's file.
@@ -47,12 +47,13 @@ final class GroupFiles {
   /// Writes the files of a new group.
   ///
   /// @param basePort the first of three client ports
-  /// @throws IOException if a port is in use or a file cannot be written
+  /// @throws IOException if a port is in use or a file is there or cannot be written
   static List<GroupMember> write(Path folder, int basePort) throws IOException {
     if (basePort < 1 || basePort > LocalPorts.LAST - MEMBERS + 1) {
       throw new IOException(
           "--base-port is from 1 to %d, not %d".formatted(LocalPorts.LAST - MEMBERS + 1, basePort));
     }
+    LocalNodes.requireNoFiles(folder, MEMBERS);
     for (int i = 0; i < MEMBERS; i++) {
       LocalPorts.requireFree(basePort + i);
     }

@@ -4,6 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -53,6 +54,24 @@ public record LocalNodes(List<LocalNode> all) {
   /// A path that does not depend on where a command runs, also not through a symbolic link.
   public static Path full(Path folder) {
     return folder.toAbsolutePath().normalize();
+  }
+
+  /// Whether a folder has the configuration file of a first node, of whatever kind.
+  public static boolean areIn(Path folder) {
+    return Files.exists(LocalNode.configFile(folder, id(0)));
+  }
+
+  /// Looks whether the configuration files of so many nodes can be made without the loss of one.
+  ///
+  /// @throws IOException if one is there
+  public static void requireNoFiles(Path folder, int nodes) throws IOException {
+    for (int i = 0; i < nodes; i++) {
+      Path file = LocalNode.configFile(folder, id(i));
+      if (Files.exists(file)) {
+        throw new IOException(
+            file + " is there already, and is not written over: take another --dir");
+      }
+    }
   }
 
   /// The node with an id.

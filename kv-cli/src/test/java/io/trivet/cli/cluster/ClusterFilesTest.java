@@ -94,9 +94,27 @@ final class ClusterFilesTest {
 
   @Test
   void folderWithoutAClusterSaysHowToMakeOne() throws IOException {
-    Files.writeString(LocalNode.configFile(folder, "n1"), "group-member n1 data h:1 h:2\n");
     assertThatThrownBy(() -> LocalCluster.open(folder, new LoginOptions()))
         .hasMessageContaining("kv cluster start --dir " + folder);
+  }
+
+  @Test
+  void filesOfAGroupAreNotWrittenOver() throws IOException {
+    Path file = LocalNode.configFile(folder, "n1");
+    Files.writeString(file, "group-member n1 data h:1 h:2\n");
+    assertThatThrownBy(() -> LocalCluster.open(folder, new LoginOptions()))
+        .hasMessageContaining("kv group")
+        .hasMessageNotContaining("kv cluster start");
+    assertThatThrownBy(() -> ClusterFiles.write(folder, 30_000, 3, 3, List.of()))
+        .hasMessageStartingWith(file + " is there already");
+    assertThat(file).hasContent("group-member n1 data h:1 h:2");
+  }
+
+  @Test
+  void filesThatAreMadeAnewLeaveNoNodeOfBefore() throws IOException {
+    write(4);
+    write(3);
+    assertThat(ClusterFiles.read(folder)).hasSize(3);
   }
 
   /// Where ports are free.

@@ -1,10 +1,12 @@
 package io.trivet.cli.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.cli.group.GroupMember;
 import io.trivet.cli.group.Shard;
 import io.trivet.cli.node.LocalNodes;
+import io.trivet.cli.node.LoginOptions;
 import io.trivet.cli.resp.ScriptedServer;
 import io.trivet.cli.resp.ServerAddress;
 import io.trivet.raft.map.SlotRange;
@@ -47,6 +49,12 @@ final class DrillTest {
     assertThat(drill.execute("--dir", folder.toString())).isEqualTo(1);
     assertThat(printed.toString())
         .contains("no member of the group runs: kv group start --dir " + folder);
+  }
+
+  @Test
+  void emptyFolderIsToldHowAClusterIsMade(@TempDir Path folder) {
+    assertThatThrownBy(() -> DrillGround.open(folder, new LoginOptions()))
+        .hasMessageContaining("kv cluster start --dir " + folder);
   }
 
   @Test

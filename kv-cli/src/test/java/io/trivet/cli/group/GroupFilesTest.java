@@ -47,6 +47,14 @@ final class GroupFilesTest {
   }
 
   @Test
+  void filesThatAreLeftOfAGroupAreNotWrittenOver() throws IOException {
+    Path file = Files.writeString(LocalNode.configFile(folder, "n2"), "requirepass secret");
+    assertThatThrownBy(() -> GroupFiles.write(folder, freePorts()))
+        .hasMessageStartingWith(file + " is there already");
+    assertThat(file).hasContent("requirepass secret");
+  }
+
+  @Test
   void portInUseIsToldBeforeAnythingIsWritten() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       int port = taken.getLocalPort();
