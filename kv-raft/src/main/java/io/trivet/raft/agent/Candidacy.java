@@ -170,6 +170,13 @@ final class Candidacy {
     isLost = true;
   }
 
+  /// The known epoch is released. A standby stands at once. Who released it waits for that from now
+  /// on: however long the quorum took, the standby could not know before.
+  void released() {
+    promiseAnew();
+    tick(world.scheduler().nowNs());
+  }
+
   /// Looks whether it is time to stand.
   void tick(long nowNs) {
     if (!world.replica().hearsAt(nowNs)) {

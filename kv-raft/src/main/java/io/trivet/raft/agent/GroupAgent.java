@@ -363,7 +363,7 @@ public final class GroupAgent {
     }
     world.listener().config(config);
     if (config.isReleased()) {
-      candidacy.tick(world.scheduler().nowNs());
+      candidacy.released();
     }
   }
 

@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.AckLevel;
 import io.trivet.raft.CommitPolicy;
+import io.trivet.raft.ConfigVersion;
 import io.trivet.raft.Configs;
 import io.trivet.raft.GroupConfig;
+import io.trivet.raft.NodeId;
 import io.trivet.raft.group.EpochFence;
 import io.trivet.raft.group.Lineage;
 import io.trivet.raft.group.Lineage.EpochStart;
@@ -100,6 +102,33 @@ final class CandidacyTest {
     assertThat(waitsMs()).isEqualTo(AgentTimes.DEFAULT.promiseMs());
   }
 
+  @Test
+  void standbyStandsAtOnceWhenTheEpochIsReleased() {
+    promises.observe(pairOf(A, true));
+    candidacy.released();
+    assertThat(host.isStanding).isTrue();
+  }
+
+  /// Else it would take the role back before the standby has heard that it is free.
+  @Test
+  void primaryWhoseReleaseTookLongGivesItsSuccessorTheWholeTime() {
+    host.isReigning = true;
+    promises.observe(pairOf(B, false));
+    int handOverMs = AgentTimes.DEFAULT.handOverMs();
+    assertThat(waitsMs(handOverMs - TICK_MS)).isEqualTo(handOverMs - TICK_MS);
+
+    promises.observe(pairOf(B, true));
+    candidacy.released();
+
+    assertThat(waitsMs(MOST_MS)).isEqualTo(handOverMs);
+  }
+
+  private static GroupConfig pairOf(NodeId primary, boolean isReleased) {
+    GroupConfig pair = Configs.pair(AckLevel.WRITTEN);
+    ConfigVersion at = new ConfigVersion(pair.epoch(), pair.at().version() + (isReleased ? 1 : 0));
+    return new GroupConfig(at, primary, isReleased, pair.inSync(), pair.policy(), pair.floor(), 0);
+  }
+
   /// From the last word of the primary until this node stands.
   private int waitsMs() {
     promises.observe(Configs.pair(AckLevel.WRITTEN));
@@ -110,8 +139,12 @@ final class CandidacyTest {
     if (isIll) {
       candidacy.ill();
     }
+    return waitsMs(MOST_MS);
+  }
+
+  private int waitsMs(int mostMs) {
     int waitedMs = 0;
-    while (!host.isStanding && waitedMs < MOST_MS) {
+    while (!host.isStanding && waitedMs < mostMs) {
       waitedMs += TICK_MS;
       clock.nowNs += TICK_MS * MS;
       candidacy.tick(clock.nowNs);
@@ -121,10 +154,11 @@ final class CandidacyTest {
 
   private static final class Host implements Candidacy.Host {
     boolean isStanding;
+    boolean isReigning;
 
     @Override
     public boolean isReigning() {
-      return false;
+      return isReigning;
     }
 
     @Override
