@@ -6,6 +6,8 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.filter.Filter;
+import ch.qos.logback.core.spi.FilterReply;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DirectiveText;
 import io.trivet.server.config.LogLevel;
@@ -36,6 +38,11 @@ public final class ProcessLog {
           "com.alipay.sofa.jraft.core.Replicator",
           "com.alipay.sofa.jraft.rpc.impl.AbstractClientService");
 
+  /// What it tells as an error of an ordinary election: that a member is not connected yet, or that
+  /// a leader was replaced before its first entry was committed.
+  private static final List<String> OF_ELECTIONS =
+      List.of("Fail to add a replicator", "Fail to run ConfigurationChangeDone");
+
   private ProcessLog() {}
 
   /// Logs as the configuration says, from now on.
@@ -52,8 +59,17 @@ public final class ProcessLog {
     }
     root.setLevel(level(config.get(ObservabilityOptions.LOGLEVEL)));
     config.observe(ObservabilityOptions.LOGLEVEL, changed -> root.setLevel(level(changed)));
+    quietConsensus(context);
+  }
+
+  /// Leaves of the consensus library only the errors on which somebody must act.
+  static void quietConsensus(LoggerContext context) {
     context.getLogger(CONSENSUS).setLevel(Level.ERROR);
     REPEATING.forEach(name -> context.getLogger(name).setLevel(Level.OFF));
+    context
+        .getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME)
+        .iteratorForAppenders()
+        .forEachRemaining(appender -> appender.addFilter(new ElectionFilter()));
   }
 
   static Level level(LogLevel level) {
@@ -87,6 +103,17 @@ public final class ProcessLog {
       throw new IOException("logfile: the folder of " + file + " is not there", e);
     } catch (IOException | InvalidPathException e) {
       throw new IOException("logfile: cannot write " + FileFailure.text(e), e);
+    }
+  }
+
+  /// Leaves out what is of elections.
+  private static final class ElectionFilter extends Filter<ILoggingEvent> {
+    @Override
+    public FilterReply decide(ILoggingEvent event) {
+      boolean isOfElection =
+          event.getLoggerName().startsWith(CONSENSUS)
+              && OF_ELECTIONS.stream().anyMatch(String.valueOf(event.getMessage())::startsWith);
+      return isOfElection ? FilterReply.DENY : FilterReply.NEUTRAL;
     }
   }
 }
