@@ -227,7 +227,7 @@ public final class GroupNode implements AutoCloseable {
             settings, directory.resolve("raft"), peers.raft(), node.random(), node.onFailure());
     quorum = joined;
     if (data == null) {
-      joined.watch(config -> group.execute(() -> view.observed(config)));
+      new VoterWatch(joined, group, view::observed).start();
       return;
     }
     GroupLog log = data.storage().log();
