@@ -52,6 +52,7 @@ final class Petitions {
   private boolean isOpen;
   private boolean isUnsettled;
   private boolean isSyncing;
+  private boolean isPolicyProposed; // on this configuration, so that it may still come into force
   private @Nullable Member awaited;
   private long awaitNs;
   private long awaitedLagBytes = NEAR_BYTES;
@@ -88,6 +89,7 @@ final class Petitions {
     config = newer;
     floor = null;
     isUnsettled = false;
+    isPolicyProposed = false;
     notBeforeNs = nowNs;
     backoff.reset();
     keepWatches(nowNs);
@@ -246,7 +248,7 @@ final class Petitions {
 
   private void settlePolicy() {
     WantedPolicy asked = wanted;
-    if (asked != null && asked.policy().equals(config.policy())) {
+    if (asked != null && !isPolicyProposed && asked.policy().equals(config.policy())) {
       answerPolicy(PolicyOutcome.COMMITTED);
     }
   }
@@ -278,6 +280,7 @@ final class Petitions {
     }
     LOG.info("proposes {}", proposal);
     isOpen = true;
+    isPolicyProposed |= proposal instanceof ChangePolicy;
     floor = floorOf(proposal);
     world
         .quorum()

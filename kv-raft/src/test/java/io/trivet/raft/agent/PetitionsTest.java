@@ -14,6 +14,7 @@ import io.trivet.raft.GroupConfig;
 import io.trivet.raft.Outcome;
 import io.trivet.raft.Proposal;
 import io.trivet.raft.WritePolicy;
+import io.trivet.raft.group.GroupConfigMachine;
 import io.trivet.raft.group.Lineage;
 import io.trivet.raft.group.Lineage.EpochStart;
 import io.trivet.raft.group.PrimaryTenure;
@@ -206,6 +207,43 @@ final class PetitionsTest {
     assertThat(quorum.proposals).isEmpty();
   }
 
+  /// Else the operator is told that the old policy holds, and the other one comes into force later.
+  @Test
+  void wishForThePolicyInForceWaitsForAnotherOneThatIsProposedAndUndoesIt() {
+    List<PolicyOutcome> told = new ArrayList<>();
+    petitions.changePolicy(LAX, told::add);
+    tickAfter(20);
+    petitions.changePolicy(LONE.policy(), told::add);
+    assertThat(told).containsExactly(PolicyOutcome.REPLACED);
+
+    GroupConfig lax = commitLast(LONE);
+    assertThat(lax.policy()).isEqualTo(LAX);
+    tickAfter(20);
+    assertThat(told).containsExactly(PolicyOutcome.REPLACED);
+
+    assertThat(commitLast(lax).policy()).isEqualTo(LONE.policy());
+    assertThat(told).containsExactly(PolicyOutcome.REPLACED, PolicyOutcome.COMMITTED);
+  }
+
+  @Test
+  void wishForThePolicyInForceWithdrawsOneThatIsNotProposedYet() {
+    List<PolicyOutcome> told = new ArrayList<>();
+    petitions.changePolicy(LAX, told::add);
+    petitions.changePolicy(LONE.policy(), told::add);
+    tickAfter(20);
+    assertThat(told).containsExactly(PolicyOutcome.REPLACED, PolicyOutcome.COMMITTED);
+    assertThat(quorum.proposals).isEmpty();
+  }
+
+  private GroupConfig commitLast(GroupConfig before) {
+    Outcome.Committed outcome =
+        (Outcome.Committed) GroupConfigMachine.apply(before, quorum.proposals.getLast());
+    quorum.decided.accept(outcome);
+    point.observing(outcome.config());
+    petitions.observed(outcome.config());
+    return outcome.config();
+  }
+
   private void admitted() {
     admitted(CommitPolicy.DEFAULT);
   }
@@ -269,10 +307,12 @@ final class PetitionsTest {
   /// Keeps what is proposed.
   private static final class Quorum implements ConfigQuorum {
     final List<Proposal> proposals = new ArrayList<>();
+    Consumer<Outcome> decided = outcome -> {};
 
     @Override
     public void propose(Proposal proposal, Consumer<Outcome> decided) {
       proposals.add(proposal);
+      this.decided = decided;
     }
 
     @Override

@@ -57,8 +57,8 @@ final class GroupView implements GroupAccess {
   private volatile VerifyControl verifications = VerifyControl.ABSENT;
   private final AskedFailover failovers;
   private volatile @Nullable ForceControl forces;
-  private volatile BiConsumer<CommitPolicy, Consumer<PolicyOutcome>> policyChanger =
-      (policy, told) -> told.accept(PolicyOutcome.NOT_PRIMARY);
+  private volatile PolicyControl policies =
+      new PolicyWishes((policy, told) -> told.accept(PolicyOutcome.NOT_PRIMARY));
 
   GroupView(
       GroupSettings settings,
@@ -84,7 +84,7 @@ final class GroupView implements GroupAccess {
       BiConsumer<CommitPolicy, Consumer<PolicyOutcome>> policy) {
     facts = known;
     verifications = verified;
-    policyChanger = policy;
+    policies = new PolicyWishes(policy);
     forces = force;
     failovers.own(control);
   }
@@ -210,7 +210,7 @@ final class GroupView implements GroupAccess {
 
   @Override
   public PolicyControl policies() {
-    return policyChanger::accept;
+    return policies;
   }
 
   /// What a voter knows.

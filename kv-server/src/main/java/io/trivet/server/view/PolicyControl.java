@@ -14,4 +14,7 @@ public interface PolicyControl {
   ///
   /// @param told once what came of it, on any thread; never if the node stops before
   void change(CommitPolicy policy, Consumer<PolicyOutcome> told);
+
+  /// Whether one was asked for here, and nobody was told yet what came of it.
+  boolean isUndecided();
 }

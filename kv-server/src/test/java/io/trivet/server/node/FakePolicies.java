@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 public final class FakePolicies implements PolicyControl {
   private final List<CommitPolicy> wishes = new ArrayList<>();
   private PolicyOutcome outcome = PolicyOutcome.COMMITTED;
+  private boolean isUndecided;
 
   /// What came in.
   public List<CommitPolicy> wishes() {
@@ -20,6 +21,16 @@ public final class FakePolicies implements PolicyControl {
   /// What is answered from now on.
   public void answer(PolicyOutcome toAll) {
     outcome = toAll;
+  }
+
+  /// A wish of before is not decided.
+  public void leaveUndecided() {
+    isUndecided = true;
+  }
+
+  @Override
+  public boolean isUndecided() {
+    return isUndecided;
   }
 
   @Override

@@ -24,7 +24,8 @@ record GroupPolicyChange(ServerAccess server, PolicyControl control, CommitPolic
   private static final List<String> OPTIONS = List.of("appendfsync", "write-policy", "min-in-sync");
 
   /// The change of the group's options that settings come to; null if there is none, or only the
-  /// primary's own copy is concerned.
+  /// primary's own copy is concerned. While a change is undecided, the present values are one too:
+  /// they take its place.
   ///
   /// @throws ConfigSetException if the settings are refused anyway
   static @Nullable GroupPolicyChange of(
@@ -36,7 +37,9 @@ record GroupPolicyChange(ServerAccess server, PolicyControl control, CommitPolic
     CommitPolicy before = server.config().policyAfter(List.of(), access);
     CommitPolicy after = server.config().policyAfter(settings, access);
     boolean isHere = server.group().role() == GroupFacts.Role.PRIMARY;
-    return after.equals(before) && (isHere || areInForce(settings, access, server))
+    return after.equals(before)
+            && !control.isUndecided()
+            && (isHere || areInForce(settings, access, server))
         ? null
         : new GroupPolicyChange(server, control, after);
   }

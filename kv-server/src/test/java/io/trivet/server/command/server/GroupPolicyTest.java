@@ -60,6 +60,13 @@ final class GroupPolicyTest {
   }
 
   @Test
+  void oldValueTakesThePlaceOfAWishThatIsNotDecided() {
+    node.group().policyControl().leaveUndecided();
+    assertThat(client.ask("CONFIG", "SET", "write-policy", "in-sync")).isEqualTo("+OK\r\n");
+    assertThat(node.group().policyControl().wishes()).containsExactly(CommitPolicy.DEFAULT);
+  }
+
+  @Test
   void standbySaysWhoIsToBeAsked() {
     node.group().becomeStandby("n2");
     for (List<String> setting :
