@@ -80,7 +80,8 @@ final class GroupFailover implements Callable<Integer> {
           "the hand-over was given up: " + primary.member().id() + " was primary");
     }
     out.printf(
-        "%s is primary of epoch %s, seen after %d ms%n",
+        "%s%s is primary of epoch %s, seen after %d ms%n",
+        successor.heading(),
         successor.member().id(),
         successor.field("epoch"),
         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs));

@@ -37,7 +37,9 @@ public record GroupSurvey(List<MemberView> members) {
     }
     words.removeIf(String::isEmpty);
     if (words.isEmpty()) {
-      throw new IOException(address + " is a single node: it has no group-member");
+      throw new IOException(
+          address
+              + " is a single node, or one of a cluster without a shard: it has no group-member");
     }
     return of(GroupMember.parse(words).stream().map(each -> each.withLogin(login)).toList());
   }

@@ -4,12 +4,17 @@ import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.NodeInfo;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// What a member says of itself in INFO.
 ///
 /// @param fields of INFO; none if it does not answer
 /// @param problem why it does not answer, empty if it does
 public record MemberView(GroupMember member, Map<String, String> fields, String problem) {
+  /// How a cluster names the group of a shard.
+  private static final Pattern SHARD_GROUP = Pattern.compile("shard-(\\d+)-[0-9a-f]{12}");
+
   public MemberView {
     fields = Map.copyOf(fields);
   }
@@ -28,6 +33,13 @@ public record MemberView(GroupMember member, Map<String, String> fields, String 
   /// The members whose copies count, as this member knows them.
   public List<String> inSync() {
     return field("in_sync").isEmpty() ? List.of() : List.of(field("in_sync").split(",", -1));
+  }
+
+  /// What begins a line about its group, so that one shard is not taken for the whole cluster:
+  /// `shard 2: `; empty without a cluster.
+  String heading() {
+    Matcher shard = SHARD_GROUP.matcher(field("group_id"));
+    return shard.matches() ? "shard " + shard.group(1) + ": " : "";
   }
 
   /// A field; empty if it is not there.

@@ -53,7 +53,7 @@ public final class Verify implements Callable<Integer> {
     GroupMember member = primary.member();
     try (RespClient client = member.connect(ANSWER_TIMEOUT_MS)) {
       expectText(client.call(command().toArray(new String[0])));
-      return tell(member.id(), await(client));
+      return tell(primary, await(client));
     }
   }
 
@@ -91,8 +91,10 @@ public final class Verify implements Callable<Integer> {
     }
   }
 
-  private int tell(String primary, Map<String, String> status) {
+  private int tell(MemberView view, Map<String, String> status) {
     PrintWriter out = Printing.out(spec);
+    out.print(view.heading());
+    String primary = view.member().id();
     String standby = status.get("standby");
     switch (String.valueOf(status.get("state"))) {
       case "equal" ->

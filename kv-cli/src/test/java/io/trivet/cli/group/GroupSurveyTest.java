@@ -54,6 +54,13 @@ final class GroupSurveyTest {
   }
 
   @Test
+  void whatIsToldOfAShardNamesIt() {
+    assertThat(view(N1, Map.of("group_id", "shard-2-e9f1d8995c9e")).heading())
+        .isEqualTo("shard 2: ");
+    assertThat(view(N1, Map.of("group_id", "main")).heading()).isEmpty();
+  }
+
+  @Test
   void anyMemberTellsWhoTheMembersAre() throws IOException {
     String members = "n1 data 127.0.0.1:1 127.0.0.1:2 n2 data h:3 h:4 n3 voter h:5 h:6";
     try (ScriptedServer server =
