@@ -69,10 +69,13 @@ final class Blocking {
 
   /// A call that is between two attempts and waits for no key; it can be cancelled like any.
   BlockedCall suspended(Client client, Call call, BlockingHandler handler, long deadlineNs) {
-    Wait wait = new Wait(client, shared.endOfLog());
+    return suspended(new Wait(client, shared.endOfLog()), call, handler, deadlineNs);
+  }
+
+  private BlockedCall suspended(Wait wait, Call call, BlockingHandler handler, long deadlineNs) {
     BlockedCall blocked = new BlockedCall(wait, call, handler, List.of(), deadlineNs);
     shared.blockedCalls().add(blocked);
-    client.session().blockedCall(blocked);
+    wait.client.session().blockedCall(blocked);
     return blocked;
   }
 
@@ -80,7 +83,8 @@ final class Blocking {
   /// now. On the client's loop.
   void postpone(Client client, BlockedCall due) {
     long deadlineNs = due.deadlineNs();
-    BlockedCall later = suspended(client, due.call(), due.handler(), deadlineNs);
+    Wait wait = new Wait(client, shared.endOfLog());
+    BlockedCall later = suspended(wait, due.call(), due.handler(), deadlineNs);
     long leftNs =
         deadlineNs == BlockedCall.NEVER
             ? Long.MAX_VALUE
@@ -88,9 +92,9 @@ final class Blocking {
     Runnable next =
         () -> {
           if (leftNs > POSTPONED_NS) {
-            later.waiter().retry(later);
+            wait.retry(later);
           } else {
-            var _ = later.end(false);
+            wait.timeOut(later);
           }
         };
     later.timeout(
@@ -219,8 +223,12 @@ final class Blocking {
       this.observedSequence = observedSequence;
     }
 
+    /// At the end of a hand-over the call stays, for the next primary to answer.
     private void timeOut(BlockedCall blocked) {
-      if (take(client, blocked)) {
+      if (shared.clientPause().holdsAnswers()) {
+        blocked.timeout(
+            client.loop().schedule(() -> timeOut(blocked), POSTPONED_NS, TimeUnit.NANOSECONDS));
+      } else if (take(client, blocked)) {
         Reply reply = blocked.handler().atTimeout().apply(blocked.call());
         client.session().reply(reply, observedSequence);
         client.resume();
@@ -244,7 +252,8 @@ final class Blocking {
         return false;
       }
       shared.blockedCalls().remove(call);
-      answered(call, reply, observedSequence);
+      // At the end of a hand-over all that it has seen is committed, and the gate may be shut.
+      answered(call, reply, shared.clientPause().holdsAnswers() ? 0 : observedSequence);
       return true;
     }
 

@@ -28,7 +28,9 @@ public final class ClientPause implements PauseControl {
       boolean covers =
           scope == Scope.ALL
               || (spec.handler() == FlowHandler.EXEC
-                  ? transaction.queued().stream().anyMatch(queued -> holds(scope, queued.spec()))
+                  ? scope == Scope.DATA // its answer waits at the gate, whatever is queued
+                      || transaction.queued().stream()
+                          .anyMatch(queued -> holds(scope, queued.spec()))
                   : holds(scope, spec));
       return covers ? leftNs(nowNs) : 0;
     }
@@ -87,6 +89,13 @@ public final class ClientPause implements PauseControl {
     return ofOperator.leftNs(nowNs) > 0 || ofHandOver.leftNs(nowNs) > 0;
   }
 
+  /// Whether a hand-over has come so far that an answer which is made now and depends on data may
+  /// never leave. What the writes before it have seen is committed by then.
+  public boolean holdsAnswers() {
+    State state = ofHandOver;
+    return state.scope() != Scope.WRITE && state.leftNs(clock.monotonicNs()) > 0;
+  }
+
   /// Whether a command must wait now. Costs one read while nothing is paused.
   public boolean holds(CommandSpec spec, Transaction transaction) {
     if (!mayBeOn) {
@@ -137,6 +146,7 @@ public final class ClientPause implements PauseControl {
   private static boolean holds(Scope scope, CommandSpec spec) {
     return spec.has(CommandFlag.WRITE)
         || spec.has(CommandFlag.MAY_REPLICATE)
-        || (scope == Scope.DATA && spec.has(CommandFlag.READONLY));
+        || (scope == Scope.DATA
+            && (spec.has(CommandFlag.READONLY) || RoleRules.usesKeyspace(spec)));
   }
 }

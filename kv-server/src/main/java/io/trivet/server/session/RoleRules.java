@@ -94,7 +94,8 @@ final class RoleRules {
         : usesKeyspace(spec);
   }
 
-  private static boolean usesKeyspace(CommandSpec spec) {
+  /// Whether a command is executed on the keyspace, whatever its flags say.
+  static boolean usesKeyspace(CommandSpec spec) {
     return spec.handler() instanceof KeyspaceHandler
         || spec.handler() instanceof WholeKeyspaceHandler
         || spec.handler() instanceof BlockingHandler

@@ -9,7 +9,7 @@ public interface PauseControl {
   enum Scope {
     /// Commands that write or publish.
     WRITE,
-    /// Those, and commands that read keys.
+    /// Those, commands that look at keys, and every EXEC.
     DATA,
     /// All commands.
     ALL

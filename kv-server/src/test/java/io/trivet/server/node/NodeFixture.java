@@ -89,8 +89,11 @@ public final class NodeFixture implements AutoCloseable {
   private boolean isLogHeld;
   private boolean isDiskShort;
   private volatile boolean mayWrite = true;
+  private volatile boolean mayAnswer = true;
   private volatile long roomBytes = Long.MAX_VALUE;
   private volatile long mostClients = 1_000;
+  private volatile RequestLimits requestLimits = RequestLimits.DEFAULT;
+  private volatile long inputBytes = Integer.MAX_VALUE;
   private final AtomicBoolean isMemoryFull = new AtomicBoolean();
 
   /// A node that serves `commands`, with these directives (`--requirepass=x` is not taken from a
@@ -119,7 +122,7 @@ public final class NodeFixture implements AutoCloseable {
     loop = new SteppedLoop(clock);
     config = config(directives);
     group = new FakeGroup(config);
-    watermark = new CommitWatermark(0, ReleasePermit.ALWAYS);
+    watermark = new CommitWatermark(0, new Permit());
     log = openLog(watermark);
     keyspace.epoch(EPOCH);
     keyspace.room((bytes, isCollection) -> bytes <= roomBytes);
@@ -230,12 +233,18 @@ public final class NodeFixture implements AutoCloseable {
         watermark,
         this::writeLog,
         (outbox, client) -> clients.open(access, outbox, client),
-        () -> new ConnectionLimits(RequestLimits.DEFAULT, Integer.MAX_VALUE, 0, mostClients));
+        () -> new ConnectionLimits(requestLimits, inputBytes, 0, mostClients));
   }
 
   /// Lets so many be connected to its [#listener].
   public void mostClients(long clients) {
     mostClients = clients;
+  }
+
+  /// Holds the clients of its [#listener] to other limits.
+  public void inputLimits(RequestLimits requests, long bytes) {
+    requestLimits = requests;
+    inputBytes = bytes;
   }
 
   /// What commands see of the node.
@@ -256,6 +265,25 @@ public final class NodeFixture implements AutoCloseable {
   /// Lets transactions change nothing, as on a primary without its lease, or change keys again.
   public void mayWrite(boolean isTrue) {
     mayWrite = isTrue;
+  }
+
+  /// Lets no answer leave that depends on data, as on a primary that has released its epoch, or all
+  /// again.
+  public void mayAnswer(boolean isTrue) {
+    mayAnswer = isTrue;
+    watermark.permitted();
+  }
+
+  private final class Permit implements ReleasePermit {
+    @Override
+    public long ask() {
+      return 0;
+    }
+
+    @Override
+    public boolean isGiven(long asked) {
+      return mayAnswer;
+    }
   }
 
   /// Keys that are not in memory.
