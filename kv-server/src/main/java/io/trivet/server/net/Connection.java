@@ -68,6 +68,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   private final InetSocketAddress address;
   private final InetSocketAddress localAddress;
   private ConnectionLimits limitsSeen;
+  private ConnectionLimits ownLimits;
   private ByteBuf input = Unpooled.EMPTY_BUFFER;
   private @Nullable LargeInput largeInput; // the memory of the input, if it is large
   private @Nullable Future<?> lastAnswerTimeout;
@@ -92,7 +93,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     this.loop = loop;
     this.limits = limits;
     this.limitsSeen = limits.get();
-    this.decoder = new RequestDecoder(limitsSeen.requests());
+    this.ownLimits = own(limitsSeen, entrance);
+    this.decoder = new RequestDecoder(ownLimits.requests());
     this.outbox = new Outbox(channel.alloc(), loop.gate(), this);
     this.writer = new SocketWriter(channel, entrance != Entrance.PEER);
     this.address = (InetSocketAddress) channel.remoteAddress();
@@ -421,8 +423,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     ConnectionLimits now = limits.get();
     if (now != limitsSeen) {
       limitsSeen = now;
-      decoder.limits(now.requests());
+      ownLimits = own(now, entrance);
+      decoder.limits(ownLimits.requests());
     }
+  }
+
+  private static ConnectionLimits own(ConnectionLimits limits, Entrance entrance) {
+    return entrance == Entrance.PEER ? limits.ofPeer() : limits;
   }
 
   /// This member serves no more. Other nodes are told that nothing of what they have sent since the
@@ -492,7 +499,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   /// Closes a client whose unfinished request, or transaction, has grown too large (I36).
   private void checkInput() {
     long bytes = input.readableBytes() + session.transaction().queuedBytes();
-    if (bytes > limitsSeen.inputBytes() && !isClosing) {
+    if (bytes > ownLimits.inputBytes() && !isClosing) {
       session.closedForInput(bytes);
       abort();
     }

@@ -11,4 +11,17 @@ import io.trivet.server.resp.RequestLimits;
 ///   never. Holds for connections accepted later.
 /// @param connections at one time; one more is told so and closed
 public record ConnectionLimits(
-    RequestLimits requests, long inputBytes, int keepAliveSeconds, long connections) {}
+    RequestLimits requests, long inputBytes, int keepAliveSeconds, long connections) {
+
+  private static final long LEAST_PEER_INPUT_BYTES = 1L << 30;
+
+  /// Those of another node's connection. That node has held each request to its own limits, and to
+  /// end the connection for one would leave the writes of all its clients in doubt.
+  ConnectionLimits ofPeer() {
+    return new ConnectionLimits(
+        RequestLimits.DEFAULT,
+        Math.max(inputBytes, LEAST_PEER_INPUT_BYTES),
+        keepAliveSeconds,
+        connections);
+  }
+}
