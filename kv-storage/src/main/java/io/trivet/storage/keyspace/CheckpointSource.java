@@ -211,14 +211,15 @@ public final class CheckpointSource {
       long enough = sink.bytes() + lockBytes;
       int stop = Math.min(cell + CELLS_AT_ONCE, table.cellCount());
       for (; cell < stop && sink.bytes() < enough; cell++) {
-        if (table.isDirty(cell)) {
-          drainInOrder(cell, fromOrder);
-        }
+        drainInOrder(cell, fromOrder);
         if (open != null) {
           return open.order; // what is before it has been shown
         }
       }
-      long next = cell < table.capacity() ? drainRun(cell) : drainRest(cell);
+      long next = cell < table.capacity() ? drainRun(cell, fromOrder) : drainRest(cell, fromOrder);
+      if (open != null) {
+        return open.order;
+      }
       boolean isWhole = isFromStart && next == DONE;
       sink.storedKeys(
           table.space().id(),
@@ -228,10 +229,13 @@ public final class CheckpointSource {
       return next;
     }
 
-    /// Shows a dirty entry, or stops at one that is open then. Large collections are opened by
-    /// their hash order, and none that the walk has passed: two that change in turn would hold it
-    /// for ever.
+    /// Shows an entry if it is dirty, or stops at one that is open then. Large collections are
+    /// opened by their hash order, and none that the walk has passed: two that change in turn would
+    /// hold it for ever.
     private void drainInOrder(int cell, long fromOrder) {
+      if (!table.isDirty(cell)) {
+        return;
+      }
       CollectionValue collection = collection(table.record(cell));
       if (collection == null || !isLarge(table.record(cell), collection)) {
         drainWhole(cell);
@@ -271,19 +275,19 @@ public final class CheckpointSource {
 
     /// Drains what lies from `cell` on but belongs to buckets before it: the next step may find the
     /// table in another size.
-    private long drainRun(int cell) {
+    private long drainRun(int cell, long fromOrder) {
       long limit = table.orderOfBucket(cell);
-      for (int next = cell; table.record(next) != 0; next++) {
+      for (int next = cell; open == null && table.record(next) != 0; next++) {
         if (order(next) < limit) {
-          drainWhole(next);
+          drainInOrder(next, fromOrder);
         }
       }
       return limit;
     }
 
-    private long drainRest(int cell) {
-      for (int next = cell; next < table.cellCount(); next++) {
-        drainWhole(next);
+    private long drainRest(int cell, long fromOrder) {
+      for (int next = cell; open == null && next < table.cellCount(); next++) {
+        drainInOrder(next, fromOrder);
       }
       return DONE;
     }

@@ -182,6 +182,30 @@ class CollectionPartsTest {
     }
   }
 
+  /// A step ends with each string, and some collections lie behind one that took their bucket.
+  @Test
+  void aCollectionThatIsDisplacedInItsTableComesInPartsToo() throws IOException {
+    for (int tag = 0; tag < 20; tag++) {
+      try (SimCheckpoint node = node()) {
+        for (int i = 0; i < 3; i++) {
+          node.set("{" + tag + "}text" + i, "x".repeat(PART_BYTES));
+        }
+        Bytes key = Bytes.utf8("{" + tag + "}hash");
+        fill(node, key, FIELDS);
+        CheckpointSource source = new CheckpointSource(node.recovery.keyspace());
+        DirtyBatch batch = new DirtyBatch();
+        for (long position = 0; position != CheckpointSource.DONE; ) {
+          int before = batch.rows().count();
+          position = source.drain(Slot.of(key.array()), position, PART_BYTES, batch);
+          assertThat(batch.rows().count() - before).as("rows at once").isLessThan(FIELDS / 2);
+        }
+        node.store.write(batch.rows());
+        assertThat(node.rows(StoreKey.ENTRY)).isEqualTo(4);
+        assertThatNothingIsHalf(node);
+      }
+    }
+  }
+
   /// Each row has the whole key in its name.
   @Test
   void aLongKeyMakesPartsNoLarger() throws IOException {
