@@ -139,8 +139,8 @@ final class Entry implements FrameKey {
     return isKept;
   }
 
-  void kept() {
-    isKept = true;
+  void kept(boolean now) {
+    isKept = now;
   }
 
   /// True if the collection was looked at, and may be in the hands of an editor.

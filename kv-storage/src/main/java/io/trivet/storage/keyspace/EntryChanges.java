@@ -94,13 +94,33 @@ final class EntryChanges {
       putString(to, from);
       delete(from);
     } else if (type != null) {
-      long expiresAtMs = from.expiresAtMs();
-      CollectionValue value = from.value(type);
-      // What an undo gives back must not change under its new key.
-      CollectionValue moved = txn.undoLog().isKept() ? value.copy() : value;
-      delete(from);
-      putCollection(to, moved, expiresAtMs);
+      moveCollection(from, to, type);
     }
+  }
+
+  /// No collection is copied, for the heap may have no room for that. An undo takes back what has
+  /// become of an expanded one under its new key, and then moves it back.
+  private void moveCollection(Entry from, Entry to, ValueType type) {
+    long expiresAtMs = from.expiresAtMs();
+    CollectionValue value = from.value(type);
+    if (!mustFollow(from) || !from.isExpanded()) {
+      delete(from);
+      putCollection(to, value, expiresAtMs);
+      return;
+    }
+    txn.effects().delete(from);
+    CollectionEffect.write(txn.effects(), to, value, expiresAtMs);
+    keep(to);
+    handOver(from, to, type, expiresAtMs);
+    to.kept(false);
+    txn.undoLog().add(() -> handOver(to, from, type, expiresAtMs));
+  }
+
+  private void handOver(Entry from, Entry to, ValueType type, long expiresAtMs) {
+    writeBack(from);
+    CollectionValue value = from.value(type);
+    discard(from);
+    adopt(to, value, expiresAtMs);
   }
 
   /// Forgets whatever the key holds: in a replay that is not its true content.
@@ -266,7 +286,7 @@ final class EntryChanges {
     if (!mustFollow(entry)) {
       return;
     }
-    entry.kept();
+    entry.kept(true);
     ValueType type = entry.kind().type();
     if (type == null) {
       txn.undoLog().add(() -> discard(entry));
@@ -286,16 +306,6 @@ final class EntryChanges {
       keepExpiry(entry);
     } else if (!entry.kind().isString()) {
       keep(entry);
-    }
-  }
-
-  /// Notes a copy of what the key holds, for a change that costs as much as a copy.
-  void keepCopy(Entry entry, CollectionValue value) {
-    if (mustFollow(entry)) {
-      entry.kept();
-      CollectionValue copy = value.copy();
-      long expiresAtMs = entry.expiresAtMs();
-      txn.undoLog().add(() -> adopt(entry, copy, expiresAtMs));
     }
   }
 

@@ -112,9 +112,15 @@ public final class ListEditor {
     Objects.checkIndex(index, value.size() + 1);
     if (!txn.isReplay()) {
       txn.effects().listElement(EffectType.LIST_INSERT, entry, index, element);
-      txn.changes().keepCopy(entry, value);
+      undoBy(list -> list.takeOut(index));
     }
     value.insertAt(index, element, limits);
+    entry.valueChanged();
+  }
+
+  /// Takes an insertion back; there is no effect for that.
+  private void takeOut(int index) {
+    value.removeAt(index, limits);
     entry.valueChanged();
   }
 

@@ -143,6 +143,14 @@ public final class ListValue implements CollectionValue {
     return pop(chunks.size() - 1, last.previous(last.buffer().to()), limits);
   }
 
+  /// Removes the element at `index`.
+  ///
+  /// @throws IndexOutOfBoundsException if there is none
+  public void removeAt(int index, EncodingLimits limits) {
+    ListWalk walk = ListWalk.from(chunks, Objects.checkIndex(index, size), size);
+    var _ = pop(walk.chunkIndex(), walk.at(), limits);
+  }
+
   private Bytes pop(int index, int at, EncodingLimits limits) {
     ListChunk chunk = chunks.at(index);
     ElementReader reader = new ElementReader();

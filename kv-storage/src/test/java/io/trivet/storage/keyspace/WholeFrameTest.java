@@ -139,6 +139,41 @@ class WholeFrameTest {
     assertThat(failures).isEmpty();
   }
 
+  /// Large collections may take half of the heap, which has no room for copies of them.
+  @Test
+  void anUndoNeedsNoCopyOfACollectionThatIsMovedAndChanged() {
+    ListValue list = ListValue.create();
+    keyspace.limits(Workload.SMALL);
+    for (int i = 0; i < 10; i++) {
+      list.pushLast(Bytes.utf8("" + i), keyspace.limits());
+    }
+    attempt(t -> t.putCollection(A, list, NOW_MS + 1000));
+
+    refuse(t -> {
+      t.keepUndo();
+      t.move(A, 0, B);
+      assertThat(t.view(CollectionType.LIST, B)).isSameAs(list);
+      t.edit(CollectionType.LIST, B).insertAt(4, B);
+      t.putString(A, B);
+      t.move(B, 0, A);
+      t.edit(CollectionType.LIST, A).pop(true, 2);
+      t.expireAt(A, KeyspaceTxn.NEVER);
+      t.putString(B, Bytes.of(new byte[MAX_FRAME_BYTES]));
+    });
+
+    attempt(t -> {
+      assertThat(t.view(CollectionType.LIST, A)).isSameAs(list);
+      assertThat(t.expiresAtMs(A)).isEqualTo(NOW_MS + 1000);
+      assertThat(t.exists(B)).isFalse();
+    });
+    assertThat(list.size()).isEqualTo(10);
+    for (int i = 0; i < 10; i++) {
+      assertThat(list.get(i)).isEqualTo(Bytes.utf8("" + i));
+    }
+    assertThat(keyspace.heapBytes()).isEqualTo(list.heapBytes());
+    assertThat(failures).isEmpty();
+  }
+
   /// There is no undo for this one, so it must not go on.
   @Test
   void halfOfWhatDidNotFitFailsTheLog() {
