@@ -38,7 +38,8 @@ public final class CheckpointSource {
 
   private final Keyspace keyspace;
   private @Nullable OpenEntry open;
-  private long partsLeft;
+  private long shownParts;
+  private long mostParts; // of the open entry, by the largest size that it has had
 
   public CheckpointSource(Keyspace keyspace) {
     this.keyspace = keyspace;
@@ -327,9 +328,11 @@ public final class CheckpointSource {
     private boolean showPart(long record, CollectionValue collection) {
       long heapBytes = collection.heapBytes();
       if (open == null) {
-        partsLeft = MOST_ROUNDS * (mostBytes(record, collection) / lockBytes);
+        shownParts = 0;
+        mostParts = 0;
       }
-      if (partsLeft-- == 0) {
+      mostParts = Math.max(mostParts, MOST_ROUNDS * (mostBytes(record, collection) / lockBytes));
+      if (shownParts++ == mostParts) {
         return true;
       }
       boolean isAll =

@@ -206,6 +206,23 @@ class CollectionPartsTest {
     }
   }
 
+  @Test
+  void aCollectionThatGrowsWhileItIsShownGoesOnInParts() throws IOException {
+    try (SimCheckpoint node = node()) {
+      fill(node, FIELDS / 2);
+      CheckpointSource source = new CheckpointSource(node.recovery.keyspace());
+      DirtyBatch batch = new DirtyBatch();
+      long position = source.drain(Slot.of(KEY.array()), 0, PART_BYTES, batch);
+      assertThat(source.isInEntry()).isTrue();
+      fill(node, 20 * FIELDS);
+      while (position != CheckpointSource.DONE) {
+        int before = batch.rows().count();
+        position = source.drain(Slot.of(KEY.array()), position, PART_BYTES, batch);
+        assertThat(batch.rows().count() - before).as("rows at once").isLessThan(FIELDS / 2);
+      }
+    }
+  }
+
   /// Each row has the whole key in its name.
   @Test
   void aLongKeyMakesPartsNoLarger() throws IOException {
