@@ -54,6 +54,7 @@ public final class GroupLog implements AutoCloseable {
   private final SegmentIndex segments;
   private final SegmentSupply supply;
   private final WalWriter writer;
+  private final WalSyncs syncs;
   private final RingRoom room;
   private final LogPins pins = new LogPins();
   private List<Long> former; // under fileLock
@@ -74,9 +75,7 @@ public final class GroupLog implements AutoCloseable {
   private volatile @Nullable LogReceiver receiver; // changed under fileLock
   private volatile List<Long> truncations = List.of(); // where, one after another
   private volatile boolean isBegun; // there was a reign or a following: bytes may have come
-  private volatile LongSupplier clockNs = () -> 0;
   private volatile @Nullable LogThreads threads;
-  private volatile long syncingSinceNs = NOT_SYNCING;
 
   private GroupLog(
       Disk disk,
@@ -102,6 +101,7 @@ public final class GroupLog implements AutoCloseable {
     this.former = recovered.former();
     this.supply = new SegmentSupply(disk, options.segmentBytes());
     this.writer = new WalWriter(disk, cache, bypass, supply, segments, ringStart, recovered.last());
+    this.syncs = new WalSyncs(writer, syncLock, failure, listener);
     this.room = new RingRoom(options, publication, bypass, supply, writer);
   }
 
@@ -226,7 +226,7 @@ public final class GroupLog implements AutoCloseable {
   /// @param clockNs monotonic time
   public void start(ThreadFactory factory, LongSupplier clockNs) {
     Invariant.check(threads == null, "log started twice", 0, 0);
-    this.clockNs = clockNs;
+    syncs.clock(clockNs);
     threads = new LogThreads(this, failure, factory, clockNs);
   }
 
@@ -608,43 +608,18 @@ public final class GroupLog implements AutoCloseable {
 
   /// Makes everything written durable. Blocks on the disk.
   public void sync() throws LogFailedException {
-    synchronized (syncLock) {
-      failure.throwIfFailed();
-      if (durableSequence() == writtenSequence()) {
-        return;
-      }
-      long startNs = clockNs.getAsLong();
-      syncingSinceNs = startNs;
-      try {
-        writer.sync();
-      } catch (IOException e) {
-        throw failure.fail(writer.lastFile(), "sync failed", e);
-      }
-      syncingSinceNs = NOT_SYNCING;
-      listener.synced(clockNs.getAsLong() - startNs);
-    }
-    listener.durable(durableSequence());
+    syncs.syncAll();
   }
 
   /// When the sync began that is going on, by the clock of [#start]: a disk that hangs is noticed
   /// by it. [#NOT_SYNCING] if there is none.
   public long syncingSinceNs() {
-    return syncingSinceNs;
+    return syncs.sinceNs();
   }
 
   /// Makes full segments durable. Blocks on the disk.
   void syncSealed() throws LogFailedException {
-    synchronized (syncLock) {
-      failure.throwIfFailed();
-      try {
-        if (!writer.syncSealed()) {
-          return;
-        }
-      } catch (IOException e) {
-        throw failure.fail(writer.lastFile(), "sync failed", e);
-      }
-    }
-    listener.durable(durableSequence());
+    syncs.syncSealed();
   }
 
   CommandCache cache() {
