@@ -71,13 +71,6 @@ final class Lane {
     isBound = false;
   }
 
-  /// The number by which the other end knows the connection among its clients; empty if there is
-  /// none.
-  String peerClient() {
-    LaneConnection open = connection;
-    return open == null ? "" : open.peerClient();
-  }
-
   /// Takes a parcel, to which commands may be added as long as it [#isOpen].
   ///
   /// @param mostBytes of its first command. If there is no memory for them it is not taken: half a

@@ -53,7 +53,6 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
   private final ArrayDeque<ByteBuf> begun = new ArrayDeque<>(0);
 
   private @Nullable Channel channel;
-  private String peerClient = "";
   private boolean isReady;
   private boolean isRefused;
   private boolean isOver;
@@ -106,11 +105,6 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
     channel = made;
     var _ = made.writeAndFlush(Greeting.encode(shardId, lane.protocol()));
     watchLater();
-  }
-
-  /// The number by which the other end knows it among its clients; empty if it has not said so.
-  String peerClient() {
-    return peerClient;
   }
 
   /// Whether the other end has said that it takes requests.
@@ -245,7 +239,6 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
   private void greeted(String answer) {
     dropBegun();
     if (!scanner.isError()) {
-      peerClient = answer.strip();
       isReady = true;
       lane.ready(this);
     } else {

@@ -2,6 +2,7 @@ package io.trivet.server.forward;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.Call;
 import io.trivet.server.dispatch.Client;
 import io.trivet.server.dispatch.RequestState;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// Threads: the client's event loop. At most one to a client for each of the two purposes.
 final class OwnLane {
   private static final int NOTHING = 0;
+  private static final int NIL_BYTES = 16;
 
   private final Client client;
   private final LaneLoop lanes;
@@ -29,6 +31,7 @@ final class OwnLane {
   private @Nullable Lane waiting;
   private @Nullable Lane watching; // null also if the watch of `watchedShard` is lost
   private boolean isUnblocked;
+  private boolean isTimedOut; // by CLIENT UNBLOCK
   private boolean isRecalled;
   private int watchedShard = NOTHING;
 
@@ -51,15 +54,16 @@ final class OwnLane {
     Lane own = lanes.spares().borrow(shard, session.protocol());
     waiting = own;
     isUnblocked = false;
+    isTimedOut = false;
     session.waiting(isError -> {
-      client.onLoop(() -> pending.goOn(() -> unblock(own, shard, isError)));
+      client.onLoop(() -> pending.goOn(() -> unblock(own, isError)));
       return true;
     });
-    pending.await(own, call, reply -> waited(own, reply));
+    pending.await(own, call, reply -> waited(own, call, reply));
     return RequestState.WAITING;
   }
 
-  private void waited(Lane own, WholeReply reply) {
+  private void waited(Lane own, Call call, WholeReply reply) {
     waiting = null;
     leave(own, !isUnblocked && !reply.isError()); // what ends the wait may be on its way still
     client.session().waiting(null);
@@ -67,14 +71,28 @@ final class OwnLane {
       reply.release();
       client.session().closeAfterReply();
       client.touch();
+    } else if (isTimedOut
+        && isEndedEarly(reply)
+        && call.spec().handler() instanceof BlockingHandler handler) {
+      reply.release();
+      pending.answer(encoded(handler.atTimeout().apply(call)));
     } else {
       pending.answer(reply.bytes());
     }
   }
 
   private static boolean isEmptyHanded(WholeReply reply) {
-    String error = error(reply);
-    return error.startsWith(ErrorText.UNBLOCKED.text()) || ShardError.isOne(error);
+    return isEndedEarly(reply) || ShardError.isOne(error(reply));
+  }
+
+  private static boolean isEndedEarly(WholeReply reply) {
+    return error(reply).startsWith(ErrorText.UNBLOCKED.text());
+  }
+
+  private ByteBuf encoded(Reply reply) {
+    ByteBuf bytes = lanes.buffer(NIL_BYTES);
+    new RespEncoder().write(reply, bytes, client.session().protocol());
+    return bytes;
   }
 
   /// The text of an error; empty for another reply.
@@ -112,14 +130,13 @@ final class OwnLane {
     }
   }
 
-  /// The wait ends where it is, so that nothing is taken for a client that has gone on.
-  private void unblock(Lane own, int shard, boolean isError) {
-    String id = own.peerClient();
-    if (waiting == own && !id.isEmpty()) {
+  /// The wait ends where it is, so that nothing is taken for a client that has gone on: by a
+  /// request behind it, which cannot overtake it and follows it to the next primary.
+  private void unblock(Lane own, boolean isError) {
+    if (waiting == own && !isUnblocked) {
       isUnblocked = true;
-      Request request = Request.of("CLIENT", "UNBLOCK", id, isError ? "ERROR" : "TIMEOUT");
-      Session session = client.session();
-      pending.tell(lanes.lane(shard, session.protocol(), session.id()), request);
+      isTimedOut = !isError;
+      pending.tell(own, Request.of("PING"));
     }
   }
 

@@ -532,6 +532,19 @@ final class OneServerTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"TIMEOUT, (nil)", "ERROR, UNBLOCKED"})
+  void aWaitCanBeEndedBeforeItHasReachedAPrimary(String how, String answer) throws IOException {
+    String id = client.ask("CLIENT", "ID");
+    members.silence(2, 2);
+    send("BLPOP " + there + " 0");
+    await(() -> unblock(id, how));
+    members.move(2, 3);
+    assertThat(client.next()).startsWith(answer);
+    assertThat(client.askAll(List.of("RPUSH " + there + " a", "LLEN " + there)))
+        .containsExactly("1", "1");
+  }
+
+  @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aWaitThatCannotBeEndedWithoutMemoryEndsWithItsClient(boolean isForCopies)
       throws IOException {
