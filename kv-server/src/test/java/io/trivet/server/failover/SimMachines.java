@@ -160,7 +160,7 @@ final class SimMachines {
   private void breakSomething(SimMachine machine) {
     long durationNs = world.chance(50) ? world.between(MS, 300 * MS) : world.between(MS, 2000 * MS);
     SimMachine other = otherThan(machine);
-    switch (world.random.nextInt(25)) {
+    switch (world.random.nextInt(26)) {
       case 0, 1 -> stopFor(machine, durationNs, machine::killed);
       case 2, 3 -> stopFor(machine, durationNs, machine::powerCut);
       case 4 -> machine.pause(durationNs);
@@ -190,6 +190,7 @@ final class SimMachines {
       case 19, 20 -> copyOf(machine).group.changePolicy();
       case 21 -> restart(copyOf(machine));
       case 22 -> network.cut(machine, other, durationNs);
+      case 23 -> leaveBehind(machine, other, durationNs);
       default -> copyOf(machine).handOver();
     }
   }
@@ -222,6 +223,19 @@ final class SimMachines {
       cutTo(machine, durationNs);
       cutQuorum(machine, durationNs);
     }
+  }
+
+  /// The machine is slow to apply its logs, and another one dies meanwhile: so a standby is
+  /// appointed that has not applied all.
+  private void leaveBehind(SimMachine machine, SimMachine other, long durationNs) {
+    machine.copies.forEach(copy -> copy.appliesFromNs = world.nowNs() + durationNs + 2000 * MS);
+    world.after(
+        durationNs,
+        () -> {
+          if (!areFaultsOver) {
+            stopFor(other, 1500 * MS, other::killed);
+          }
+        });
   }
 
   /// The machine loses its power, and when what is synced is enough, now and then another one does.

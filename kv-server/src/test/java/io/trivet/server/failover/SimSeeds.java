@@ -3,7 +3,7 @@ package io.trivet.server.failover;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import java.io.IOException;
-import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -48,13 +48,16 @@ final class SimSeeds implements BeforeAllCallback, AfterAllCallback {
     }
   }
 
-  /// The first of some seeds that convicts a plant, with its words; empty if none does.
-  static String conviction(SimPlant plant, long firstSeed, int seeds, LongConsumer run) {
+  /// The first of some seeds that convicts a plant, with its words; empty if none does. A seed that
+  /// fails without the plant as well says nothing about it, and fails the test.
+  static String conviction(
+      SimPlant plant, long firstSeed, int seeds, ObjLongConsumer<SimPlant> run) {
     String found = "";
     for (long seed = firstSeed; found.isEmpty() && seed < firstSeed + seeds; seed++) {
       try {
-        run.accept(seed);
+        run.accept(plant, seed);
       } catch (AssertionError e) {
+        run.accept(SimPlant.NONE, seed);
         found = "convicted by seed " + seed + ": " + e.getMessage();
       }
     }

@@ -197,13 +197,15 @@ final class SimulatedGroup {
     return ++number;
   }
 
-  /// A copy wants the image of another. Where logs are pruned it starts anew with one, if the other
-  /// is primary still. Elsewhere one may be wanted only because the checkpoint shows what a primary
-  /// had committed alone, and an empty copy takes its place.
+  /// A copy wants the image of another. Where logs are pruned, or the other could not read its own,
+  /// it starts anew with one, if the other is primary still. Elsewhere one may be wanted only
+  /// because the checkpoint shows what a primary had committed alone, and an empty copy takes its
+  /// place.
   void wantsImage(SimServer server, ImageWanted cause) {
-    if (options.log().retainedBytes() < LogOptions.defaults().retainedBytes()) {
+    SimCopy peer = peerOf(server.copy());
+    if (options.log().retainedBytes() < LogOptions.defaults().retainedBytes() || peer.hasFailed()) {
       machines.died(server.machine());
-      SimServer primary = peerOf(server.copy()).server();
+      SimServer primary = peer.server();
       if (primary != null && primary.hasBegunItsEpoch()) {
         server.copy().takeImage(primary);
         images++;

@@ -32,7 +32,8 @@ final class WholeClusterTest {
       lostDisks += cluster.lostDisks();
     }
     System.out.printf(
-        "%,d seeds, %,d answers, %,d redirections, %,d maps, %,d lost disks, %,d shards recovered%n",
+        "%,d seeds, %,d answers, %,d redirections, %,d maps, %,d lost disks, %,d shards"
+            + " recovered%n",
         end - first, answers, redirections, versions, lostDisks, recovered);
     assertThat(redirections).isPositive();
     assertThat(recovered).isGreaterThan(end - first);
@@ -51,7 +52,7 @@ final class WholeClusterTest {
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.MATCH_ANY, names = "NODE_.*")
   void isConvicted(SimPlant plant) {
-    assertThat(SimSeeds.conviction(plant, 0, SEEDS_TO_CONVICT, seed -> run(seed, plant)))
+    assertThat(SimSeeds.conviction(plant, 0, SEEDS_TO_CONVICT, (bug, seed) -> run(seed, bug)))
         .isNotEmpty();
   }
 

@@ -62,7 +62,7 @@ final class WholeGroupTest {
   @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "NONE|NODE_.*")
   void isConvicted(SimPlant plant) {
     long first = Long.getLong("trivet.seed", plant.firstSeed);
-    assertThat(SimSeeds.conviction(plant, first, SEEDS_TO_CONVICT, seed -> run(seed, plant)))
+    assertThat(SimSeeds.conviction(plant, first, SEEDS_TO_CONVICT, (bug, seed) -> run(seed, bug)))
         .isNotEmpty();
   }
 
