@@ -36,6 +36,10 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
   /// For which a member that serves no more may need to say its last word.
   private static final int LAST_WORD_MS = 300;
 
+  /// The same for one that has said so itself, as in a planned failover: its last word comes only
+  /// when it has heard of its successor.
+  private static final int HAND_OVER_MS = 2_000;
+
   /// Fewer bytes are copied; more keep the buffer in which they came.
   private static final int COPIED_BYTES = 1 << 13;
 
@@ -63,6 +67,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
   private long servedNs;
 
   private boolean isServing = true;
+  private int lastWordMs = LAST_WORD_MS;
 
   private LaneConnection(LaneLoop loop, Lane lane, Target.Place place) {
     NodeAddress address = place.node().peer();
@@ -299,9 +304,10 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
     isServing = now != null && now.node().id().equals(node);
     if (isServing || wasServing) {
       servedNs = nowNs;
+      lastWordMs =
+          now == null && loop.cluster().facts().isHeard(node) ? HAND_OVER_MS : LAST_WORD_MS;
     }
-    long endNs =
-        now == null ? loop.deadlineNs(servedNs) : servedNs + ns(isReady ? LAST_WORD_MS : 0);
+    long endNs = now == null ? loop.deadlineNs(servedNs) : servedNs + ns(isReady ? lastWordMs : 0);
     boolean isUngreeted = !isReady && nowNs - openedNs > ns(GREETING_MS);
     if (isUngreeted || (!isServing && nowNs - endNs >= 0)) {
       LOG.info("silent member left target={} node={}", lane.target(), node);

@@ -186,6 +186,23 @@ final class ForwardingTest {
     assertThat(client.next()).isEqualTo("(nil)");
   }
 
+  /// In a planned failover it may hear of its successor later than others do.
+  @Test
+  void aMemberThatHasGivenItsShardUpIsHeardOutThoughThatTookLong() throws Exception {
+    String key = members.key(2, 1);
+    DyingHost former = members.replaceOnce(2, 2, "-CLUSTERDOWN The cluster is down\r\n", "STRLEN");
+    client.send(("INCR " + key + "\r\n").getBytes(StandardCharsets.US_ASCII));
+    former.awaitRequests();
+    members.hear(2, 2);
+    members.member(1, 1).listener().passLoops().toCompletableFuture().join();
+    members.skipMs(400);
+    members.hear(3, 2, 2, 3);
+    members.member(1, 1).listener().passLoops().toCompletableFuture().join();
+    client.send(("STRLEN " + key + "\r\n").getBytes(StandardCharsets.US_ASCII));
+    assertThat(client.next()).isEqualTo("1");
+    assertThat(client.next()).isEqualTo("1");
+  }
+
   /// What is no affair of any shard's is none of its primary either.
   @Test
   void nodeServesItsClientsWithoutBeingPrimaryOfAnything() throws IOException {
