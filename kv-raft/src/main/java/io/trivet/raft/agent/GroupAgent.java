@@ -1,5 +1,6 @@
 package io.trivet.raft.agent;
 
+import io.trivet.raft.Cadence;
 import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.ConfigQuorum;
 import io.trivet.raft.ConfigQuorum.Reading;
@@ -285,7 +286,12 @@ public final class GroupAgent {
     Reign current = reign;
     boolean isUrgent = current != null && !current.isServing() && !current.isStopped();
     long tickNs = AgentTimes.ns(times.tickMs());
-    return isUrgent ? tickNs / 8 : isAtRest ? AgentTimes.ns(times.restTickMs()) : tickNs;
+    if (isUrgent) {
+      return tickNs / 8;
+    }
+    return isAtRest
+        ? Cadence.untilNextNs(world.scheduler().nowNs(), AgentTimes.ns(times.restTickMs()))
+        : tickNs;
   }
 
   private void tick() {

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
+import io.trivet.raft.Cadence;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
@@ -21,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -64,7 +64,6 @@ public final class NodeTalk implements AutoCloseable {
   private final PortWatch ports;
   private final AddressWatch addresses;
   private final BooleanSupplier isWell;
-  private final List<Future<?>> routines;
   private @Nullable ClusterMap followed;
   private volatile boolean isClosed;
   private String lastReason = "";
@@ -105,17 +104,23 @@ public final class NodeTalk implements AutoCloseable {
     this.isWell = isWell;
     this.loop = transport.eventLoop();
     pulse.contacts(this::contact);
-    this.routines =
-        List.of(
-            each(TELL_MS, this::say),
-            each(NodeBeats.BEAT_MS, this::beat),
-            each(PortWatch.EACH_MS, ports::look));
+    repeat(0, TELL_MS, this::say);
+    repeat(0, NodeBeats.BEAT_MS, this::beat);
+    repeat(0, PortWatch.EACH_MS, ports::look);
     table.listen(() -> loop.execute(this::follow));
     loop.execute(this::follow);
   }
 
-  private Future<?> each(int periodMs, Runnable routine) {
-    return loop.scheduleWithFixedDelay(RootTask.of(routine), 0, periodMs, TimeUnit.MILLISECONDS);
+  private void repeat(long firstNs, int periodMs, Runnable routine) {
+    Runnable turn =
+        () -> {
+          if (!isClosed) {
+            routine.run();
+            long periodNs = periodMs * Clock.NS_PER_MS;
+            repeat(Cadence.untilNextNs(clock.monotonicNs(), periodNs), periodMs, routine);
+          }
+        };
+    var _ = loop.schedule(RootTask.of(turn), firstNs, TimeUnit.NANOSECONDS);
   }
 
   /// What this node serves has changed: says so at once.
@@ -139,7 +144,6 @@ public final class NodeTalk implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    routines.forEach(routine -> routine.cancel(false));
     spoken.values().forEach(SpeakingLink::close);
     heard.values().forEach(HearingLink::close);
   }

@@ -1,5 +1,6 @@
 package io.trivet.server.failover;
 
+import io.trivet.raft.Cadence;
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.agent.Lease;
 import io.trivet.server.view.ServingState;
@@ -71,7 +72,7 @@ final class LeaseWatch {
       watchMajority(nowNs);
     }
     passLoops();
-    group.after(LOOK_NS, this::look);
+    group.after(Cadence.untilNextNs(nowNs, LOOK_NS), this::look);
   }
 
   /// Counts looks, since a process that stood still has asked nobody. Nor does one that is ill.

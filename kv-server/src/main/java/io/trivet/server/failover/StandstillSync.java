@@ -1,5 +1,6 @@
 package io.trivet.server.failover;
 
+import io.trivet.raft.Cadence;
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.storage.log.GroupLog;
@@ -33,6 +34,6 @@ final class StandstillSync {
       log.requestSync();
     }
     seenSequence = committed;
-    group.after(LOOK_NS, this::look);
+    group.after(Cadence.untilNextNs(group.nowNs(), LOOK_NS), this::look);
   }
 }

@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
+import io.trivet.raft.Cadence;
 import io.trivet.raft.agent.Silence;
 import io.trivet.server.thread.BufferShortage;
 import io.trivet.storage.time.Clock;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One end's way to the other: sends messages, and knows when it last sent, heard, and could send.
+/// One end's way to the other: sends messages, and knows when it last heard, and could send.
 ///
 /// What it is given while the channel is not writable waits in memory, so whoever has much to say
 /// asks [#isWritable] before each message.
@@ -32,7 +33,6 @@ final class LinkChannel {
   private final LinkCodec codec;
   private final Silence unheard;
   private final Silence untaken;
-  private long sentNs;
 
   LinkChannel(Channel channel, LinkSettings settings, Clock clock, LinkCodec codec) {
     this.channel = channel;
@@ -40,7 +40,6 @@ final class LinkChannel {
     this.clock = clock;
     this.codec = codec;
     long nowNs = clock.monotonicNs();
-    this.sentNs = nowNs;
     long beatNs = TimeUnit.MILLISECONDS.toNanos(settings.beatMs());
     this.unheard = new Silence(beatNs, nowNs);
     this.untaken = new Silence(beatNs, nowNs);
@@ -62,7 +61,6 @@ final class LinkChannel {
 
   /// Gives a message to the channel, which sends it with the next flush.
   void write(LinkMessage message) {
-    sentNs = clock.monotonicNs();
     try {
       var _ = channel.write(codec.encode(channel.alloc(), message), channel.voidPromise());
     } catch (OutOfMemoryError e) {
@@ -72,7 +70,6 @@ final class LinkChannel {
 
   /// Like [#write(LinkMessage)], with a payload that lies in native memory and is copied.
   void write(LinkMessage message, long address, int bytes) {
-    sentNs = clock.monotonicNs();
     try {
       ByteBuf encoded = codec.encode(channel.alloc(), message, address, bytes);
       var _ = channel.write(encoded, channel.voidPromise());
@@ -115,10 +112,10 @@ final class LinkChannel {
     unheard.heard(clock.monotonicNs());
   }
 
-  /// Milliseconds until this end has to say that it is there; 0 if now.
-  long beatDueMs() {
-    long silentMs = TimeUnit.NANOSECONDS.toMillis(clock.monotonicNs() - sentNs);
-    return Math.max(0, settings.beatMs() - silentMs);
+  /// Runs a task when this end has to say next that it is there.
+  void atNextBeat(Runnable task) {
+    long dueNs = Cadence.untilNextNs(clock.monotonicNs(), settings.beatMs() * Clock.NS_PER_MS);
+    var _ = loop().schedule(task, dueNs, TimeUnit.NANOSECONDS);
   }
 
   /// What is wrong with the other end; null if nothing is. Asked at each beat: an event loop that

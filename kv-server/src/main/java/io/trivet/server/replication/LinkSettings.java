@@ -3,7 +3,7 @@ package io.trivet.server.replication;
 /// The times and bounds of the link, the same on both ends unless a field says otherwise.
 ///
 /// @param groupId of the replication group; 1 to 64 ASCII characters
-/// @param beatMs after which an end that had nothing else to say says that it is there
+/// @param beatMs between two times that an end says that it is there
 /// @param silenceMs after which a silent connection is closed
 /// @param helloMs within which a new connection must have said who it is, and been answered
 /// @param stallMs for which the other end may take nothing of what waits for it

@@ -168,7 +168,7 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
         new Hello(
             target.epoch(), LinkCodec.VERSION, settings.groupId(), copy.self(), copy.config()));
     var _ = link.loop().schedule(this::welcomeIsDue, settings.helloMs(), TimeUnit.MILLISECONDS);
-    tick();
+    link.atNextBeat(this::tick);
   }
 
   @Override
@@ -390,10 +390,10 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
       close(Loss.SILENT, fault.toString());
       return;
     }
-    if (link.beatDueMs() == 0 && link.isWritable()) {
+    if (link.isWritable()) {
       ack();
     }
-    var _ = link.loop().schedule(this::tick, Math.max(1, link.beatDueMs()), TimeUnit.MILLISECONDS);
+    link.atNextBeat(this::tick);
   }
 
   private void refuse(String reason, IOException cause) {

@@ -292,7 +292,7 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
     }
     LOG.info("standby greeted {}", this);
     welcome();
-    tick();
+    link.atNextBeat(this::tick);
   }
 
   private void welcome() {
@@ -404,14 +404,10 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
       close(fault.toString());
       return;
     }
-    long dueMs = link.beatDueMs();
-    if (dueMs == 0) {
-      dueMs = sessions.settings().beatMs();
-      if (link.isWritable()) {
-        beat();
-      }
+    if (link.isWritable()) {
+      beat();
     }
-    var _ = link.loop().schedule(this::tick, dueMs, TimeUnit.MILLISECONDS);
+    link.atNextBeat(this::tick);
   }
 
   private void beat() {
