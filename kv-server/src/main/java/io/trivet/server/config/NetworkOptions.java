@@ -64,24 +64,24 @@ public final class NetworkOptions {
           .byDefault(10_000L)
           .means(
               "Connections at one time. One more is answered with an error and closed. Each takes a"
-                  + " file descriptor: a start with too few of them (ulimit -n) lowers it and says so, and"
-                  + " CONFIG SET refuses more.");
+                  + " file descriptor: a start with too few of them (ulimit -n) lowers it and says"
+                  + " so, and CONFIG SET refuses more.");
   public static final Option<Integer> IO_THREADS =
       autoInteger("io-threads", 1, 128)
           .alias("event-loop-threads")
           .byDefault(AutoIntegerKind.AUTO)
           .means(
-              "Event loops. Each serves its share of the connections, runs their commands and writes"
-                  + " their replies. auto is one for each processor but one, which is left to the"
-                  + " log and the checkpoint. More than there are processors costs memory and gains"
-                  + " nothing.");
+              "Event loops. Each serves its share of the connections, runs their commands and"
+                  + " writes their replies. auto is one for each processor but one, which is left"
+                  + " to the log and the checkpoint. More than there are processors costs memory"
+                  + " and gains nothing.");
   public static final Option<Transport> TRANSPORT =
       choice("transport", Transport.class)
           .byDefault(Transport.AUTO)
           .means(
               "How sockets are read and written. auto takes epoll where it works, else nio. A"
-                  + " transport that is named and does not work stops the start. io_uring is for single"
-                  + " nodes: a member of a group or cluster takes what auto takes instead.");
+                  + " transport that is named and does not work stops the start. io_uring is for"
+                  + " single nodes: a member of a group or cluster takes what auto takes instead.");
   public static final Option<Long> PROTO_MAX_BULK_LEN =
       memory("proto-max-bulk-len", MIB, Long.MAX_VALUE)
           .atRunTime()
@@ -96,7 +96,7 @@ public final class NetworkOptions {
           .byDefault(GIB)
           .means(
               "Bytes of one unfinished command, and of commands that wait for EXEC, after which the"
-                  + " client is closed.");
+                  + " client is closed. One command never has more than 1.5 GB.");
   public static final Option<OutputBufferLimits> CLIENT_OUTPUT_BUFFER_LIMIT =
       OptionDraft.of("client-output-buffer-limit", new OutputBufferLimitsKind())
           .atRunTime()
@@ -110,17 +110,17 @@ public final class NetworkOptions {
                   + " it is closed at once, above the soft limit after so many seconds. 0 is no"
                   + " limit but the memory there is: all clients' buffers together may take half of"
                   + " what the process has for them, above it those that take most are closed. The"
-                  + " classes are normal, replica (standbys are fed in a way of"
-                  + " their own, so there are none) and pubsub; classes that a directive does not name keep their limits."
-                  + " Redis leaves normal clients without a limit.");
+                  + " classes are normal, replica (standbys are fed in a way of their own, so there"
+                  + " are none) and pubsub; classes that a directive does not name keep their"
+                  + " limits. Redis leaves normal clients without a limit.");
   public static final Option<MemoryLimit> MAXMEMORY_CLIENTS =
       OptionDraft.of("maxmemory-clients", new MemoryLimitKind())
           .atRunTime()
           .byDefault(new MemoryLimit.Absolute(0))
           .means(
               "Memory of all clients' buffers together, in bytes or as a percentage of maxmemory."
-                  + " Above it the clients that take most are closed, but for those that asked to be"
-                  + " kept by CLIENT NO-EVICT. Looked at once a second. 0 is no limit.");
+                  + " Above it the clients that take most are closed, but for those that asked to"
+                  + " be kept by CLIENT NO-EVICT. Looked at once a second. 0 is no limit.");
 
   private NetworkOptions() {}
 

@@ -331,25 +331,22 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
       return;
     }
     try {
+      int present = input.readableBytes();
+      long least = (long) present + bytes.readableBytes();
+      if (least > LargeInput.MAX_BYTES) {
+        closeForInput(least);
+        return;
+      }
       if (input.refCnt() > 1 || input.writableBytes() < bytes.readableBytes()) {
-        makeRoom(grown(bytes.readableBytes()));
+        makeRoom(
+            isParked || isSated
+                ? LargeInput.roomBehindWait(present, least)
+                : LargeInput.roomForRequest(present, least, decoder.neededBytes()));
       }
       input.writeBytes(bytes);
     } finally {
       bytes.release();
     }
-  }
-
-  /// Room for more bytes: for a request that is known to be long, but never for more than twice
-  /// what has arrived; and for those behind a request that waits, half as much again.
-  private int grown(int more) {
-    int present = input.readableBytes();
-    int least = present + more;
-    return isParked || isSated
-        ? Math.max(least, present + present / 2)
-        : Math.max(
-            present + 1024,
-            Math.min(Math.max(least, decoder.neededBytes()), 2 * Math.max(present, 1 << 16)));
   }
 
   /// Executes what waited in the input.
@@ -500,9 +497,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   private void checkInput() {
     long bytes = input.readableBytes() + session.transaction().queuedBytes();
     if (bytes > ownLimits.inputBytes() && !isClosing) {
-      session.closedForInput(bytes);
-      abort();
+      closeForInput(bytes);
     }
+  }
+
+  private void closeForInput(long bytes) {
+    session.closedForInput(bytes);
+    abort();
   }
 
   /// Nothing more will come: ends when all is answered, and without waiting for other clients.

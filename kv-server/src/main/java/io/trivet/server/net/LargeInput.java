@@ -13,6 +13,9 @@ final class LargeInput {
   /// Requests from this size on are gathered here.
   static final int MIN_BYTES = 1 << 20;
 
+  /// No input is longer, whatever its limit: places in it are ints.
+  static final int MAX_BYTES = 3 << 29;
+
   private long address;
   private int capacity;
 
@@ -21,6 +24,20 @@ final class LargeInput {
     this.address = Native.allocate(capacity);
     this.capacity = capacity;
     begun.getBytes(begun.readerIndex(), Native.view(address, begun.readableBytes()));
+  }
+
+  /// The capacity for a request that is known to be long, but never more than twice what has
+  /// arrived. A [#buffer] does not grow by itself, so it is `least` in any case.
+  ///
+  /// @param least with the bytes that are to be added; [#MAX_BYTES] at most
+  static int roomForRequest(int present, long least, int needed) {
+    long wanted = Math.max(present + 1024L, Math.min(needed, 2L * Math.max(present, 1 << 16)));
+    return (int) Math.clamp(wanted, least, MAX_BYTES);
+  }
+
+  /// The same for requests behind one that waits: half as much again.
+  static int roomBehindWait(int present, long least) {
+    return (int) Math.clamp(present + present / 2L, least, MAX_BYTES);
   }
 
   /// Has room for so many bytes from now on.
