@@ -75,7 +75,7 @@ final class QuorumStateMachine<S, O> implements StateMachine {
     return followed;
   }
 
-  /// Who votes, as far as this member has seen it committed; nobody before.
+  /// Who votes, as of the last change of members or loaded snapshot; nobody before either.
   Configuration membership() {
     return membership;
   }
