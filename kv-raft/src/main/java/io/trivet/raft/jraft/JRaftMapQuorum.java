@@ -26,7 +26,9 @@ import org.slf4j.LoggerFactory;
 /// proposals until then.
 ///
 /// A keeper that finds the quorum without a map proposes the one that it was given. All were given
-/// the same first one, so it does not matter whose is committed; the others are refused.
+/// the same first one, so it does not matter whose is committed; the others are refused. Keepers
+/// that begin anew after the loss of most disks have a later one, and no node takes a lower
+/// version: it is proposed under each version up to its own.
 ///
 /// Threads: any. What is refused at once is told on the caller's thread, all else on one thread of
 /// this object.
@@ -179,24 +181,44 @@ public final class JRaftMapQuorum implements MapQuorum {
     found(raft);
   }
 
-  /// Sees to it that the quorum has a map.
+  /// Sees to it that the quorum has a map, and no older one than this node.
   private void found(RaftQuorum<ClusterMap, MapOutcome> raft) {
     raft.read(map -> {
       if (map == null) {
-        var _ = raft.callbacks().after(LOOK_AGAIN_MS, () -> found(raft));
-      } else if (map.equals(MapDecider.NONE)) {
-        raft.propose(MapDecider.write(adopted), outcome -> founded(raft, outcome));
+        foundLater(raft);
+      } else if (map.version() < adopted.version()) {
+        byte[] next = MapDecider.write(adoptedAs(map.version() + 1));
+        raft.propose(next, outcome -> founded(raft, outcome));
       }
     });
   }
 
+  private void foundLater(RaftQuorum<ClusterMap, MapOutcome> raft) {
+    var _ = raft.callbacks().after(LOOK_AGAIN_MS, () -> found(raft));
+  }
+
   private void founded(RaftQuorum<ClusterMap, MapOutcome> raft, MapOutcome outcome) {
     switch (outcome) {
-      case MapOutcome.Committed _ -> LOG.info("the keepers have their first map");
-      case MapOutcome.Refused(String reason) ->
-          LOG.info("the keepers did not take this node's map reason={}", reason);
+      case MapOutcome.Committed(ClusterMap map) -> {
+        LOG.info("the keepers have taken this node's map version={}", map.version());
+        found(raft);
+      }
+      case MapOutcome.Refused(String reason) -> {
+        LOG.info("the keepers did not take this node's map reason={}", reason);
+        foundLater(raft);
+      }
       case MapOutcome.Unknown _ -> found(raft);
     }
+  }
+
+  private ClusterMap adoptedAs(long version) {
+    return new ClusterMap(
+        adopted.clusterId(),
+        version,
+        adopted.keepers(),
+        adopted.nodes(),
+        adopted.shards(),
+        adopted.settings());
   }
 
   /// Why a map is not even proposed; null if it is. What the keepers could not read would stop

@@ -123,6 +123,18 @@ class JRaftMapQuorumTest {
     committed(1, ThreeKeepers.next(second, "yes")); // it counts for a majority
   }
 
+  /// As after the loss of most disks. One of the nodes had missed the last change.
+  @Test
+  void keepersThatBeginAnewGoOnFromTheNewestMapOfTheirNodes() throws Exception {
+    ClusterMap second = ThreeKeepers.next(first, "no");
+    ClusterMap third = ThreeKeepers.next(second, "yes");
+    keepers.start(0, second);
+    keepers.start(1, third);
+    keepers.start(2, third);
+    keepers.awaitAll(third);
+    committed(0, ThreeKeepers.next(third, "no"));
+  }
+
   @Test
   void withoutAMajorityTheOutcomeIsUnknown() throws Exception {
     keepers.startAll().awaitAll(first);

@@ -62,7 +62,12 @@ final class ThreeKeepers implements AutoCloseable {
 
   /// Starts one as a node does that has nothing but the first map.
   Keeper start(int index) throws IOException {
-    Keeper keeper = new Keeper(index);
+    return start(index, first);
+  }
+
+  /// Starts one on a node that has this map.
+  Keeper start(int index, ClusterMap adopted) throws IOException {
+    Keeper keeper = new Keeper(index, adopted);
     running.put(index, keeper);
     return keeper;
   }
@@ -102,14 +107,14 @@ final class ThreeKeepers implements AutoCloseable {
     final JRaftMapQuorum quorum;
     private final TestPort port;
 
-    private Keeper(int index) throws IOException {
+    private Keeper(int index, ClusterMap adopted) throws IOException {
       QuorumSettings settings =
           JRaftMapQuorum.settings(
               first, first.keepers().get(index), directory(index), ELECTION_TIMEOUT_MS);
       port = TestPort.open(settings.self());
       quorum =
           JRaftMapQuorum.start(
-              settings, port.raft, first, ThreadLocalRandom.current(), failures::add);
+              settings, port.raft, adopted, ThreadLocalRandom.current(), failures::add);
       quorum.watch(shown::add);
     }
 
