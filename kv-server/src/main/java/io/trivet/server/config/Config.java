@@ -47,6 +47,7 @@ public final class Config {
 
   private final @Nullable Path file;
   private final List<String> warnings;
+  private final int nodePort;
 
   private final ConfigObservers observers = new ConfigObservers();
 
@@ -57,6 +58,7 @@ public final class Config {
     this.unwritten = unwritten;
     this.file = file == null ? null : file.toAbsolutePath().normalize();
     this.warnings = List.copyOf(warnings);
+    this.nodePort = values.get(NetworkOptions.PORT);
     this.lock = new Object();
     this.own = Set.of();
     this.family = new ArrayList<>(List.of(this));
@@ -68,6 +70,7 @@ public final class Config {
     this.unwritten = node.unwritten;
     this.file = node.file;
     this.warnings = List.of();
+    this.nodePort = node.nodePort;
     this.lock = node.lock;
     this.family = node.family;
   }
@@ -130,6 +133,11 @@ public final class Config {
   /// The value of an option now.
   public <T> T get(Option<T> option) {
     return values.get(option);
+  }
+
+  /// The `port` of the node, which in a cluster is not that of its members.
+  public int nodePort() {
+    return nodePort;
   }
 
   /// The full path of the configuration file, empty if there is none.

@@ -29,6 +29,13 @@ final class ConfigTest {
   }
 
   @Test
+  void memberKnowsThePortOfItsNode() throws Exception {
+    Config node = ConfigLoader.load(null, List.of("--port=7000"));
+    assertThat(node.ofMember(Path.of("1"), 7001, "one", List.of(), Map.of()).nodePort())
+        .isEqualTo(7000);
+  }
+
+  @Test
   void changesAllOptionsOrNone() throws Exception {
     Config config = ConfigLoader.load(null, List.of());
     assertThatThrownBy(() -> set(config, "hz", "44", "maxmemory", "x"))

@@ -100,6 +100,8 @@ final class ConfigGet {
     List<Reply> flat = new ArrayList<>();
     if (session.isOnOwnPort()) {
       options.keySet().removeIf(GroupPolicyChange::isOfPolicy); // those of one shard of several
+      String port = Integer.toString(session.server().config().nodePort());
+      options.replaceAll((name, value) -> name.equalsIgnoreCase("port") ? port : value);
     }
     options.forEach((name, value) -> {
       flat.add(Reply.bulk(name));

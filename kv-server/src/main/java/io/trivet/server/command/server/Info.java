@@ -57,7 +57,7 @@ final class Info {
     }
   }
 
-  /// Writes a section.
+  /// Writes a section, which may depend on the port by which the client came.
   @Immutable
   @FunctionalInterface
   private interface Page {

@@ -5,6 +5,7 @@ import io.trivet.server.config.NetworkOptions;
 import io.trivet.server.view.ClientKind;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.ServerFacts;
+import io.trivet.server.view.SessionAccess;
 import io.trivet.server.view.StorageFacts;
 import java.util.concurrent.TimeUnit;
 
@@ -14,8 +15,10 @@ final class InfoServer {
 
   private InfoServer() {}
 
-  static void server(InfoText text, ServerAccess server) {
+  static void server(InfoText text, SessionAccess session) {
+    ServerAccess server = session.server();
     ServerFacts facts = server.facts();
+    int port = session.isOnOwnPort() ? server.config().nodePort() : facts.port();
     long nowMs = server.clock().wallMs();
     long uptimeSeconds = TimeUnit.MILLISECONDS.toSeconds(nowMs - facts.startedAtMs());
     int hz = server.config().get(MemoryOptions.HZ);
@@ -40,7 +43,7 @@ final class InfoServer {
     text.field("process_id", facts.processId());
     text.field("process_supervised", "no");
     text.field("run_id", facts.runId());
-    text.field("tcp_port", facts.port());
+    text.field("tcp_port", port);
     text.field("server_time_usec", server.clock().wallUs());
     text.field("uptime_in_seconds", uptimeSeconds);
     text.field("uptime_in_days", TimeUnit.SECONDS.toDays(uptimeSeconds));
@@ -51,7 +54,7 @@ final class InfoServer {
     text.field("config_file", server.config().fileName());
     text.zeros("io_threads_active");
     text.field("trivet_event_loops", facts.eventLoops());
-    text.field("listener0", "name=tcp,%sport=%d".formatted(bind(server), facts.port()));
+    text.field("listener0", "name=tcp,%sport=%d".formatted(bind(server), port));
   }
 
   private static String bind(ServerAccess server) {
