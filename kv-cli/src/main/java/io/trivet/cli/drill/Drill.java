@@ -50,7 +50,7 @@ public final class Drill implements Callable<Integer> {
       split = ",",
       defaultValue = "kill,pause",
       paramLabel = "FAULT",
-      description = "kill, pause or partition, in turn; ${DEFAULT-VALUE}.")
+      description = "kill or pause, in turn; ${DEFAULT-VALUE}.")
   private List<Fault> faults = List.of();
 
   @Option(
@@ -78,9 +78,6 @@ public final class Drill implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    if (faults.contains(Fault.PARTITION)) {
-      throw new IOException(Fault.NEEDS_ROOT);
-    }
     DrillGround ground = DrillGround.open(dir, login);
     ground.whole();
     String run = Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);

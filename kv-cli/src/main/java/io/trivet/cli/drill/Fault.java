@@ -33,23 +33,7 @@ enum Fault {
     void end(LocalNode node, ProcessHandle process) throws IOException {
       signal("CONT", process);
     }
-  },
-  /// Cuts it off from the other members, which takes rules of the kernel's packet filter.
-  PARTITION {
-    @Override
-    void begin(ProcessHandle process) throws IOException {
-      throw new IOException(NEEDS_ROOT);
-    }
-
-    @Override
-    void end(LocalNode node, ProcessHandle process) {}
   };
-
-  /// Why there is no partition among processes that share one loopback interface.
-  static final String NEEDS_ROOT =
-      "partition needs root: members of one machine share its loopback interface, and only packet"
-          + " filters and network namespaces can cut it; the nemesis of integration-tests does"
-          + " (-Pnemesis)";
 
   abstract void begin(ProcessHandle process) throws IOException;
 

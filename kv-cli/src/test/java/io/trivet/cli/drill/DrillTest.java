@@ -52,6 +52,13 @@ final class DrillTest {
   }
 
   @Test
+  void helpOffersTheFaultsThatThereAre() {
+    assertThat(new CommandLine(new Drill()).getUsageMessage())
+        .contains("kill or pause")
+        .doesNotContain("partition");
+  }
+
+  @Test
   void emptyFolderIsToldHowAClusterIsMade(@TempDir Path folder) {
     assertThatThrownBy(() -> DrillGround.open(folder, new LoginOptions()))
         .hasMessageContaining("kv cluster start --dir " + folder);
