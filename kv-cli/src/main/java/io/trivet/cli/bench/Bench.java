@@ -6,6 +6,7 @@ import io.trivet.cli.bench.load.Phase.Limit;
 import io.trivet.cli.bench.load.Preamble;
 import io.trivet.cli.bench.report.Measurement;
 import io.trivet.cli.bench.report.Report;
+import io.trivet.cli.node.Login;
 import io.trivet.cli.resp.ServerAddress;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -44,6 +45,17 @@ public final class Bench implements Callable<Integer> {
   @Mixin private LoadOptions load = new LoadOptions();
   @Mixin private RunOptions run = new RunOptions();
   @Spec private @Nullable CommandSpec spec;
+  private final @Nullable String environmentPassword;
+
+  /// In the environment of this process.
+  public Bench() {
+    this(System.getenv(Login.VARIABLE));
+  }
+
+  /// @param environmentPassword for servers that ask for one, if the options name none
+  Bench(@Nullable String environmentPassword) {
+    this.environmentPassword = environmentPassword;
+  }
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -77,14 +89,25 @@ public final class Bench implements Callable<Integer> {
       Cancellation cancellation)
       throws IOException, InterruptedException {
     try (LoadGenerator generator = new LoadGenerator(load.threads(), System::nanoTime)) {
-      BenchedServer a = BenchedServer.connect(address, generator, greeting, load);
+      BenchedServer a =
+          BenchedServer.connect(address, generator, greetingFor(address, greeting), load);
       ServerAddress compared = target.compared();
       if (compared == null) {
         return measureOne(a, described, cancellation);
       }
-      BenchedServer b = BenchedServer.connect(compared, generator, greeting, load);
+      BenchedServer b =
+          BenchedServer.connect(compared, generator, greetingFor(compared, greeting), load);
       return new Comparison(a, b, run, this::tellProgress, cancellation).run(described);
     }
+  }
+
+  /// A server that asks for no password would refuse that of the environment.
+  private Preamble greetingFor(ServerAddress address, Preamble given) throws IOException {
+    return given.password() == null
+            && environmentPassword != null
+            && BenchedServer.wantsPassword(address)
+        ? new Preamble(given.user(), environmentPassword, given.isResp3(), given.db())
+        : given;
   }
 
   private Report measureOne(

@@ -16,6 +16,7 @@ import io.trivet.cli.bench.workload.Workload;
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.Login;
 import io.trivet.cli.resp.RespClient;
+import io.trivet.cli.resp.RespValue;
 import io.trivet.cli.resp.ServerAddress;
 import java.io.IOException;
 import java.util.List;
@@ -55,6 +56,16 @@ final class BenchedServer {
     ServerLoad load = generator.connect(address, options.connections(), greeting);
     Subject subject = new Subject(address.toString(), facts.software());
     return new BenchedServer(subject, process, load, options);
+  }
+
+  /// Whether a server refuses clients that have not logged in.
+  ///
+  /// @throws IOException if it does not answer
+  static boolean wantsPassword(ServerAddress address) throws IOException {
+    try (RespClient client = new ClientPort(address, Login.NONE).connect(INFO_TIMEOUT_MS)) {
+      return client.call("PING") instanceof RespValue.Failure refusal
+          && refusal.code().equals("NOAUTH");
+    }
   }
 
   Subject subject() {

@@ -1,6 +1,7 @@
 package io.trivet.cli.bench;
 
 import io.trivet.cli.bench.load.Preamble;
+import io.trivet.cli.node.Login;
 import io.trivet.cli.resp.ServerAddress;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
@@ -44,7 +45,11 @@ final class TargetOptions {
   @Option(
       names = {"-a", "--password"},
       paramLabel = "PASSWORD",
-      description = "Password to log in with, on both servers.")
+      description =
+          "Password to log in with, on both servers. Without it a server that asks for one gets"
+              + " that in "
+              + Login.VARIABLE
+              + ".")
   private @Nullable String password;
 
   @Option(names = "--db", paramLabel = "NUMBER", defaultValue = "0", description = "Database.")

@@ -7,7 +7,9 @@ import io.trivet.cli.resp.ScriptedServer;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +22,7 @@ final class BenchTest {
 
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
+  private @Nullable String environmentPassword;
 
   @Test
   void measuresAServerFor200Ms() throws Exception {
@@ -58,6 +61,27 @@ final class BenchTest {
     }
     assertThat(out.toString()).contains("\"ERR unwilling\": 100").contains("\"clean\": false");
     assertThat(err.toString()).isEmpty();
+  }
+
+  @Test
+  void passwordOfTheEnvironmentGoesToAServerThatAsksForOne() throws Exception {
+    environmentPassword = "secret";
+    AtomicBoolean isLoggedIn = new AtomicBoolean();
+    try (ScriptedServer guarded =
+        new ScriptedServer(words -> {
+          isLoggedIn.compareAndSet(false, words.equals(List.of("AUTH", "secret")));
+          return isLoggedIn.get() ? "+OK\r\n" : "-NOAUTH Authentication required.\r\n";
+        })) {
+      assertThat(bench(guarded.port() + " -n 100 --warmup 0")).isZero();
+    }
+  }
+
+  @Test
+  void passwordOfTheEnvironmentIsKeptFromAServerThatAsksForNone() throws Exception {
+    environmentPassword = "secret";
+    try (ScriptedServer open = new ScriptedServer(words -> answer(words, new AtomicInteger()))) {
+      assertThat(bench(open.port() + " -n 100 --warmup 0")).isZero();
+    }
   }
 
   @Test
@@ -106,7 +130,7 @@ final class BenchTest {
   }
 
   private int bench(String options) {
-    return new CommandLine(new Bench())
+    return new CommandLine(new Bench(environmentPassword))
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setOut(new PrintWriter(out, true))
         .setErr(new PrintWriter(err, true))
