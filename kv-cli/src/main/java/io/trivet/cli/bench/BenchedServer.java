@@ -58,12 +58,13 @@ final class BenchedServer {
     return new BenchedServer(subject, process, load, options);
   }
 
-  /// Whether a server refuses clients that have not logged in.
+  /// Whether a server refuses clients that have not logged in. PING would not tell: a member of a
+  /// group answers it to everybody, as a Sentinel does.
   ///
   /// @throws IOException if it does not answer
   static boolean wantsPassword(ServerAddress address) throws IOException {
     try (RespClient client = new ClientPort(address, Login.NONE).connect(INFO_TIMEOUT_MS)) {
-      return client.call("PING") instanceof RespValue.Failure refusal
+      return client.call("ECHO", "hello") instanceof RespValue.Failure refusal
           && refusal.code().equals("NOAUTH");
     }
   }
