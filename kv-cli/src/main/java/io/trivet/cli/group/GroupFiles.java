@@ -39,7 +39,10 @@ final class GroupFiles {
     }
     List<GroupMember> members = GroupMember.parse(words);
     if (members.isEmpty()) {
-      throw new IOException("no group-member in " + LocalNode.configFile(folder, LocalNodes.id(0)));
+      throw new IOException(
+          "no group-member in "
+              + LocalNode.configFile(folder, LocalNodes.id(0))
+              + ": for a cluster there is kv cluster, and one of its shards is named by HOST:PORT");
     }
     return members;
   }

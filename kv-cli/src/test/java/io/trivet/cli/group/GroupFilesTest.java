@@ -55,6 +55,12 @@ final class GroupFilesTest {
   }
 
   @Test
+  void folderOfAClusterIsToldHowAShardIsNamed() throws IOException {
+    Files.writeString(LocalNode.configFile(folder, "n1"), "cluster-enabled yes\n");
+    assertThatThrownBy(() -> GroupFiles.read(folder)).hasMessageContaining("HOST:PORT");
+  }
+
+  @Test
   void portInUseIsToldBeforeAnythingIsWritten() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       int port = taken.getLocalPort();
