@@ -57,7 +57,7 @@ final class ReceivingLogTest {
     received.openAt(0);
     take(0, 4);
     received.close();
-    storage.beginEpoch(5);
+    storage.log().openEpoch(5);
 
     received.openAt(FRAME_BYTES);
     take(FRAME_BYTES, 4);

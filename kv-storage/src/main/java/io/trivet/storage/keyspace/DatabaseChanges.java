@@ -32,9 +32,18 @@ public final class DatabaseChanges {
     }
   }
 
-  /// Gives a numbered database that is new in the configuration its first space.
-  public void place(int database) {
-    assign(database, keyspace.databases().fresh());
+  /// Gives the numbered databases of which the log has said nothing their first space: all in a new
+  /// log, later those that are new in the configuration.
+  public void placeNew() {
+    Databases databases = keyspace.databases();
+    boolean isBlank = databases.isBlank();
+    for (int database = 0; database < databases.count(); database++) {
+      if (isBlank) {
+        assign(database, databases.known(database));
+      } else if (!databases.isPlaced(database)) {
+        assign(database, databases.fresh());
+      }
+    }
   }
 
   /// Exchanges the content of two numbered databases.

@@ -6,9 +6,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Which space each numbered database has.
+///
+/// A log begins by giving each database of its founder the space of its own number, so that every
+/// copy has the same ones whatever it has configured. A log of an earlier version says nothing of
+/// them: until the first assignment they are *assumed* for the databases that are configured here.
 ///
 /// Threads: read under any slot lock, changed under all of them. Who only wants to count may look
 /// without a lock, and sees the space of now or of a moment ago.
@@ -24,8 +29,11 @@ final class Databases {
   private final LongAdder nativeBytes = new LongAdder();
   private int nextSpaceId;
   private long version;
+  private boolean isAssumed;
+  private boolean isFounding; // within the frame that gives the first spaces
 
-  /// @param numbered the spaces of the first databases; the rest is new in the configuration
+  /// @param numbered the spaces of the first databases; the rest is new in the configuration. None:
+  ///   they are assumed
   Databases(int count, List<Integer> numbered) {
     this.count = count;
     byNumber = new Space[count];
@@ -56,6 +64,25 @@ final class Databases {
     version = Math.max(version, sequence);
     changed.forEach(space -> space.assignedSequence(sequence));
     changed.clear();
+    if (isFounding) {
+      isFounding = false;
+      withdrawAssumed();
+    }
+  }
+
+  /// The founder has fewer databases, and gives the numbers of the rest to those that it flushes.
+  private void withdrawAssumed() {
+    for (int i = 0; i < byNumber.length; i++) {
+      if (!placed[i]) {
+        byNumber[i].database(Space.NONE);
+        place(i, known(standIn(i)));
+      }
+    }
+  }
+
+  /// Whether nothing shows yet which databases there are: no assignment and no key.
+  boolean isBlank() {
+    return isAssumed && spaces.values().stream().allMatch(space -> space.liveKeys() == 0);
   }
 
   /// The space with this number, living or dead, or null if it is forgotten or never was.
@@ -85,6 +112,12 @@ final class Databases {
 
   /// Gives a database another space; [#version] follows.
   void assign(int database, Space space) {
+    // No flush and no exchange gives a database the space that it has.
+    if (isAssumed && database == 0 && space.id() == 0) {
+      isFounding = true;
+      Arrays.fill(placed, false);
+    }
+    isAssumed = false;
     restore(database, space);
     changed.add(space);
   }
@@ -104,9 +137,11 @@ final class Databases {
   /// A database without a space has a stand-in that stays empty. Its number is none that a log ever
   /// gives: any other may be, or become, that of a database which was flushed.
   private void placeAll(List<Integer> numbered) {
+    isAssumed = numbered.isEmpty();
+    List<Integer> ids = isAssumed ? IntStream.range(0, count).boxed().toList() : numbered;
     for (int i = 0; i < byNumber.length; i++) {
-      placed[i] = i < numbered.size();
-      place(i, known(placed[i] ? numbered.get(i) : standIn(i)));
+      placed[i] = i < ids.size();
+      place(i, known(placed[i] ? ids.get(i) : standIn(i)));
     }
   }
 
@@ -162,7 +197,7 @@ final class Databases {
         dead.add(space.id());
       }
     }
-    return new DatabaseMap(version, numbered, dead);
+    return new DatabaseMap(version, isBlank() ? List.of() : numbered, dead);
   }
 
   /// Forgets a space whose tables and rows are gone.

@@ -147,10 +147,10 @@ public final class Keyspace {
     return known == null ? Space.NONE : known.database();
   }
 
-  /// Whether a numbered database was ever given a space; one that was not is new in the
-  /// configuration.
-  public boolean hasSpace(int database) {
-    return databases.isPlaced(database);
+  /// Whether there is something to do for [DatabaseChanges#placeNew].
+  public boolean hasNewDatabases() {
+    return databases.isBlank()
+        || !IntStream.range(0, databases.count()).allMatch(databases::isPlaced);
   }
 
   /// Keys of a numbered database, in memory or not.

@@ -39,7 +39,6 @@ import io.trivet.storage.upkeep.HousekeepingThread;
 import io.trivet.storage.upkeep.StandbyRoom;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -55,7 +54,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Everything that keeps a node's data: keyspace, log, checkpoint and cold reads, opened and closed
@@ -235,7 +233,8 @@ public final class Storage implements AutoCloseable {
           "%s is an image of another node's data that needs the log up to sequence %d, and has it"
                   .formatted(recovery.store().describe(), consistentFromSequence())
               + " up to %d. Take the data of another member, or start once with".formatted(end)
-              + " --force-truncate-log yes: of the writes between, some keys show more than others");
+              + " --force-truncate-log yes: of the writes between, some keys show more than"
+              + " others");
     }
   }
 
@@ -281,8 +280,8 @@ public final class Storage implements AutoCloseable {
     return recovery.nextEpoch();
   }
 
-  /// Begins a reign: from now on transactions may write. Databases that are new in the
-  /// configuration get their first space.
+  /// Begins a reign: from now on transactions may write. Databases that are new to the log get
+  /// their first space.
   ///
   /// A node that followed must have applied everything, and must have ended its receiver and the
   /// steps of its applier: they are of no use any more. Nor is an image that has come in: the next
@@ -310,16 +309,11 @@ public final class Storage implements AutoCloseable {
   }
 
   private void placeNewDatabases() {
-    List<Integer> fresh =
-        IntStream.range(0, options.databases())
-            .filter(database -> !keyspace().hasSpace(database))
-            .boxed()
-            .toList();
-    if (!fresh.isEmpty()) {
+    if (keyspace().hasNewDatabases()) {
       try (KeyspaceTxn txn = transaction()) {
         txn.begin(0, clock.wallMs());
         txn.lockAll();
-        fresh.forEach(txn.databases()::place);
+        txn.databases().placeNew();
         txn.commit();
         txn.unlock();
       }

@@ -64,7 +64,7 @@ public record Recovery(
     boolean isFresh = !home.exists();
     if (isFresh) {
       StoreBatch first = new StoreBatch();
-      CheckpointManifest.fresh(hashSeed.getAsLong(), databases).write(first);
+      CheckpointManifest.fresh(hashSeed.getAsLong()).write(first);
       home.create(first);
     }
     CheckpointStore store = home.open();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///      12      8  redo sequence: every frame up to it is in the rows
 ///      20      4  epoch of the frame that ends at the redo sequence; 0: unknown, or no frame
 ///      24      4  newest epoch that this node had begun
-///      28      4  n, the number of databases
+///      28      4  n, the number of databases; 0: the log has yet to say
 ///      32    4 n  the space of each
 ///       .      4  CRC-32C of all before
 /// ```
@@ -37,12 +37,8 @@ public record CheckpointManifest(
   }
 
   /// The manifest of an empty directory.
-  public static CheckpointManifest fresh(long hashSeed, int databases) {
-    List<Integer> spaces = new ArrayList<>();
-    for (int database = 0; database < databases; database++) {
-      spaces.add(database);
-    }
-    return new CheckpointManifest(hashSeed, 0, 0, 0, spaces);
+  public static CheckpointManifest fresh(long hashSeed) {
+    return new CheckpointManifest(hashSeed, 0, 0, 0, List.of());
   }
 
   /// Adds the manifest's row to a batch.

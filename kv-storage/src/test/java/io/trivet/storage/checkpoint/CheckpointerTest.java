@@ -70,7 +70,7 @@ class CheckpointerTest {
       node.flush(0);
       node.checkpointer.hurry();
       assertThat(node.steps()).isEqualTo(Step.AWAITS_COMMIT);
-      assertThat(CheckpointManifest.read(node.store).spaces()).containsExactly(0, 1);
+      assertThat(CheckpointManifest.read(node.store).spaces()).isEmpty();
       node.commit();
       assertThat(node.steps()).isEqualTo(Step.IDLE);
       assertThat(CheckpointManifest.read(node.store).spaces()).containsExactly(2, 1);

@@ -243,7 +243,7 @@ class CheckpointDamageTest {
   void damagedRowsAreNamedByPlaceNotByKey() throws IOException {
     ModelStore store = new ModelStore(new SplittableRandom(1));
     StoreBatch first = new StoreBatch();
-    CheckpointManifest.fresh(1, 1).write(first);
+    CheckpointManifest.fresh(1).write(first);
     store.create(first);
     Keyspace keyspace = new Keyspace(1, 1);
     Residence residence = new Residence(keyspace);
