@@ -66,7 +66,7 @@ class EvictionTest {
       try (TestNode.Client client = node.client()) {
         for (int i = 0; i < keys; i++) {
           client.put(Workload.key(i), value(i));
-          makeRoom(storage);
+          makeRoomAtTimes(storage, i);
         }
         assertThat(storage.keyspace().size(0)).isEqualTo(keys);
         SplittableRandom random = new SplittableRandom(3);
@@ -74,7 +74,7 @@ class EvictionTest {
           int number = random.nextInt(keys);
           assertThat(client.get(Workload.key(number))).isEqualTo(value(number));
           assertThat(client.get(Bytes.utf8("absent:" + i))).isNull();
-          makeRoom(storage);
+          makeRoomAtTimes(storage, i);
         }
       }
       assertThat(storage.figures().coldLoads()).isGreaterThan(keys / 2);
@@ -239,6 +239,13 @@ class EvictionTest {
       }
     }
     return written;
+  }
+
+  /// Each wait for the housekeeping costs a time slice where all processors are busy.
+  private static void makeRoomAtTimes(Storage storage, int step) {
+    if (step % 32 == 0) {
+      makeRoom(storage);
+    }
   }
 
   private static void makeRoom(Storage storage) {
