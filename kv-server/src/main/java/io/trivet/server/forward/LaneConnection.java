@@ -37,7 +37,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
   private static final int LAST_WORD_MS = 300;
 
   /// The same for one that has said so itself, as in a planned failover: its last word comes only
-  /// when it has heard of its successor.
+  /// when it has heard of its successor, so the time runs from when there is one.
   private static final int HAND_OVER_MS = 2_000;
 
   /// Fewer bytes are copied; more keep the buffer in which they came.
@@ -67,7 +67,12 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
   private long servedNs;
 
   private boolean isServing = true;
-  private int lastWordMs = LAST_WORD_MS;
+
+  /// Whether at the last look nobody served, though the member's node was there.
+  private boolean isHandingOver;
+
+  /// Until when the member is heard out once another one serves.
+  private long lastWordNs;
 
   private LaneConnection(LaneLoop loop, Lane lane, Target.Place place) {
     NodeAddress address = place.node().peer();
@@ -296,6 +301,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
     isWatched = false;
     if (isOver || (isReady && sent.isEmpty())) {
       isServing = true;
+      isHandingOver = false;
       return;
     }
     Target.Place now = lane.target().find(loop.cluster().facts());
@@ -304,10 +310,13 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
     isServing = now != null && now.node().id().equals(node);
     if (isServing || wasServing) {
       servedNs = nowNs;
-      lastWordMs =
-          now == null && loop.cluster().facts().isHeard(node) ? HAND_OVER_MS : LAST_WORD_MS;
+      lastWordNs = nowNs + ns(LAST_WORD_MS);
     }
-    long endNs = now == null ? loop.deadlineNs(servedNs) : servedNs + ns(isReady ? lastWordMs : 0);
+    if (isHandingOver) {
+      lastWordNs = nowNs + ns(HAND_OVER_MS);
+    }
+    isHandingOver = now == null && loop.cluster().facts().isHeard(node);
+    long endNs = now == null ? loop.deadlineNs(servedNs) : isReady ? lastWordNs : nowNs;
     boolean isUngreeted = !isReady && nowNs - openedNs > ns(GREETING_MS);
     if (isUngreeted || (!isServing && nowNs - endNs >= 0)) {
       LOG.info("silent member left target={} node={}", lane.target(), node);

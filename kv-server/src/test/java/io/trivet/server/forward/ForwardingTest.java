@@ -195,7 +195,7 @@ final class ForwardingTest {
     former.awaitRequests();
     members.hear(2, 2);
     members.member(1, 1).listener().passLoops().toCompletableFuture().join();
-    members.skipMs(400);
+    members.skipMs(2_100);
     members.hear(3, 2, 2, 3);
     members.member(1, 1).listener().passLoops().toCompletableFuture().join();
     client.send(("STRLEN " + key + "\r\n").getBytes(StandardCharsets.US_ASCII));
