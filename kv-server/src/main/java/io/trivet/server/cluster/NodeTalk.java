@@ -115,9 +115,9 @@ public final class NodeTalk implements AutoCloseable {
     Runnable turn =
         () -> {
           if (!isClosed) {
-            routine.run();
             long periodNs = periodMs * Clock.NS_PER_MS;
             repeat(Cadence.untilNextNs(clock.monotonicNs(), periodNs), periodMs, routine);
+            routine.run();
           }
         };
     var _ = loop.schedule(RootTask.of(turn), firstNs, TimeUnit.NANOSECONDS);
