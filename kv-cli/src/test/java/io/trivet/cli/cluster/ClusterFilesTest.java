@@ -12,6 +12,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,13 @@ final class ClusterFilesTest {
     assertThat(Files.readAllLines(LocalNode.configFile(folder, "n2")))
         .contains("port " + (port + 100), "node-id n2", "cluster-enabled yes", "appendfsync always")
         .contains("dir \"" + folder.resolve("n2").resolve("data") + "\"");
+  }
+
+  @Test
+  void onlyTheirOwnerReadsFilesThatMayHaveAPassword() throws IOException {
+    write(3, "requirepass secret");
+    assertThat(Files.getPosixFilePermissions(LocalNode.configFile(folder, "n3")))
+        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
   }
 
   @Test
