@@ -148,13 +148,15 @@ final class SimulatedGroup {
     return new SimRequest(key, 0, Set.copyOf(watch.acknowledged(key)));
   }
 
-  /// Both run, and have applied the same.
+  /// Both run, keep their roles, and have applied the same.
   private boolean isAtRest() {
     SimServer one = copies.get(0).server();
     SimServer other = copies.get(1).server();
     return one != null
         && other != null
         && one.isServing() != other.isServing()
+        && !one.isHandingOver()
+        && !other.isHandingOver()
         && one.shows() == other.shows()
         && one.storage().log().appendedSequence() == other.storage().log().appendedSequence()
         && one.shows() == one.storage().log().appendedSequence();
