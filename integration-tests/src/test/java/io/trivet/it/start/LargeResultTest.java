@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.it.process.NodeProcess;
 import java.nio.file.Path;
+import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +39,28 @@ final class LargeResultTest {
       assertThatThrownBy(() -> jedis.sendCommand(Command.LCS, "none", "string"))
           .hasMessageContaining("more memory than the node has for answers");
       assertThat(jedis.scard("set")).isEqualTo(MEMBERS);
+    }
+  }
+
+  @Test
+  void aKeyOrElementThatTheCheckpointHasNoRoomForIsRefused() {
+    String tooLong = "x".repeat(30_000_000);
+    String longest = "x".repeat(24_000_000);
+    try (NodeProcess node = NodeProcess.start(folder);
+        Jedis jedis = new Jedis("127.0.0.1", node.port(), 60_000)) {
+      assertThat(jedis.set("string", tooLong)).isEqualTo("OK");
+      List<ThrowingCallable> refused =
+          List.of(
+              () -> jedis.mset("key", "value", tooLong, "value"),
+              () -> jedis.rename("string", tooLong),
+              () -> jedis.hset("hash", "field", tooLong),
+              () -> jedis.rpush("list", tooLong));
+      refused.forEach(call -> assertThatThrownBy(call).hasMessageStartingWith("OOM a key or"));
+      assertThat(jedis.del(tooLong)).isZero();
+      assertThat(jedis.hset("hash", "field", longest)).isOne();
+      assertThat(jedis.set(longest, "value")).isEqualTo("OK");
+      assertThat(jedis.save()).isEqualTo("OK");
+      assertThat(jedis.dbSize()).isEqualTo(3);
     }
   }
 

@@ -159,6 +159,19 @@ public final class Dispatcher implements AutoCloseable {
       shared.clientPause().hold(spec, session.transaction(), client.loop(), client::resume);
       return RequestState.AGAIN;
     }
+    return admit(client, spec, request);
+  }
+
+  /// Queues or executes a request that is this member's, once log and memory have room for it.
+  private RequestState admit(Client client, CommandSpec spec, Request request) {
+    Session session = client.session();
+    int frameBytes = frameBytes(request);
+    CommandError tooLong =
+        frameBytes > LongWords.MOST_BYTES ? LongWords.refusal(spec, request, positions) : null;
+    if (tooLong != null) {
+      refuse(session, spec, tooLong);
+      return RequestState.DONE;
+    }
     if (session.inTransaction() && !spec.has(CommandFlag.NOT_QUEUED)) {
       return queue(session, spec, request);
     }
@@ -168,7 +181,6 @@ public final class Dispatcher implements AutoCloseable {
       refuse(session, spec, unreadable);
       return RequestState.DONE;
     }
-    int frameBytes = frameBytes(request);
     if (!shared.logRoom().isDiskShort() && !shared.logRoom().claim(frameBytes, client)) {
       return RequestState.AGAIN;
     }

@@ -46,6 +46,7 @@ public enum ErrorText {
           + " to loopback only, or set protected-mode to no if the network is trusted."),
   MAX_CLIENTS("ERR max number of clients reached"),
   OUT_OF_MEMORY("OOM command not allowed when used memory > 'maxmemory'."),
+  WORD_TOO_LONG("OOM a key or an element may have %s bytes at most, a tenth of this node's heap"),
   LOADING("LOADING Redis is loading the dataset in memory"),
   COLD_READ_FAILED("ERR reading the key from disk failed: %s"),
   COLD_KEYS_DO_NOT_STAY(
@@ -109,8 +110,8 @@ public enum ErrorText {
       "ERR '%s' is not possible in a transaction whose keys are on another node: nothing was"
           + " executed"),
   IN_DOUBT(
-      "INDOUBT The connection to the primary of this shard broke: the command may have been executed,"
-          + " or not"),
+      "INDOUBT The connection to the primary of this shard broke: the command may have been"
+          + " executed, or not"),
   SHARD_DOWN(
       "SHARDDOWN No primary serves shard %s at the moment: nothing of this command was executed"
           + " there"),
