@@ -242,6 +242,10 @@ final class Forwarder implements Elsewhere {
     if (bound != null) {
       return drop(transaction, new CommandError(ErrorText.NOT_FORWARDED_IN_MULTI, bound.name()));
     }
+    if (!Parcel.holds(transaction)) {
+      String cause = new CommandError(ErrorText.CHANGE_TOO_LARGE).sentence();
+      return drop(transaction, new CommandError(ErrorText.EXEC_ABORTED_BECAUSE, cause));
+    }
     if (watched != 0) {
       return pending.isEmpty() ? ownLane.execute(transaction) : pending.hold();
     }

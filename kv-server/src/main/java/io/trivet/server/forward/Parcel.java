@@ -25,6 +25,9 @@ final class Parcel {
   /// Whether a command writes is a bit of a word.
   static final int MOST_COMMANDS = Long.SIZE;
 
+  /// It lies in one buffer, behind the requests of others, and places in that are ints.
+  private static final int MOST_TRANSACTION_BYTES = 3 << 29;
+
   private static final Request MULTI = Request.of("MULTI");
   private static final Request EXEC = Request.of("EXEC");
 
@@ -127,13 +130,22 @@ final class Parcel {
     add(EXEC, RequestEncoder.mostBytes(EXEC), isWrite);
   }
 
-  /// No transaction of these commands is longer.
+  /// Whether a transaction is short enough to be sent.
+  static boolean holds(Transaction transaction) {
+    return length(transaction) <= MOST_TRANSACTION_BYTES;
+  }
+
+  /// No transaction of these commands is longer; for one that a parcel [#holds].
   static int mostBytes(Transaction transaction) {
+    return Math.toIntExact(length(transaction));
+  }
+
+  private static long length(Transaction transaction) {
     long bytes = 2L * RequestEncoder.mostBytes(MULTI);
     for (Transaction.Queued queued : transaction.queued()) {
       bytes += RequestEncoder.mostBytes(queued.request());
     }
-    return Math.toIntExact(bytes);
+    return bytes;
   }
 
   /// Its only command has other words each time that it is moved, never more than the time before.

@@ -3,14 +3,18 @@ package io.trivet.server.forward;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.server.redis.RedisTalk;
+import io.trivet.server.session.Session;
+import io.trivet.server.session.Transaction;
 import io.trivet.server.view.ServingState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -184,6 +188,22 @@ final class ForwardingTest {
     members.hear(3, 2, 2, 3);
     assertThat(client.next()).isEqualTo(IN_DOUBT);
     assertThat(client.next()).isEqualTo("(nil)");
+  }
+
+  /// As `client-query-buffer-limit` may allow. Its commands share their bytes here.
+  @Test
+  void aTransactionThatNoBufferHoldsIsRefused() throws Exception {
+    String key = members.key(2, 1);
+    assertThat(client.ask("MULTI")).isEqualTo("OK");
+    assertThat(client.ask("SET", key, "v".repeat(1 << 20))).isEqualTo("QUEUED");
+    Session session = members.member(1, 1).node().lastAccepted();
+    Transaction transaction = session.transaction();
+    Runnable more =
+        () ->
+            Collections.nCopies(2_048, transaction.queued().getFirst()).forEach(transaction::queue);
+    CompletableFuture.runAsync(more, session.loop()).join();
+    assertThat(client.ask("EXEC")).startsWith("EXECABORT").contains("nothing was changed");
+    assertThat(client.ask("EXISTS", key)).isEqualTo("0");
   }
 
   /// In a planned failover it may hear of its successor later than others do.

@@ -92,6 +92,7 @@ public final class NodeFixture implements AutoCloseable {
   private volatile boolean mayAnswer = true;
   private volatile long roomBytes = Long.MAX_VALUE;
   private volatile long mostClients = 1_000;
+  private volatile Session lastAccepted;
   private volatile RequestLimits requestLimits = RequestLimits.DEFAULT;
   private volatile long inputBytes = Integer.MAX_VALUE;
   private final AtomicBoolean isMemoryFull = new AtomicBoolean();
@@ -232,13 +233,18 @@ public final class NodeFixture implements AutoCloseable {
         () -> new Dispatcher(shared, keyspace.transaction(log.appender())),
         watermark,
         this::writeLog,
-        (outbox, client) -> clients.open(access, outbox, client),
+        (outbox, client) -> lastAccepted = clients.open(access, outbox, client),
         () -> new ConnectionLimits(requestLimits, inputBytes, 0, mostClients));
   }
 
   /// Lets so many be connected to its [#listener].
   public void mostClients(long clients) {
     mostClients = clients;
+  }
+
+  /// The session of the client that came to its [#listener] last.
+  public Session lastAccepted() {
+    return lastAccepted;
   }
 
   /// Holds the clients of its [#listener] to other limits.
