@@ -14,6 +14,7 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.args.BitOP;
 import redis.clients.jedis.exceptions.JedisDataException;
+import redis.clients.jedis.params.SortingParams;
 
 /// What a command makes of a value that the node has room for is refused before it fills the heap.
 @Timeout(120)
@@ -46,19 +47,25 @@ final class LargeResultTest {
   void aKeyOrElementThatTheCheckpointHasNoRoomForIsRefused() {
     String tooLong = "x".repeat(30_000_000);
     String longest = "x".repeat(24_000_000);
+    String tooLongKey = "k".repeat(3_000_000);
+    String longestKey = "k".repeat(2_400_000);
     try (NodeProcess node = NodeProcess.start(folder);
         Jedis jedis = new Jedis("127.0.0.1", node.port(), 60_000)) {
       assertThat(jedis.set("string", tooLong)).isEqualTo("OK");
+      jedis.rpush("names", "string");
       List<ThrowingCallable> refused =
           List.of(
-              () -> jedis.mset("key", "value", tooLong, "value"),
-              () -> jedis.rename("string", tooLong),
+              () -> jedis.mset("key", "value", tooLongKey, "value"),
+              () -> jedis.rename("string", tooLongKey),
+              () -> jedis.sadd(tooLongKey, "member"),
+              () -> jedis.sort("names", new SortingParams().by("nosort").get("*"), "list"),
               () -> jedis.hset("hash", "field", tooLong),
+              () -> jedis.hset("hash", longest, longest),
               () -> jedis.rpush("list", tooLong));
       refused.forEach(call -> assertThatThrownBy(call).hasMessageStartingWith("OOM a key or"));
-      assertThat(jedis.del(tooLong)).isZero();
-      assertThat(jedis.hset("hash", "field", longest)).isOne();
-      assertThat(jedis.set(longest, "value")).isEqualTo("OK");
+      assertThat(jedis.del("none", tooLong)).isZero();
+      assertThat(jedis.hset(longestKey, "field", longest)).isOne();
+      assertThat(jedis.expire(longestKey, 1_000)).isOne();
       assertThat(jedis.save()).isEqualTo("OK");
       assertThat(jedis.dbSize()).isEqualTo(3);
     }

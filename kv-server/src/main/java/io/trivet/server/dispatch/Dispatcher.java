@@ -11,6 +11,7 @@ import io.trivet.server.command.EntryHandler;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.KeyspaceHandler;
+import io.trivet.server.command.LongWords;
 import io.trivet.server.command.ServerHandler;
 import io.trivet.server.command.SessionHandler;
 import io.trivet.server.command.WholeKeyspaceHandler;
@@ -166,8 +167,7 @@ public final class Dispatcher implements AutoCloseable {
   private RequestState admit(Client client, CommandSpec spec, Request request) {
     Session session = client.session();
     int frameBytes = frameBytes(request);
-    CommandError tooLong =
-        frameBytes > LongWords.MOST_BYTES ? LongWords.refusal(spec, request, positions) : null;
+    CommandError tooLong = LongWords.refusal(spec, request, frameBytes, positions);
     if (tooLong != null) {
       refuse(session, spec, tooLong);
       return RequestState.DONE;

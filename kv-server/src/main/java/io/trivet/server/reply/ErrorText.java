@@ -46,7 +46,8 @@ public enum ErrorText {
           + " to loopback only, or set protected-mode to no if the network is trusted."),
   MAX_CLIENTS("ERR max number of clients reached"),
   OUT_OF_MEMORY("OOM command not allowed when used memory > 'maxmemory'."),
-  WORD_TOO_LONG("OOM a key or an element may have %s bytes at most, a tenth of this node's heap"),
+  WORD_TOO_LONG(
+      "OOM a key or an element is too long for this node's heap: they may have %s and %s bytes"),
   LOADING("LOADING Redis is loading the dataset in memory"),
   COLD_READ_FAILED("ERR reading the key from disk failed: %s"),
   COLD_KEYS_DO_NOT_STAY(

@@ -1,6 +1,7 @@
 package io.trivet.server.command.generic;
 
 import io.trivet.server.command.IndexRange;
+import io.trivet.server.command.LongWords;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.ReplySize;
@@ -73,7 +74,9 @@ record Sorting(
     }
     ListValue list = ListValue.create();
     for (Bytes element : result) {
-      list.pushLast(element == null ? Bytes.EMPTY : element, txn.keyspace().limits());
+      Bytes stored = element == null ? Bytes.EMPTY : element;
+      LongWords.requireElement(stored.length()); // GET makes an element of a string
+      list.pushLast(stored, txn.keyspace().limits());
     }
     txn.putCollection(target, list, KeyspaceTxn.NEVER);
     return result.size();
