@@ -40,7 +40,9 @@ final class StandbyAgeTest {
     SimServer other = Objects.requireNonNull(group.copy(1).server(), "other");
     SimServer primary = one.isServing() ? one : other;
     SimServer standby = one.isServing() ? other : one;
-    simulation.await(1_000 * MS, () -> ageMs(standby) < 200, () -> standby + " is old");
+    simulation.pass(2_000 * MS); // what the faults began is over, and the connection is old
+    // Just heard: after a longer silence a reset makes it stand.
+    simulation.await(MS, 1_000 * MS, () -> ageMs(standby) < 2, () -> standby + " is old");
     primary.loop().hangUp();
     simulation.await(MS / 10, 100 * MS, primary::isGreeting, () -> "nobody joins " + primary);
     standby.machine().stalledUntilNs = standby.machine().world.nowNs() + 1_900 * MS;
