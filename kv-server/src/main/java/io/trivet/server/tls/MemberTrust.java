@@ -1,11 +1,12 @@
 package io.trivet.server.tls;
 
+import io.netty.util.NetUtil;
 import io.trivet.server.config.GroupMember;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -49,12 +50,20 @@ final class MemberTrust extends X509ExtendedTrustManager {
   private GroupMember wanted(SSLEngine engine) throws CertificateException {
     for (GroupMember member : members) {
       if (member.peer().port() == engine.getPeerPort()
-          && Objects.equals(member.peer().host(), engine.getPeerHost())) {
+          && isSameHost(member.peer().host(), engine.getPeerHost())) {
         return member;
       }
     }
     throw new NotAMemberException(
         "no member is at %s:%d".formatted(engine.getPeerHost(), engine.getPeerPort()));
+  }
+
+  /// An address has many spellings: the JDK writes `fd00::1` with all its zeroes.
+  private static boolean isSameHost(String one, String other) {
+    byte[] address = NetUtil.createByteArrayFromIpAddressString(one);
+    return address == null
+        ? one.equalsIgnoreCase(other)
+        : Arrays.equals(address, NetUtil.createByteArrayFromIpAddressString(other));
   }
 
   /// None, so that whoever connects shows what it has, and the refusal tells what is wrong with it.

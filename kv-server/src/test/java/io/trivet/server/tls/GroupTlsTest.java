@@ -75,6 +75,20 @@ final class GroupTlsTest {
     assertThat(failures(first)).isEmpty();
   }
 
+  /// The JDK spells out the zeroes of an address that it has looked up.
+  @Test
+  void memberAtAnIpv6AddressIsKnownHoweverThatIsWritten() throws Exception {
+    String members =
+        nodes
+            .members("n2", HOST)
+            .replace(HOST + ":" + nodes.port() + "\n", "[::1]:" + nodes.port() + "\n");
+    nodes.serve(nodes.node("n1", members, authority, authority.issue("n1", "::1", HOST)));
+    Node n2 = nodes.node("n2", members, authority, authority.issue("n2", HOST));
+    assertThat(nodes.connect(n2, "::1").ask("hello")).isEqualTo("hello");
+    assertThat(nodes.connect(n2, HOST).ask("hello")).isEqualTo(TlsNodes.END);
+    assertThat(failures(n2)).containsExactly(HandshakeFailure.NOT_A_MEMBER);
+  }
+
   @Test
   void plainConnectionIsClosedAndNothingOfItIsRead() throws Exception {
     assertThat(isClosedAfter("\0\0\0\u0014\0\001abcdefghijklmnop".getBytes())).isTrue();

@@ -196,6 +196,11 @@ final class TlsNodes implements AutoCloseable {
 
   /// Connects to the port.
   End connect(Node node) {
+    return connect(node, "127.0.0.1");
+  }
+
+  /// Connects to the port, which TLS takes for that of a host that has been looked up.
+  End connect(Node node, String host) {
     InetSocketAddress address = new InetSocketAddress("127.0.0.1", port());
     End end = new End();
     ChannelFuture connected =
@@ -206,7 +211,7 @@ final class TlsNodes implements AutoCloseable {
                 new ChannelInitializer<>() {
                   @Override
                   protected void initChannel(Channel channel) {
-                    node.tls().connecting(channel, address);
+                    node.tls().connecting(channel, new InetSocketAddress(host, port()));
                     channel.pipeline().addLast(end);
                   }
                 })
