@@ -2,8 +2,10 @@ package io.trivet.server.forward;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.peer.PeerLink;
@@ -321,10 +323,24 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
     if (isUngreeted || (!isServing && nowNs - endNs >= 0)) {
       LOG.info("silent member left target={} node={}", lane.target(), node);
       isRefused = !isReady;
-      link.close();
+      reset();
     } else {
       watchLater();
     }
+  }
+
+  /// Closes, and has the kernel drop what it has not delivered. It would go on trying for minutes,
+  /// and a member that was only out of reach would execute that behind what its clients write next.
+  private void reset() {
+    Channel open = link.channel();
+    try {
+      if (open != null) {
+        open.config().setOption(ChannelOption.SO_LINGER, 0);
+      }
+    } catch (ChannelException e) {
+      LOG.debug("connection has ended already node={}", node, e);
+    }
+    link.close();
   }
 
   private static long ns(int ms) {

@@ -236,9 +236,14 @@ final class LiveMembers implements AutoCloseable {
     return host;
   }
 
+  /// Has somebody else take the connections that come for a member from now on.
+  void replace(int node, int shard, ForwardPort.Host host) {
+    ports.get(node - 1).open(shard(shard).id(), host);
+  }
+
   /// Has a member take connections and say nothing.
   void silence(int node, int shard) {
-    ports.get(node - 1).open(shard(shard).id(), (_, _) -> {});
+    replace(node, shard, (_, _) -> {});
   }
 
   private ShardFacts shard(int number) {
