@@ -88,8 +88,9 @@ public final class NetworkOptions {
           .adjustedBy(bytes -> Math.min(bytes, 512 * MIB))
           .byDefault(512 * MIB)
           .means(
-              "Longest word of a command, and so the longest key or string. More than 512 MB is"
-                  + " taken as 512 MB.");
+              "Longest word of a command, and so the longest string. More than 512 MB is taken as"
+                  + " 512 MB. A key is also held to a hundredth of the heap, and an element of a"
+                  + " collection to a tenth.");
   public static final Option<Long> CLIENT_QUERY_BUFFER_LIMIT =
       memory("client-query-buffer-limit", MIB, Long.MAX_VALUE)
           .atRunTime()
