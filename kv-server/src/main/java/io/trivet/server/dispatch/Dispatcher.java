@@ -121,6 +121,15 @@ public final class Dispatcher implements AutoCloseable {
 
   /// Executes one request. Its words need to be valid only during the call.
   public RequestState dispatch(Client client, Request request) {
+    RequestState outcome = route(client, request);
+    if (outcome != RequestState.AGAIN) {
+      coldWaits.end(client); // however it ended: what it waited for is not the next one's
+    }
+    return outcome;
+  }
+
+  /// Refuses a request, holds it back, passes it on to another member, or admits it here.
+  private RequestState route(Client client, Request request) {
     Session session = client.session();
     CommandSpec spec = shared.commands().find(request);
     if (spec == null) {
@@ -134,7 +143,6 @@ public final class Dispatcher implements AutoCloseable {
     if (refusal == null && elsewhere != null) {
       RequestState outcome = elsewhere.take(spec, request);
       if (outcome != null) {
-        coldWaits.end(client);
         return outcome;
       }
     }
@@ -143,7 +151,6 @@ public final class Dispatcher implements AutoCloseable {
       if (refusal != null && elsewhere != null && refusal.isOfRole()) {
         RequestState outcome = elsewhere.take(spec, request); // it has ceased to serve since
         if (outcome != null) {
-          coldWaits.end(client);
           return outcome;
         }
       }
@@ -177,7 +184,6 @@ public final class Dispatcher implements AutoCloseable {
     }
     CommandError unreadable = coldWaits.failure(client);
     if (unreadable != null) {
-      coldWaits.end(client);
       refuse(session, spec, unreadable);
       return RequestState.DONE;
     }
@@ -281,9 +287,6 @@ public final class Dispatcher implements AutoCloseable {
     startAt(endedNs);
     if (outcome == RequestState.DONE || (outcome == RequestState.WAITING && !isOffloaded(spec))) {
       shared.observer().executed(spec, session, request, durationNs, session.isErrorAnswered());
-    }
-    if (outcome != RequestState.AGAIN) {
-      coldWaits.end(client);
     }
     return outcome;
   }
