@@ -39,7 +39,7 @@ public final class KeyspaceScan {
   /// Bounds what a step has in hand, and how long it holds a slot.
   private static final int KEYS_AT_ONCE = 1000;
 
-  /// Keys that a choice looks at: the first may all have expired.
+  /// Keys among which one is chosen: those that follow a random place of the slot, in a circle.
   private static final int KEYS_OF_A_CHOICE = 16;
 
   private final KeyspaceTxn txn;
@@ -158,18 +158,19 @@ public final class KeyspaceScan {
 
   private @Nullable Bytes randomKey(int slot, RandomGenerator random) {
     long start = random.nextLong(ORDER_END);
-    Bytes[] found = new Bytes[1];
-    for (long order = start; order < ORDER_END && found[0] == null; ) {
+    List<Bytes> keys = new ArrayList<>();
+    gather(slot, start, ORDER_END, keys);
+    gather(slot, 0, start, keys);
+    return keys.isEmpty() ? null : keys.get(random.nextInt(keys.size()));
+  }
+
+  /// Adds keys from between two orders until they are enough for a choice.
+  private void gather(int slot, long fromOrder, long toOrder, List<Bytes> keys) {
+    for (long order = fromOrder; order < toOrder && keys.size() < KEYS_OF_A_CHOICE; ) {
       order =
-          new SlotWalk(slot, order, ORDER_END, KEYS_OF_A_CHOICE)
-              .run((key, kind, expiry) -> found[0] = key);
+          new SlotWalk(slot, order, toOrder, KEYS_OF_A_CHOICE - keys.size())
+              .run((key, kind, expiry) -> keys.add(key));
     }
-    for (long order = 0; order < start && found[0] == null; ) {
-      order =
-          new SlotWalk(slot, order, ORDER_END, KEYS_OF_A_CHOICE)
-              .run((key, kind, expiry) -> found[0] = key);
-    }
-    return found[0];
   }
 
   /// A slot with the probability of its share of keys; counts are read without locks.

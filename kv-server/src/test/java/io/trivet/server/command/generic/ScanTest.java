@@ -92,6 +92,16 @@ final class ScanTest {
     assertThat(chosen).hasSizeGreaterThan(20).allMatch(key -> key.startsWith("key:"));
   }
 
+  @Test
+  void everyKeyOfASlotMayBeTheRandomOne() {
+    fill("{tag}", 10);
+    TreeSet<String> chosen = new TreeSet<>();
+    for (int i = 0; i < 500; i++) {
+      chosen.add(((Reply.Bulk) fixture.run("RANDOMKEY")).value().toString());
+    }
+    assertThat(chosen).hasSize(10);
+  }
+
   private void fill(String prefix, int count) {
     List<String> words = new ArrayList<>(List.of("MSET"));
     for (int i = 0; i < count; i++) {
