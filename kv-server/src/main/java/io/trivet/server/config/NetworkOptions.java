@@ -97,7 +97,7 @@ public final class NetworkOptions {
           .byDefault(GIB)
           .means(
               "Bytes of one unfinished command, and of commands that wait for EXEC, after which the"
-                  + " client is closed. One command never has more than 1.5 GB.");
+                  + " client is closed. One command never has more than 1.5 GiB.");
   public static final Option<OutputBufferLimits> CLIENT_OUTPUT_BUFFER_LIMIT =
       OptionDraft.of("client-output-buffer-limit", new OutputBufferLimitsKind())
           .atRunTime()
