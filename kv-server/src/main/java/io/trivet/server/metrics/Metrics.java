@@ -20,8 +20,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -54,7 +56,7 @@ public final class Metrics implements AutoCloseable {
   private final List<Runnable> parts = new CopyOnWriteArrayList<>();
 
   /// Micrometer refers to the objects of its meters weakly.
-  private final List<DoubleSupplier> suppliers = new CopyOnWriteArrayList<>();
+  private final Queue<DoubleSupplier> suppliers = new ConcurrentLinkedQueue<>();
 
   private final Set<MetricSpec> bound;
 
