@@ -13,6 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A node as a user runs it: `kv server` in a JVM of its own, on a free port, with its data in a
 /// folder of the test.
@@ -49,11 +50,16 @@ public final class NodeProcess implements AutoCloseable {
   /// @param heapMb the most that its heap may take, and that of nodes which it starts, in MiB
   public static List<String> kv(int heapMb) {
     List<String> command = new ArrayList<>(JVM);
-    if (!TRAINED.isEmpty()) {
-      command.addAll(List.of("-XX:AOTCache=" + TRAINED + "/kv.aot", "-Xlog:disable"));
+    if (classCache() != null) {
+      command.addAll(List.of("-XX:AOTCache=" + classCache(), "-Xlog:disable"));
     }
     command.addAll(List.of("-Xmx" + heapMb + "m", "-cp", classPath(), "io.trivet.cli.Main"));
     return command;
+  }
+
+  /// What the launcher has learned from its training; null if processes go without.
+  public static @Nullable Path classCache() {
+    return TRAINED.isEmpty() ? null : Path.of(TRAINED, "kv.aot");
   }
 
   /// The words with which a node is started, without its configuration.
