@@ -64,6 +64,9 @@
     <!-- RocksDB's loader would leave a copy of its library in the temp folder of every killed JVM. -->
     <native.directory>${maven.multiModuleProjectDirectory}/kv-storage/target/native</native.directory>
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
+    <!-- Half the CPU of a simulation goes to the optimising compiler; less inlining saves a fifth of all. -->
+    <jvm.simulation.flags>-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000</jvm.simulation.flags>
+    <jvm.test.flags/>
     <!-- Tests that need redis-server skip without it; with true (the CI) they fail. -->
     <trivet.requireRedis>false</trivet.requireRedis>
     <!-- Fuzz targets replay their corpus; with hooks they search. -->
@@ -313,7 +316,7 @@
             <properties>
               <configurationParameters>jazzer.hooks=${jazzer.hooks}</configurationParameters>
             </properties>
-            <argLine>${jvm.flags} "-Djava.library.path=${native.directory}"</argLine>
+            <argLine>${jvm.flags} ${jvm.test.flags} "-Djava.library.path=${native.directory}"</argLine>
             <systemPropertyVariables>
               <trivet.requireRedis>${trivet.requireRedis}</trivet.requireRedis>
               <!-- What a seed has found is found again: the order of keys depends on this one too. -->

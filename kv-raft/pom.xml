@@ -16,6 +16,7 @@
   <properties>
     <!-- The long tests are simulations, on one thread each. -->
     <forkCount>2</forkCount>
+    <jvm.test.flags>${jvm.simulation.flags}</jvm.test.flags>
   </properties>
 
   <dependencies>
