@@ -198,8 +198,8 @@ public final class GroupTls implements PeerTls, AutoCloseable {
     Duration valid = Duration.ofMillis(validMs());
     if (valid.compareTo(NOTICE) < 0) {
       LOG.warn(
-          "the certificate of this node {} hours={}: once it has ended, a connection between members"
-              + " that is lost does not come back; renew it, and CONFIG SET tls-cert-file",
+          "the certificate of this node {} hours={}: once it has ended, a connection between"
+              + " members that is lost does not come back; renew it, and CONFIG SET tls-cert-file",
           valid.isNegative() ? "has ended" : "ends soon",
           valid.toHours());
     }
@@ -236,7 +236,8 @@ public final class GroupTls implements PeerTls, AutoCloseable {
           context(SslContextBuilder.forClient(), files)
               .keyManager(files.client().key(), files.client().chain())
               .trustManager(trust)
-              .endpointIdentificationAlgorithm("HTTPS")
+              // MemberTrust checks the host. The JDK would refuse any name with an underscore.
+              .endpointIdentificationAlgorithm(null)
               .build(),
           expiryMs);
     } catch (SSLException e) {

@@ -14,7 +14,7 @@ public enum HandshakeFailure {
   PLAIN_TEXT,
   /// The other end has no certificate.
   NO_CERTIFICATE,
-  /// No trusted authority vouches for the certificate, or not for this use or host.
+  /// No trusted authority vouches for the certificate, or not for this use.
   UNTRUSTED,
   /// The certificate is not valid now.
   EXPIRED,

@@ -14,6 +14,7 @@ import io.trivet.server.tls.TlsNodes.End;
 import io.trivet.server.tls.TlsNodes.Node;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,6 +88,23 @@ final class GroupTlsTest {
     assertThat(nodes.connect(n2, "::1").ask("hello")).isEqualTo("hello");
     assertThat(nodes.connect(n2, HOST).ask("hello")).isEqualTo(TlsNodes.END);
     assertThat(failures(n2)).containsExactly(HandshakeFailure.NOT_A_MEMBER);
+  }
+
+  /// Docker makes names with underscores, which the JDK takes for none.
+  @Test
+  void memberIsKnownByAnyNameThatItsAddressMayHave() throws Exception {
+    for (String host : new String[] {"kv_n1_1", "db1.example.", "DB1.example"}) {
+      String port = ":" + nodes.port() + "\n";
+      String members = nodes.members("n2", HOST).replace(HOST + port, host + port);
+      InetSocketAddress peer = InetSocketAddress.createUnresolved(host, nodes.port());
+      Node n2 = nodes.node("n2", members, authority, authority.issue("n2", HOST));
+      nodes.serve(nodes.node("n1", members, authority, authority.issue("n1", host)));
+      assertThat(nodes.connect(n2, peer).ask("hello")).as(host).isEqualTo("hello");
+
+      nodes.serve(n1); // of the same id and authority, and of another host
+      assertThat(nodes.connect(n2, peer).ask("hello")).as(host).isEqualTo(TlsNodes.END);
+      assertThat(failures(n2)).containsExactly(HandshakeFailure.NOT_A_MEMBER);
+    }
   }
 
   @Test

@@ -201,6 +201,11 @@ final class TlsNodes implements AutoCloseable {
 
   /// Connects to the port, which TLS takes for that of a host that has been looked up.
   End connect(Node node, String host) {
+    return connect(node, new InetSocketAddress(host, port()));
+  }
+
+  /// Connects to the port, which TLS takes for that of a peer.
+  End connect(Node node, InetSocketAddress peer) {
     InetSocketAddress address = new InetSocketAddress("127.0.0.1", port());
     End end = new End();
     ChannelFuture connected =
@@ -211,7 +216,7 @@ final class TlsNodes implements AutoCloseable {
                 new ChannelInitializer<>() {
                   @Override
                   protected void initChannel(Channel channel) {
-                    node.tls().connecting(channel, new InetSocketAddress(host, port()));
+                    node.tls().connecting(channel, peer);
                     channel.pipeline().addLast(end);
                   }
                 })
