@@ -1,5 +1,6 @@
 package io.trivet.server.net;
 
+import io.netty.util.NetUtil;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 
@@ -17,8 +18,6 @@ final class AddressText {
 
   /// The address without the port, and without the scope of an IPv6 one.
   static String host(InetSocketAddress address) {
-    String host = address.getAddress().getHostAddress();
-    int scope = host.indexOf('%');
-    return scope < 0 ? host : host.substring(0, scope);
+    return NetUtil.bytesToIpAddress(address.getAddress().getAddress());
   }
 }
