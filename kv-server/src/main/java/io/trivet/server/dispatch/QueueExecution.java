@@ -14,6 +14,7 @@ import io.trivet.server.session.Transaction;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,8 +90,8 @@ final class QueueExecution {
     return txn.encoding(key) == null ? Transaction.Watched.ABSENT : txn.version(key);
   }
 
-  /// Executes the queue; the slots are locked. If its changes do not fit into a frame, all of them
-  /// are taken back.
+  /// Executes the queue; the slots are locked. If its changes do not fit into a frame, or one of
+  /// them not into memory, all of them are taken back, and nothing is published.
   ///
   /// @throws ColdMissException if a command reads keys that its words do not name, and they must be
   ///   loaded first; nothing has happened yet
@@ -112,10 +113,13 @@ final class QueueExecution {
     txn.keepUndo(); // nobody knows yet how large the frame will be
     try {
       return Reply.array(executeAll(session, txn, database));
-    } catch (FrameTooLargeException e) {
+    } catch (FrameTooLargeException | NoRoomException e) {
       txn.breakOff(e);
       session.select(database);
-      CommandError cause = new CommandError(ErrorText.CHANGE_TOO_LARGE);
+      session.dropPublications();
+      CommandError cause =
+          new CommandError(
+              e instanceof NoRoomException ? ErrorText.OUT_OF_MEMORY : ErrorText.CHANGE_TOO_LARGE);
       return Reply.error(ErrorText.EXEC_ABORTED_BECAUSE, cause.sentence());
     }
   }
@@ -171,6 +175,9 @@ final class QueueExecution {
     } catch (RuntimeException e) {
       if (txn.changedBytes() != changedBytes) {
         throw e; // half a command: the transaction cannot end well
+      }
+      if (e instanceof NoRoomException && spec.has(CommandFlag.WRITE)) {
+        throw e; // no fault of the command, and those behind it count on it
       }
       reply = Failure.reply(e, spec.name());
     }

@@ -61,6 +61,11 @@ final class Publisher {
     }
   }
 
+  /// Forgets what the request under way has published.
+  void drop() {
+    publications.clear();
+  }
+
   void endTurn() {
     hasPublishedInTurn = false;
   }

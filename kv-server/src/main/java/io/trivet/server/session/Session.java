@@ -454,6 +454,11 @@ public final class Session implements SessionAccess, Subscriber {
     publisher.publish(publication);
   }
 
+  /// The request under way has been taken back: nobody hears what it published.
+  public void dropPublications() {
+    publisher.drop();
+  }
+
   @Override
   public void receive(Message message, long sequence) {
     boolean isForAll = isAuthenticated || PrimaryAnnouncement.isOne(message);

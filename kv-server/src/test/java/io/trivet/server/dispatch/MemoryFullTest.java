@@ -62,14 +62,29 @@ final class MemoryFullTest {
     assertThat(client.ask("RENAME", "large", "new")).isEqualTo("+OK\r\n");
   }
 
+  /// What stands behind the command counts on it: here the only copy would be deleted.
   @Test
-  void aTransactionGoesOnWithoutIt() {
-    node.memoryRoom(LARGE_BYTES);
-    client.ask("MULTI");
+  void aTransactionIsRefusedAsAWhole() {
+    NodeClient listener = node.connect();
+    listener.ask("SUBSCRIBE", "news");
+    client.ask("SETBIT", "large", "" + 8 * LARGE_BYTES, "1");
     client.ask("SET", "k", "v");
-    client.ask("SETBIT", "new", "4294967295", "1");
-    client.ask("GET", "k");
-    assertThat(client.ask("EXEC")).isEqualTo("*3\r\n+OK\r\n" + REFUSAL + "$1\r\nv\r\n");
+    node.memoryRoom(LARGE_BYTES / 10);
+    for (String first : new String[] {"PING", "DBSIZE", "FLUSHDB"}) {
+      client.ask("MULTI");
+      client.ask("SELECT", "1");
+      client.ask(first);
+      client.ask("SELECT", "0");
+      client.ask("SET", "k", "new");
+      client.ask("PUBLISH", "news", "moved");
+      client.ask("COPY", "large", "new");
+      client.ask("DEL", "large");
+      assertThat(client.ask("EXEC"))
+          .isEqualTo("-EXECABORT Transaction discarded because of: " + REFUSAL.substring(1));
+      assertThat(client.ask("GET", "k")).isEqualTo("$1\r\nv\r\n");
+      assertThat(client.ask("EXISTS", "large", "new")).isEqualTo(":1\r\n");
+    }
+    assertThat(listener.ask("PING")).isEqualTo("*2\r\n$4\r\npong\r\n$0\r\n\r\n");
   }
 
   /// Even reads: a queue needs memory too.

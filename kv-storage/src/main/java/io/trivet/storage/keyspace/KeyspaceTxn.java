@@ -198,10 +198,11 @@ public final class KeyspaceTxn implements AutoCloseable {
 
   /// An exception has broken off what this transaction was for; its commit follows as always.
   ///
-  /// Where the frame would be too large, all is taken back that an undo was kept for. If half of
+  /// Where the frame or memory has no room, all is taken back that an undo was kept for. If half of
   /// the changes remain, the log fails, which ends the process: it cannot tell of them (I15, I19).
   public void breakOff(Throwable cause) {
-    if (cause instanceof FrameTooLargeException && undoLog.isKept()) {
+    boolean lacksRoom = cause instanceof FrameTooLargeException || cause instanceof NoRoomException;
+    if (lacksRoom && undoLog.isKept()) {
       replayedSequence = Long.MAX_VALUE; // so that nothing of it is recorded
       undoLog.undo(changes);
       replayedSequence = 0;
