@@ -12,7 +12,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /// Inside a transaction a command meets a key that the one before it has emptied, and fails: that
-/// is its own matter, and answered as it is outside.
+/// is its own matter, and answered as it is outside. Only a lack of memory takes all back.
 final class EmptiedInTransactionTest {
   private static final int LARGE_BYTES = 1 << 19;
 
@@ -100,9 +100,23 @@ final class EmptiedInTransactionTest {
         ask(client, taken);
         ask(client, second);
         ask(client, "EXISTS k x");
-        assertThat(ask(client, "EXEC")).as(second).isEqualTo("*3\r\n" + outside);
+        if (outside.contains("-OOM")) {
+          assertThat(ask(client, "EXEC")).as(second).startsWith("-EXECABORT").contains("OOM");
+          String left = keys(client);
+          prepare(node, client, made);
+          assertThat(left).as(second).isEqualTo(keys(client));
+        } else {
+          assertThat(ask(client, "EXEC")).as(second).isEqualTo("*3\r\n" + outside);
+        }
       }
     }
+  }
+
+  private static String keys(NodeClient client) {
+    return ask(client, "TYPE k")
+        + ask(client, "EXISTS x moved")
+        + ask(client, "LLEN list")
+        + ask(client, "SCARD set");
   }
 
   /// More than there is room for.
