@@ -129,6 +129,24 @@ public final class JRaftMapQuorum implements MapQuorum {
   }
 
   @Override
+  public void catchUp(ClusterMap known) {
+    RaftQuorum<ClusterMap, MapOutcome> raft = raft();
+    if (raft != null) {
+      raft.read(map -> {
+        if (map != null && map.version() < known.version()) {
+          raft.propose(
+              textAs(known, map.version() + 1),
+              outcome -> {
+                if (outcome instanceof MapOutcome.Committed) {
+                  catchUp(known);
+                }
+              });
+        }
+      });
+    }
+  }
+
+  @Override
   public void watch(Consumer<ClusterMap> watcher) {
     var _ =
         entered.thenAccept(raft ->
@@ -187,8 +205,7 @@ public final class JRaftMapQuorum implements MapQuorum {
       if (map == null) {
         foundLater(raft);
       } else if (map.version() < adopted.version()) {
-        byte[] next = MapDecider.write(adoptedAs(map.version() + 1));
-        raft.propose(next, outcome -> founded(raft, outcome));
+        raft.propose(textAs(adopted, map.version() + 1), outcome -> founded(raft, outcome));
       }
     });
   }
@@ -211,14 +228,10 @@ public final class JRaftMapQuorum implements MapQuorum {
     }
   }
 
-  private ClusterMap adoptedAs(long version) {
-    return new ClusterMap(
-        adopted.clusterId(),
-        version,
-        adopted.keepers(),
-        adopted.nodes(),
-        adopted.shards(),
-        adopted.settings());
+  private static byte[] textAs(ClusterMap map, long version) {
+    return MapDecider.write(
+        new ClusterMap(
+            map.clusterId(), version, map.keepers(), map.nodes(), map.shards(), map.settings()));
   }
 
   /// Why a map is not even proposed; null if it is. What the keepers could not read would stop

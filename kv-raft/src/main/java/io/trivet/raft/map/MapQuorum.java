@@ -13,6 +13,10 @@ public interface MapQuorum extends AutoCloseable {
   /// @param decided called once, after the watchers were shown the map if it is committed
   void propose(ClusterMap next, Consumer<MapOutcome> decided);
 
+  /// Tries once to bring the keepers up to a map that a node goes by; nothing if they are as far.
+  /// They are behind if they began anew, and a node that is no keeper had a later map than theirs.
+  void catchUp(ClusterMap known);
+
   /// Shows the newest map that is committed and known here, if there is one, and each newer one. A
   /// keeper that was left far behind may go from one to a much later one.
   void watch(Consumer<ClusterMap> watcher);

@@ -136,6 +136,16 @@ class JRaftMapQuorumTest {
   }
 
   @Test
+  void keepersThatBeganAnewCatchUpWithALaterMapOfAnotherNode() throws Exception {
+    keepers.startAll().awaitAll(first);
+    ClusterMap third = ThreeKeepers.next(ThreeKeepers.next(first, "no"), "yes");
+    keepers.running.get(0).quorum.catchUp(third);
+    keepers.awaitAll(third);
+    keepers.running.get(0).quorum.catchUp(first); // changes nothing
+    committed(0, ThreeKeepers.next(third, "no"));
+  }
+
+  @Test
   void withoutAMajorityTheOutcomeIsUnknown() throws Exception {
     keepers.startAll().awaitAll(first);
     int left = keepers.leader();

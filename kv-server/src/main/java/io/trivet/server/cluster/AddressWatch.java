@@ -79,7 +79,7 @@ public final class AddressWatch {
               nodes,
               map.shards(),
               map.settings()),
-          this::decided);
+          outcome -> decided(outcome, quorum, map));
     }
   }
 
@@ -128,11 +128,16 @@ public final class AddressWatch {
   }
 
   /// Threads: any.
-  private void decided(MapOutcome outcome) {
+  ///
+  /// @param before the map that the proposal was made from: the keepers may be behind it
+  private void decided(MapOutcome outcome, MapQuorum quorum, ClusterMap before) {
     isProposing.set(false);
-    if (outcome instanceof MapOutcome.Refused(String reason) && !reason.equals(lastRefusal)) {
-      lastRefusal = reason;
-      LOG.info("addresses of nodes are not changed in the map yet reason={}", reason);
+    if (outcome instanceof MapOutcome.Refused(String reason)) {
+      quorum.catchUp(before);
+      if (!reason.equals(lastRefusal)) {
+        lastRefusal = reason;
+        LOG.info("addresses of nodes are not changed in the map yet reason={}", reason);
+      }
     }
   }
 }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -44,11 +45,12 @@ final class AddressWatchTest {
     private final List<Runnable> open = new ArrayList<>();
     private final List<MapOutcome> outcomes = new ArrayList<>();
     private boolean isSlow;
+    private @Nullable ClusterMap behind;
 
     @Override
     public void propose(ClusterMap next, Consumer<MapOutcome> decided) {
       open.add(() -> {
-        String refusal = MapMachine.refusal(table.facts().map(), next);
+        String refusal = MapMachine.refusal(behind == null ? table.facts().map() : behind, next);
         if (refusal == null) {
           table.adopt(next);
         }
@@ -67,6 +69,13 @@ final class AddressWatchTest {
     }
 
     @Override
+    public void catchUp(ClusterMap known) {
+      if (known.equals(table.facts().map())) {
+        behind = null;
+      }
+    }
+
+    @Override
     public void watch(Consumer<ClusterMap> watcher) {}
 
     @Override
@@ -75,6 +84,17 @@ final class AddressWatchTest {
 
   private MapNode node(NodeId id) {
     return Objects.requireNonNull(Objects.requireNonNull(table.facts().map()).node(id));
+  }
+
+  @Test
+  void keepersThatAreBehindThisNodeCatchUp() {
+    ClusterMap first = Objects.requireNonNull(table.facts().map());
+    watch.heard(N1, NEW);
+    keeper.behind = first;
+    watch.heard(N1, FIRST);
+    assertThat(node(N1).client()).isEqualTo(NEW);
+    watch.heard(N1, FIRST);
+    assertThat(node(N1).client()).isEqualTo(FIRST);
   }
 
   @Test
