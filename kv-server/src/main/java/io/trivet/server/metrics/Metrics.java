@@ -19,12 +19,13 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.DoubleSupplier;
@@ -53,7 +54,7 @@ public final class Metrics implements AutoCloseable {
   /// Held by those who read, so that nobody reads what has been closed.
   private final ReadWriteLock reads;
 
-  private final List<Runnable> parts = new CopyOnWriteArrayList<>();
+  private final Deque<Runnable> parts = new ConcurrentLinkedDeque<>();
 
   /// Micrometer refers to the objects of its meters weakly.
   private final Queue<DoubleSupplier> suppliers = new ConcurrentLinkedQueue<>();
