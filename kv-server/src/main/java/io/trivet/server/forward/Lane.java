@@ -77,9 +77,13 @@ final class Lane {
   ///   parcel would get the replies of other clients.
   void begin(Parcel parcel, int mostBytes) {
     ByteBuf buffer = out;
-    if (buffer == null) {
+    if (buffer == null || mostBytes > buffer.maxWritableBytes()) {
+      ByteBuf full = buffer;
       buffer = loop.buffer(FIRST_BYTES);
       out = buffer;
+      if (full != null) {
+        var _ = send(full);
+      }
     }
     parcel.place(buffer.ensureWritable(mostBytes));
     waiting.add(parcel);
@@ -101,18 +105,23 @@ final class Lane {
       return;
     }
     out = null;
+    if (!send(bytes) && !isSeeking) {
+      seek();
+    }
+  }
+
+  /// Sends all that waits, whose requests these are; false if it has to wait on for a connection.
+  private boolean send(ByteBuf bytes) {
     LaneConnection open = connection;
     if (open != null && open.isLeftBehind()) {
       open.close();
     }
     if (open != null && open.isReady()) {
       open.send(bytes, waiting);
-    } else {
-      bytes.release();
-      if (!isSeeking) {
-        seek();
-      }
+      return true;
     }
+    bytes.release();
+    return false;
   }
 
   /// Looks for the primary, if anything waits for it.

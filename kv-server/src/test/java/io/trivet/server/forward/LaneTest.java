@@ -1,12 +1,14 @@
 package io.trivet.server.forward;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.trivet.raft.NodeId;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestEncoder;
+import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.MapAccess;
@@ -49,6 +51,37 @@ final class LaneTest {
       cluster.waits.removeFirst().run();
       assertThat(replies).hasSize(MESSAGES).allMatch(WholeReply::isError);
       assertThat(cluster.waits).isEmpty();
+      replies.forEach(WholeReply::release);
+    }
+  }
+
+  /// No buffer holds more than 2 GiB, whatever the clients of one turn bring.
+  @Test
+  void requestThatDoesNotFitBehindOthersBeginsAnotherBuffer() throws IOException {
+    try (LiveMembers members = new LiveMembers()) {
+      ClusterAccess live = members.member(1, 1).node().access().cluster();
+      Unchanging cluster =
+          new Unchanging(live.facts(), live.self(), 1, List.of(), null, new ArrayList<>());
+      EmbeddedChannel turns = new EmbeddedChannel();
+      SettableClock clock = new SettableClock();
+      members.buffers().mostBytes(Lane.FIRST_BYTES);
+      LaneLoop loop =
+          new LaneLoop(
+              turns.eventLoop(), null, cluster, () -> PATIENCE_MS, clock, members.buffers());
+      Lane lane = new Lane(loop, new Target.Node(new NodeId("away")), 2);
+      List<WholeReply> replies = new ArrayList<>();
+      Parcel small = new Parcel(new Question(loop, this, true, replies::add), loop.deadlineNs());
+      lane.begin(small, RequestEncoder.mostBytes(MESSAGE));
+      small.add(MESSAGE, RequestEncoder.mostBytes(MESSAGE), true);
+
+      Parcel large = new Parcel(new Question(loop, this, true, replies::add), loop.deadlineNs());
+      assertThatThrownBy(() -> lane.begin(large, Integer.MAX_VALUE - 1))
+          .matches(BufferShortage::isOne, "a lack of buffers");
+
+      turns.runPendingTasks();
+      clock.advanceMs(PATIENCE_MS + 1);
+      cluster.waits.removeFirst().run();
+      assertThat(replies).hasSize(1);
       replies.forEach(WholeReply::release);
     }
   }
