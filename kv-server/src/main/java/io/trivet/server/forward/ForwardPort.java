@@ -81,6 +81,7 @@ public final class ForwardPort {
       }
       ctx.pipeline().remove(this);
       ctx.pipeline().addLast(new NativeInput());
+      KeepAlive.setForLane(ctx.channel());
       host.take(ctx.channel(), greeting.protocol());
     }
 

@@ -88,8 +88,13 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
             loop.executor(),
             InetSocketAddress.createUnresolved(address.host(), address.port()),
             CONNECT_MS,
-            made -> made.pipeline().addLast(new NativeInput(), this),
+            this::prepare,
             () -> {});
+  }
+
+  private void prepare(Channel made) {
+    KeepAlive.setForLane(made);
+    made.pipeline().addLast(new NativeInput(), this);
   }
 
   /// Connects to a member; the lane is told how that ends.

@@ -19,6 +19,7 @@ import io.trivet.server.commit.ReplyGate;
 import io.trivet.server.dispatch.Client;
 import io.trivet.server.dispatch.Dispatcher;
 import io.trivet.server.forward.Forwarding;
+import io.trivet.server.forward.KeepAlive;
 import io.trivet.server.session.Entrance;
 import io.trivet.server.session.Outbox;
 import io.trivet.server.session.Session;
@@ -153,7 +154,6 @@ public final class Listener implements AutoCloseable {
       return;
     }
     channel.config().setWriteBufferWaterMark(WATER_MARK);
-    KeepAlive.set(channel, limits.get().keepAliveSeconds()); // its clients may wait for elements
     EventLoop loop = eventLoops.next();
     channel
         .deregister()

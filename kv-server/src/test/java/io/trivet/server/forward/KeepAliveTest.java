@@ -1,10 +1,11 @@
-package io.trivet.server.net;
+package io.trivet.server.forward;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.trivet.server.config.Transport;
+import io.trivet.server.net.IoTransport;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 

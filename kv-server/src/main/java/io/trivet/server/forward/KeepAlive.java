@@ -1,4 +1,4 @@
-package io.trivet.server.net;
+package io.trivet.server.forward;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
@@ -12,17 +12,27 @@ import jdk.net.ExtendedSocketOptions;
 
 /// Has the kernel ask whether a silent client is still there: after so many seconds, then three
 /// times, a third of that apart, as Redis does.
-final class KeepAlive {
+public final class KeepAlive {
 
   private static final int PROBES = 3;
 
   /// Linux refuses longer times.
   private static final int MOST_SECONDS = 32_767;
 
+  /// With the probes five seconds.
+  private static final int LANE_SECONDS = 2;
+
   private KeepAlive() {}
 
+  /// Sets it for either end of a connection between nodes. What a machine that is gone has left
+  /// waiting must end soon: its BLPOP would take an element for nobody. And if one end gives up the
+  /// other has to find that out, or its clients would wait for ever.
+  static void setForLane(Channel channel) {
+    set(channel, LANE_SECONDS);
+  }
+
   /// Sets it for a connection; 0 seconds ask never.
-  static void set(Channel channel, int wantedSeconds) {
+  public static void set(Channel channel, int wantedSeconds) {
     if (wantedSeconds == 0) {
       return;
     }

@@ -1,0 +1,76 @@
+package io.trivet.server.forward;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.Channel;
+import io.trivet.server.net.Listener;
+import io.trivet.server.redis.RedisTalk;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// A machine that is gone closes nothing. What it has forwarded must not wait for long: its BLPOP
+/// would take an element for nobody.
+@Timeout(60)
+final class VanishedNodeTest {
+  private static final String KEEP_ALIVE_TIMER = "02";
+  private static final int TICKS_PER_SECOND = 100;
+
+  @Test
+  void bothEndsOfALaneSoonAskForEachOther() throws Exception {
+    try (LiveMembers members = new LiveMembers();
+        RedisTalk client = members.talk()) {
+      Listener primary = members.member(2, 2).listener();
+      CompletableFuture<Channel> taken = new CompletableFuture<>();
+      members.replace(
+          2,
+          2,
+          (channel, protocol) -> {
+            primary.take(channel, protocol);
+            taken.complete(channel);
+          });
+      assertThat(client.ask("SET", members.key(2, 1), "v")).isEqualTo("OK");
+
+      Channel lane = taken.get();
+      assertThat(ticksToProbe(lane.localAddress(), lane.remoteAddress()))
+          .isLessThanOrEqualTo(2 * TICKS_PER_SECOND);
+      assertThat(ticksToProbe(lane.remoteAddress(), lane.localAddress()))
+          .isLessThanOrEqualTo(2 * TICKS_PER_SECOND);
+    }
+  }
+
+  /// As the kernel tells it, once all is acknowledged: until then it shows another timer.
+  private static long ticksToProbe(SocketAddress from, SocketAddress to) throws IOException {
+    while (true) {
+      String[] timer = timer(from, to);
+      if (timer[0].equals(KEEP_ALIVE_TIMER)) {
+        return Long.parseLong(timer[1], 16);
+      }
+      if (timer[0].equals("00")) {
+        return Long.MAX_VALUE;
+      }
+    }
+  }
+
+  private static String[] timer(SocketAddress from, SocketAddress to) throws IOException {
+    for (Path table : List.of(Path.of("/proc/net/tcp6"), Path.of("/proc/net/tcp"))) {
+      for (String line : Files.exists(table) ? Files.readAllLines(table) : List.<String>of()) {
+        String[] fields = line.strip().split("\\s+");
+        if (fields[1].endsWith(port(from)) && fields[2].endsWith(port(to))) {
+          return fields[5].split(":", 2);
+        }
+      }
+    }
+    throw new AssertionError("no such connection");
+  }
+
+  private static String port(SocketAddress address) {
+    return ":%04X".formatted(((InetSocketAddress) address).getPort());
+  }
+}
