@@ -67,11 +67,13 @@ public final class ClientTraits {
     replyMode = mode;
   }
 
-  /// What RESET does: only the library stays.
+  /// What RESET does: only the library stays, and the wish that RESET itself be not answered.
   public void reset() {
     name = Bytes.EMPTY;
     isKeptFromEviction = false;
     leavesAccessClock = false;
-    replyMode = ReplyMode.ON;
+    if (replyMode != ReplyMode.SKIP) {
+      replyMode = ReplyMode.ON;
+    }
   }
 }
