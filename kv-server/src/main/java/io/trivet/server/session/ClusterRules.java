@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// | in several slots | CROSSSLOT |
 /// | in a slot of another shard | MOVED |
 /// | in a slot of this shard, and the member is its standby | MOVED; reads after READONLY are served, or MASTERDOWN, LOADING |
-/// | none | served; on a standby writes get READONLY |
+/// | none | served; on a standby writes get READONLY; a voter answers MOVED where data is needed |
 /// | channels of this shard | served; others as keys |
 ///
 /// MOVED names only a primary that has said that it serves. While there is none the command is held
@@ -188,8 +188,18 @@ final class ClusterRules {
       case ServingState.TooFewCopies _ -> writes ? new CommandError(ErrorText.NO_REPLICAS) : null;
       case ServingState.Standby standby when !wantsPrimary() ->
           writes ? new CommandError(ErrorText.READ_ONLY) : RoleRules.stale(standby, session);
+      case ServingState.Voter _ when session.entrance() == Entrance.MEMBER -> ownPrimary();
       case ServingState.Standby _, ServingState.Voter _, ServingState.Unsettled _ -> ownDown();
     };
+  }
+
+  /// The first slot of the shard stands for all of them.
+  private CommandError ownPrimary() {
+    ClusterFacts facts = cluster.facts();
+    ShardFacts shard = facts.shard(cluster.shard());
+    return shard == null || shard.shard().slots().isEmpty()
+        ? down(shard, facts)
+        : elsewhere(shard, shard.shard().slots().getFirst().first(), facts);
   }
 
   /// Another node took this member for the primary. Were it answered by a standby, it would stay,

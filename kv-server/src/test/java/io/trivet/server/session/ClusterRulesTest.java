@@ -156,6 +156,15 @@ final class ClusterRulesTest {
   }
 
   @Test
+  void voterNamesItsPrimaryForCommandsWithoutKeys() {
+    port.node().group().serving(new ServingState.Voter(null));
+    port.hear("n1", 2);
+    port.hear("n2", 2, 1, 2);
+    assertThat(client.ask("SCAN", "0")).isEqualTo("-MOVED 0 127.0.0.1:7101\r\n");
+    assertThat(client.ask("DBSIZE")).isEqualTo("-MOVED 0 127.0.0.1:7101\r\n");
+  }
+
+  @Test
   void standbyAnswersNoOtherNode() {
     assertThat(client.ask("CONFIG", "SET", "standby-reads", "yes")).isEqualTo("+OK\r\n");
     port.node().group().becomeStandby("n2");
