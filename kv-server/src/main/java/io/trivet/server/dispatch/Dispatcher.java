@@ -223,7 +223,7 @@ public final class Dispatcher implements AutoCloseable {
 
   private @Nullable CommandError refusalHere(Session session, CommandSpec spec, Request request) {
     CommandError refusal = session.refusalHere(spec, request);
-    return refusal == null && spec.has(CommandFlag.WRITE) && shared.logRoom().isDiskShort()
+    return refusal == null && session.writes(spec) && shared.logRoom().isDiskShort()
         ? new CommandError(ErrorText.DISK_RESERVE)
         : refusal;
   }

@@ -340,6 +340,11 @@ public final class Session implements SessionAccess, Subscriber {
     return cluster;
   }
 
+  /// Whether a command may write: by itself, or by what it executes.
+  public boolean writes(CommandSpec spec) {
+    return RoleRules.writes(spec, transaction);
+  }
+
   /// Whether a command may need memory: by itself, by what it executes, or because it is queued.
   public boolean needsMemory(CommandSpec spec) {
     return SessionRules.needsMemory(spec, this);

@@ -37,6 +37,15 @@ final class DiskShortTest {
   }
 
   @Test
+  void writesThatWereQueuedBeforeAreNotExecuted() {
+    client.ask("MULTI");
+    client.ask("SET", "k", "v");
+    node.diskShort(true);
+    assertThat(client.ask("EXEC")).startsWith("-EXECABORT").endsWith(REFUSAL.substring(1));
+    assertThat(client.ask("GET", "k")).isEqualTo("$-1\r\n");
+  }
+
+  @Test
   void aTransactionThatWritesIsAborted() {
     node.diskShort(true);
     client.ask("MULTI");
