@@ -1,6 +1,10 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.server.thread.RootTask;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
@@ -10,7 +14,11 @@ import java.util.function.IntPredicate;
 /// Threads: any. Bounded by the number of connections.
 public final class LogRoom {
 
+  /// How often the disk is looked at while clients wait.
+  private static final int LOOK_MS = 100;
+
   private final IntPredicate hasRoom;
+  private final AtomicBoolean isLookDue = new AtomicBoolean();
   private final BooleanSupplier isDiskShort;
   private final LongAdder stalls = new LongAdder();
   private final ConcurrentLinkedQueue<Client> waiting = new ConcurrentLinkedQueue<>();
@@ -28,7 +36,7 @@ public final class LogRoom {
     return isDiskShort.getAsBoolean();
   }
 
-  /// True if there is room; else the client is resumed when there may be.
+  /// True if there is room; else the client is resumed when there may be, or the disk is short.
   boolean claim(int bytes, Client client) {
     if (hasRoom.test(bytes)) {
       return true;
@@ -38,7 +46,24 @@ public final class LogRoom {
     if (hasRoom.test(bytes) && waiting.remove(client)) { // it came in between
       return true;
     }
+    lookLater(client.loop());
     return false;
+  }
+
+  private void lookLater(ScheduledExecutorService loop) {
+    if (isLookDue.compareAndSet(false, true)) {
+      var _ = loop.schedule(RootTask.of(() -> look(loop)), LOOK_MS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /// On a full disk no room comes: those who wait ask again, to be refused or to read.
+  private void look(ScheduledExecutorService loop) {
+    isLookDue.set(false);
+    if (isDiskShort()) {
+      available();
+    } else if (!waiting.isEmpty()) {
+      lookLater(loop);
+    }
   }
 
   /// How often a client had to wait.

@@ -46,6 +46,26 @@ final class DiskShortTest {
   }
 
   @Test
+  void thoseWhoWaitForTheLogAreAnswered() {
+    NodeClient reader = node.connect();
+    node.holdLog();
+    NodeClient filler = node.connect();
+    String value = "v".repeat(50_000);
+    while (!filler.isParked()) {
+      filler.send("SET", "k", value);
+    }
+    client.send("SET", "other", value);
+    reader.send("ECHO", value);
+    node.pass(1_000);
+    assertThat(client.take() + reader.take()).isEmpty();
+    node.diskShort(true);
+    node.pass(1_000);
+    assertThat(client.take()).isEqualTo(REFUSAL);
+    assertThat(reader.take()).endsWith(value + "\r\n");
+    node.releaseLog();
+  }
+
+  @Test
   void aTransactionThatWritesIsAborted() {
     node.diskShort(true);
     client.ask("MULTI");
