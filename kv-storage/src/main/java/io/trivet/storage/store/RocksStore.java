@@ -6,6 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.FlushOptions;
@@ -21,7 +23,8 @@ import org.rocksdb.WriteOptions;
 /// With one column family and no log, memtables reach the disk in the order in which they were
 /// filled, and a batch lies in one memtable: that is the contract of [CheckpointStore].
 ///
-/// Threads: as the port says. [#close] comes last, after every reader is done.
+/// Threads: as the port says. [#close] comes after that of every cursor. It waits for the calls
+/// that are under way; later ones are refused, and figures are zero.
 final class RocksStore implements CheckpointStore {
 
   private static final Charset FILE_NAMES =
@@ -34,6 +37,8 @@ final class RocksStore implements CheckpointStore {
   private final WriteOptions writes = new WriteOptions().setDisableWAL(true);
   private final FlushOptions flushes =
       new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
+  private final ReadWriteLock use = new ReentrantReadWriteLock();
+  private boolean isClosed;
 
   private RocksStore(Path directory, RocksSettings settings, RocksDB database) {
     this.directory = directory;
@@ -77,10 +82,13 @@ final class RocksStore implements CheckpointStore {
 
   @Override
   public byte @Nullable [] get(byte[] key) throws StoreException {
+    enter();
     try {
       return database.get(reads, key);
     } catch (RocksDBException e) {
       throw failure(directory, "read", e);
+    } finally {
+      leave();
     }
   }
 
@@ -90,6 +98,7 @@ final class RocksStore implements CheckpointStore {
   /// those is asked for alone, which tells them apart.
   @Override
   public List<byte @Nullable []> getAll(List<byte[]> keys) throws StoreException {
+    enter();
     try {
       List<byte @Nullable []> values = new ArrayList<>(database.multiGetAsList(reads, keys));
       for (int i = 0; i < values.size(); i++) {
@@ -100,62 +109,93 @@ final class RocksStore implements CheckpointStore {
       return values;
     } catch (RocksDBException e) {
       throw failure(directory, "read", e);
+    } finally {
+      leave();
     }
   }
 
   @Override
-  public StoreCursor cursor(byte[] from, byte[] to) {
-    return new RocksCursor(directory, database, from, to);
+  public StoreCursor cursor(byte[] from, byte[] to) throws StoreException {
+    enter();
+    try {
+      return new RocksCursor(directory, database, from, to);
+    } finally {
+      leave();
+    }
   }
 
   @Override
   public void write(StoreBatch batch) throws StoreException {
+    enter();
     try (WriteBatch encoded = new WriteBatch(batch.encoded())) {
       database.write(writes, encoded);
     } catch (RocksDBException e) {
       throw failure(directory, "write", e);
+    } finally {
+      leave();
     }
   }
 
   @Override
   public void flush() throws StoreException {
+    enter();
     try {
       database.flush(flushes);
     } catch (RocksDBException e) {
       throw failure(directory, "flush", e);
+    } finally {
+      leave();
     }
   }
 
   @Override
   public void dropRange(byte[] from, byte[] to) throws StoreException {
+    enter();
     try {
       database.deleteFilesInRanges(database.getDefaultColumnFamily(), List.of(from, to), false);
       database.deleteRange(writes, from, to);
     } catch (RocksDBException e) {
       throw failure(directory, "drop of a range", e);
+    } finally {
+      leave();
     }
   }
 
   @Override
   public void compact() throws StoreException {
+    enter();
     try {
       database.enableAutoCompaction(List.of(database.getDefaultColumnFamily()));
     } catch (RocksDBException e) {
       throw failure(directory, "start of compaction", e);
+    } finally {
+      leave();
     }
   }
 
   @Override
   public void copyTo(Path target) throws StoreException {
+    enter();
     try (Checkpoint copies = Checkpoint.create(database)) {
       copies.createCheckpoint(target.toString());
     } catch (RocksDBException e) {
       throw failure(directory, "copy", e);
+    } finally {
+      leave();
     }
   }
 
   @Override
   public StoreFigures figures() {
+    use.readLock().lock();
+    try {
+      return isClosed ? new StoreFigures(0, 0, 0, 0, 0, 0, 0, false) : readFigures();
+    } finally {
+      leave();
+    }
+  }
+
+  private StoreFigures readFigures() {
     return new StoreFigures(
         settings.cacheUsage(),
         property("rocksdb.cur-size-all-mem-tables"),
@@ -174,6 +214,12 @@ final class RocksStore implements CheckpointStore {
 
   @Override
   public void close() throws StoreException {
+    use.writeLock().lock();
+    try {
+      isClosed = true;
+    } finally {
+      use.writeLock().unlock();
+    }
     try {
       database.closeE();
     } catch (RocksDBException e) {
@@ -187,6 +233,19 @@ final class RocksStore implements CheckpointStore {
       reads.close();
       settings.close();
     }
+  }
+
+  /// Keeps the store open until [#leave]: RocksDB itself would go on in memory that is freed.
+  private void enter() throws StoreException {
+    use.readLock().lock();
+    if (isClosed) {
+      leave();
+      throw new StoreException("checkpoint in %s is closed".formatted(directory), null);
+    }
+  }
+
+  private void leave() {
+    use.readLock().unlock();
   }
 
   /// What RocksDB said, with the directory and a way out.
