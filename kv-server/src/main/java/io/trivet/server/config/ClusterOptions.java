@@ -4,6 +4,7 @@ import static io.trivet.server.config.OptionDraft.integer;
 import static io.trivet.server.config.OptionDraft.text;
 import static io.trivet.server.config.OptionDraft.yesNo;
 
+import io.netty.util.NetUtil;
 import io.trivet.raft.NodeAddress;
 import java.util.List;
 import java.util.Objects;
@@ -22,17 +23,17 @@ public final class ClusterOptions {
           .byDefault(false)
           .means(
               "Makes this a node of a cluster, whose data is spread over several groups. It needs a"
-                  + " node-id, and waits until `kv cluster create` has given it its shards. Of shard"
-                  + " 1 it serves clients on the port above port, of shard 2 on the next one, and so"
-                  + " on; port itself is for clients that know nothing of shards.");
+                  + " node-id, and waits until `kv cluster create` has given it its shards. Of"
+                  + " shard 1 it serves clients on the port above port, of shard 2 on the next one,"
+                  + " and so on; port itself is for clients that know nothing of shards.");
   public static final Option<String> ZONE =
       text("zone")
           .refusing(zone -> !zone.matches("[a-zA-Z0-9._-]{0,64}"), GroupOptions.NOT_AN_ID)
           .byDefault("")
           .means(
-              "What fails together with this node of a cluster, such as a rack or a data centre. The"
-                  + " copies of a shard are put into different zones. Either all nodes name theirs or"
-                  + " none does.");
+              "What fails together with this node of a cluster, such as a rack or a data centre."
+                  + " The copies of a shard are put into different zones. Either all nodes name"
+                  + " theirs or none does.");
   public static final Option<Integer> CLUSTER_PORT =
       integer("cluster-port", 0, LAST_PORT)
           .byDefault(0)
@@ -48,17 +49,17 @@ public final class ClusterOptions {
           .byDefault(List.of())
           .means(
               "Some nodes of the cluster, each as HOST:PORT with its cluster-port; this one may be"
-                  + " among them. While this node has no map, as after the loss of its disk, it asks"
-                  + " them each second, and takes one that has its node-id at its address. Without"
-                  + " them it waits for `kv cluster create`.");
+                  + " among them. While this node has no map, as after the loss of its disk, it"
+                  + " asks them each second, and takes one that has its node-id at its address."
+                  + " Without them it waits for `kv cluster create`.");
   private static final Option<String> CLUSTER_ANNOUNCE_IP =
       text("cluster-announce-ip")
           .atRunTime()
           .byDefault("")
           .means(
               "Address or name under which clients reach this node of a cluster, where that is"
-                  + " another one than the other nodes use, as behind published ports. All nodes take"
-                  + " a change within seconds.");
+                  + " another one than the other nodes use, as behind published ports. All nodes"
+                  + " take a change within seconds.");
   private static final Option<String> CLUSTER_ANNOUNCE_HOSTNAME =
       text("cluster-announce-hostname")
           .atRunTime()
@@ -73,15 +74,16 @@ public final class ClusterOptions {
           .atRunTime()
           .byDefault("ip")
           .means(
-              "With hostname all nodes name this one to clients by its cluster-announce-hostname, if"
-                  + " it has one, in the place of its address. unknown-endpoint is taken as ip.");
+              "With hostname all nodes name this one to clients by its cluster-announce-hostname,"
+                  + " if it has one, in the place of its address. unknown-endpoint is taken as"
+                  + " ip.");
   public static final Option<Integer> CLUSTER_ANNOUNCE_PORT =
       integer("cluster-announce-port", 0, LAST_PORT)
           .atRunTime()
           .byDefault(0)
           .means(
-              "Port under which clients reach port from outside; those of the shards follow it. 0 is"
-                  + " port itself. All nodes take a change within seconds.");
+              "Port under which clients reach port from outside; those of the shards follow it. 0"
+                  + " is port itself. All nodes take a change within seconds.");
   public static final Option<Integer> CLUSTER_ANNOUNCE_BUS_PORT =
       integer("cluster-announce-bus-port", 0, LAST_PORT)
           .atRunTime()
@@ -96,17 +98,17 @@ public final class ClusterOptions {
           .byDefault(false)
           .means(
               "Keeps the standbys on this node of a cluster from replacing a primary that has"
-                  + " failed. A shard has one standby, so it is not served until its primary is back"
-                  + " with all its data, or this is set to no. A primary that runs still hands over"
-                  + " to them, as for CLUSTER FAILOVER.");
+                  + " failed. A shard has one standby, so it is not served until its primary is"
+                  + " back with all its data, or this is set to no. A primary that runs still hands"
+                  + " over to them, as for CLUSTER FAILOVER.");
   public static final Option<Integer> FORWARD_TIMEOUT_MS =
       integer("forward-timeout-ms", 1, Integer.MAX_VALUE)
           .atRunTime()
           .byDefault(5_000)
           .means(
               "Milliseconds for which a shard may be without a primary before the node's own port"
-                  + " answers commands for it with an error; until then they wait. Longer rides out a"
-                  + " longer failover.");
+                  + " answers commands for it with an error; until then they wait. Longer rides out"
+                  + " a longer failover.");
 
   private ClusterOptions() {}
 
@@ -132,6 +134,23 @@ public final class ClusterOptions {
     String name = config.get(CLUSTER_ANNOUNCE_HOSTNAME);
     boolean isPreferred = config.get(CLUSTER_PREFERRED_ENDPOINT_TYPE).equals("hostname");
     return isPreferred && !name.isEmpty() ? name : config.get(CLUSTER_ANNOUNCE_IP);
+  }
+
+  /// Refuses what a node of a cluster is to announce, if clients could not go there. Outside a
+  /// cluster nothing is announced, and any text is taken.
+  static void checkAnnounced(Option<?> option, ConfigValues values) throws BadValueException {
+    boolean isAnnounced =
+        option.equals(CLUSTER_ANNOUNCE_IP) || option.equals(CLUSTER_ANNOUNCE_HOSTNAME);
+    if (isAnnounced && values.get(CLUSTER_ENABLED) && !isHostOrEmpty(values.show(option))) {
+      throw new BadValueException("one address or name that clients can go to, without a port");
+    }
+  }
+
+  private static boolean isHostOrEmpty(String text) {
+    boolean isBare = text.contains(":") && !text.startsWith("[");
+    NodeAddress address = NodeAddress.parse((isBare ? "[" + text + "]" : text) + ":1");
+    return text.isEmpty()
+        || (address != null && (!text.contains(":") || NetUtil.isValidIpV6Address(text)));
   }
 
   /// Whether a standby on this node replaces a primary that has not handed over.

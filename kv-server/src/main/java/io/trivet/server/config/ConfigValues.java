@@ -55,6 +55,7 @@ final class ConfigValues {
   /// Refuses the value of an option if the server would not do what it asks for.
   <T> void check(Option<T> option) throws BadValueException {
     option.check(get(option));
+    ClusterOptions.checkAnnounced(option, this);
   }
 
   /// The value of an option as CONFIG GET answers it.

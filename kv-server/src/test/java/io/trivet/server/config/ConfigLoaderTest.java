@@ -346,6 +346,25 @@ final class ConfigLoaderTest {
     assertThat(load(name + preferred).warnings()).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"cluster-announce-ip", "cluster-announce-hostname"})
+  void aNodeOfAClusterAnnouncesOnlyWhatIsAHost(String name) throws Exception {
+    String cluster = "node-id n1\ncluster-enabled yes\n";
+    Config config = load(cluster);
+    for (String bad : List.of("10.0.0.1:6379", "0.0.0.0", "::", "a b", "$POD_IP", "*")) {
+      String line = name + " '" + bad + "'\n";
+      assertThatThrownBy(() -> load(cluster + line))
+          .hasMessageContaining("kv.conf:3: " + name + ": ");
+      assertThatThrownBy(() -> config.set(List.of(new Setting(name, bad)), ConfigAccess.LOCAL))
+          .hasMessageContaining("without a port");
+      assertThat(load(line).warnings()).as("a single node announces nothing").isEmpty();
+    }
+    for (String good : List.of("10.0.0.1", "kv-1.example", "kv_1", "fd00::1", "[fd00::1]", "")) {
+      load(cluster + name + " '" + good + "'\n");
+      config.set(List.of(new Setting(name, good)), ConfigAccess.LOCAL);
+    }
+  }
+
   @Test
   void ofRedisClustersDirectivesThoseAreWarnedOfThatWouldBeMissed() throws Exception {
     String granted = "cluster-require-full-coverage no\ncluster-allow-replica-migration no\n";

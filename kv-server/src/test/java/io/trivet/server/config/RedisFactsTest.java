@@ -35,7 +35,7 @@ final class RedisFactsTest {
           Map.entry("CONFIG GET notify-keyspace-events", NO_EVENTS),
           Map.entry("CONFIG SET min-replicas-to-write 7", "min-in-sync does this"),
           Map.entry("CONFIG SET min-slaves-to-write 7", "min-in-sync does this"),
-          Map.entry("CONFIG SET cluster-announce-hostname 'zz zz'", "kept without a check"));
+          Map.entry("CONFIG SET cluster-announce-hostname 'zz zz'", "checked only in a cluster"));
 
   @Test
   void answersAsRedisDoesButForTheDeclaredDifferences(@TempDir Path folder) throws Exception {
