@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
@@ -42,6 +43,9 @@ public final class ProcessLog {
   /// a leader was replaced before its first entry was committed.
   private static final List<String> OF_ELECTIONS =
       List.of("Fail to add a replicator", "Fail to run ConfigurationChangeDone");
+
+  /// What it throws in an election that begins while the node stops.
+  private static final String STOPPED = "Client service is uninitialized.";
 
   private ProcessLog() {}
 
@@ -110,9 +114,13 @@ public final class ProcessLog {
   private static final class ElectionFilter extends Filter<ILoggingEvent> {
     @Override
     public FilterReply decide(ILoggingEvent event) {
+      if (!event.getLoggerName().startsWith(CONSENSUS)) {
+        return FilterReply.NEUTRAL;
+      }
+      IThrowableProxy thrown = event.getThrowableProxy();
       boolean isOfElection =
-          event.getLoggerName().startsWith(CONSENSUS)
-              && OF_ELECTIONS.stream().anyMatch(String.valueOf(event.getMessage())::startsWith);
+          OF_ELECTIONS.stream().anyMatch(String.valueOf(event.getMessage())::startsWith)
+              || (thrown != null && STOPPED.equals(thrown.getMessage()));
       return isOfElection ? FilterReply.DENY : FilterReply.NEUTRAL;
     }
   }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /// What the process logs of the consensus library.
 final class ProcessLogTest {
   @Test
-  void ordinaryElectionIsNoError() {
+  void ordinaryElectionIsNoErrorNorIsOneThatAStopCutsOff() {
     LoggerContext context = new LoggerContext();
     ListAppender<ILoggingEvent> lines = new ListAppender<>();
     lines.start();
@@ -21,7 +21,9 @@ final class ProcessLogTest {
     Logger node = context.getLogger("com.alipay.sofa.jraft.core.NodeImpl");
     node.error("Fail to add a replicator, peer={}.", "127.0.0.1:17002::1");
     node.error("Fail to run ConfigurationChangeDone, status: {}.", "Leader stepped down");
-    node.error("Fail to init log storage.");
+    Logger timer = context.getLogger("com.alipay.sofa.jraft.util.RepeatedTimer");
+    timer.error("Run timer failed.", new IllegalStateException("Client service is uninitialized."));
+    node.error("Fail to init log storage.", new IllegalStateException());
 
     assertThat(lines.list)
         .extracting(ILoggingEvent::getMessage)
