@@ -266,6 +266,7 @@ public final class Server {
     try {
       http = HttpEndpoint.start(addresses, metrics, health, THREADS.daemons("metrics"));
     } catch (IOException e) {
+      Settings.requireFreePort(config); // a second server is told of the port that it knows
       throw new IOException(
           e.getMessage() + "; if no other server runs here, change metrics-port or metrics-bind",
           e);

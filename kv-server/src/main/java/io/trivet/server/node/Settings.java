@@ -1,5 +1,6 @@
 package io.trivet.server.node;
 
+import io.netty.util.NetUtil;
 import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
@@ -28,6 +29,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
+import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -189,6 +191,25 @@ final class Settings {
     }
     if (!isBound) {
       throw new IOException("bind: this machine has none of the addresses");
+    }
+  }
+
+  /// Looks whether the port of clients could be had now.
+  ///
+  /// @throws IOException if not, on an address that is not optional
+  static void requireFreePort(Config config) throws IOException {
+    int port = config.get(NetworkOptions.PORT);
+    for (ListenAddress each : addresses(config.get(NetworkOptions.BIND), port, "bind")) {
+      try (ServerSocket socket = new ServerSocket()) {
+        socket.bind(each.address());
+      } catch (IOException e) {
+        if (!each.isOptional()) {
+          throw new IOException(
+              "cannot listen on %s: %s; change port or bind"
+                  .formatted(NetUtil.toSocketAddressString(each.address()), e.getMessage()),
+              e);
+        }
+      }
     }
   }
 

@@ -81,6 +81,18 @@ final class ServerStartTest {
     assertStarts(port);
   }
 
+  /// The other one's metrics port is in the way first, and follows from its `port`.
+  @Test
+  void aSecondServerIsToldOfThePortOfClients() throws IOException {
+    int port = RunningServer.freePort();
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    try (ServerSocket clients = new ServerSocket(port, 1, loopback);
+        ServerSocket _ = new ServerSocket(port + 3_000, 1, loopback)) {
+      assertFails(
+          port, "cannot listen on 127.0.0.1:" + clients.getLocalPort(), "change port or bind");
+    }
+  }
+
   @Test
   void aFolderThatIsInUseStopsTheStart() throws IOException {
     try (RunningServer first = RunningServer.start(folder)) {
