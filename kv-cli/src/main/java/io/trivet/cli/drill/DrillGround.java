@@ -33,17 +33,28 @@ record DrillGround(List<Shard> shards, LocalNodes nodes) {
 
   /// What a folder has.
   ///
-  /// @throws IOException if it has neither, or none of its nodes runs: that is not waited for
+  /// @throws IOException if it has neither, or one of its nodes does not run: that is not waited
+  ///   for
   static DrillGround open(Path dir, LoginOptions login) throws IOException {
     if (LocalCluster.exists(dir) || !LocalNodes.areIn(dir)) {
       LocalCluster cluster = LocalCluster.openRunning(dir, login);
+      requireAll(cluster.nodes(), "kv cluster start --dir " + dir);
       return new DrillGround(cluster.shards(), cluster.nodes());
     }
     LocalGroup group = LocalGroup.open(dir, login);
     if (!group.nodes().isAnyRunning()) {
       throw new IOException("no member of the group runs: kv group start --dir " + dir);
     }
+    requireAll(group.nodes(), "kv group start --dir " + dir);
     return new DrillGround(List.of(group.shard()), group.nodes());
+  }
+
+  private static void requireAll(LocalNodes nodes, String start) throws IOException {
+    for (LocalNode node : nodes.all()) {
+      if (node.process() == null) {
+        throw new IOException(node.id() + " does not run, and a drill needs all: " + start);
+      }
+    }
   }
 
   /// The primaries of all shards, once all copies are in sync.

@@ -51,6 +51,27 @@ final class DrillTest {
         .contains("no member of the group runs: kv group start --dir " + folder);
   }
 
+  /// Nobody would start it, and a fault beside a dead voter leaves no majority.
+  @Test
+  void nodeThatIsDeadIsNotWaitedFor(@TempDir Path folder) throws IOException {
+    Path first = folder.resolve("n1.conf");
+    Files.writeString(
+        first,
+        """
+        group-member n1 data 127.0.0.1:7001 127.0.0.1:17001
+        group-member n2 voter 127.0.0.1:7002 127.0.0.1:17002
+        """);
+    Process running =
+        new ProcessBuilder("/bin/sh", "-c", "read line", "io.trivet.cli.Main", first.toString())
+            .start();
+    try {
+      assertThatThrownBy(() -> DrillGround.open(folder, new LoginOptions()))
+          .hasMessage("n2 does not run, and a drill needs all: kv group start --dir " + folder);
+    } finally {
+      running.destroyForcibly();
+    }
+  }
+
   @Test
   void helpOffersTheFaultsThatThereAre() {
     assertThat(new CommandLine(new Drill()).getUsageMessage())
