@@ -6,12 +6,14 @@ import io.trivet.cli.resp.ScriptedServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -72,6 +74,13 @@ final class MainTest {
   void mistypedSubcommandIsAUsageErrorWithASuggestion() {
     assertThat(run("completoin")).isEqualTo(2);
     assertThat(err.toString()).startsWith("kv: ").contains("completoin").contains("kv completion");
+  }
+
+  /// It would hand a primary over that was not meant to move.
+  @Test
+  void lossIsAcceptedOnlyWithForce(@TempDir Path folder) {
+    assertThat(run("group", "failover", "--dir", folder.toString(), "--accept-loss")).isEqualTo(2);
+    assertThat(err.toString()).startsWith("kv: --accept-loss needs --force");
   }
 
   @Test
