@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,8 @@ import picocli.CommandLine.Spec;
           + " starts only the members that are not running."
     })
 final class GroupStart implements Callable<Integer> {
+  private static final int BASE_PORT = 7001;
+
   @Spec private @Nullable CommandSpec spec;
 
   @Option(
@@ -40,12 +43,13 @@ final class GroupStart implements Callable<Integer> {
 
   @Option(
       names = "--base-port",
-      defaultValue = "7001",
       paramLabel = "PORT",
       description =
           "Clients are served on this port and the next two, metrics 3000 above, and the members"
-              + " talk with each other 10000 above, or where ports are free; ${DEFAULT-VALUE}.")
-  private int basePort;
+              + " talk with each other 10000 above, or where ports are free; "
+              + BASE_PORT
+              + ".")
+  private @Nullable Integer basePort;
 
   @Option(
       names = "--wait",
@@ -59,7 +63,14 @@ final class GroupStart implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     PrintWriter out = Printing.out(spec);
-    LocalGroup group = LocalGroup.openOrMake(dir, basePort, login);
+    LocalGroup group =
+        LocalGroup.openOrMake(dir, Objects.requireNonNullElse(basePort, BASE_PORT), login);
+    int first = group.members().getFirst().client().port();
+    if (basePort != null && basePort != first) {
+      throw new IOException(
+          "the group in %s has --base-port %d: leave that option out, or take another --dir"
+              .formatted(dir, first));
+    }
     List<LocalNode> started = group.nodes().start();
     for (GroupMember member : group.members()) {
       LocalNode node = group.nodes().node(member.id());

@@ -19,6 +19,18 @@ final class GroupStartTest {
   private static final String SERVES = "member_role:primary\r\nprimary_serves:1\r\nepoch:1\r\n";
 
   @Test
+  void otherBasePortThanThatOfTheFilesIsRefused(@TempDir Path folder) throws IOException {
+    Files.writeString(
+        LocalNode.configFile(folder, "n1"),
+        "no-such-directive yes\ngroup-member n1 data 127.0.0.1:24701 127.0.0.1:34701\n");
+    StringWriter printed = new StringWriter();
+    CommandLine start = new CommandLine(new GroupStart()).setErr(new PrintWriter(printed, true));
+    assertThat(start.execute("--dir", folder.toString(), "--base-port", "24801", "--wait", "0"))
+        .isEqualTo(1);
+    assertThat(printed.toString()).contains("has --base-port 24701", "another --dir");
+  }
+
+  @Test
   void memberThatCannotStartIsToldOfThoughAPrimaryServes(@TempDir Path folder) throws IOException {
     StringWriter printed = new StringWriter();
     PrintWriter out = new PrintWriter(printed, true);
