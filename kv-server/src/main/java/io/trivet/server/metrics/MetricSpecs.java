@@ -42,7 +42,7 @@ public final class MetricSpecs {
   public static final MetricSpec KEYS =
       gauge("trivet_keyspace_keys", "Keys, in memory or only on disk.").by("db");
   public static final MetricSpec EXPIRING_KEYS =
-      gauge("trivet_keyspace_expiring_keys", "Keys in memory that will expire.").by("db");
+      gauge("trivet_keyspace_expiring_keys", "Keys that will expire.").by("db");
   public static final MetricSpec HITS =
       counter("trivet_keyspace_hits_total", "Reads that found their key.");
   public static final MetricSpec MISSES =

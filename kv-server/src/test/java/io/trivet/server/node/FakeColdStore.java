@@ -10,6 +10,7 @@ import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.RecordKind;
 import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.keyspace.StoredKeys;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -55,7 +56,7 @@ public final class FakeColdStore implements ColdLoadQueue.Reader, ColdKeys {
     strings.put(new Place(database, name), Bytes.utf8(value));
     Table table = new Table(database, Slot.of(name.array()));
     if (!tables.containsKey(table)) {
-      residence.restoreTable(table.space, table.slot, 1, 0);
+      residence.restoreTable(table.space, table.slot, new StoredKeys(1, 0), 0);
     }
     tables.computeIfAbsent(table, _ -> new ArrayList<>()).add(name);
   }

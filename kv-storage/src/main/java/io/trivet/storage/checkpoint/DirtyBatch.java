@@ -3,6 +3,7 @@ package io.trivet.storage.checkpoint;
 import io.trivet.storage.keyspace.DirtySink;
 import io.trivet.storage.keyspace.Loan;
 import io.trivet.storage.keyspace.RecordKind;
+import io.trivet.storage.keyspace.StoredKeys;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.store.EntryRow;
 import io.trivet.storage.store.SlotCount;
@@ -118,10 +119,10 @@ final class DirtyBatch implements DirtySink {
   }
 
   @Override
-  public void storedKeys(int space, int slot, long keys, long sequence) {
+  public void storedKeys(int space, int slot, StoredKeys keys, long sequence) {
     version = Math.max(version, sequence);
     key.count(space, slot);
-    if (keys == 0) {
+    if (keys.all() == 0) {
       rows.delete(key.array(), key.length());
     } else {
       int at = rows.put(key.array(), key.length(), SlotCount.BYTES);

@@ -7,7 +7,10 @@ public enum Replaced {
   /// A collection, or it is not known.
   ANYTHING(0),
   NOTHING(1),
-  STRING(2);
+  /// A string without expiry. The first release says so of any string; then only the count of
+  /// expiring keys is too high for a while.
+  STRING(2),
+  EXPIRING_STRING(3);
 
   private static final int SHIFT = 6;
   private static final int ENCODING_MASK = (1 << SHIFT) - 1;
@@ -27,16 +30,12 @@ public enum Replaced {
     return both & ENCODING_MASK;
   }
 
-  static boolean isKnown(int both) {
-    return both >>> SHIFT <= STRING.code;
-  }
-
   static Replaced of(int both) {
     return switch (both >>> SHIFT) {
       case 0 -> ANYTHING;
       case 1 -> NOTHING;
       case 2 -> STRING;
-      default -> throw new CorruptEffectException("string over something unknown");
+      default -> EXPIRING_STRING;
     };
   }
 }

@@ -85,7 +85,7 @@ public final class StringPutReader {
       return false;
     }
     both = Byte.toUnsignedInt(Native.getByte(at++));
-    if (!Replaced.isKnown(both) || !Encoding.isCode(Replaced.encodingCode(both))) {
+    if (!Encoding.isCode(Replaced.encodingCode(both))) {
       return false;
     }
     expiresAtMs = varLong();

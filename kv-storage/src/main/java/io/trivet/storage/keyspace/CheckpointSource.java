@@ -225,7 +225,7 @@ public final class CheckpointSource {
       sink.storedKeys(
           table.space().id(),
           table.slot(),
-          table.storedKeys(),
+          table.storedCount(),
           isWhole ? table.lastSequence() : SlotTable.UNKNOWN);
       return next;
     }
@@ -349,18 +349,13 @@ public final class CheckpointSource {
         showTombstone(record);
         return;
       }
-      if (!RecordDescriptor.isFlagged(record, RecordDescriptor.STORED)) {
-        RecordDescriptor.flag(record, RecordDescriptor.STORED, true);
-        table.addStoredKeys(1);
-        table.addResidentStored(1);
-      }
       CollectionValue collection = collection(record);
       if (collection == null) {
         showBytes(record, kind); // of a collection that is only in the store what its row had
       } else {
         showCollection(record, kind, collection);
       }
-      RecordDescriptor.listed(record);
+      table.stored(record);
       RecordDescriptor.flag(record, RecordDescriptor.HAS_ROWS, kind.isExpanded());
       RecordDescriptor.flag(record, RecordDescriptor.ROWS_CURRENT, kind.isExpanded());
     }
@@ -411,15 +406,10 @@ public final class CheckpointSource {
       boolean isStored = RecordDescriptor.isFlagged(record, RecordDescriptor.STORED);
       if (isStored || RecordDescriptor.isFlagged(record, RecordDescriptor.HAS_ROWS)) {
         sink.delete(place(record, false), version);
-        RecordDescriptor.listed(record);
-        RecordDescriptor.flag(record, RecordDescriptor.STORED, false);
+        table.stored(record);
         RecordDescriptor.flag(record, RecordDescriptor.HAS_ROWS, false);
       } else {
         sink.forget(version);
-      }
-      if (isStored) {
-        table.addStoredKeys(-1);
-        table.addResidentStored(-1);
       }
     }
 

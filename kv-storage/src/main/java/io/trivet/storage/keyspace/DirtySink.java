@@ -36,7 +36,7 @@ public interface DirtySink {
   ///
   /// @param sequence of the last frame that had changed the table, if the store has it with them as
   ///   it was then; 0 if only some entries were shown
-  void storedKeys(int space, int slot, long keys, long sequence);
+  void storedKeys(int space, int slot, StoredKeys keys, long sequence);
 
   /// Where a row belongs. `order` is the upper 32 bits of the key's hash; the key is valid during
   /// the call only. `listedMs`: when the list of expiries has the key; 0: it does not. `hasRows`:

@@ -181,7 +181,10 @@ final class EntryChanges {
     if (!entry.isLive()) {
       return Replaced.NOTHING;
     }
-    return entry.kind().isString() ? Replaced.STRING : Replaced.ANYTHING;
+    if (!entry.kind().isString()) {
+      return Replaced.ANYTHING;
+    }
+    return RecordDescriptor.expires(entry.record()) ? Replaced.EXPIRING_STRING : Replaced.STRING;
   }
 
   /// Makes room for a string, whatever the key held; returns where its bytes go.

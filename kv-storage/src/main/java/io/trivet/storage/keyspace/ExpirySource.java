@@ -29,7 +29,7 @@ public final class ExpirySource {
   /// True if some key in memory can expire.
   public boolean hasExpiringKeys() {
     for (int database = 0; database < keyspace.databaseCount(); database++) {
-      if (keyspace.expiringKeys(database) > 0) {
+      if (keyspace.databases().space(database).expiringKeys() > 0) {
         return true;
       }
     }

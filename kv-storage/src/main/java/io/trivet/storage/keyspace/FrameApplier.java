@@ -90,10 +90,10 @@ public final class FrameApplier implements AutoCloseable {
   private void meetCold(Entry entry, SlotTable table, long wallTimeMs) {
     switch (put.replaced()) {
       case NOTHING -> {}
-      case STRING -> {
+      case STRING, EXPIRING_STRING -> {
         int access = keyspace.accessClock().fresh(wallTimeMs);
         ReplacedRecord.insert(
-            table, put.keyAddress(), put.keyLength(), entry.hash(), Replaced.STRING, access);
+            table, put.keyAddress(), put.keyLength(), entry.hash(), put.replaced(), access);
         bind(entry, table);
       }
       case ANYTHING -> {

@@ -158,9 +158,10 @@ public final class Keyspace {
     return databases.space(database).liveKeys();
   }
 
-  /// Keys of a numbered database that are in memory and have an expiry.
+  /// Keys of a numbered database that have an expiry, in memory or not.
   public long expiringKeys(int database) {
-    return databases.space(database).expiringKeys();
+    Space space = databases.space(database);
+    return space.expiringKeys() + space.coldExpiringKeys();
   }
 
   /// Native memory of all entries and their tables.
@@ -270,16 +271,15 @@ public final class Keyspace {
   /// The table of a slot and space, made on first use; under the slot's lock.
   SlotTable table(int slot, Space space) {
     SlotTable table = tableIfAny(slot, space);
-    return table == null ? addTable(slot, space, 0, SlotTable.UNKNOWN) : table;
+    return table == null ? addTable(slot, space, StoredKeys.NONE, SlotTable.UNKNOWN) : table;
   }
 
-  SlotTable addTable(int slot, Space space, long storedKeys, long recoveredSequence) {
-    SlotTable table = new SlotTable(slot, space, hashSeed, storedKeys, recoveredSequence);
+  SlotTable addTable(int slot, Space space, StoredKeys stored, long recoveredSequence) {
+    SlotTable table = new SlotTable(slot, space, hashSeed, stored, recoveredSequence);
     SlotTable[] old = tables[slot];
     SlotTable[] more = Arrays.copyOf(old, old.length + 1);
     more[old.length] = table;
     tables(slot, more);
-    space.addLiveKeys(storedKeys);
     return table;
   }
 

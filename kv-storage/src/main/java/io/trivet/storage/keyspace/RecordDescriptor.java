@@ -9,7 +9,7 @@ import io.trivet.storage.memory.Native;
 ///       0      7  version: sequence of the last frame that changed the entry
 ///       7      1  kind: RecordKind code, bit 7 set when the two times are present
 ///       8      3  access clock (see AccessClock)
-///      11      1  flags: STORED, HAS_ROWS, ROWS_CURRENT, VALUE_COLD, LENT
+///      11      1  flags: STORED, HAS_ROWS, ROWS_CURRENT, VALUE_COLD, LENT, STORED_EXPIRING
 ///      12      4  key length
 ///      16      4  value length
 ///      20      8  expiry, milliseconds since 1970; 0: none; only when kind has bit 7
@@ -38,6 +38,9 @@ final class RecordDescriptor {
   /// The checkpoint reads the value without the slot's lock: the bytes are neither changed nor
   /// freed, see [Loan].
   static final int LENT = 16;
+
+  /// The row that [#STORED] speaks of has an expiry.
+  static final int STORED_EXPIRING = 32;
 
   static final long NO_EXPIRY = 0;
 

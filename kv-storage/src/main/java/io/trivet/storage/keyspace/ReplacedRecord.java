@@ -21,14 +21,12 @@ final class ReplacedRecord {
   static void insert(
       SlotTable table, long key, int keyLength, long hash, Replaced replaced, int access) {
     if (replaced == Replaced.NOTHING) {
-      table.insertNew(hash, record(RecordKind.TOMBSTONE, key, keyLength));
+      table.insertAbsent(hash, record(RecordKind.TOMBSTONE, key, keyLength));
       return;
     }
     long record = record(RecordKind.STRING_RAW, key, keyLength);
     RecordDescriptor.access(record, access);
-    RecordDescriptor.flag(record, RecordDescriptor.STORED, true);
-    table.insertNew(hash, record);
-    table.addResidentStored(1);
+    table.insertStored(hash, record, replaced == Replaced.EXPIRING_STRING);
   }
 
   private static long record(RecordKind kind, long key, int keyLength) {

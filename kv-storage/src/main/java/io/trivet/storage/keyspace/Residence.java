@@ -59,9 +59,8 @@ public final class Residence {
 
   /// Tells what the store has of a slot of a space; before anything is loaded.
   ///
-  /// @param keys live rows
-  /// @param sequence of the last frame that they show; 0 if some may show more than others
-  public void restoreTable(int space, int slot, long keys, long sequence) {
+  /// @param sequence of the last frame that the rows show; 0 if some may show more than others
+  public void restoreTable(int space, int slot, StoredKeys keys, long sequence) {
     keyspace.locks().lock(slot);
     try {
       keyspace.addTable(slot, keyspace.databases().known(space), keys, sequence);
@@ -271,9 +270,7 @@ public final class Residence {
 
   /// Forgets what memory has of a slot of a space, whatever its marks say of the store, and takes
   /// note anew of what the store has.
-  ///
-  /// @param keys live rows
-  public void discardTable(int space, int slot, long keys) {
+  public void discardTable(int space, int slot, StoredKeys keys) {
     Space known = keyspace.databases().known(space);
     keyspace.locks().lock(slot);
     try {
@@ -322,7 +319,7 @@ public final class Residence {
   private void insert(
       SlotTable table, long key, int keyLength, long hash, @Nullable ColdEntry cold, long nowMs) {
     if (cold == null) {
-      table.insertNew(hash, tombstone(key, keyLength));
+      table.insertAbsent(hash, tombstone(key, keyLength));
       return;
     }
     CollectionValue collection = cold.collection();
@@ -340,7 +337,6 @@ public final class Residence {
       record = string.take();
     }
     RecordDescriptor.access(record, keyspace.accessClock().fresh(nowMs));
-    RecordDescriptor.flag(record, RecordDescriptor.STORED, true);
     if (string != null) {
       Invariant.check(length == 0, "a string in two places", length, keyLength);
     } else if (collection == null) {
@@ -354,10 +350,8 @@ public final class Residence {
     if (collection != null) {
       complete(table, record, collection);
     }
-    table.insertNew(hash, record);
+    table.insertStored(hash, record, expires);
     table.met(cold.version());
-    table.addResidentStored(1);
-    table.addExpiringKeys(expires ? 1 : 0);
   }
 
   /// Gives a record the collection that it lacks, if it does: whatever was put in its place clears
@@ -486,12 +480,7 @@ public final class Residence {
       table.expanded().remove(Native.getInt(RecordDescriptor.valueAddress(record)));
       freed += heap;
     }
-    if (RecordDescriptor.isFlagged(record, RecordDescriptor.STORED)) {
-      table.addResidentStored(-1);
-    }
-    if (RecordDescriptor.expires(record)) {
-      table.addExpiringKeys(-1);
-    }
+    table.leaves(record);
     keyspace.drop(table, cell);
     return freed;
   }

@@ -50,19 +50,23 @@ final class SlotTable {
   private long liveKeys;
   private int expiringKeys;
   private long storedKeys;
+  private long storedExpiring;
   private long residentStored;
+  private long coldExpiring;
   private boolean beingCheckpointed;
   private boolean isUnflushed;
   private long lastSequence;
 
-  SlotTable(int slot, Space space, long hashSeed, long storedKeys, long recoveredSequence) {
+  SlotTable(int slot, Space space, long hashSeed, StoredKeys stored, long recoveredSequence) {
     this.slot = slot;
     this.space = space;
     this.hashSeed = hashSeed;
     this.recoveredSequence = recoveredSequence;
     this.lastSequence = recoveredSequence;
-    this.storedKeys = storedKeys;
-    this.liveKeys = storedKeys;
+    this.storedKeys = stored.all();
+    this.storedExpiring = stored.expiring();
+    addLiveKeys(stored.all());
+    addColdExpiring(stored.expiring());
     allocate(START_CAPACITY);
   }
 
@@ -111,6 +115,7 @@ final class SlotTable {
     return liveKeys;
   }
 
+  /// Keys in this table that have an expiry.
   int expiringKeys() {
     return expiringKeys;
   }
@@ -118,6 +123,15 @@ final class SlotTable {
   /// Live rows of this slot and space in the checkpoint store.
   long storedKeys() {
     return storedKeys;
+  }
+
+  /// What the store is to note of this slot and space.
+  StoredKeys storedCount() {
+    // Frames of the first release call a string lasting that expires: see Replaced.
+    long surplus = Math.max(0, coldExpiring - (storedKeys - residentStored));
+    addColdExpiring(-surplus);
+    storedExpiring -= surplus;
+    return new StoredKeys(storedKeys, storedExpiring);
   }
 
   /// The last frame that the store showed of this table at the start; [#UNKNOWN] if it showed more
@@ -142,7 +156,7 @@ final class SlotTable {
     lastSequence = Math.min(lastSequence, sequence);
   }
 
-  void addLiveKeys(int keys) {
+  void addLiveKeys(long keys) {
     liveKeys += keys;
     space.addLiveKeys(keys);
   }
@@ -152,8 +166,15 @@ final class SlotTable {
     space.addExpiringKeys(keys);
   }
 
-  void addStoredKeys(int keys) {
-    storedKeys += keys;
+  /// The store gets a record of this table as it is now: its row, or none for a tombstone.
+  void stored(long record) {
+    boolean isLive = !RecordDescriptor.isTombstone(record);
+    int more = reflag(record, RecordDescriptor.STORED, isLive);
+    storedKeys += more;
+    residentStored += more;
+    boolean expires = RecordDescriptor.expires(record);
+    storedExpiring += reflag(record, RecordDescriptor.STORED_EXPIRING, expires);
+    RecordDescriptor.listed(record);
   }
 
   /// True if a key that is not in this table does not exist: the store has no rows of its own.
@@ -161,9 +182,19 @@ final class SlotTable {
     return storedKeys == 0 || residentStored == storedKeys;
   }
 
-  /// Counts records that carry the STORED flag: with all of them here the store adds nothing.
-  void addResidentStored(int keys) {
-    residentStored += keys;
+  /// Adds a record that stands for a live row of the store.
+  ///
+  /// @param expires whether the row has an expiry
+  void insertStored(long hash, long record, boolean expires) {
+    RecordDescriptor.flag(record, RecordDescriptor.STORED, true);
+    RecordDescriptor.flag(record, RecordDescriptor.STORED_EXPIRING, expires);
+    insert(hash, record);
+    countResident(record, 1);
+  }
+
+  /// A record is about to leave memory; what the store has of its key stays.
+  void leaves(long record) {
+    countResident(record, -1);
   }
 
   /// Whether the store could lose some of its rows by a power cut, or the end of the process.
@@ -280,12 +311,10 @@ final class SlotTable {
     }
   }
 
-  /// Adds a record that was not made by a transaction: a loaded entry or a tombstone.
-  void insertNew(long hash, long record) {
-    insert(hash, record);
-    if (RecordDescriptor.isTombstone(record)) {
-      tombstones++;
-    }
+  /// Adds the tombstone of a key that the store does not have.
+  void insertAbsent(long hash, long tombstone) {
+    insert(hash, tombstone);
+    tombstones++;
   }
 
   /// Takes a record out of the table and frees it.
@@ -337,7 +366,8 @@ final class SlotTable {
       }
     }
     space.addNativeBytes(-bytes);
-    addLiveKeys(-(int) Math.min(Integer.MAX_VALUE, liveKeys));
+    addLiveKeys(-liveKeys);
+    addColdExpiring(-coldExpiring);
     addExpiringKeys(-expiringKeys);
     expanded.clear();
     if (parts == null) {
@@ -364,6 +394,30 @@ final class SlotTable {
   /// The record that a cell's content refers to.
   static long recordOf(long word) {
     return word & ADDRESS_MASK;
+  }
+
+  private void countResident(long record, int keys) {
+    if (RecordDescriptor.isFlagged(record, RecordDescriptor.STORED)) {
+      residentStored += keys;
+    }
+    if (RecordDescriptor.isFlagged(record, RecordDescriptor.STORED_EXPIRING)) {
+      addColdExpiring(-keys);
+    }
+    if (RecordDescriptor.expires(record)) {
+      addExpiringKeys(keys);
+    }
+  }
+
+  private void addColdExpiring(long keys) {
+    coldExpiring += keys;
+    space.addColdExpiringKeys(keys);
+  }
+
+  /// Sets a flag; returns by how much that changes the number of records which have it.
+  private static int reflag(long record, int flag, boolean on) {
+    int before = RecordDescriptor.isFlagged(record, flag) ? 1 : 0;
+    RecordDescriptor.flag(record, flag, on);
+    return (on ? 1 : 0) - before;
   }
 
   private int bucket(long hash) {

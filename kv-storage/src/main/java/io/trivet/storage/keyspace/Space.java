@@ -18,6 +18,7 @@ final class Space {
   private final int id;
   private final LongAdder liveKeys = new LongAdder();
   private final LongAdder expiringKeys = new LongAdder();
+  private final LongAdder coldExpiringKeys = new LongAdder();
   private final LongAdder nativeBytes;
   private long assignedSequence;
   private volatile int database = NONE;
@@ -64,6 +65,15 @@ final class Space {
   /// Keys in memory that have an expiry.
   long expiringKeys() {
     return expiringKeys.sum();
+  }
+
+  /// Keys that are only in the checkpoint store and have an expiry.
+  long coldExpiringKeys() {
+    return coldExpiringKeys.sum();
+  }
+
+  void addColdExpiringKeys(long keys) {
+    coldExpiringKeys.add(keys);
   }
 
   void addLiveKeys(long keys) {

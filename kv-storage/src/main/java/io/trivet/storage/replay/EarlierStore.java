@@ -1,7 +1,9 @@
 package io.trivet.storage.replay;
 
+import io.trivet.storage.keyspace.StoredKeys;
 import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.CheckpointStore;
+import io.trivet.storage.store.EntryRow;
 import io.trivet.storage.store.HighestVersion;
 import io.trivet.storage.store.SlotCount;
 import io.trivet.storage.store.StoreBatch;
@@ -20,8 +22,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// There a transaction that was too large for the log could leave a slot with the wrong last frame,
 /// and a crash after that with a wrong count: keys that are not counted are not looked for. And no
-/// row said which version is the highest. So all entries are counted, before anybody goes by the
-/// counts, and the replay takes nothing for known.
+/// row said which version is the highest, or how many keys expire. So all entries are counted,
+/// before anybody goes by the counts, and the replay takes nothing for known.
 ///
 /// Threads: the start's.
 final class EarlierStore {
@@ -49,12 +51,20 @@ final class EarlierStore {
 
   /// Puts the counts right, unless this version has written the store.
   static void mend(CheckpointStore store, CheckpointManifest manifest) throws StoreException {
-    if (!HighestVersion.isIn(store)) {
+    if (!HighestVersion.isIn(store) || lacksExpiring(store)) {
       new EarlierStore(store, manifest).mend();
     }
   }
 
+  private static boolean lacksExpiring(CheckpointStore store) throws StoreException {
+    byte[] from = {StoreKey.COUNT};
+    try (StoreCursor cursor = store.cursor(from, StoreKey.behind(from))) {
+      return cursor.next() && cursor.value().length < SlotCount.BYTES;
+    }
+  }
+
   private void mend() throws StoreException {
+    highest = HighestVersion.read(store);
     readCounts();
     countEntries();
     corrected += counts.size(); // of which no key is left
@@ -84,25 +94,29 @@ final class EarlierStore {
     byte[] from = {StoreKey.ENTRY};
     byte[] slot = from;
     long keys = 0;
+    long expiring = 0;
     try (StoreCursor cursor = store.cursor(from, StoreKey.behind(from))) {
       while (cursor.next()) {
         byte[] key = cursor.key();
         if (slot.length != SLOT_BYTES || !Arrays.equals(slot, 0, SLOT_BYTES, key, 0, SLOT_BYTES)) {
-          counted(slot, keys);
+          counted(slot, new StoredKeys(keys, expiring));
           slot = Arrays.copyOf(key, SLOT_BYTES);
           keys = 0;
+          expiring = 0;
         }
         keys++;
         entries++;
-        highest = Math.max(highest, ByteBuffer.wrap(cursor.valueStart(Long.BYTES)).getLong());
+        byte[] header = cursor.valueStart(EntryRow.HEADER_BYTES);
+        highest = Math.max(highest, ByteBuffer.wrap(header).getLong());
+        expiring += EntryRow.expires(header) ? 1 : 0;
       }
     }
-    counted(slot, keys);
+    counted(slot, new StoredKeys(keys, expiring));
   }
 
   /// All entries of a slot have been met.
-  private void counted(byte[] slot, long keys) {
-    if (keys == 0) {
+  private void counted(byte[] slot, StoredKeys keys) {
+    if (keys.all() == 0) {
       return;
     }
     byte[] row = slot.clone();
@@ -112,7 +126,7 @@ final class EarlierStore {
     if (count == null && !isLive) {
       return; // what is left of a flushed database has no counts any more
     }
-    corrected += count == null || count.keys() != keys ? 1 : 0;
+    corrected += count == null || count.keys().all() != keys.all() ? 1 : 0;
     byte[] value = new byte[SlotCount.BYTES];
     SlotCount.write(value, 0, keys, NO_FRAME);
     batch.put(row, value);

@@ -8,6 +8,7 @@ import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.ReplayNeeds;
 import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.keyspace.StoredKeys;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.CheckpointStore;
@@ -124,7 +125,7 @@ final class Truncation {
     for (int space : residence.spacesIn(slot)) {
       byte[] row = new StoreKey().count(space, slot).copy();
       byte[] value = store.get(row);
-      long keys = value == null ? 0 : SlotCount.read(store, row, value).keys();
+      StoredKeys keys = value == null ? StoredKeys.NONE : SlotCount.read(store, row, value).keys();
       residence.discardTable(space, slot, keys);
       emptied.add(new Place(space, slot));
     }

@@ -85,6 +85,11 @@ public record EntryRow(
         : new EntryRow(version, kind, expiresAtMs, isInPieces, Bytes.of(value));
   }
 
+  /// Whether the row that begins so has an expiry.
+  public static boolean expires(byte[] header) {
+    return header.length >= HEADER_BYTES && ByteBuffer.wrap(header).getLong(EXPIRY_AT) != 0;
+  }
+
   /// A copy of what follows the header.
   public Bytes content() {
     return row.slice(HEADER_BYTES, row.length());

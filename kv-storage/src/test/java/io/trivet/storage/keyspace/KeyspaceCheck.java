@@ -36,6 +36,9 @@ public final class KeyspaceCheck {
       assertThat(txn.keyspace().size(database))
           .as("size of db %d", database)
           .isEqualTo(expected.size());
+      assertThat(txn.keyspace().expiringKeys(database))
+          .as("expiring keys of db %d", database)
+          .isEqualTo(expected.values().stream().filter(held -> held.expiresAtMs() != 0).count());
       for (Map.Entry<Bytes, KeyspaceModel.Held> each : expected.entrySet()) {
         assertThat(read(database, each.getKey(), nowMs))
             .as("%s of db %d", each.getKey(), database)

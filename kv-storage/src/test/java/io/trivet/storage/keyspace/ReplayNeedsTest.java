@@ -57,7 +57,7 @@ final class ReplayNeedsTest {
 
   @Test
   void aNewKeyThatIsSetTwiceHidesNoOther() {
-    residence.restoreTable(0, SLOT, 1, 100);
+    residence.restoreTable(0, SLOT, new StoredKeys(1, 0), 100);
     replay(false, put(Replaced.NOTHING), put(Replaced.STRING));
     try (KeyspaceTxn txn = keyspace.replay()) {
       txn.begin(0, 1);
@@ -73,7 +73,7 @@ final class ReplayNeedsTest {
   /// A frame may have many keys, and is decoded again for each miss.
   @Test
   void aFrameMissesAllItsKeysAtOnce() {
-    residence.restoreTable(0, SLOT, 9, SlotTable.UNKNOWN);
+    residence.restoreTable(0, SLOT, new StoredKeys(9, 0), SlotTable.UNKNOWN);
     List<EffectRecord> deletes =
         Stream.of("{slot}1", "{slot}2", "{slot}3")
             .map(key -> (EffectRecord) new EffectRecord.Delete(0, Bytes.utf8(key)))
@@ -85,7 +85,7 @@ final class ReplayNeedsTest {
 
   @Test
   void aDeletedKeyIsDeletedInTheStoreToo() {
-    residence.restoreTable(0, SLOT, 2, 100);
+    residence.restoreTable(0, SLOT, new StoredKeys(2, 0), 100);
     EffectRecord delete = new EffectRecord.Delete(0, KEY);
     replay(true, put(Replaced.STRING), delete, put(Replaced.NOTHING), delete);
     SlotTable table = keyspace.tables(SLOT)[0];

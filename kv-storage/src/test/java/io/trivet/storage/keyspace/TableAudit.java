@@ -51,6 +51,7 @@ public final class TableAudit {
     int tombstones = 0;
     int expiring = 0;
     long resident = 0;
+    long residentExpiring = 0;
     long live = 0;
     nativeBytes += (long) table.cellCount() * Long.BYTES;
     for (int cell = 0; cell < table.cellCount(); cell++) {
@@ -66,6 +67,8 @@ public final class TableAudit {
       tombstones += isLive ? 0 : 1;
       expiring += RecordDescriptor.expires(record) ? 1 : 0;
       resident += RecordDescriptor.isFlagged(record, RecordDescriptor.STORED) ? 1 : 0;
+      residentExpiring +=
+          RecordDescriptor.isFlagged(record, RecordDescriptor.STORED_EXPIRING) ? 1 : 0;
     }
     String where = "space %d, slot %d: ".formatted(table.space().id(), table.slot());
     assertThat(table.used()).as(where + "used").isEqualTo(used);
@@ -78,7 +81,7 @@ public final class TableAudit {
     assertThat(table.liveKeys()).as(where + "live").isEqualTo(live + table.storedKeys() - resident);
     long[] sums = spaces.computeIfAbsent(table.space().id(), id -> new long[2]);
     sums[0] += table.liveKeys();
-    sums[1] += expiring;
+    sums[1] += expiring + table.storedCount().expiring() - residentExpiring;
   }
 
   private void checkDatabases() {

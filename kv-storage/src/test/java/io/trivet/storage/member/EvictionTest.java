@@ -12,6 +12,7 @@ import io.trivet.storage.keyspace.Loan;
 import io.trivet.storage.keyspace.RecordKind;
 import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.keyspace.StoredKeys;
 import io.trivet.storage.keyspace.Workload;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.memory.MemoryFullException;
@@ -314,6 +315,6 @@ class EvictionTest {
     public void forget(long version) {}
 
     @Override
-    public void storedKeys(int space, int slot, long keys, long sequence) {}
+    public void storedKeys(int space, int slot, StoredKeys keys, long sequence) {}
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.frame.CorruptFrameException;
 import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.keyspace.StoredKeys;
 import io.trivet.storage.log.EpochTable;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.RocksHome;
@@ -188,7 +189,7 @@ class ForcedStartTest {
   /// Has the checkpoint say that it shows a slot up to a frame.
   private void claim(long sequence) throws IOException {
     byte[] value = new byte[SlotCount.BYTES];
-    SlotCount.write(value, 0, 1, sequence);
+    SlotCount.write(value, 0, new StoredKeys(1, 0), sequence);
     StoreBatch batch = new StoreBatch();
     batch.put(new StoreKey().count(0, Slot.of(STORED.array())).copy(), value);
     try (CheckpointStore store =

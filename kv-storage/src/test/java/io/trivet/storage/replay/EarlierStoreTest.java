@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.checkpoint.SimCheckpoint;
 import io.trivet.storage.keyspace.Slot;
-import io.trivet.storage.store.SlotCount;
 import io.trivet.storage.store.StoreBatch;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -73,6 +73,20 @@ final class EarlierStoreTest {
     }
   }
 
+  @Test
+  void keysThatExpireAreCounted() throws IOException {
+    SimCheckpoint node = filled();
+    node.change("{k}b", txn -> txn.expireAt(Bytes.utf8("{k}b"), Long.MAX_VALUE / 2));
+    node.checkpoint();
+    StoreBatch batch = earlier();
+    count(batch, "{k}", 3);
+    node.store.write(batch);
+    node.store.flush();
+    try (SimCheckpoint next = node.restart(0)) {
+      assertThat(next.recovery.keyspace().expiringKeys(0)).isEqualTo(1);
+    }
+  }
+
   private static SimCheckpoint filled() throws IOException {
     SimCheckpoint node = new SimCheckpoint();
     for (String key : new String[] {"{k}a", "{k}b", "{k}c", "other"}) {
@@ -93,9 +107,7 @@ final class EarlierStoreTest {
     if (keys == 0) {
       batch.delete(row);
     } else {
-      byte[] value = new byte[SlotCount.BYTES];
-      SlotCount.write(value, 0, keys, 1);
-      batch.put(row, value);
+      batch.put(row, ByteBuffer.allocate(2 * Long.BYTES).putLong(keys).putLong(1).array());
     }
   }
 }
