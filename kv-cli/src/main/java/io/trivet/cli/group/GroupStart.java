@@ -67,9 +67,11 @@ final class GroupStart implements Callable<Integer> {
         LocalGroup.openOrMake(dir, Objects.requireNonNullElse(basePort, BASE_PORT), login);
     int first = group.members().getFirst().client().port();
     if (basePort != null && basePort != first) {
-      throw new IOException(
-          "the group in %s has --base-port %d: leave that option out, or take another --dir"
-              .formatted(dir, first));
+      // no error: scripts that were written for a released version may name any
+      Printing.warn(
+          spec,
+          "--base-port %d is passed over: the group in %s has %d; a new one needs another --dir"
+              .formatted(basePort, dir, first));
     }
     List<LocalNode> started = group.nodes().start();
     for (GroupMember member : group.members()) {

@@ -12,4 +12,11 @@ public final class Printing {
   public static PrintWriter out(@Nullable CommandSpec spec) {
     return Objects.requireNonNull(spec).commandLine().getOut();
   }
+
+  /// Tells on the standard error of something that does not stop the subcommand.
+  public static void warn(@Nullable CommandSpec spec, String text) {
+    PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
+    err.println("kv: warning: " + text);
+    err.flush();
+  }
 }

@@ -18,16 +18,28 @@ import picocli.CommandLine;
 final class GroupStartTest {
   private static final String SERVES = "member_role:primary\r\nprimary_serves:1\r\nepoch:1\r\n";
 
+  /// A script that was written for a released version may name any.
   @Test
-  void otherBasePortThanThatOfTheFilesIsRefused(@TempDir Path folder) throws IOException {
-    Files.writeString(
-        LocalNode.configFile(folder, "n1"),
-        "no-such-directive yes\ngroup-member n1 data 127.0.0.1:24701 127.0.0.1:34701\n");
-    StringWriter printed = new StringWriter();
-    CommandLine start = new CommandLine(new GroupStart()).setErr(new PrintWriter(printed, true));
-    assertThat(start.execute("--dir", folder.toString(), "--base-port", "24801", "--wait", "0"))
-        .isEqualTo(1);
-    assertThat(printed.toString()).contains("has --base-port 24701", "another --dir");
+  void otherBasePortThanThatOfTheFilesIsPassedOverWithAWarning(@TempDir Path folder)
+      throws IOException {
+    StringWriter out = new StringWriter();
+    StringWriter err = new StringWriter();
+    try (ScriptedServer primary =
+        new ScriptedServer(_ -> "$" + SERVES.length() + "\r\n" + SERVES + "\r\n")) {
+      Files.writeString(
+          LocalNode.configFile(folder, "n1"),
+          "no-such-directive yes\ngroup-member n1 data 127.0.0.1:%d 127.0.0.1:17001\n"
+              .formatted(primary.port()));
+      new CommandLine(new GroupStart())
+          .setOut(new PrintWriter(out, true))
+          .setErr(new PrintWriter(err, true))
+          .execute("--dir", folder.toString(), "--base-port", "1");
+      awaitEnd(folder);
+      assertThat(out.toString()).contains("n1  started", "n1 is primary");
+      assertThat(err.toString())
+          .startsWith("kv: warning: --base-port 1 is passed over")
+          .contains("has " + primary.port(), "another --dir");
+    }
   }
 
   @Test
@@ -48,14 +60,18 @@ final class GroupStartTest {
       }
       CommandLine start = new CommandLine(new GroupStart()).setOut(out).setErr(out);
       int exitCode = start.execute("--dir", folder.toString(), "--wait", "120");
-      for (LocalNode node : LocalGroup.open(folder, new LoginOptions()).nodes().all()) {
-        ProcessHandle process = node.process();
-        if (process != null) {
-          process.onExit().join();
-        }
-      }
+      awaitEnd(folder);
       assertThat(exitCode).isEqualTo(1);
       assertThat(printed.toString()).contains("has ended", "no-such-directive");
+    }
+  }
+
+  private static void awaitEnd(Path folder) throws IOException {
+    for (LocalNode node : LocalGroup.open(folder, new LoginOptions()).nodes().all()) {
+      ProcessHandle process = node.process();
+      if (process != null) {
+        process.onExit().join();
+      }
     }
   }
 }
