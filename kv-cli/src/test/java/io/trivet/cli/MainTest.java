@@ -76,11 +76,13 @@ final class MainTest {
     assertThat(err.toString()).startsWith("kv: ").contains("completoin").contains("kv completion");
   }
 
-  /// It would hand a primary over that was not meant to move.
+  /// Released versions take it, and hand over without loss.
   @Test
-  void lossIsAcceptedOnlyWithForce(@TempDir Path folder) {
-    assertThat(run("group", "failover", "--dir", folder.toString(), "--accept-loss")).isEqualTo(2);
-    assertThat(err.toString()).startsWith("kv: --accept-loss needs --force");
+  void acceptLossWithoutForceIsPassedOverWithAWarning(@TempDir Path folder) {
+    assertThat(run("group", "failover", "--dir", folder.toString(), "--accept-loss")).isEqualTo(1);
+    assertThat(err.toString())
+        .startsWith("kv: warning: --accept-loss is passed over")
+        .contains("no group in");
   }
 
   @Test

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +16,6 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /// `kv group failover`: hands the role of the primary over, without loss; or, with `--force`, makes
@@ -56,8 +54,8 @@ final class GroupFailover implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if (isLossAccepted && !isForced) {
-      throw new ParameterException(
-          Objects.requireNonNull(spec).commandLine(), "--accept-loss needs --force");
+      // no error: scripts that were written for a released version may say so
+      Printing.warn(spec, "--accept-loss is passed over without --force");
     }
     PrintWriter out = Printing.out(spec);
     GroupSurvey before = target.view();
