@@ -179,7 +179,7 @@ public final class Dispatcher implements AutoCloseable {
       refuse(session, spec, tooLong);
       return RequestState.DONE;
     }
-    if (session.inTransaction() && !spec.has(CommandFlag.NOT_QUEUED)) {
+    if (isQueued(session, spec)) {
       return queue(session, spec, request);
     }
     CommandError unreadable = coldWaits.failure(client);
@@ -223,9 +223,19 @@ public final class Dispatcher implements AutoCloseable {
 
   private @Nullable CommandError refusalHere(Session session, CommandSpec spec, Request request) {
     CommandError refusal = session.refusalHere(spec, request);
-    return refusal == null && session.writes(spec) && shared.logRoom().isDiskShort()
+    return refusal == null && needsDisk(session, spec) && shared.logRoom().isDiskShort()
         ? new CommandError(ErrorText.DISK_RESERVE)
         : refusal;
+  }
+
+  /// On a node's own port only EXEC tells whose disk the queued writes are for.
+  private static boolean needsDisk(Session session, CommandSpec spec) {
+    return session.writes(spec)
+        && !(session.entrance() == Entrance.NODE && isQueued(session, spec));
+  }
+
+  private static boolean isQueued(Session session, CommandSpec spec) {
+    return session.inTransaction() && !spec.has(CommandFlag.NOT_QUEUED);
   }
 
   /// A command that may not be queued breaks the transaction; an EXEC that may not run ends it.

@@ -60,6 +60,18 @@ final class ShardDownTest {
     }
   }
 
+  @Test
+  void aShortDiskRefusesOnlyTheTransactionsOfItsShard() throws IOException {
+    members.member(1, 1).node().diskShort(true);
+    assertThat(client.askAll(List.of("MULTI", "SET " + there + " 1", "EXEC")))
+        .containsSequence("OK", "QUEUED");
+    assertThat(client.ask("GET", there)).isEqualTo("1");
+    assertThat(client.askAll(List.of("MULTI", "SET " + here + " 1", "EXEC")).getLast())
+        .startsWith("EXECABORT")
+        .contains("MISCONF");
+    assertThat(client.ask("GET", here)).isEqualTo("(nil)");
+  }
+
   /// The first command waits for a primary. Did each one do so, it would take minutes.
   @Test
   void aShardWithoutAPrimaryHoldsNobodyUpForLong() throws IOException {

@@ -87,7 +87,7 @@ public final class NodeFixture implements AutoCloseable {
   private final FakeGroup group;
   private int nextPort = 50_000;
   private boolean isLogHeld;
-  private boolean isDiskShort;
+  private volatile boolean isDiskShort;
   private volatile boolean mayWrite = true;
   private volatile boolean mayAnswer = true;
   private volatile long roomBytes = Long.MAX_VALUE;
