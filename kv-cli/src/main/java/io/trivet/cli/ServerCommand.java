@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -28,6 +29,12 @@ import picocli.CommandLine.Parameters;
 final class ServerCommand implements Callable<Integer> {
   static final String NAME = "server";
 
+  /// Before a word that picocli is to leave alone. No argument of a process can hold it.
+  private static final String SHIELD = "\0";
+
+  /// The name of a directive, whose value is the next word.
+  private static final Pattern DIRECTIVE = Pattern.compile("--(?!set$)[^=\\s]+");
+
   @Parameters(arity = "0..*", hidden = true, description = "file and directives")
   private List<String> words = List.of();
 
@@ -37,9 +44,26 @@ final class ServerCommand implements Callable<Integer> {
         .setUnmatchedOptionsArePositionalParams(true);
   }
 
+  /// The command line with the word behind each directive hidden from picocli, which would read the
+  /// value `@w` from a file, and take `-hello` for `-h`. Elsewhere both keep their meaning.
+  static String[] shieldValues(String... args) {
+    String[] shielded = args.clone();
+    for (int i = 2; i < args.length && args[0].equals(NAME); i++) {
+      if (DIRECTIVE.matcher(args[i - 1]).matches() && !args[i].startsWith("--")) {
+        shielded[i] = SHIELD + args[i];
+      }
+    }
+    return shielded;
+  }
+
+  /// What the server is given.
+  List<String> words() {
+    return words.stream().map(word -> word.replace(SHIELD, "")).toList();
+  }
+
   @Override
   public Integer call() throws IOException {
-    io.trivet.server.Main.run(words);
+    io.trivet.server.Main.run(words());
     return ExitCode.OK;
   }
 }
