@@ -180,7 +180,7 @@ final class PendingRequests implements Asker {
     try {
       step.run();
     } catch (OutOfMemoryError e) {
-      client.session().closeForBuffers(e);
+      client.session().buffers().closeForBuffers(e);
     }
   }
 

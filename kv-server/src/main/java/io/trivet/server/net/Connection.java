@@ -271,7 +271,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     if (cause instanceof OutOfMemoryError error && BufferShortage.isOne(error)) {
-      session.closeForBuffers(error);
+      session.buffers().closeForBuffers(error);
       return;
     }
     if (!(cause instanceof IOException)) {
@@ -286,7 +286,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     try {
       writer.write(bytes);
     } catch (OutOfMemoryError e) {
-      session.closeForBuffers(e);
+      session.buffers().closeForBuffers(e);
     }
     if (isSated) {
       touch();
@@ -302,7 +302,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
       closeBehindReplies();
     }
     boolean wasSated = isSated;
-    isSated = session.isSated();
+    isSated = session.buffers().isSated();
     if (wasSated && !isSated) {
       goOn();
     }
@@ -354,7 +354,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     try {
       process();
     } catch (OutOfMemoryError e) {
-      session.closeForBuffers(e);
+      session.buffers().closeForBuffers(e);
     }
   }
 
@@ -473,7 +473,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
       try {
         putBack(wait.restAt(session.server().clock().monotonicNs()));
       } catch (OutOfMemoryError e) {
-        session.closeForBuffers(e);
+        session.buffers().closeForBuffers(e);
       }
       resume();
     }
@@ -502,7 +502,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   }
 
   private void closeForInput(long bytes) {
-    session.closedForInput(bytes);
+    session.buffers().closedForInput(bytes);
     abort();
   }
 
@@ -572,9 +572,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
 
   /// Whether there is room for one more reply.
   private boolean takesReplies() {
-    if (outbox.openBytes() >= ClientMemory.LEAST_BATCH_BYTES && session.hasLargeBatch()) {
-      session.handOn();
-      isSated = session.isSated();
+    if (outbox.openBytes() >= ClientMemory.LEAST_BATCH_BYTES && session.buffers().hasLargeBatch()) {
+      session.buffers().handOn();
+      isSated = session.buffers().isSated();
     }
     return !isSated;
   }

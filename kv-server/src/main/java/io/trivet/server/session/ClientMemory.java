@@ -68,8 +68,8 @@ public final class ClientMemory {
   synchronized void shrink(long limit, Predicate<Session> counts, Predicate<Session> mayClose) {
     List<Sized> staying =
         sessions.stream()
-            .filter(session -> !session.isEvicted() && counts.test(session))
-            .map(session -> new Sized(session, session.memory().totalBytes()))
+            .filter(session -> !session.buffers().isEvicted() && counts.test(session))
+            .map(session -> new Sized(session, session.buffers().memory().totalBytes()))
             .sorted(Comparator.comparingLong(Sized::bytes).reversed())
             .toList();
     long excess = staying.stream().mapToLong(Sized::bytes).sum() - limit;
@@ -77,7 +77,7 @@ public final class ClientMemory {
       if (excess > 0 && mayClose.test(each.session())) {
         excess -= each.bytes();
         closedBytes = each.bytes();
-        each.session().evict();
+        each.session().buffers().evict();
       }
     }
   }

@@ -80,7 +80,7 @@ public final class ClientRegistry implements ClientDirectory {
 
   /// Memory of the buffers of all clients.
   public long bufferBytes() {
-    return sessions.values().stream().mapToLong(each -> each.memory().totalBytes()).sum();
+    return sessions.values().stream().mapToLong(each -> each.buffers().memory().totalBytes()).sum();
   }
 
   @Override
@@ -117,8 +117,8 @@ public final class ClientRegistry implements ClientDirectory {
         session.loop().execute(session::abort);
       } else if (mostNs > 0 && session.mayIdle() && session.idleNs() > mostNs) {
         session.loop().execute(() -> session.closeIfIdle(mostNs));
-      } else if (session.hasOutput()) {
-        session.loop().execute(session::checkMemory);
+      } else if (session.buffers().hasOutput()) {
+        session.loop().execute(session.buffers()::checkMemory);
       }
     }
     evict(config);

@@ -42,7 +42,7 @@ public final class Monitors {
     }
     byte[] line = line(spec, session, request, nowUs);
     for (Session each : sessions) {
-      each.show(line);
+      each.buffers().show(line);
     }
   }
 

@@ -1,22 +1,17 @@
 package io.trivet.server.session;
 
-import io.netty.buffer.ByteBuf;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.config.GroupOptions;
-import io.trivet.server.config.NetworkOptions;
-import io.trivet.server.config.OutputBufferLimits;
 import io.trivet.server.pubsub.ChannelKind;
 import io.trivet.server.pubsub.Message;
 import io.trivet.server.pubsub.PrimaryAnnouncement;
 import io.trivet.server.pubsub.Publication;
 import io.trivet.server.pubsub.Subscriber;
 import io.trivet.server.pubsub.Subscriptions;
-import io.trivet.server.pubsub.Transit;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RespEncoder;
-import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.view.ClientFacts;
 import io.trivet.server.view.ClientKind;
 import io.trivet.server.view.ClientTraits;
@@ -42,9 +37,6 @@ import org.slf4j.LoggerFactory;
 public final class Session implements SessionAccess, Subscriber {
   private static final Logger LOG = LoggerFactory.getLogger(Session.class);
 
-  /// Unread replies to a client that has not said who it is (CVE-2025-21605).
-  private static final int UNAUTHENTICATED_OUTPUT_BYTES = 16 * 1024;
-
   private static final int UNAUTHENTICATED_SUBSCRIPTIONS = 64;
 
   private final long id;
@@ -59,9 +51,7 @@ public final class Session implements SessionAccess, Subscriber {
   private final Transaction transaction = new Transaction();
   private final Subscriptions subscriptions;
   private final Publisher publisher;
-  private final Transit monitorLines = new Transit();
-  private final OutputGuard outputGuard = new OutputGuard();
-  private final ClientMemory.Part memoryPart;
+  private final SessionBuffers buffers;
   private final SessionActivity activity;
   private final StrayClient stray;
   private final @Nullable ClusterRules cluster;
@@ -75,7 +65,6 @@ public final class Session implements SessionAccess, Subscriber {
   private volatile @Nullable BlockedCall blockedCall;
   private volatile @Nullable ClientWait wait;
   private volatile boolean isHeld;
-  private volatile boolean isEvicted;
   private boolean isErrorAnswered;
   private boolean isGone;
   private Runnable whenGone = () -> {};
@@ -97,12 +86,13 @@ public final class Session implements SessionAccess, Subscriber {
     this.encoder = encoder;
     this.monitors = monitors;
     this.traffic = traffic;
-    this.memoryPart = clientMemory.newPart();
     this.isAuthenticated = isTrusted();
     this.connectedAtNs = server.clock().monotonicNs();
     this.subscriptions = new Subscriptions(server.channels(), this);
     this.publisher = new Publisher(server, link, outbox, transaction);
     this.activity = new SessionActivity(connectedAtNs);
+    this.buffers =
+        new SessionBuffers(this, link, outbox, publisher, activity, clientMemory.newPart());
     this.stray = new StrayClient(this, server.clock().wallMs());
     this.cluster = server.cluster() == null ? null : new ClusterRules(server.cluster(), this);
   }
@@ -379,6 +369,10 @@ public final class Session implements SessionAccess, Subscriber {
     return outbox;
   }
 
+  public SessionBuffers buffers() {
+    return buffers;
+  }
+
   /// Whether replies may be put into the outbox by others than this session.
   public boolean takesReplies() {
     return traits.replyMode() == ReplyMode.ON;
@@ -399,7 +393,7 @@ public final class Session implements SessionAccess, Subscriber {
       try {
         encoder.write(reply, outbox.open(), protocol);
       } catch (OutOfMemoryError e) {
-        closeForBuffers(e);
+        buffers.closeForBuffers(e);
       }
     }
     outbox.need(sequence); // of an unwanted reply too: later ones and WAIT say that it is done
@@ -409,16 +403,6 @@ public final class Session implements SessionAccess, Subscriber {
       countError(text);
     }
     publisher.answered(sequence);
-  }
-
-  /// Closes the client if it is memory for its bytes that lacks. What its last request did is done;
-  /// its replies are lost.
-  ///
-  /// @throws OutOfMemoryError the same, if it is other memory
-  public void closeForBuffers(OutOfMemoryError error) {
-    BufferShortage.require(error);
-    LOG.warn("client closed, no memory is left for its buffers id={} why={}", id, error.toString());
-    abort();
   }
 
   /// Whether the last answer was an error.
@@ -471,67 +455,14 @@ public final class Session implements SessionAccess, Subscriber {
       return;
     }
     byte[] encoded = message.encoded();
-    put(message.first(protocol == RespEncoder.RESP3), encoded, sequence);
+    buffers.put(message.first(protocol == RespEncoder.RESP3), encoded, sequence);
   }
 
-  /// Shows a line of MONITOR; from any thread. Commands do not wait for that: the client is closed
-  /// if its loop is behind by half of the memory of all clients.
-  void show(byte[] line) {
-    if (memoryPart.canHold(2 * monitorLines.bytes())) {
-      monitorLines.hand(loop(), line.length, () -> putLine(line));
-    } else if (!isEvicted) {
-      evict();
-    }
-  }
-
-  private void putLine(byte[] line) {
+  /// Puts a line of MONITOR that has reached the loop.
+  void putMonitorLine(byte[] line) {
     if (isMonitor && !isGone) {
-      put(line[0], line, server.saves().appendedSequence());
+      buffers.put(line[0], line, server.saves().appendedSequence());
     }
-  }
-
-  /// One message may be copied for thousands of clients before the turn ends: so what is large is
-  /// sent and counted at once.
-  private void put(byte first, byte[] line, long sequence) {
-    int largeBytes = memoryPart.stepBytes();
-    if (!isEvicted && outbox.openBytes() + line.length > largeBytes) {
-      handOn();
-      if (!isEvicted && memoryPart.wouldOverdraw(outputBytes() + line.length)) {
-        evict();
-      }
-    }
-    if (isEvicted) {
-      return;
-    }
-    try {
-      ByteBuf out = outbox.open();
-      if (line.length > largeBytes) {
-        out.capacity(out.writerIndex() + line.length); // and not the next power of two
-      }
-      out.writeByte(first).writeBytes(line, 1, line.length - 1);
-    } catch (OutOfMemoryError e) {
-      isEvicted = true; // each further attempt would hold up the loop
-      closeForBuffers(e);
-      return;
-    }
-    outbox.need(sequence);
-    link.touch();
-    checkOutput();
-    if (line.length > largeBytes) {
-      handOn();
-    }
-  }
-
-  /// Whether more replies have gathered in this turn than each client may have.
-  public boolean hasLargeBatch() {
-    return outbox.openBytes() >= memoryPart.batchBytes();
-  }
-
-  /// Sends and counts what has gathered, before the turn ends.
-  public void handOn() {
-    outbox.seal();
-    outbox.expectAtMost(memoryPart.stepBytes());
-    checkMemory();
   }
 
   /// The connection has been served for this turn of its loop.
@@ -540,92 +471,12 @@ public final class Session implements SessionAccess, Subscriber {
   public void endTurn(long nowNs) {
     publisher.endTurn();
     activity.at(nowNs);
-    checkMemory(nowNs);
-  }
-
-  /// Notes what the client takes, and has clients closed if that is too much.
-  public void checkMemory() {
-    checkMemory(server.clock().monotonicNs());
-  }
-
-  private void checkMemory(long nowNs) {
-    long inputBytes = link.inputBytes() + outbox.askedBytes() + publisher.uncommittedBytes();
-    activity.holds(inputBytes, link.inputRoomBytes(), outputBytes());
-    checkOutput(nowNs);
-    memoryPart.takes(isGone ? 0 : memory().totalBytes());
-  }
-
-  /// Whether the client has left so much unread that its next request waits until it reads. Where
-  /// it has a hard limit it is answered up to that, and closed; but not if there is no memory for
-  /// so much.
-  public boolean isSated() {
-    long bytes = activity.outputBytes();
-    if (isEvicted || bytes == 0 || !memoryPart.isLarge(bytes)) {
-      return isEvicted;
-    }
-    long hardBytes = outputLimit().hardBytes();
-    return hardBytes == 0 || !memoryPart.canHold(hardBytes);
+    buffers.checkMemory(nowNs);
   }
 
   /// Whether it waits for what other clients do, and may so wait for ever.
   public boolean waitsForOthers() {
     return blockedCall != null || wait != null;
-  }
-
-  private OutputBufferLimits.Limit outputLimit() {
-    OutputBufferLimits limits = server.config().get(NetworkOptions.CLIENT_OUTPUT_BUFFER_LIMIT);
-    return switch (kind()) {
-      case NODE -> OutputBufferLimits.Limit.NONE;
-      case PUBSUB -> limits.pubsub();
-      case NORMAL, MASTER, REPLICA -> limits.normal();
-    };
-  }
-
-  /// Closes the client if it leaves too much unread.
-  private void checkOutput() {
-    checkOutput(server.clock().monotonicNs());
-  }
-
-  private void checkOutput(long nowNs) {
-    OutputBufferLimits.Limit limit = outputLimit();
-    long bytes = outputBytes();
-    if (!isGone && !isAuthenticated && bytes > UNAUTHENTICATED_OUTPUT_BYTES) {
-      LOG.warn("client closed for unread replies before authentication id={}", id);
-      traffic.countClosedForOutput();
-      abort();
-    } else if (!isGone && outputGuard.isBeyond(bytes, limit, nowNs)) {
-      LOG.warn(
-          "client closed for unread replies id={} address={} class={} bytes={}",
-          id,
-          address(),
-          kind(),
-          bytes);
-      traffic.countClosedForOutput();
-      abort();
-    }
-  }
-
-  /// The client is closed because what it sent, and what waits for EXEC, has grown too large.
-  public void closedForInput(long bytes) {
-    LOG.warn("client closed for its input id={} address={} bytes={}", id, address(), bytes);
-    traffic.countClosedForInput();
-  }
-
-  /// Has the client closed because all clients together take too much memory; from any thread.
-  void evict() {
-    isEvicted = true;
-    LOG.warn(
-        "client closed for memory id={} address={} bytes={}", id, address(), memory().totalBytes());
-    traffic.countEvicted();
-    loop().execute(this::abort);
-  }
-
-  boolean isEvicted() {
-    return isEvicted;
-  }
-
-  private long outputBytes() {
-    return outbox.heldBytes() + link.unsentBytes();
   }
 
   // Waits
@@ -673,7 +524,7 @@ public final class Session implements SessionAccess, Subscriber {
   /// The connection is gone.
   public void disconnected() {
     isGone = true;
-    memoryPart.takes(0);
+    buffers.release();
     transaction.abandon(() -> {
       subscriptions.endAll();
       monitors.remove(this);
@@ -685,11 +536,11 @@ public final class Session implements SessionAccess, Subscriber {
     whenGone.run();
   }
 
-  // What others see
-
-  boolean hasOutput() {
-    return activity.outputBytes() > 0;
+  boolean isGone() {
+    return isGone;
   }
+
+  // What others see
 
   /// For how long nothing has come or gone.
   long idleNs() {
@@ -726,20 +577,11 @@ public final class Session implements SessionAccess, Subscriber {
         subscriptions.count(ChannelKind.PATTERN),
         subscriptions.count(ChannelKind.SHARD),
         transaction.isOpen() ? transaction.queuedCount() : -1,
-        memory(),
+        buffers.memory(),
         activity.command(),
         protocol,
         traits.libraryName(),
         traits.libraryVersion());
-  }
-
-  /// What the client takes, as far as was noted at the end of its last turn.
-  ClientFacts.Memory memory() {
-    return new ClientFacts.Memory(
-        activity.inputBytes(),
-        activity.inputRoomBytes(),
-        transaction.heapBytes(),
-        activity.outputBytes());
   }
 
   ClientKind kind() {
