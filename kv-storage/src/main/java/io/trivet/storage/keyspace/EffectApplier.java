@@ -93,7 +93,7 @@ public final class EffectApplier {
     txn.beginReplay(sequence, 0);
     txn.lock(Slot.of(put.keyAddress(), put.keyLength()));
     try {
-      Entry entry = txn.entryInSpace(put.space(), put.key());
+      Entry entry = txn.lookup().entryInSpace(put.space(), put.key());
       if (txn.isNews(entry)) {
         RecordKind kind = StringEncoding.kindOf(put.encoding());
         int length = put.valueLength();
@@ -162,9 +162,9 @@ public final class EffectApplier {
                   || effect instanceof EffectRecord.OfNothing;
       if (!needsNothing && !isMet(effect, met)) {
         try {
-          Entry entry = txn.entryInSpace(effect.space(), effect.key());
+          Entry entry = txn.lookup().entryInSpace(effect.space(), effect.key());
           if (needsValue(effect)) {
-            txn.requireValue(entry);
+            txn.lookup().requireValue(entry);
           }
         } catch (ColdMissException e) {
           missing.addAll(e.keys());
@@ -202,8 +202,8 @@ public final class EffectApplier {
     }
     entry =
         isLive && effect instanceof EffectRecord.PutString put
-            ? txn.entryPutOver(put.space(), put.key(), put.replaced())
-            : txn.entryInSpace(effect.space(), effect.key());
+            ? txn.lookup().entryPutOver(put.space(), put.key(), put.replaced())
+            : txn.lookup().entryInSpace(effect.space(), effect.key());
     former = effect;
     formerEntry = entry;
     return entry;

@@ -2,7 +2,6 @@ package io.trivet.storage.keyspace;
 
 import io.trivet.storage.effect.DigestRange;
 import io.trivet.storage.effect.EffectWriter;
-import io.trivet.storage.effect.Replaced;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.log.LogAppender;
 import io.trivet.storage.value.Bytes;
@@ -47,6 +46,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   private final DatabaseChanges databases;
   private final EntrySet entries = new EntrySet();
   private final KeyArena keys = new KeyArena();
+  private final EntryLookup lookup;
   private final SplittableRandom random = new SplittableRandom();
   private int database;
   private long nowMs;
@@ -65,6 +65,7 @@ public final class KeyspaceTxn implements AutoCloseable {
     this.undoLog = new UndoLog(entries, frame);
     this.held = new HeldSlots(keyspace.locks());
     this.changes = new EntryChanges(this, frame);
+    this.lookup = new EntryLookup(this, entries, keys, changes);
     this.databases = new DatabaseChanges(this);
   }
 
@@ -275,7 +276,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   ///
   /// @throws ColdMissException if the checkpoint store must be asked
   public void requireResident(Bytes key) {
-    whole(key);
+    lookup.whole(key);
   }
 
   /// Makes sure that everything about the key is known but the elements of a large collection.
@@ -284,7 +285,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   ///
   /// @throws ColdMissException if the checkpoint store must be asked
   public void requireKnown(Bytes key) {
-    entry(key);
+    lookup.entry(key);
   }
 
   /// [#requireResident(Bytes)] for many keys.
@@ -294,7 +295,7 @@ public final class KeyspaceTxn implements AutoCloseable {
     List<ColdKey> missing = new ArrayList<>();
     for (Bytes key : needed) {
       try {
-        whole(key);
+        lookup.whole(key);
       } catch (ColdMissException e) {
         missing.addAll(e.keys());
       }
@@ -306,42 +307,42 @@ public final class KeyspaceTxn implements AutoCloseable {
 
   /// Whether a key exists. That is no access: the access clock stays as it is.
   public boolean exists(Bytes key) {
-    return count(entry(key));
+    return count(lookup.entry(key));
   }
 
   /// Notes an access to a key; returns whether it exists.
   public boolean touch(Bytes key) {
-    return read(entry(key));
+    return read(lookup.entry(key));
   }
 
   /// The type of a key, or null if it is absent.
   public @Nullable ValueType type(Bytes key) {
-    Entry entry = entry(key);
+    Entry entry = lookup.entry(key);
     return entry.isLive() ? entry.kind().type() : null;
   }
 
   /// The encoding of a key, or null if it is absent.
   public @Nullable Encoding encoding(Bytes key) {
-    Entry entry = entry(key);
+    Entry entry = lookup.entry(key);
     return entry.isLive() ? entry.kind().encoding() : null;
   }
 
   /// The version of a key for WATCH: differs if the key was changed in between. An absent key has
   /// the version of its deletion as long as that is remembered.
   public long version(Bytes key) {
-    return entry(key).version();
+    return lookup.entry(key).version();
   }
 
   /// When the key expires, milliseconds since 1970, or [#NEVER].
   public long expiresAtMs(Bytes key) {
-    return entry(key).expiresAtMs();
+    return lookup.entry(key).expiresAtMs();
   }
 
   /// Sets the expiry of an existing key; [#NEVER] removes it. A time that has passed deletes the
   /// key.
   public void expireAt(Bytes key, long expiresAtMs) {
     requireWritable();
-    Entry entry = entry(key);
+    Entry entry = lookup.entry(key);
     if (expiresAtMs != NEVER && expiresAtMs <= nowMs && !isReplay()) {
       changes.delete(entry);
       return;
@@ -351,27 +352,27 @@ public final class KeyspaceTxn implements AutoCloseable {
 
   /// Deletes a key; returns whether it was there.
   public boolean remove(Bytes key) {
-    return changes().remove(entry(key));
+    return changes().remove(lookup.entry(key));
   }
 
   /// Milliseconds since the last access, to 64 ms.
   public long idleMs(Bytes key) {
-    return keyspace.accessClock().idleMs(entry(key).access(), nowMs);
+    return keyspace.accessClock().idleMs(lookup.entry(key).access(), nowMs);
   }
 
   /// The access counter of LFU.
   public int frequency(Bytes key) {
-    return keyspace.accessClock().frequency(entry(key).access(), nowMs);
+    return keyspace.accessClock().frequency(lookup.entry(key).access(), nowMs);
   }
 
   /// Sets the access bits of an existing key (RESTORE IDLETIME).
   public void idleMs(Bytes key, long idleMs) {
-    entry(key).access(keyspace.accessClock().fresh(nowMs - idleMs));
+    lookup.entry(key).access(keyspace.accessClock().fresh(nowMs - idleMs));
   }
 
   /// Bytes of memory that an existing key takes.
   public long memoryBytes(Bytes key) {
-    return whole(key).memoryBytes();
+    return lookup.whole(key).memoryBytes();
   }
 
   // Strings
@@ -380,7 +381,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   ///
   /// @throws WrongTypeException if the key holds something else
   public @Nullable Bytes string(Bytes key) {
-    Entry entry = entry(key);
+    Entry entry = lookup.entry(key);
     if (!read(entry)) {
       return null;
     }
@@ -390,7 +391,7 @@ public final class KeyspaceTxn implements AutoCloseable {
 
   /// The length of the string at a key; 0 if the key is absent.
   public int stringLength(Bytes key) {
-    Entry entry = entry(key);
+    Entry entry = lookup.entry(key);
     if (!read(entry)) {
       return 0;
     }
@@ -400,14 +401,14 @@ public final class KeyspaceTxn implements AutoCloseable {
 
   /// The bytes `[from, to)` of the string at an existing key.
   public Bytes stringRange(Bytes key, int from, int to) {
-    Entry entry = entry(key);
+    Entry entry = lookup.entry(key);
     entry.requireString();
     return entry.valueBytes(from, to);
   }
 
   /// The key holds this string from now on, whatever it held, until `expiresAtMs` or for ever.
   public void putString(Bytes key, Bytes value, long expiresAtMs) {
-    changes().putString(entry(key), value, expiresAtMs);
+    changes().putString(lookup.entry(key), value, expiresAtMs);
   }
 
   /// The key holds this string from now on and for ever.
@@ -417,7 +418,7 @@ public final class KeyspaceTxn implements AutoCloseable {
 
   /// The key holds this string from now on; its expiry stays.
   public void putStringKeepingExpiry(Bytes key, Bytes value) {
-    putString(key, value, entry(key).expiresAtMs());
+    putString(key, value, lookup.entry(key).expiresAtMs());
   }
 
   /// Writes bytes into the string at a key from `offset` on; it grows by zeros as far as needed and
@@ -425,7 +426,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   ///
   /// @throws WrongTypeException if the key holds something else
   public void putRange(Bytes key, int offset, Bytes value) {
-    changes().putRange(entry(key), offset, value);
+    changes().putRange(lookup.entry(key), offset, value);
   }
 
   // Collections
@@ -434,14 +435,14 @@ public final class KeyspaceTxn implements AutoCloseable {
   ///
   /// @throws WrongTypeException if the key holds something else
   public <V extends CollectionValue> @Nullable V view(CollectionType<V, ?> type, Bytes key) {
-    Entry entry = whole(key);
+    Entry entry = lookup.whole(key);
     return read(entry) ? type.valueOf(entry) : null;
   }
 
   /// The collection at a key, of any type, or null if the key is absent or holds a string. It must
   /// not be changed.
   public @Nullable CollectionValue collection(Bytes key) {
-    Entry entry = whole(key);
+    Entry entry = lookup.whole(key);
     ValueType type = entry.kind().type();
     return type == null || type == ValueType.STRING ? null : entry.value(type);
   }
@@ -457,18 +458,18 @@ public final class KeyspaceTxn implements AutoCloseable {
   /// The key holds this collection from now on, whatever it held. The caller gives the value away.
   /// An empty collection deletes the key.
   public void putCollection(Bytes key, CollectionValue value, long expiresAtMs) {
-    changes().putResult(entry(key), value, expiresAtMs);
+    changes().putResult(lookup.entry(key), value, expiresAtMs);
   }
 
   /// `target` in a numbered database holds what the existing `source` holds, with its expiry.
   public void copy(Bytes source, int targetDatabase, Bytes target) {
-    changes().copy(whole(source), entry(targetDatabase, target));
+    changes().copy(lookup.whole(source), lookup.entry(targetDatabase, target));
   }
 
   /// `target` in a numbered database holds what the existing `source` held, with its expiry, and
   /// `source` is gone. They must not be the same key.
   public void move(Bytes source, int targetDatabase, Bytes target) {
-    changes().move(whole(source), entry(targetDatabase, target));
+    changes().move(lookup.whole(source), lookup.entry(targetDatabase, target));
   }
 
   // Whole databases
@@ -516,14 +517,14 @@ public final class KeyspaceTxn implements AutoCloseable {
   /// @param slot of the key
   /// @throws WrongTypeException if the key holds no string
   public boolean findString(int slot, long key, int keyLength) {
-    return findString(entry(slot, key, keyLength));
+    return findString(lookup.entry(slot, key, keyLength));
   }
 
   /// [#findString] with a key on the heap.
   ///
   /// @throws WrongTypeException if the key holds no string
   public boolean findString(Bytes key) {
-    return findString(entry(key));
+    return findString(lookup.entry(key));
   }
 
   private boolean findString(Entry entry) {
@@ -555,7 +556,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   ///
   /// @param slot of the key
   public void putString(int slot, long key, int keyLength, long value, int valueLength) {
-    changes().putString(entry(slot, key, keyLength), value, valueLength, NEVER);
+    changes().putString(lookup.entry(slot, key, keyLength), value, valueLength, NEVER);
   }
 
   @Override
@@ -587,6 +588,14 @@ public final class KeyspaceTxn implements AutoCloseable {
     return changes;
   }
 
+  EntryLookup lookup() {
+    return lookup;
+  }
+
+  boolean isReadOnly() {
+    return isReadOnly;
+  }
+
   boolean isReplay() {
     return replayedSequence != 0;
   }
@@ -596,42 +605,10 @@ public final class KeyspaceTxn implements AutoCloseable {
     return entry.version() < replayedSequence;
   }
 
-  Entry entry(Bytes key) {
-    return entry(database, key);
-  }
-
-  /// The entry of a key in a space, which need not belong to a database any more.
-  Entry entryInSpace(int space, Bytes key) {
-    long address = keys.copy(key.array());
-    return entry(keyspace.databases().known(space), address, key.length());
-  }
-
-  /// [#entryInSpace] of a key that a logged frame puts a string over. Where only the store could
-  /// tell what the key holds, the frame does.
-  Entry entryPutOver(int spaceId, Bytes key, Replaced replaced) {
-    Space space = keyspace.databases().known(spaceId);
-    long address = keys.copy(key.array());
-    int slot = Slot.of(address, key.length());
-    SlotTable table = keyspace.table(slot, space);
-    if (replaced != Replaced.ANYTHING && !table.isComplete()) {
-      long hash = KeyHash.of(address, key.length(), keyspace.hashSeed());
-      if (table.find(address, key.length(), hash) == SlotTable.ABSENT) {
-        int access = keyspace.accessClock().fresh(nowMs);
-        ReplacedRecord.insert(table, address, key.length(), hash, replaced, access);
-      }
-    }
-    return entry(space, slot, address, key.length());
-  }
-
-  private Entry entry(int databaseNumber, Bytes key) {
-    long address = keys.copy(key.array());
-    return entry(keyspace.databases().space(databaseNumber), address, key.length());
-  }
-
   /// The entry of a key that is about to be changed, which is an access.
   private Entry edited(Bytes key) {
     requireWritable();
-    Entry entry = whole(key);
+    Entry entry = lookup.whole(key);
     if (entry.isLive()) {
       touch(entry);
       expect(entry.contentBytes());
@@ -640,25 +617,6 @@ public final class KeyspaceTxn implements AutoCloseable {
       changes.keepEdited(entry);
     }
     return entry;
-  }
-
-  /// The entry of a key whose value is about to be used.
-  private Entry whole(Bytes key) {
-    int slot = Slot.of(key.array());
-    long address = keys.copy(key.array());
-    Space space = keyspace.databases().space(database);
-    Entry entry = entry(space, slot, address, key.length(), true);
-    requireValue(entry);
-    return entry;
-  }
-
-  /// Makes sure that a collection is in memory if the key holds one.
-  ///
-  /// @throws ColdMissException if it must be read from the checkpoint store
-  void requireValue(Entry entry) {
-    if (entry.isValueCold()) {
-      throw miss(entry, true);
-    }
   }
 
   /// The effects of this transaction; starts its frame.
@@ -673,66 +631,6 @@ public final class KeyspaceTxn implements AutoCloseable {
   /// A native copy of bytes, valid until the commit.
   long nativeCopy(Bytes bytes) {
     return keys.copy(bytes.array());
-  }
-
-  private Entry entry(int slot, long key, int keyLength) {
-    return entry(keyspace.databases().space(database), slot, key, keyLength);
-  }
-
-  private Entry entry(Space space, long key, int keyLength) {
-    return entry(space, Slot.of(key, keyLength), key, keyLength);
-  }
-
-  private Entry entry(Space space, int slot, long key, int keyLength) {
-    return entry(space, slot, key, keyLength, false);
-  }
-
-  /// @param withValue what to ask the store for, if it must be asked
-  private Entry entry(Space space, int slot, long key, int keyLength, boolean withValue) {
-    SlotTable table = keyspace.table(slot, space);
-    long hash = KeyHash.of(key, keyLength, keyspace.hashSeed());
-    Entry entry = entries.find(table, key, keyLength, hash);
-    if (entry != null) {
-      if (entry.isMissed()) {
-        throw miss(entry, withValue);
-      }
-      changes.settle(entry);
-      return entry;
-    }
-    entry = entries.add(table, key, keyLength, hash);
-    observe(space.assignedSequence());
-    if (entry.record() == 0) {
-      if (!table.isComplete()) {
-        entry.missed();
-        throw miss(entry, withValue);
-      }
-      return entry;
-    }
-    observe(entry.version());
-    if (entry.isLive() && !isReplay()) {
-      meet(entry);
-    }
-    return entry;
-  }
-
-  private ColdMissException miss(Entry entry, boolean withValue) {
-    int departures = keyspace.departures().of(entry.hash());
-    int slot = entry.table().slot();
-    return new ColdMissException(
-        new ColdKey(entry.space(), slot, entry.key(), departures, withValue));
-  }
-
-  private void meet(Entry entry) {
-    long expiresAtMs = entry.expiresAtMs();
-    if (expiresAtMs == NEVER || expiresAtMs > nowMs) {
-      return;
-    }
-    if (isReadOnly) {
-      entry.hide();
-    } else {
-      changes.expire(entry);
-      keyspace.countExpired();
-    }
   }
 
   /// Notes an access to an entry.

@@ -1,0 +1,141 @@
+package io.trivet.storage.keyspace;
+
+import io.trivet.storage.effect.Replaced;
+import io.trivet.storage.value.Bytes;
+
+/// Finds the entry of a key for a transaction. The first look notes the version that the answer
+/// depends on (I21), and deletes a key whose time has passed (I30).
+///
+/// Each method throws [ColdMissException] if only the checkpoint store can tell.
+///
+/// Threads: the transaction's, under the lock of the key's slot.
+final class EntryLookup {
+
+  private final KeyspaceTxn txn;
+  private final Keyspace keyspace;
+  private final EntrySet entries;
+  private final KeyArena keys;
+  private final EntryChanges changes;
+
+  EntryLookup(KeyspaceTxn txn, EntrySet entries, KeyArena keys, EntryChanges changes) {
+    this.txn = txn;
+    this.keyspace = txn.keyspace();
+    this.entries = entries;
+    this.keys = keys;
+    this.changes = changes;
+  }
+
+  /// The entry of a key in the database of the transaction.
+  Entry entry(Bytes key) {
+    return entry(txn.database(), key);
+  }
+
+  /// The entry of a key in a numbered database.
+  Entry entry(int databaseNumber, Bytes key) {
+    long address = keys.copy(key.array());
+    return entry(keyspace.databases().space(databaseNumber), address, key.length());
+  }
+
+  /// The entry of a key whose bytes are native, and valid until the commit.
+  Entry entry(int slot, long key, int keyLength) {
+    return entry(keyspace.databases().space(txn.database()), slot, key, keyLength);
+  }
+
+  /// The entry of a key whose value is about to be used.
+  Entry whole(Bytes key) {
+    int slot = Slot.of(key.array());
+    long address = keys.copy(key.array());
+    Space space = keyspace.databases().space(txn.database());
+    Entry entry = entry(space, slot, address, key.length(), true);
+    requireValue(entry);
+    return entry;
+  }
+
+  /// The entry of a key in a space, which need not belong to a database any more.
+  Entry entryInSpace(int space, Bytes key) {
+    long address = keys.copy(key.array());
+    return entry(keyspace.databases().known(space), address, key.length());
+  }
+
+  /// [#entryInSpace] of a key that a logged frame puts a string over. Where only the store could
+  /// tell what the key holds, the frame does.
+  Entry entryPutOver(int spaceId, Bytes key, Replaced replaced) {
+    Space space = keyspace.databases().known(spaceId);
+    long address = keys.copy(key.array());
+    int slot = Slot.of(address, key.length());
+    SlotTable table = keyspace.table(slot, space);
+    if (replaced != Replaced.ANYTHING && !table.isComplete()) {
+      long hash = KeyHash.of(address, key.length(), keyspace.hashSeed());
+      if (table.find(address, key.length(), hash) == SlotTable.ABSENT) {
+        int access = keyspace.accessClock().fresh(txn.nowMs());
+        ReplacedRecord.insert(table, address, key.length(), hash, replaced, access);
+      }
+    }
+    return entry(space, slot, address, key.length());
+  }
+
+  /// Makes sure that a collection is in memory if the key holds one.
+  ///
+  /// @throws ColdMissException if it must be read from the checkpoint store
+  void requireValue(Entry entry) {
+    if (entry.isValueCold()) {
+      throw miss(entry, true);
+    }
+  }
+
+  private Entry entry(Space space, long key, int keyLength) {
+    return entry(space, Slot.of(key, keyLength), key, keyLength);
+  }
+
+  private Entry entry(Space space, int slot, long key, int keyLength) {
+    return entry(space, slot, key, keyLength, false);
+  }
+
+  /// @param withValue what to ask the store for, if it must be asked
+  private Entry entry(Space space, int slot, long key, int keyLength, boolean withValue) {
+    SlotTable table = keyspace.table(slot, space);
+    long hash = KeyHash.of(key, keyLength, keyspace.hashSeed());
+    Entry entry = entries.find(table, key, keyLength, hash);
+    if (entry != null) {
+      if (entry.isMissed()) {
+        throw miss(entry, withValue);
+      }
+      changes.settle(entry);
+      return entry;
+    }
+    entry = entries.add(table, key, keyLength, hash);
+    txn.observe(space.assignedSequence());
+    if (entry.record() == 0) {
+      if (!table.isComplete()) {
+        entry.missed();
+        throw miss(entry, withValue);
+      }
+      return entry;
+    }
+    txn.observe(entry.version());
+    if (entry.isLive() && !txn.isReplay()) {
+      meet(entry);
+    }
+    return entry;
+  }
+
+  private ColdMissException miss(Entry entry, boolean withValue) {
+    int departures = keyspace.departures().of(entry.hash());
+    int slot = entry.table().slot();
+    return new ColdMissException(
+        new ColdKey(entry.space(), slot, entry.key(), departures, withValue));
+  }
+
+  private void meet(Entry entry) {
+    long expiresAtMs = entry.expiresAtMs();
+    if (expiresAtMs == KeyspaceTxn.NEVER || expiresAtMs > txn.nowMs()) {
+      return;
+    }
+    if (txn.isReadOnly()) {
+      entry.hide();
+    } else {
+      changes.expire(entry);
+      keyspace.countExpired();
+    }
+  }
+}
