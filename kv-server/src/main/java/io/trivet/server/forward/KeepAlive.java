@@ -1,9 +1,11 @@
 package io.trivet.server.forward;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.epoll.EpollTcpInfo;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.uring.IoUringChannelOption;
@@ -22,6 +24,8 @@ public final class KeepAlive {
   /// With the probes five seconds.
   private static final int LANE_SECONDS = 2;
 
+  private static final int LANE_SILENCE_MS = 5_000;
+
   private KeepAlive() {}
 
   /// Sets it for either end of a connection between nodes. What a machine that is gone has left
@@ -29,6 +33,22 @@ public final class KeepAlive {
   /// other has to find that out, or its clients would wait for ever.
   static void setForLane(Channel channel) {
     set(channel, LANE_SECONDS);
+  }
+
+  /// Whether the other end of a lane has acknowledged nothing for as long as the probes take. None
+  /// is sent while bytes are on their way: the kernel repeats those, for a quarter of an hour. An
+  /// end that merely does not read still acknowledges. The JDK's sockets do not tell.
+  static boolean isLaneDead(Channel channel) {
+    if (!(channel instanceof EpollSocketChannel socket)) {
+      return false;
+    }
+    try {
+      EpollTcpInfo info = socket.tcpInfo();
+      boolean isAsking = info.retransmits() > 0 || info.probes() >= PROBES;
+      return isAsking && info.lastAckRecv() >= LANE_SILENCE_MS;
+    } catch (ChannelException _) {
+      return true; // closed meanwhile
+    }
   }
 
   /// Sets it for a connection; 0 seconds ask never.

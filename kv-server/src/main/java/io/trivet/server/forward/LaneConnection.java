@@ -325,7 +325,8 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
     isHandingOver = now == null && loop.cluster().facts().isHeard(node);
     long endNs = now == null ? loop.deadlineNs(servedNs) : isReady ? lastWordNs : nowNs;
     boolean isUngreeted = !isReady && nowNs - openedNs > ns(GREETING_MS);
-    if (isUngreeted || (!isServing && nowNs - endNs >= 0)) {
+    boolean isDead = channel != null && KeepAlive.isLaneDead(channel);
+    if (isUngreeted || isDead || (!isServing && nowNs - endNs >= 0)) {
       LOG.info("silent member left target={} node={}", lane.target(), node);
       isRefused = !isReady;
       reset();

@@ -50,7 +50,7 @@ final class LiveMembers implements AutoCloseable {
 
   private static final int NODES = 3;
 
-  private final IoTransport io = IoTransport.of(Transport.NIO);
+  private final IoTransport io = IoTransport.of(Transport.AUTO);
   private final EventLoopGroup loops = io.eventLoops(2, Thread::new);
   private final List<MapNode> nodes = new ArrayList<>();
   private final List<ClusterTable> tables = new ArrayList<>();

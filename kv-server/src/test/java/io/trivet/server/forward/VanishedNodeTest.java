@@ -3,6 +3,7 @@ package io.trivet.server.forward;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.Channel;
+import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.trivet.server.net.Listener;
 import io.trivet.server.redis.RedisTalk;
 import java.io.IOException;
@@ -22,27 +23,48 @@ final class VanishedNodeTest {
   private static final String KEEP_ALIVE_TIMER = "02";
   private static final int TICKS_PER_SECOND = 100;
 
+  /// IP_MINTTL: the kernel drops all packets for a socket that have fewer.
+  private static final IntegerUnixChannelOption LEAST_HOPS_LEFT =
+      new IntegerUnixChannelOption("IP_MINTTL", 0, 21);
+
   @Test
   void bothEndsOfALaneSoonAskForEachOther() throws Exception {
     try (LiveMembers members = new LiveMembers();
         RedisTalk client = members.talk()) {
-      Listener primary = members.member(2, 2).listener();
-      CompletableFuture<Channel> taken = new CompletableFuture<>();
-      members.replace(
-          2,
-          2,
-          (channel, protocol) -> {
-            primary.take(channel, protocol);
-            taken.complete(channel);
-          });
-      assertThat(client.ask("SET", members.key(2, 1), "v")).isEqualTo("OK");
-
-      Channel lane = taken.get();
+      Channel lane = lane(members, client);
       assertThat(ticksToProbe(lane.localAddress(), lane.remoteAddress()))
           .isLessThanOrEqualTo(2 * TICKS_PER_SECOND);
       assertThat(ticksToProbe(lane.remoteAddress(), lane.localAddress()))
           .isLessThanOrEqualTo(2 * TICKS_PER_SECOND);
     }
+  }
+
+  /// As behind a firewall that has forgotten the connection: its node is heard, and serves.
+  @Test
+  void aWriteIntoALaneThatSwallowsItIsInDoubtSoon() throws Exception {
+    try (LiveMembers members = new LiveMembers();
+        RedisTalk client = members.talk()) {
+      Channel lane = lane(members, client);
+      assertThat(lane.config().setOption(LEAST_HOPS_LEFT, 255)).isTrue();
+
+      assertThat(client.ask("SET", members.key(2, 1), "lost")).asString().contains("INDOUBT");
+      assertThat(client.ask("GET", members.key(2, 1))).isEqualTo("v");
+    }
+  }
+
+  /// The primary's end of the lane over which the client has set a key.
+  private static Channel lane(LiveMembers members, RedisTalk client) throws Exception {
+    Listener primary = members.member(2, 2).listener();
+    CompletableFuture<Channel> taken = new CompletableFuture<>();
+    members.replace(
+        2,
+        2,
+        (channel, protocol) -> {
+          primary.take(channel, protocol);
+          taken.complete(channel);
+        });
+    assertThat(client.ask("SET", members.key(2, 1), "v")).isEqualTo("OK");
+    return taken.get();
   }
 
   /// As the kernel tells it, once all is acknowledged: until then it shows another timer.
