@@ -36,7 +36,9 @@ public final class LogProgress implements StableSequence {
   /// found in the log again.
   @Override
   public long committedSequence() {
-    long committed = Math.min(appliedSequence.getAsLong(), committedSequence.getAsLong());
+    // In this order: "all is applied" says nothing of what a later primary commits after it.
+    long told = committedSequence.getAsLong();
+    long committed = Math.min(told, appliedSequence.getAsLong());
     return committed <= KeyspaceTxn.INITIAL_STATE ? 0 : committed;
   }
 
