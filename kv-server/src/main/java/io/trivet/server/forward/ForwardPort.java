@@ -80,7 +80,7 @@ public final class ForwardPort {
         return;
       }
       ctx.pipeline().remove(this);
-      ctx.pipeline().addLast(new NativeInput());
+      ctx.pipeline().addLast(new NativeInput(), new ReplyWatch());
       KeepAlive.setForLane(ctx.channel());
       host.take(ctx.channel(), greeting.protocol());
     }

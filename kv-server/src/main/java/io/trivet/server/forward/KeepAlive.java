@@ -51,6 +51,19 @@ public final class KeepAlive {
     }
   }
 
+  /// Whether the kernel is known to wait for the other end, so that the lane may turn out dead.
+  static boolean awaitsAcknowledgement(Channel channel) {
+    if (!(channel instanceof EpollSocketChannel socket)) {
+      return false;
+    }
+    try {
+      EpollTcpInfo info = socket.tcpInfo();
+      return info.unacked() > 0 || info.probes() > 0 || info.backoff() > 0;
+    } catch (ChannelException _) {
+      return false; // closed meanwhile
+    }
+  }
+
   /// Sets it for a connection; 0 seconds ask never.
   public static void set(Channel channel, int wantedSeconds) {
     if (wantedSeconds == 0) {

@@ -3,16 +3,23 @@ package io.trivet.server.forward;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.unix.IntegerUnixChannelOption;
+import io.trivet.server.net.ListenAddress;
 import io.trivet.server.net.Listener;
 import io.trivet.server.redis.RedisTalk;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.SocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -50,6 +57,44 @@ final class VanishedNodeTest {
       assertThat(client.ask("SET", members.key(2, 1), "lost")).asString().contains("INDOUBT");
       assertThat(client.ask("GET", members.key(2, 1))).isEqualTo("v");
     }
+  }
+
+  /// Keep-alive is silent at the primary's end, too, while a reply is on its way.
+  @Test
+  void aWriteThatWaitsBehindASwallowedReplyEndsWithItsLane() throws Exception {
+    try (LiveMembers members = new LiveMembers();
+        RedisTalk client = members.talk();
+        RedisTalk operator = talk(members.member(2, 2).listener())) {
+      Channel lane = lane(members, client);
+      String key = members.key(2, 1);
+      assertThat(operator.ask("CLIENT", "PAUSE", "60000", "WRITE")).isEqualTo("OK");
+      lane.eventLoop().submit(() -> lane.pipeline().addFirst(new DeafAfterRequests())).sync();
+
+      String requests = "GET " + key + "\r\nSET " + key + " late\r\n";
+      client.send(requests.getBytes(StandardCharsets.US_ASCII));
+      assertThat(client.next()).isEqualTo("v");
+      assertThat(client.next()).contains("INDOUBT");
+      boolean hasEnded = lane.closeFuture().await(10, TimeUnit.SECONDS);
+      assertThat(operator.ask("CLIENT", "UNPAUSE")).isEqualTo("OK");
+      members.member(2, 2).listener().passLoops().join();
+
+      assertThat(client.ask("GET", key)).isEqualTo("v");
+      assertThat(hasEnded).isTrue();
+    }
+  }
+
+  private static final class DeafAfterRequests extends ChannelInboundHandlerAdapter {
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+      ctx.channel().config().setOption(LEAST_HOPS_LEFT, 255);
+      ctx.fireChannelRead(message);
+    }
+  }
+
+  private static RedisTalk talk(Listener member) throws IOException {
+    InetAddress host = InetAddress.getLoopbackAddress();
+    member.bind(new ListenAddress(new InetSocketAddress(host, 0), false), 10, null);
+    return new RedisTalk(new Socket(host, member.addresses().getFirst().getPort()));
   }
 
   /// The primary's end of the lane over which the client has set a key.
