@@ -8,7 +8,7 @@ public enum Replaced {
   ANYTHING(0),
   NOTHING(1),
   /// A string without expiry. The first release says so of any string; then only the count of
-  /// expiring keys may be too high, until the keys of the slot have all been in memory.
+  /// expiring keys may be too high, by no more than the keys that are only on disk.
   STRING(2),
   EXPIRING_STRING(3);
 
