@@ -85,6 +85,12 @@ final class Databases {
     return isAssumed && spaces.values().stream().allMatch(space -> space.liveKeys() == 0);
   }
 
+  /// Whether a space that no database has any more is still to be freed.
+  boolean hasFlushedKeys() {
+    return spaces.values().stream()
+        .anyMatch(space -> space.database() == Space.NONE && space.liveKeys() > 0);
+  }
+
   /// The space with this number, living or dead, or null if it is forgotten or never was.
   @Nullable Space knownOrNull(int id) {
     return spaces.get(id);

@@ -53,6 +53,25 @@ public final class EvictionSource {
     return sample.best;
   }
 
+  /// Memory of flushed databases, which a checkpoint will free. Walks all slots if there is any.
+  public long flushedBytes() {
+    if (!keyspace.databases().hasFlushedKeys()) {
+      return 0;
+    }
+    long bytes = 0;
+    for (int slot = 0; slot < Slot.COUNT; slot++) {
+      keyspace.locks().lock(slot);
+      try {
+        for (SlotTable table : keyspace.tables(slot)) {
+          bytes += table.space().database() == Space.NONE ? table.memoryBytes() : 0;
+        }
+      } finally {
+        keyspace.locks().unlock(slot);
+      }
+    }
+    return bytes;
+  }
+
   /// The keys compared so far, of which the best is kept.
   private final class Sample {
     private final EvictionPolicy policy;

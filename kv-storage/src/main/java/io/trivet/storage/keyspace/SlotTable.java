@@ -47,6 +47,7 @@ final class SlotTable {
   private int dirty;
   private int tombstones;
   private int layoutChanges;
+  private long nativeBytes;
   private long liveKeys;
   private int expiringKeys;
   private long storedKeys;
@@ -109,6 +110,11 @@ final class SlotTable {
 
   void addTombstones(int count) {
     tombstones += count;
+  }
+
+  /// Memory of the table, its records and their collections; walks over the collections.
+  long memoryBytes() {
+    return nativeBytes + expanded.heapBytes();
   }
 
   long liveKeys() {
@@ -267,7 +273,7 @@ final class SlotTable {
   void replace(int cell, long record) {
     long moreBytes = blockBytes(record) - blockBytes(record(cell));
     if (moreBytes != 0) {
-      space.addNativeBytes(moreBytes);
+      addNativeBytes(moreBytes);
     }
     word(cell, (word(cell) & ~ADDRESS_MASK) | record);
   }
@@ -284,14 +290,14 @@ final class SlotTable {
     }
     used++;
     layoutChanges++;
-    space.addNativeBytes(blockBytes(record));
+    addNativeBytes(blockBytes(record));
     return cell;
   }
 
   /// Takes a record out of the table; the caller frees it.
   void remove(int cell) {
     markClean(cell);
-    space.addNativeBytes(-blockBytes(record(cell)));
+    addNativeBytes(-blockBytes(record(cell)));
     int hole = cell;
     for (int next = cell + 1; word(next) != 0; next++) {
       if (bucket(hashOf(record(next))) <= hole) {
@@ -365,7 +371,7 @@ final class SlotTable {
         RecordDescriptor.free(record);
       }
     }
-    space.addNativeBytes(-bytes);
+    addNativeBytes(-bytes);
     addLiveKeys(-liveKeys);
     addColdExpiring(-coldExpiring);
     addExpiringKeys(-expiringKeys);
@@ -406,6 +412,11 @@ final class SlotTable {
     if (RecordDescriptor.expires(record)) {
       addExpiringKeys(keys);
     }
+  }
+
+  private void addNativeBytes(long bytes) {
+    nativeBytes += bytes;
+    space.addNativeBytes(bytes);
   }
 
   private void addColdExpiring(long keys) {
@@ -463,7 +474,7 @@ final class SlotTable {
 
   private void countCells() {
     if (cellCount != countedCells) {
-      space.addNativeBytes((long) (cellCount - countedCells) * Long.BYTES);
+      addNativeBytes((long) (cellCount - countedCells) * Long.BYTES);
       countedCells = cellCount;
     }
   }

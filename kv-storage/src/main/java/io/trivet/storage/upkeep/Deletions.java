@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A deleted key leaves a tombstone until a checkpoint covers it. What tombstones take counts as
 /// free already: else three keys would be deleted where one is enough, and a checkpoint is asked
-/// for instead.
+/// for instead. So does what flushed databases take.
 ///
 /// Threads: the housekeeping's.
 public final class Deletions {
@@ -57,9 +57,10 @@ public final class Deletions {
     settle();
     evictor.look(nowMs);
     evictor.forgetAbsent(random);
+    long flushedBytes = evictor.isAbove() ? source.flushedBytes() : 0;
     boolean isStuck = false;
     int deleted = 0;
-    while (deleted < KEYS_AT_ONCE && isShort() && !isStuck) {
+    while (deleted < KEYS_AT_ONCE && isShort(flushedBytes) && !isStuck) {
       EvictionSource.Victim victim = next(random, nowMs);
       isStuck = victim == null;
       if (victim != null) {
@@ -67,17 +68,20 @@ public final class Deletions {
         deleted++;
       }
     }
-    if (evictor.isAbove() && tombstoneBytes() > 0) {
+    boolean isFreeing = tombstoneBytes() + flushedBytes > 0;
+    if (evictor.isAbove() && isFreeing) {
       evictor.checkpointSoon();
     }
-    boolean isHopeless = isStuck && tombstoneBytes() == 0 && evictor.policy().deletes();
-    evictor.settle(isHopeless, isHopeless);
+    boolean isHopeless = isStuck && !isFreeing && evictor.policy().deletes();
+    boolean isCooling = isHopeless && evictor.makeRoomToRead(random, nowMs);
+    evictor.settle(isHopeless, isHopeless && !isCooling);
     return deleted == KEYS_AT_ONCE;
   }
 
-  private boolean isShort() {
+  private boolean isShort(long flushedBytes) {
     return log.hasRoom(FRAME_BYTES)
-        && (evictor.excessBytes() > tombstoneBytes() || evictor.hasManyCollections());
+        && (evictor.excessBytes() > tombstoneBytes() + flushedBytes
+            || (flushedBytes == 0 && evictor.hasManyCollections()));
   }
 
   private EvictionSource.@Nullable Victim next(RandomGenerator random, long nowMs) {

@@ -13,6 +13,7 @@ import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
@@ -107,6 +108,40 @@ class DeletionsTest {
   }
 
   @Test
+  void aFlushedDatabaseThatAwaitsACheckpointCountsAsFree() throws IOException {
+    try (SimCheckpoint node = filled()) {
+      node.flush(0);
+      fill(node);
+      Evictor evictor = evict(node, EvictionPolicy.ALLKEYS_LRU, 5, KEYS / 2);
+      assertThat(keyspace(node).size(0)).isEqualTo(KEYS);
+      assertThat(evictor.isFull()).isFalse();
+      evict(node, EvictionPolicy.ALLKEYS_LRU, 5, KEYS * 3 / 2);
+      assertThat(keyspace(node).size(0)).as("where that is not enough").isLessThan(KEYS);
+    }
+  }
+
+  /// They were read from the disk, where they came under another policy or by a restart.
+  @Test
+  void keysThatMayNotBeDeletedLeaveMemoryFarAboveTheLimit() throws IOException {
+    try (SimCheckpoint node = new SimCheckpoint()) {
+      for (int i = 0; i < KEYS; i++) {
+        node.set(key(i).toString(), "v".repeat(10_000));
+      }
+      node.checkpoint();
+      try (KeyspaceTxn txn = keyspace(node).transaction(node.log().appender())) {
+        long maxBytes = keyspace(node).nativeBytes() / 2;
+        Evictor evictor =
+            evictor(node, keyspace(node)::nativeBytes, maxBytes, EvictionPolicy.VOLATILE_LRU, 5);
+        Deletions deletions = new Deletions(keyspace(node), txn, node.log(), evictor, () -> 0);
+        steps(() -> deletions.step(new SplittableRandom(7), node.clock.wallMs()));
+        assertThat(keyspace(node).nativeBytes()).isBetween(maxBytes, maxBytes + maxBytes / 8);
+        assertThat(keyspace(node).size(0)).isEqualTo(KEYS);
+        assertThat(evictor.isFull()).as("refuses writes, as Redis does").isTrue();
+      }
+    }
+  }
+
+  @Test
   void sparesAKeyThatWasMadeToLastSinceItWasChosen() throws IOException {
     Bytes chosen = Bytes.utf8("b"); // of a lower slot than the other
     Bytes other = Bytes.utf8("a");
@@ -184,14 +219,14 @@ class DeletionsTest {
 
   private static Evictor evictor(
       SimCheckpoint node, long maxBytes, EvictionPolicy policy, int samples) {
+    return evictor(node, Native::allocatedBytes, maxBytes, policy, samples);
+  }
+
+  private static Evictor evictor(
+      SimCheckpoint node, LongSupplier used, long maxBytes, EvictionPolicy policy, int samples) {
     Evictor evictor =
         new Evictor(
-            keyspace(node),
-            Native::allocatedBytes,
-            0,
-            MemoryBudget.unlimited().share(),
-            () -> {},
-            () -> false);
+            keyspace(node), used, 0, MemoryBudget.unlimited().share(), () -> {}, () -> false);
     evictor.options(
         HousekeepingOptions.defaults()
             .withMaxMemoryBytes(maxBytes)
