@@ -74,7 +74,7 @@ public final class Deletions {
     }
     boolean isHopeless = isStuck && !isFreeing && evictor.policy().deletes();
     boolean isCooling = isHopeless && evictor.makeRoomToRead(random, nowMs);
-    evictor.settle(isHopeless, isHopeless && !isCooling);
+    evictor.settle(isHopeless, wait -> !(wait.isRead() && isCooling));
     return deleted == KEYS_AT_ONCE;
   }
 

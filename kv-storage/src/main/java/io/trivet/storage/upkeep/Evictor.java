@@ -14,6 +14,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -308,17 +309,16 @@ public final class Evictor implements ReadRoom {
     }
     isSparing = nowMs - goneMs < SPARING_MS && (isSparing || !isShort);
     long stuckMs = nowMs - hopeMs;
-    settle(stuckMs >= PATIENCE_MS, stuckMs >= READ_PATIENCE_MS);
+    settle(stuckMs >= PATIENCE_MS, wait -> !wait.isPatient() || stuckMs >= READ_PATIENCE_MS);
     return count == ENTRIES_AT_ONCE;
   }
 
   /// Tells those who wait how it is now.
   ///
   /// @param isStuck nothing can go, now or after a checkpoint
-  /// @param isStuckForReads nothing will
-  void settle(boolean isStuck, boolean isStuckForReads) {
-    waits.settle(
-        this::hasRoom, wait -> isOverdue(wait) || (wait.isPatient() ? isStuckForReads : isStuck));
+  /// @param givesUp whether a wait is refused for that
+  void settle(boolean isStuck, Predicate<MemoryWaits.Wait> givesUp) {
+    waits.settle(this::hasRoom, wait -> isOverdue(wait) || (isStuck && givesUp.test(wait)));
     isFull = isStuck && isAbove();
   }
 

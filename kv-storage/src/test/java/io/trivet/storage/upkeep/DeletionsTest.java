@@ -142,6 +142,41 @@ class DeletionsTest {
   }
 
   @Test
+  void aReadOfALargeStringWaitsWhileKeysThatMayNotBeDeletedLeaveMemory() throws IOException {
+    try (SimCheckpoint node = new SimCheckpoint()) {
+      for (int i = 0; i < 20_000; i++) {
+        node.set(key(i).toString(), "v".repeat(100));
+      }
+      node.checkpoint();
+      Keyspace keyspace = keyspace(node);
+      long others = 100 << 20;
+      long maxBytes = others + keyspace.nativeBytes() - 12_000 * 160;
+      Runnable[] turns = new Runnable[1];
+      Evictor evictor =
+          new Evictor(
+              keyspace,
+              () -> others + keyspace.nativeBytes(),
+              0,
+              MemoryBudget.unlimited().share(),
+              () -> turns[0].run(),
+              () -> false);
+      evictor.options(
+          HousekeepingOptions.defaults()
+              .withMaxMemoryBytes(maxBytes)
+              .withPolicy(EvictionPolicy.VOLATILE_LRU));
+      try (KeyspaceTxn txn = keyspace.transaction(node.log().appender())) {
+        Deletions deletions = new Deletions(keyspace, txn, node.log(), evictor, () -> 0);
+        RandomGenerator random = new SplittableRandom(7);
+        turns[0] =
+            () -> steps(() -> deletions.step(random, node.clock.wallMs()) || evictor.isAwaited());
+        evictor.take(30 << 20, false);
+      }
+      assertThat(others + keyspace.nativeBytes()).isLessThanOrEqualTo(maxBytes);
+      assertThat(keyspace.size(0)).isEqualTo(20_000);
+    }
+  }
+
+  @Test
   void sparesAKeyThatWasMadeToLastSinceItWasChosen() throws IOException {
     Bytes chosen = Bytes.utf8("b"); // of a lower slot than the other
     Bytes other = Bytes.utf8("a");
