@@ -255,7 +255,7 @@ public final class Checkpointer {
   }
 
   private boolean isUnchanged() {
-    return unsavedBytes() <= 0 && dying.isEmpty();
+    return unsavedBytes() <= 0 && dying.isEmpty() && !source.hasFlushedKeys();
   }
 
   /// Who waits for a checkpoint has the last one.

@@ -73,8 +73,10 @@ public final class Deletions {
       evictor.checkpointSoon();
     }
     boolean isHopeless = isStuck && !isFreeing && evictor.policy().deletes();
-    boolean isCooling = isHopeless && evictor.makeRoomToRead(random, nowMs);
-    evictor.settle(isHopeless, wait -> !(wait.isRead() && isCooling));
+    if (isHopeless) {
+      evictor.makeRoomToRead(random, nowMs);
+    }
+    evictor.settle(isHopeless, wait -> !wait.isRead());
     return deleted == KEYS_AT_ONCE;
   }
 

@@ -338,19 +338,17 @@ public final class Evictor implements ReadRoom {
 
   /// Where no key may be deleted, reads still bring keys in: lets clean ones go, but only as far as
   /// reads need it, so that writes stay refused.
-  ///
-  /// @return whether any went, or will after the checkpoint that is being written
-  boolean makeRoomToRead(RandomGenerator random, long nowMs) {
+  void makeRoomToRead(RandomGenerator random, long nowMs) {
     MemoryWaits.Wait next = waits.first();
     boolean isRead = next != null && next.isRead();
     int count = 0;
     while (count < ENTRIES_AT_ONCE && (!hasRoom(0, false) || (isRead && isAbove()))) {
       if (letOneGo(random, nowMs) == 0) {
-        return checkpointSoon.getAsBoolean() || count > 0;
+        checkpointSoon();
+        return;
       }
       count++;
     }
-    return count > 0;
   }
 
   void checkpointSoon() {
