@@ -32,7 +32,13 @@ public final class KeepAlive {
   /// waiting must end soon: its BLPOP would take an element for nobody. And if one end gives up the
   /// other has to find that out, or its clients would wait for ever.
   static void setForLane(Channel channel) {
-    set(channel, LANE_SECONDS);
+    try {
+      set(channel, LANE_SECONDS);
+    } catch (ChannelException e) {
+      if (channel.isOpen()) { // else it has ended while its greeting was read
+        throw e;
+      }
+    }
   }
 
   /// Whether the other end of a lane has acknowledged nothing for as long as the probes take. None
