@@ -37,6 +37,21 @@ class CheckpointerTest {
     }
   }
 
+  /// So it is while an image is not whole: a space without a database may be one that is to come.
+  @Test
+  void dropsNoSpaceWhileNothingCountsAsCommitted() throws IOException {
+    SimCheckpoint node = new SimCheckpoint();
+    node.set("a", "1");
+    node.checkpoint();
+    node.flush(0);
+    node.checkpoint();
+    try (SimCheckpoint next = node.restart(0)) {
+      next.checkpointer.hurry();
+      assertThat(next.steps()).isEqualTo(Step.UNCHANGED);
+      assertThat(next.rows(StoreKey.ENTRY)).isEqualTo(1);
+    }
+  }
+
   @Test
   void waitsUntilWhatItDrainedIsCommitted() throws IOException {
     try (SimCheckpoint node = new SimCheckpoint()) {
