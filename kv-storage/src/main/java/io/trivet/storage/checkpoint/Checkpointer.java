@@ -254,11 +254,8 @@ public final class Checkpointer {
     listener.failed(cause);
   }
 
-  /// Nothing counts as committed while an image is not whole (I14). Till then a space that has keys
-  /// and no database may be one that a frame is still to give.
   private boolean isUnchanged() {
-    boolean hasLeftovers = log.committedSequence() > 0 && source.hasFlushedKeys();
-    return unsavedBytes() <= 0 && dying.isEmpty() && !hasLeftovers;
+    return unsavedBytes() <= 0 && dying.isEmpty();
   }
 
   /// Who waits for a checkpoint has the last one.

@@ -55,11 +55,6 @@ public final class CheckpointSource {
     }
   }
 
-  /// Whether keys of a flushed database are still to be dropped.
-  public boolean hasFlushedKeys() {
-    return keyspace.databases().hasFlushedKeys();
-  }
-
   /// Shows dirty entries of a slot, about `lockBytes` of them; they count as clean from now on.
   ///
   /// @param position 0, or what the call before returned

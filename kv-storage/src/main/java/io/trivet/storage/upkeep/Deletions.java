@@ -57,7 +57,7 @@ public final class Deletions {
     settle();
     evictor.look(nowMs);
     evictor.forgetAbsent(random);
-    long flushedBytes = evictor.isAbove() ? source.flushedBytes() : 0;
+    long flushedBytes = flushedBytes();
     boolean isStuck = false;
     int deleted = 0;
     while (deleted < KEYS_AT_ONCE && isShort(flushedBytes) && !isStuck) {
@@ -89,6 +89,13 @@ public final class Deletions {
   private EvictionSource.@Nullable Victim next(RandomGenerator random, long nowMs) {
     boolean onlyCollections = evictor.hasManyCollections();
     return source.next(evictor.policy(), evictor.samples(), random, nowMs, onlyCollections);
+  }
+
+  /// What a crash has left of a flushed database goes only with the checkpoint after the next
+  /// write, so nobody may wait for it.
+  private long flushedBytes() {
+    boolean isUnsaved = log.appendedSequence() > redoSequence.getAsLong();
+    return isUnsaved && evictor.isAbove() ? source.flushedBytes() : 0;
   }
 
   private long tombstoneBytes() {

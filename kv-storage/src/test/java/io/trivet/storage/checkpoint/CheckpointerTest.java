@@ -22,21 +22,6 @@ import org.junit.jupiter.api.Test;
 /// The checkpointer, step by step.
 class CheckpointerTest {
 
-  /// Writers that wait for its memory would else wait for somebody to write.
-  @Test
-  void dropsWhatACrashHasLeftOfAFlushedDatabaseThoughNothingHasChanged() throws IOException {
-    SimCheckpoint node = new SimCheckpoint();
-    node.set("a", "1");
-    node.checkpoint();
-    node.flush(0);
-    node.checkpoint();
-    try (SimCheckpoint next = node.restart(0)) {
-      assertThat(next.rows(StoreKey.ENTRY)).isEqualTo(1);
-      next.checkpoint();
-      assertThat(next.rows(StoreKey.ENTRY)).isZero();
-    }
-  }
-
   /// So it is while an image is not whole: a space without a database may be one that is to come.
   @Test
   void dropsNoSpaceWhileNothingCountsAsCommitted() throws IOException {

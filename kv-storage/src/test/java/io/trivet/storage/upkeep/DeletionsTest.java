@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.checkpoint.SimCheckpoint;
 import io.trivet.storage.keyspace.EvictionPolicy;
+import io.trivet.storage.keyspace.EvictionSource;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.Slot;
@@ -117,6 +118,22 @@ class DeletionsTest {
       assertThat(evictor.isFull()).isFalse();
       evict(node, EvictionPolicy.ALLKEYS_LRU, 5, KEYS * 3 / 2);
       assertThat(keyspace(node).size(0)).as("where that is not enough").isLessThan(KEYS);
+    }
+  }
+
+  @Test
+  void nobodyWaitsForWhatACrashHasLeftOfAFlushedDatabase() throws IOException {
+    SimCheckpoint before = filled();
+    before.checkpoint();
+    before.flush(0);
+    before.checkpoint();
+    try (SimCheckpoint node = before.restart(0);
+        KeyspaceTxn txn = keyspace(node).transaction(node.log().appender())) {
+      assertThat(new EvictionSource(keyspace(node)).flushedBytes()).isPositive();
+      Evictor evictor = evictor(node, 1, EvictionPolicy.VOLATILE_LRU, 5);
+      new Deletions(keyspace(node), txn, node.log(), evictor, node.checkpointer::redoSequence)
+          .step(new SplittableRandom(7), node.clock.wallMs());
+      assertThat(evictor.isFull()).isTrue();
     }
   }
 
