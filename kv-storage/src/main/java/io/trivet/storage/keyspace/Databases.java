@@ -38,6 +38,7 @@ final class Databases {
     this.count = count;
     byNumber = new Space[count];
     placed = new boolean[count];
+    spaces.put(Space.LIBRARIES_ID, new Space(Space.LIBRARIES_ID, nativeBytes));
     placeAll(numbered);
   }
 
@@ -143,6 +144,7 @@ final class Databases {
   /// A database without a space has a stand-in that stays empty. Its number is none that a log ever
   /// gives: any other may be, or become, that of a database which was flushed.
   private void placeAll(List<Integer> numbered) {
+    known(Space.LIBRARIES_ID).database(Space.OF_LIBRARIES);
     isAssumed = numbered.isEmpty();
     List<Integer> ids = isAssumed ? IntStream.range(0, count).boxed().toList() : numbered;
     for (int i = 0; i < byNumber.length; i++) {

@@ -67,7 +67,7 @@ public final class DigestSource implements AutoCloseable {
     return range;
   }
 
-  /// Adds what memory has of a range in the databases that there are now.
+  /// Adds what memory has of a range in the databases that there are now, and of the libraries.
   ///
   /// @return what the store must be asked for, by ascending space
   /// @throws io.trivet.storage.value.CorruptValueException if a packed value is damaged
@@ -75,7 +75,7 @@ public final class DigestSource implements AutoCloseable {
     List<Rest> rests = new ArrayList<>();
     for (SlotTable table : keyspace.tables(range.slot())) {
       int database = table.space().database();
-      if (database >= 0) {
+      if (database != Space.NONE) {
         Set<Bytes> known = table.isComplete() ? null : new HashSet<>();
         Rest rest = new Rest(table.space().id(), database, known, new ArrayList<>());
         walk(range, table, record -> add(table, record, rest, digest));

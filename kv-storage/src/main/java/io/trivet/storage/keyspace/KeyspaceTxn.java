@@ -492,6 +492,11 @@ public final class KeyspaceTxn implements AutoCloseable {
     return databases;
   }
 
+  /// The function libraries, under the lock of [Libraries#SLOT].
+  public Libraries libraries() {
+    return new Libraries(this);
+  }
+
   // Digests, which change nothing
 
   /// Marks the place at which a digest is taken; the range's slot stays locked from the digest to

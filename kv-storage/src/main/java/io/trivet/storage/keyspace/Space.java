@@ -15,6 +15,12 @@ final class Space {
   /// In place of the number of a database.
   static final int NONE = -1;
 
+  /// The space of the [Libraries], which lives without a database. Persistent: never change.
+  static final int LIBRARIES_ID = Integer.MAX_VALUE;
+
+  /// What that has in place of the number of a database; part of digests.
+  static final int OF_LIBRARIES = -2;
+
   private final int id;
   private final LongAdder liveKeys = new LongAdder();
   private final LongAdder expiringKeys = new LongAdder();

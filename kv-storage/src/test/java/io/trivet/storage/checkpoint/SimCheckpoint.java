@@ -6,6 +6,7 @@ import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.Libraries;
 import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.log.GroupLog;
@@ -156,6 +157,16 @@ public final class SimCheckpoint implements AutoCloseable {
 
   public long change(int database, String key, Consumer<KeyspaceTxn> work) throws IOException {
     begin(database, Bytes.utf8(key));
+    return end(work);
+  }
+
+  /// The same for the function libraries.
+  public void changeLibraries(Consumer<Libraries> work) throws IOException {
+    begin(0, Libraries.SLOT, () -> txn.libraries().stamp());
+    end(t -> work.accept(t.libraries()));
+  }
+
+  private long end(Consumer<KeyspaceTxn> work) {
     try {
       work.accept(txn);
       return txn.commit();
@@ -246,12 +257,16 @@ public final class SimCheckpoint implements AutoCloseable {
   }
 
   private void begin(int database, Bytes key) throws IOException {
+    begin(database, Slot.of(key.array()), () -> txn.requireResident(key));
+  }
+
+  private void begin(int database, int slot, Runnable look) throws IOException {
     while (true) {
       txn.begin(database, clock.wallMs());
-      txn.lock(Slot.of(key.array()));
+      txn.lock(slot);
       List<ColdKey> missed;
       try {
-        txn.requireResident(key);
+        look.run();
         return;
       } catch (ColdMissException e) {
         missed = e.keys();
