@@ -29,6 +29,7 @@ final class Entry implements FrameKey {
   private boolean valueChanged;
   private boolean missed;
   private boolean isKept;
+  private boolean isAnnounced;
   private @Nullable CollectionValue value;
   private long heapBytesSeen;
 
@@ -47,6 +48,7 @@ final class Entry implements FrameKey {
     valueChanged = false;
     missed = false;
     isKept = false;
+    isAnnounced = false;
     value = null;
     cell = table.find(address, length, keyHash);
     layoutSeen = table.layoutChanges();
@@ -141,6 +143,15 @@ final class Entry implements FrameKey {
 
   void kept(boolean now) {
     isKept = now;
+  }
+
+  /// True if the key is there for all that events have told: it was, or one has said so.
+  boolean isAnnounced() {
+    return isAnnounced;
+  }
+
+  void announced(boolean now) {
+    isAnnounced = now;
   }
 
   /// True if the collection was looked at, and may be in the hands of an editor.

@@ -2,6 +2,7 @@ package io.trivet.storage.keyspace;
 
 import io.trivet.storage.effect.Replaced;
 import io.trivet.storage.value.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the entry of a key for a transaction. The first look notes the version that the answer
 /// depends on (I21), and deletes a key whose time has passed (I30).
@@ -39,6 +40,15 @@ final class EntryLookup {
   /// The entry of a key whose bytes are native, and valid until the commit.
   Entry entry(int slot, long key, int keyLength) {
     return entry(keyspace.databases().space(txn.database()), slot, key, keyLength);
+  }
+
+  /// The entry of a key that the transaction has met, as it is: an editor may be at work on it.
+  @Nullable Entry met(Bytes key) {
+    long address = keys.copy(key.array());
+    Space space = keyspace.databases().space(txn.database());
+    SlotTable table = keyspace.table(Slot.of(key.array()), space);
+    long hash = KeyHash.of(address, key.length(), keyspace.hashSeed());
+    return entries.find(table, address, key.length(), hash);
   }
 
   /// The entry of a key whose value is about to be used.
@@ -129,6 +139,7 @@ final class EntryLookup {
   private void meet(Entry entry) {
     long expiresAtMs = entry.expiresAtMs();
     if (expiresAtMs == KeyspaceTxn.NEVER || expiresAtMs > txn.nowMs()) {
+      entry.announced(true);
       return;
     }
     if (txn.isReadOnly()) {
@@ -136,6 +147,7 @@ final class EntryLookup {
     } else {
       changes.expire(entry);
       keyspace.countExpired();
+      txn.events().add(KeyEvent.EXPIRED, entry);
     }
   }
 }

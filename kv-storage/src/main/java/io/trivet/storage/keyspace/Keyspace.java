@@ -5,6 +5,7 @@ import io.trivet.storage.value.EncodingLimits;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntPredicate;
@@ -40,6 +41,8 @@ public final class Keyspace {
   private volatile EncodingLimits limits = EncodingLimits.defaults();
   private volatile int epoch = 1;
   private volatile long flushedSequence;
+  private volatile int eventClasses;
+  private volatile @Nullable KeyEventListener eventListener;
   private volatile Room room = (bytes, isCollection) -> true;
   private volatile ColdKeys coldKeys = (space, slot, fromOrder, toOrder, visitor) -> {};
 
@@ -111,6 +114,21 @@ public final class Keyspace {
   /// The keys of the checkpoint store, of which there are none until this is called.
   public void coldKeys(ColdKeys stored) {
     coldKeys = stored;
+  }
+
+  /// From now on transactions raise the events of these classes, for this listener.
+  public void raiseEvents(Set<KeyEventClass> classes, KeyEventListener listener) {
+    eventListener = listener;
+    eventClasses = classes.stream().mapToInt(KeyEventClass::bit).sum();
+  }
+
+  /// The bits of the classes whose events are raised.
+  int eventClasses() {
+    return eventClasses;
+  }
+
+  @Nullable KeyEventListener eventListener() {
+    return eventListener;
   }
 
   /// Who is asked before commands bring more than their requests; nobody until this is called.

@@ -41,6 +41,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   private final Keyspace keyspace;
   private final FrameDraft frame;
   private final UndoLog undoLog;
+  private final RaisedEvents events;
   private final HeldSlots held;
   private final EntryChanges changes;
   private final DatabaseChanges databases;
@@ -63,6 +64,7 @@ public final class KeyspaceTxn implements AutoCloseable {
     this.keyspace = keyspace;
     this.frame = new FrameDraft(appender);
     this.undoLog = new UndoLog(entries, frame);
+    this.events = new RaisedEvents(keyspace, undoLog);
     this.held = new HeldSlots(keyspace.locks());
     this.changes = new EntryChanges(this, frame);
     this.lookup = new EntryLookup(this, entries, keys, changes);
@@ -184,8 +186,9 @@ public final class KeyspaceTxn implements AutoCloseable {
       }
     }
     databases.stamp(sequence);
-    forget();
     observedSequence = Math.max(observedSequence, sequence);
+    events.tell(observedSequence);
+    forget();
     return sequence;
   }
 
@@ -193,6 +196,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   void forget() {
     databases.forget();
     undoLog.forget();
+    events.forget();
     entries.clear();
     keys.reset();
   }
@@ -207,6 +211,9 @@ public final class KeyspaceTxn implements AutoCloseable {
       replayedSequence = Long.MAX_VALUE; // so that nothing of it is recorded
       undoLog.undo(changes);
       replayedSequence = 0;
+    }
+    if (lacksRoom || cause instanceof ColdMissException) {
+      events.forgetMisses();
     }
     if (frame.ownBytes() > 0) {
       frame.fail(cause);
@@ -268,6 +275,17 @@ public final class KeyspaceTxn implements AutoCloseable {
   /// Whether something was changed since begin.
   public boolean hasEffects() {
     return frame.hasEffects();
+  }
+
+  /// Raises the keyspace event of a change that has just been made to a key of this database.
+  ///
+  /// The `new` of a key that the change has made comes by itself, and so does the `del` of one that
+  /// it has emptied. For a key that neither was there nor is, nothing is raised.
+  public void raise(KeyEvent event, Bytes key) {
+    Entry entry = events.areWanted() ? lookup.met(key) : null;
+    if (entry != null) {
+      events.raise(event, entry);
+    }
   }
 
   // Keys
@@ -557,11 +575,15 @@ public final class KeyspaceTxn implements AutoCloseable {
     return current().expiresAtMs();
   }
 
-  /// The key holds this string from now on and for ever.
+  /// The key holds this string from now on and for ever; raises [KeyEvent#SET].
   ///
   /// @param slot of the key
   public void putString(int slot, long key, int keyLength, long value, int valueLength) {
-    changes().putString(lookup.entry(slot, key, keyLength), value, valueLength, NEVER);
+    Entry entry = lookup.entry(slot, key, keyLength);
+    changes().putString(entry, value, valueLength, NEVER);
+    if (events.areWanted()) {
+      events.raise(KeyEvent.SET, entry);
+    }
   }
 
   @Override
@@ -627,6 +649,10 @@ public final class KeyspaceTxn implements AutoCloseable {
   /// The effects of this transaction; starts its frame.
   EffectWriter effects() {
     return frame.effects();
+  }
+
+  RaisedEvents events() {
+    return events;
   }
 
   UndoLog undoLog() {

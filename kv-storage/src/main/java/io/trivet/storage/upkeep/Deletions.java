@@ -2,6 +2,7 @@ package io.trivet.storage.upkeep;
 
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.EvictionSource;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.log.GroupLog;
@@ -121,6 +122,7 @@ public final class Deletions {
       boolean expires = txn.expiresAtMs(victim.key()) != KeyspaceTxn.NEVER;
       if (evictor.policy().mayDelete(expires) && txn.remove(victim.key())) {
         keyspace.countEvicted(1);
+        txn.raise(KeyEvent.EVICTED, victim.key());
         laterBytes += victim.remainingBytes();
       }
     } catch (ColdMissException e) {

@@ -28,6 +28,7 @@ import io.trivet.server.command.ParsedArg;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
@@ -99,13 +100,24 @@ public final class BitField {
     for (FieldOperation step : steps) {
       bytes = step.kind() == FieldOperation.Kind.GET ? bytes : Math.max(bytes, step.lastByte() + 1);
     }
-    if (bytes > txn.stringLength(key)) {
+    boolean isNew = txn.type(key) == null;
+    boolean grows = bytes > txn.stringLength(key);
+    if (grows) {
       txn.putRange(key, bytes - 1, Bytes.of(new byte[1]));
+      if (isNew) {
+        txn.raise(KeyEvent.NEW, key);
+      }
     }
     List<Reply> replies = new ArrayList<>(steps.size());
+    int changedBytes = txn.changedBytes();
+    boolean writes = false;
     for (FieldOperation step : steps) {
       Long number = step.execute(key, txn);
+      writes |= number != null && step.kind() != FieldOperation.Kind.GET;
       replies.add(number == null ? Reply.absent() : Reply.integer(number));
+    }
+    if ((grows && writes) || txn.changedBytes() != changedBytes) {
+      txn.raise(KeyEvent.SETBIT, key);
     }
     return Reply.array(replies);
   }

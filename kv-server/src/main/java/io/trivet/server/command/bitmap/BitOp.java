@@ -20,6 +20,7 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.HeapStrings;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
@@ -108,6 +109,7 @@ public final class BitOp {
     } else {
       txn.putString(target, Bytes.of(result));
     }
+    txn.raise(KeyEvent.SET, target);
     return Reply.integer(result.length);
   }
 

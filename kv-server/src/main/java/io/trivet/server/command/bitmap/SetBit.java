@@ -15,6 +15,7 @@ import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
@@ -50,6 +51,7 @@ public final class SetBit {
     int after = call.get(VALUE) == 1 ? before | mask : before & ~mask;
     if (grows || after != before) {
       txn.putRange(key, index, Bytes.of(new byte[] {(byte) after}));
+      txn.raise(KeyEvent.SETBIT, key);
     }
     return Reply.oneIf((before & mask) != 0);
   }

@@ -19,6 +19,7 @@ import io.trivet.server.command.Token;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
@@ -60,6 +61,8 @@ public final class Copy {
       return Reply.integer(0);
     }
     txn.copy(source, database, target);
+    DatabaseIndex.raise(KeyEvent.NEW, target, database, txn);
+    DatabaseIndex.raise(KeyEvent.COPY_TO, target, database, txn);
     return Reply.integer(1);
   }
 }

@@ -3,6 +3,7 @@ package io.trivet.server.command.generic;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -53,5 +54,13 @@ final class DatabaseIndex {
     if (miss != null) {
       throw miss;
     }
+  }
+
+  /// Raises an event of a key in a numbered database.
+  static void raise(KeyEvent event, Bytes key, int database, KeyspaceTxn txn) {
+    int home = txn.database();
+    txn.useDatabase(database);
+    txn.raise(event, key);
+    txn.useDatabase(home);
   }
 }

@@ -11,6 +11,7 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
@@ -50,6 +51,7 @@ public final class Del {
     int deleted = 0;
     for (Bytes key : call.all(KEYS)) {
       if (txn.remove(key)) {
+        txn.raise(KeyEvent.DEL, key);
         deleted++;
       }
     }

@@ -18,6 +18,7 @@ import io.trivet.server.command.Token;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
@@ -101,6 +102,7 @@ public final class Expire {
     } else {
       txn.expireAt(key, expiresAtMs);
     }
+    txn.raise(KeyEvent.EXPIRE, key);
     return Reply.integer(1);
   }
 

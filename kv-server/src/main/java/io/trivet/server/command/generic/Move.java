@@ -16,6 +16,7 @@ import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
@@ -52,6 +53,9 @@ public final class Move {
       return Reply.integer(0);
     }
     txn.move(key, database, key);
+    DatabaseIndex.raise(KeyEvent.NEW, key, database, txn);
+    txn.raise(KeyEvent.MOVE_FROM, key);
+    DatabaseIndex.raise(KeyEvent.MOVE_TO, key, database, txn);
     return Reply.integer(1);
   }
 }

@@ -11,6 +11,7 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
@@ -38,6 +39,7 @@ public final class Persist {
       return Reply.integer(0);
     }
     txn.expireAt(key, KeyspaceTxn.NEVER);
+    txn.raise(KeyEvent.PERSIST, key);
     return Reply.integer(1);
   }
 }

@@ -17,6 +17,7 @@ import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
@@ -55,7 +56,7 @@ public final class Rename {
     Bytes key = existing(call, txn);
     Bytes target = call.get(TARGET);
     if (!key.equals(target)) {
-      txn.move(key, txn.database(), target);
+      move(key, target, txn);
     }
     return Reply.OK;
   }
@@ -67,8 +68,15 @@ public final class Rename {
     if (txn.exists(target)) {
       return Reply.integer(0);
     }
-    txn.move(key, txn.database(), target);
+    move(key, target, txn);
     return Reply.integer(1);
+  }
+
+  private static void move(Bytes key, Bytes target, KeyspaceTxn txn) {
+    txn.move(key, txn.database(), target);
+    txn.raise(KeyEvent.NEW, target);
+    txn.raise(KeyEvent.RENAME_FROM, key);
+    txn.raise(KeyEvent.RENAME_TO, target);
   }
 
   private static Bytes existing(Call call, KeyspaceTxn txn) {

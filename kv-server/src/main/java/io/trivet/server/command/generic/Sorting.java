@@ -5,6 +5,7 @@ import io.trivet.server.command.LongWords;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.ReplySize;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.BytesVisitor;
@@ -70,6 +71,7 @@ record Sorting(
   static int store(List<@Nullable Bytes> result, Bytes target, KeyspaceTxn txn) {
     if (result.isEmpty()) {
       txn.remove(target);
+      txn.raise(KeyEvent.DEL, target);
       return 0;
     }
     ListValue list = ListValue.create();
@@ -79,6 +81,7 @@ record Sorting(
       list.pushLast(stored, txn.keyspace().limits());
     }
     txn.putCollection(target, list, KeyspaceTxn.NEVER);
+    txn.raise(KeyEvent.SORTSTORE, target);
     return result.size();
   }
 

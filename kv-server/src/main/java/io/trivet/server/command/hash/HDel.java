@@ -16,6 +16,7 @@ import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.HashEditor;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
@@ -39,12 +40,16 @@ public final class HDel {
 
   /// Replies with the number of fields removed.
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    HashEditor hash = txn.edit(CollectionType.HASH, call.get(KEY));
+    Bytes key = call.get(KEY);
+    HashEditor hash = txn.edit(CollectionType.HASH, key);
     int removed = 0;
     for (Bytes field : call.all(FIELDS)) {
       if (hash.remove(field)) {
         removed++;
       }
+    }
+    if (removed > 0) {
+      txn.raise(KeyEvent.HDEL, key);
     }
     return Reply.integer(removed);
   }

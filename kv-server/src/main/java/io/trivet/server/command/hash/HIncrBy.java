@@ -22,6 +22,7 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.HashEditor;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +49,8 @@ public final class HIncrBy {
   ///
   /// @throws CommandError if the value is no 64-bit integer, or the sum overflows
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    HashEditor hash = txn.edit(CollectionType.HASH, call.get(KEY));
+    Bytes key = call.get(KEY);
+    HashEditor hash = txn.edit(CollectionType.HASH, key);
     Bytes field = call.get(FIELD);
     long increment = call.get(INCREMENT);
     long value = number(hash.value().get(field));
@@ -57,6 +59,7 @@ public final class HIncrBy {
       throw new CommandError(ErrorText.INCREMENT_OVERFLOW);
     }
     hash.put(field, Int64Text.format(sum));
+    txn.raise(KeyEvent.HINCRBY, key);
     return Reply.integer(sum);
   }
 

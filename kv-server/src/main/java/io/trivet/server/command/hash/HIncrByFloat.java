@@ -23,6 +23,7 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.HashEditor;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +51,8 @@ public final class HIncrByFloat {
   ///
   /// @throws CommandError if the value is no number, or the sum is infinite
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    HashEditor hash = txn.edit(CollectionType.HASH, call.get(KEY));
+    Bytes key = call.get(KEY);
+    HashEditor hash = txn.edit(CollectionType.HASH, key);
     Bytes field = call.get(FIELD);
     LongDouble sum = number(hash.value().get(field)).plus(call.get(INCREMENT));
     if (!sum.isFinite()) {
@@ -58,6 +60,7 @@ public final class HIncrByFloat {
     }
     Bytes text = sum.text();
     hash.put(field, text);
+    txn.raise(KeyEvent.HINCRBYFLOAT, key);
     return Reply.bulk(text);
   }
 

@@ -19,7 +19,9 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.HashEditor;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.value.Bytes;
 
 /// HSET and HMSET: set fields of a hash.
 public final class HSet {
@@ -63,13 +65,15 @@ public final class HSet {
 
   /// Sets the fields in their order and gives the number of new ones.
   private static int put(Call call, KeyspaceTxn txn) {
-    HashEditor hash = txn.edit(CollectionType.HASH, call.get(KEY));
+    Bytes key = call.get(KEY);
+    HashEditor hash = txn.edit(CollectionType.HASH, key);
     int created = 0;
     for (Call pair : call.each(PAIRS)) {
       if (hash.put(pair.get(FIELD), pair.get(VALUE))) {
         created++;
       }
     }
+    txn.raise(KeyEvent.HSET, key);
     return created;
   }
 }

@@ -16,6 +16,7 @@ import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.HashEditor;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
@@ -39,8 +40,14 @@ public final class HSetNx {
 
   /// Replies with 1 if the field was set, else with 0.
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    HashEditor hash = txn.edit(CollectionType.HASH, call.get(KEY));
+    Bytes key = call.get(KEY);
+    HashEditor hash = txn.edit(CollectionType.HASH, key);
     Bytes field = call.get(FIELD);
-    return Reply.oneIf(!hash.value().has(field) && hash.put(field, call.get(VALUE)));
+    if (hash.value().has(field)) {
+      return Reply.integer(0);
+    }
+    hash.put(field, call.get(VALUE));
+    txn.raise(KeyEvent.HSET, key);
+    return Reply.integer(1);
   }
 }

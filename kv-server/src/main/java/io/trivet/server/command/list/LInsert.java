@@ -16,8 +16,10 @@ import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.RequiredChoice;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.ListEditor;
+import io.trivet.storage.value.Bytes;
 
 /// LINSERT: adds an element beside another one.
 public final class LInsert {
@@ -45,12 +47,16 @@ public final class LInsert {
 
   /// Replies with the number of elements then, 0 if there is no list, -1 if there is no pivot.
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    ListEditor list = txn.edit(CollectionType.LIST, call.get(KEY));
+    Bytes key = call.get(KEY);
+    ListEditor list = txn.edit(CollectionType.LIST, key);
     if (list.value().size() == 0) {
       return Reply.integer(0);
     }
     boolean isBefore = call.get(WHERE) == Side.BEFORE;
     boolean isInserted = list.insert(isBefore, call.get(PIVOT), call.get(ELEMENT));
+    if (isInserted) {
+      txn.raise(KeyEvent.LINSERT, key);
+    }
     return Reply.integer(isInserted ? list.value().size() : -1);
   }
 }

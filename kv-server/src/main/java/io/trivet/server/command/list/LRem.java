@@ -15,7 +15,9 @@ import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.value.Bytes;
 
 /// LREM: removes elements of one value.
 public final class LRem {
@@ -38,7 +40,11 @@ public final class LRem {
   /// Replies with the number of elements removed.
   private static Reply execute(Call call, KeyspaceTxn txn) {
     int count = Math.clamp(call.get(COUNT), -Integer.MAX_VALUE, Integer.MAX_VALUE);
-    return Reply.integer(
-        txn.edit(CollectionType.LIST, call.get(KEY)).remove(count, call.get(ELEMENT)));
+    Bytes key = call.get(KEY);
+    int removed = txn.edit(CollectionType.LIST, key).remove(count, call.get(ELEMENT));
+    if (removed > 0) {
+      txn.raise(KeyEvent.LREM, key);
+    }
+    return Reply.integer(removed);
   }
 }

@@ -19,8 +19,10 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.ListEditor;
+import io.trivet.storage.value.Bytes;
 
 /// LSET: replaces one element of a list.
 public final class LSet {
@@ -42,7 +44,8 @@ public final class LSet {
 
   /// @throws CommandError if there is no list, or no element at the index
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    ListEditor list = txn.edit(CollectionType.LIST, call.get(KEY));
+    Bytes key = call.get(KEY);
+    ListEditor list = txn.edit(CollectionType.LIST, key);
     int size = list.value().size();
     if (size == 0) {
       throw new CommandError(ErrorText.NO_SUCH_KEY);
@@ -50,6 +53,7 @@ public final class LSet {
     if (!list.set(IndexRange.position(call.get(INDEX), size), call.get(ELEMENT))) {
       throw new CommandError(ErrorText.INDEX_OUT_OF_RANGE);
     }
+    txn.raise(KeyEvent.LSET, key);
     return Reply.OK;
   }
 }

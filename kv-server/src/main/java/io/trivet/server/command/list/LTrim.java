@@ -14,8 +14,10 @@ import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.ListEditor;
+import io.trivet.storage.value.Bytes;
 
 /// LTRIM: keeps a part of a list and removes the rest.
 public final class LTrim {
@@ -36,12 +38,14 @@ public final class LTrim {
   private LTrim() {}
 
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    ListEditor list = txn.edit(CollectionType.LIST, call.get(KEY));
+    Bytes key = call.get(KEY);
+    ListEditor list = txn.edit(CollectionType.LIST, key);
     int size = list.value().size();
     IndexRange kept = IndexRange.of(call.get(START), call.get(STOP), size);
     if (kept.size() < size) {
       list.trim(kept.from(), kept.to());
     }
+    txn.raise(KeyEvent.LTRIM, key);
     return Reply.OK;
   }
 }

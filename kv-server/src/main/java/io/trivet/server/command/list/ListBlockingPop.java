@@ -57,7 +57,8 @@ public final class ListBlockingPop {
     if (key == null) {
       return null;
     }
-    return Reply.array(
-        Reply.bulk(key), Reply.bulkOrAbsent(end.pop(txn.edit(CollectionType.LIST, key))));
+    Bytes element = end.pop(txn.edit(CollectionType.LIST, key));
+    txn.raise(end.popped(), key);
+    return Reply.array(Reply.bulk(key), Reply.bulkOrAbsent(element));
   }
 }

@@ -1,6 +1,7 @@
 package io.trivet.server.command.list;
 
 import io.trivet.server.reply.ReplySize;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.ListEditor;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
@@ -18,6 +19,16 @@ enum ListEnd {
     } else {
       list.pushLast(element);
     }
+  }
+
+  /// The event of a push at this end.
+  KeyEvent pushed() {
+    return this == LEFT ? KeyEvent.LPUSH : KeyEvent.RPUSH;
+  }
+
+  /// The event of a pop at this end.
+  KeyEvent popped() {
+    return this == LEFT ? KeyEvent.LPOP : KeyEvent.RPOP;
   }
 
   /// Removes and gives the element at this end; null if there is none.

@@ -101,14 +101,18 @@ public final class ListMove {
     if (source.value().size() == 0) {
       return Reply.absent();
     }
+    Bytes element;
     if (sourceKey.equals(destinationKey)) {
-      return Reply.bulkOrAbsent(turn(source, from, to));
+      element = turn(source, from, to);
+    } else {
+      ListEditor destination = txn.edit(CollectionType.LIST, destinationKey);
+      element = from.pop(source);
+      if (element != null) {
+        to.push(destination, element);
+      }
     }
-    ListEditor destination = txn.edit(CollectionType.LIST, destinationKey);
-    Bytes element = from.pop(source);
-    if (element != null) {
-      to.push(destination, element);
-    }
+    txn.raise(to.pushed(), destinationKey);
+    txn.raise(from.popped(), sourceKey);
     return Reply.bulkOrAbsent(element);
   }
 

@@ -24,6 +24,7 @@ import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueType;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// LMPOP and BLMPOP: remove elements at an end of the first of several lists that has any.
@@ -77,8 +78,9 @@ public final class ListMultiPop {
     if (key == null) {
       return null;
     }
-    return Reply.array(
-        Reply.bulk(key),
-        Reply.bulks(call.get(WHERE).pop(txn.edit(CollectionType.LIST, key), call.get(COUNT, 1))));
+    ListEnd end = call.get(WHERE);
+    List<Bytes> elements = end.pop(txn.edit(CollectionType.LIST, key), call.get(COUNT, 1));
+    txn.raise(end.popped(), key);
+    return Reply.array(Reply.bulk(key), Reply.bulks(elements));
   }
 }

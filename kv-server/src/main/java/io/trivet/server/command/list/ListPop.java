@@ -18,6 +18,8 @@ import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.ListEditor;
+import io.trivet.storage.value.Bytes;
+import java.util.List;
 
 /// LPOP and RPOP: remove elements at an end of a list.
 public final class ListPop {
@@ -53,13 +55,20 @@ public final class ListPop {
 
   /// Replies with the element; if the client gave a count, even 1, with an array.
   private static Reply pop(Call call, KeyspaceTxn txn, ListEnd end) {
-    ListEditor list = txn.edit(CollectionType.LIST, call.get(KEY));
+    Bytes key = call.get(KEY);
+    ListEditor list = txn.edit(CollectionType.LIST, key);
     if (!call.has(COUNT)) {
-      return Reply.bulkOrAbsent(end.pop(list));
+      Bytes element = end.pop(list);
+      txn.raise(end.popped(), key);
+      return Reply.bulkOrAbsent(element);
     }
     if (list.value().size() == 0) {
       return Reply.absentArray();
     }
-    return Reply.bulks(end.pop(list, call.get(COUNT)));
+    List<Bytes> elements = end.pop(list, call.get(COUNT));
+    if (!elements.isEmpty()) {
+      txn.raise(end.popped(), key);
+    }
+    return Reply.bulks(elements);
   }
 }

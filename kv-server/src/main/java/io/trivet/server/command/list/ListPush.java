@@ -69,10 +69,12 @@ public final class ListPush {
 
   /// Replies with the number of elements that the list has then.
   private static Reply push(Call call, KeyspaceTxn txn, ListEnd end) {
-    ListEditor list = txn.edit(CollectionType.LIST, call.get(KEY));
+    Bytes key = call.get(KEY);
+    ListEditor list = txn.edit(CollectionType.LIST, key);
     for (Bytes element : call.all(ELEMENTS)) {
       end.push(list, element);
     }
+    txn.raise(end.pushed(), key);
     return Reply.integer(list.value().size());
   }
 }

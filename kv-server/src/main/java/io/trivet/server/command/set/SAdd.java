@@ -16,6 +16,7 @@ import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.SetEditor;
 import io.trivet.storage.value.Bytes;
@@ -40,12 +41,16 @@ public final class SAdd {
 
   /// Replies with the number of new members.
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    SetEditor set = txn.edit(CollectionType.SET, call.get(KEY));
+    Bytes key = call.get(KEY);
+    SetEditor set = txn.edit(CollectionType.SET, key);
     int added = 0;
     for (Bytes member : call.all(MEMBERS)) {
       if (set.add(member)) {
         added++;
       }
+    }
+    if (added > 0) {
+      txn.raise(KeyEvent.SADD, key);
     }
     return Reply.integer(added);
   }

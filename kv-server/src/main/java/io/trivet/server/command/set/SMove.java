@@ -16,6 +16,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.SetEditor;
 import io.trivet.storage.value.Bytes;
@@ -54,7 +55,10 @@ public final class SMove {
     if (!source.remove(member)) {
       return Reply.integer(0);
     }
-    destination.add(member);
+    txn.raise(KeyEvent.SREM, sourceKey);
+    if (destination.add(member)) {
+      txn.raise(KeyEvent.SADD, destinationKey);
+    }
     return Reply.integer(1);
   }
 }

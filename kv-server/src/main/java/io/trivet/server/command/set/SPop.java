@@ -17,6 +17,7 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
 import io.trivet.storage.keyspace.CollectionType;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.SetEditor;
 import io.trivet.storage.value.Bytes;
@@ -63,6 +64,7 @@ public final class SPop {
     Bytes member = set.random(txn.random());
     if (member != null) {
       txn.edit(CollectionType.SET, key).remove(member);
+      txn.raise(KeyEvent.SPOP, key);
     }
     return member;
   }
@@ -76,6 +78,9 @@ public final class SPop {
     } else {
       SetEditor editor = txn.edit(CollectionType.SET, key);
       members.forEach(editor::remove);
+    }
+    if (count > 0) {
+      txn.raise(KeyEvent.SPOP, key);
     }
     return members;
   }

@@ -15,6 +15,7 @@ import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.SetEditor;
 import io.trivet.storage.value.Bytes;
@@ -39,12 +40,16 @@ public final class SRem {
 
   /// Replies with the number of members removed.
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    SetEditor set = txn.edit(CollectionType.SET, call.get(KEY));
+    Bytes key = call.get(KEY);
+    SetEditor set = txn.edit(CollectionType.SET, key);
     int removed = 0;
     for (Bytes member : call.all(MEMBERS)) {
       if (set.remove(member)) {
         removed++;
       }
+    }
+    if (removed > 0) {
+      txn.raise(KeyEvent.SREM, key);
     }
     return Reply.integer(removed);
   }

@@ -19,6 +19,7 @@ import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
@@ -115,7 +116,15 @@ public final class SetAlgebra {
           GrowingResult.requireRoom(result, txn);
         });
     int size = result.size();
-    txn.putCollection(call.get(destination), result, KeyspaceTxn.NEVER);
+    Bytes key = call.get(destination);
+    txn.putCollection(key, result, KeyspaceTxn.NEVER);
+    txn.raise(
+        switch (operation) {
+          case UNION -> KeyEvent.SUNIONSTORE;
+          case INTERSECTION -> KeyEvent.SINTERSTORE;
+          case DIFFERENCE -> KeyEvent.SDIFFSTORE;
+        },
+        key);
     return Reply.integer(size);
   }
 

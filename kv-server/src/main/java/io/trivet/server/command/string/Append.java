@@ -14,6 +14,7 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
@@ -41,11 +42,13 @@ public final class Append {
     Bytes value = call.get(VALUE);
     if (!txn.findString(key)) {
       txn.putString(key, value);
+      txn.raise(KeyEvent.APPEND, key);
       return Reply.integer(value.length());
     }
     int length = txn.valueLength();
     StringLimit.check(length, value.length());
     txn.putRange(key, length, value);
+    txn.raise(KeyEvent.APPEND, key);
     return Reply.integer(length + value.length());
   }
 }

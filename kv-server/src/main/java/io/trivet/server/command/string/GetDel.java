@@ -12,6 +12,7 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
@@ -36,6 +37,7 @@ public final class GetDel {
     Bytes key = call.get(KEY);
     Bytes old = txn.string(key);
     txn.remove(key);
+    txn.raise(KeyEvent.DEL, key);
     return Reply.bulkOrAbsent(old);
   }
 }

@@ -16,6 +16,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Token;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
@@ -50,8 +51,10 @@ public final class GetEx {
     }
     if (expiresAtMs != KeyspaceTxn.NEVER) {
       txn.expireAt(key, expiresAtMs);
+      txn.raise(KeyEvent.EXPIRE, key);
     } else if (call.has(PERSIST) && txn.expiresAtMs(key) != KeyspaceTxn.NEVER) {
       txn.expireAt(key, KeyspaceTxn.NEVER);
+      txn.raise(KeyEvent.PERSIST, key);
     }
     return Reply.bulk(value);
   }

@@ -15,6 +15,7 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
@@ -41,6 +42,7 @@ public final class GetSet {
     Bytes key = call.get(KEY);
     Bytes old = txn.string(key);
     txn.putString(key, call.get(VALUE));
+    txn.raise(KeyEvent.SET, key);
     return Reply.bulkOrAbsent(old);
   }
 }

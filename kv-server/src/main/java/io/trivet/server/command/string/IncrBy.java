@@ -18,6 +18,7 @@ import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
@@ -91,6 +92,7 @@ public final class IncrBy {
       throw new CommandError(ErrorText.INCREMENT_OVERFLOW);
     }
     txn.putStringKeepingExpiry(key, Int64Text.format(sum));
+    txn.raise(KeyEvent.INCRBY, key);
     return Reply.integer(sum);
   }
 

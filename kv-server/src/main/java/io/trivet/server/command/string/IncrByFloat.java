@@ -19,6 +19,7 @@ import io.trivet.server.command.ParsedArg;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
@@ -52,6 +53,7 @@ public final class IncrByFloat {
     }
     Bytes text = sum.text();
     txn.putStringKeepingExpiry(key, text);
+    txn.raise(KeyEvent.INCRBYFLOAT, key);
     return Reply.bulk(text);
   }
 

@@ -17,7 +17,9 @@ import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.value.Bytes;
 
 /// MSET and MSETNX: store strings at several keys, all at once.
 public final class MSet {
@@ -56,7 +58,7 @@ public final class MSet {
 
   private static Reply putAll(Call call, KeyspaceTxn txn) {
     for (Call pair : call.each(PAIRS)) {
-      txn.putString(pair.get(KEY), pair.get(VALUE));
+      put(pair.get(KEY), pair.get(VALUE), txn);
     }
     return Reply.OK;
   }
@@ -69,8 +71,13 @@ public final class MSet {
       }
     }
     for (Call pair : call.each(NEW_PAIRS)) {
-      txn.putString(pair.get(NEW_KEY), pair.get(NEW_VALUE));
+      put(pair.get(NEW_KEY), pair.get(NEW_VALUE), txn);
     }
     return Reply.integer(1);
+  }
+
+  private static void put(Bytes key, Bytes value, KeyspaceTxn txn) {
+    txn.putString(key, value);
+    txn.raise(KeyEvent.SET, key);
   }
 }

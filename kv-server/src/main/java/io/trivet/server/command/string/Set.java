@@ -21,6 +21,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Token;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
@@ -76,10 +77,16 @@ public final class Set {
   private static void put(Call call, KeyspaceTxn txn, Bytes key, long expiresAtMs) {
     if (call.has(KEEPTTL)) {
       txn.putStringKeepingExpiry(key, call.get(VALUE));
+      txn.raise(KeyEvent.SET, key);
     } else if (expiresAtMs != KeyspaceTxn.NEVER && expiresAtMs <= txn.nowMs()) {
       txn.remove(key);
+      txn.raise(KeyEvent.DEL, key);
     } else {
       txn.putString(key, call.get(VALUE), expiresAtMs);
+      txn.raise(KeyEvent.SET, key);
+      if (expiresAtMs != KeyspaceTxn.NEVER) {
+        txn.raise(KeyEvent.EXPIRE, key);
+      }
     }
   }
 }

@@ -15,7 +15,9 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.value.Bytes;
 
 /// SETEX and PSETEX: store a string that expires after a time.
 public final class SetEx {
@@ -53,7 +55,10 @@ public final class SetEx {
 
   private static Reply put(Call call, KeyspaceTxn txn, long spanMs) {
     long expiresAtMs = Expiration.fromNow(spanMs, txn, call);
-    txn.putString(call.get(KEY), call.get(VALUE), expiresAtMs);
+    Bytes key = call.get(KEY);
+    txn.putString(key, call.get(VALUE), expiresAtMs);
+    txn.raise(KeyEvent.SET, key);
+    txn.raise(KeyEvent.EXPIRE, key);
     return Reply.OK;
   }
 }

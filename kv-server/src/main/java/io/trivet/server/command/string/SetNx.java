@@ -14,6 +14,7 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
@@ -43,6 +44,7 @@ public final class SetNx {
       return Reply.integer(0);
     }
     txn.putString(key, call.get(VALUE));
+    txn.raise(KeyEvent.SET, key);
     return Reply.integer(1);
   }
 }

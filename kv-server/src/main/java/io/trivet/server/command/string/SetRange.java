@@ -16,6 +16,7 @@ import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
@@ -49,6 +50,7 @@ public final class SetRange {
     }
     StringLimit.check(offset, value.length());
     txn.putRange(key, (int) offset, value);
+    txn.raise(KeyEvent.SETRANGE, key);
     return Reply.integer(Math.max(length, offset + value.length()));
   }
 }

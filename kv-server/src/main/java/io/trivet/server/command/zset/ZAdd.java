@@ -25,9 +25,11 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.ZSetEditor;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.PutOutcome;
 
 /// ZADD: adds members to a sorted set, or moves their scores.
 public final class ZAdd {
@@ -68,10 +70,10 @@ public final class ZAdd {
     }
     if (rule.isIncrement()) {
       Call pair = call.only(PAIRS, ErrorText.INCR_TAKES_ONE_PAIR);
-      return increment(
-          txn.edit(CollectionType.ZSET, call.get(KEY)), pair.get(MEMBER), pair.get(SCORE), rule);
+      return increment(txn, call.get(KEY), pair.get(MEMBER), pair.get(SCORE), rule);
     }
-    ZSetEditor zset = txn.edit(CollectionType.ZSET, call.get(KEY));
+    Bytes key = call.get(KEY);
+    ZSetEditor zset = txn.edit(CollectionType.ZSET, key);
     int added = 0;
     int moved = 0;
     for (Call pair : call.each(PAIRS)) {
@@ -85,16 +87,23 @@ public final class ZAdd {
         }
       }
     }
+    if (added + moved > 0) {
+      txn.raise(KeyEvent.ZADD, key);
+    }
     return Reply.integer(call.has(CH) ? added + moved : added);
   }
 
   /// Adds to a member's score and replies with the sum, or with null if the rule refuses it.
-  static Reply increment(ZSetEditor zset, Bytes member, double increment, ScoreRule rule) {
+  static Reply increment(
+      KeyspaceTxn txn, Bytes key, Bytes member, double increment, ScoreRule rule) {
+    ZSetEditor zset = txn.edit(CollectionType.ZSET, key);
     double score = rule.score(zset.value().scoreOr(member, Double.NaN), increment);
     if (Double.isNaN(score)) {
       return Reply.absent();
     }
-    zset.put(member, score);
+    if (zset.put(member, score) != PutOutcome.SAME) {
+      txn.raise(KeyEvent.ZINCR, key);
+    }
     return Reply.number(score);
   }
 }

@@ -17,7 +17,6 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Float64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 
 /// ZINCRBY: adds to a member's score.
@@ -43,9 +42,6 @@ public final class ZIncrBy {
   /// @throws CommandError if the sum is no number
   private static Reply execute(Call call, KeyspaceTxn txn) {
     return ZAdd.increment(
-        txn.edit(CollectionType.ZSET, call.get(KEY)),
-        call.get(MEMBER),
-        call.get(INCREMENT),
-        ScoreRule.INCREMENT);
+        txn, call.get(KEY), call.get(MEMBER), call.get(INCREMENT), ScoreRule.INCREMENT);
   }
 }

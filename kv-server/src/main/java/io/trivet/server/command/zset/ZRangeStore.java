@@ -17,6 +17,7 @@ import io.trivet.server.command.GrowingResult;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
@@ -60,6 +61,7 @@ public final class ZRangeStore {
     }
     int size = result.size();
     txn.putCollection(call.get(DESTINATION), result, KeyspaceTxn.NEVER);
+    txn.raise(KeyEvent.ZRANGESTORE, call.get(DESTINATION));
     return Reply.integer(size);
   }
 }

@@ -15,6 +15,7 @@ import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.ParsedArg;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.ZSetEditor;
 import io.trivet.storage.value.Bytes;
@@ -67,19 +68,31 @@ public final class ZRemRange {
   }
 
   private static Reply byRank(Call call, KeyspaceTxn txn) {
-    return remove(call, txn, new ElementRange.Ranks(call.get(FIRST_RANK), call.get(LAST_RANK)));
+    return remove(
+        call,
+        txn,
+        KeyEvent.ZREMRANGEBYRANK,
+        new ElementRange.Ranks(call.get(FIRST_RANK), call.get(LAST_RANK)));
   }
 
   private static Reply byScore(Call call, KeyspaceTxn txn) {
-    return remove(call, txn, new ElementRange.Scores(call.get(MIN_SCORE), call.get(MAX_SCORE)));
+    return remove(
+        call,
+        txn,
+        KeyEvent.ZREMRANGEBYSCORE,
+        new ElementRange.Scores(call.get(MIN_SCORE), call.get(MAX_SCORE)));
   }
 
   private static Reply byMember(Call call, KeyspaceTxn txn) {
-    return remove(call, txn, new ElementRange.Members(call.get(MIN_MEMBER), call.get(MAX_MEMBER)));
+    return remove(
+        call,
+        txn,
+        KeyEvent.ZREMRANGEBYLEX,
+        new ElementRange.Members(call.get(MIN_MEMBER), call.get(MAX_MEMBER)));
   }
 
   /// Replies with the number of members removed. The effects name each of them.
-  private static Reply remove(Call call, KeyspaceTxn txn, ElementRange range) {
+  private static Reply remove(Call call, KeyspaceTxn txn, KeyEvent event, ElementRange range) {
     Bytes key = call.get(KEY);
     ZSetValue zset = txn.view(CollectionType.ZSET, key);
     if (zset == null) {
@@ -90,6 +103,9 @@ public final class ZRemRange {
       txn.remove(key);
     } else {
       remove(ranks, txn.edit(CollectionType.ZSET, key));
+    }
+    if (ranks.size() > 0) {
+      txn.raise(event, key);
     }
     return Reply.integer(ranks.size());
   }

@@ -29,6 +29,7 @@ import io.trivet.server.command.RequiredChoice;
 import io.trivet.server.command.Token;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
@@ -43,8 +44,8 @@ public final class ZSetAlgebra {
   private static final String UNION_COMPLEXITY =
       "O(N+M*log(M)), N being the size of all operands and M that of the result";
   private static final String INTERSECTION_COMPLEXITY =
-      "O(N*K+M*log(M)), N being the size of the smallest operand, K the number of operands and M the"
-          + " size of the result";
+      "O(N*K+M*log(M)), N being the size of the smallest operand, K the number of operands and M"
+          + " the size of the result";
   private static final String DIFFERENCE_COMPLEXITY =
       "O(N*K+M*log(M)), N being the size of the first operand, K the number of operands and M the"
           + " size of the result";
@@ -91,7 +92,7 @@ public final class ZSetAlgebra {
           .complexity(UNION_COMPLEXITY)
           .arguments(DESTINATION, NUMKEYS, KEYS, WEIGHTS, AGGREGATION)
           .handler((Call call, KeyspaceTxn txn) ->
-              store(call, txn, combined(call, txn, ZSetOperation.UNION)));
+              store(call, txn, KeyEvent.ZUNIONSTORE, combined(call, txn, ZSetOperation.UNION)));
 
   public static final CommandSpec ZINTERSTORE =
       stored("ZINTERSTORE", "2.0.0")
@@ -99,14 +100,19 @@ public final class ZSetAlgebra {
           .complexity(INTERSECTION_COMPLEXITY)
           .arguments(DESTINATION, NUMKEYS, KEYS, WEIGHTS, AGGREGATION)
           .handler((Call call, KeyspaceTxn txn) ->
-              store(call, txn, combined(call, txn, ZSetOperation.INTERSECTION)));
+              store(
+                  call,
+                  txn,
+                  KeyEvent.ZINTERSTORE,
+                  combined(call, txn, ZSetOperation.INTERSECTION)));
 
   public static final CommandSpec ZDIFFSTORE =
       stored("ZDIFFSTORE", "6.2.0")
           .summary("Stores the members of the first of several sorted sets that no other has.")
           .complexity(DIFFERENCE_COMPLEXITY)
           .arguments(DESTINATION, NUMKEYS, KEYS)
-          .handler((Call call, KeyspaceTxn txn) -> store(call, txn, difference(call, txn)));
+          .handler((Call call, KeyspaceTxn txn) ->
+              store(call, txn, KeyEvent.ZDIFFSTORE, difference(call, txn)));
 
   private ZSetAlgebra() {}
 
@@ -168,9 +174,10 @@ public final class ZSetAlgebra {
 
   /// Replies with the number of elements stored. The destination may be one of the operands;
   /// whatever it held is gone, and if there are no elements, so is the key.
-  private static Reply store(Call call, KeyspaceTxn txn, ZSetValue result) {
+  private static Reply store(Call call, KeyspaceTxn txn, KeyEvent event, ZSetValue result) {
     int size = result.size();
     txn.putCollection(call.get(DESTINATION), result, KeyspaceTxn.NEVER);
+    txn.raise(event, call.get(DESTINATION));
     return Reply.integer(size);
   }
 }

@@ -1,5 +1,6 @@
 package io.trivet.server.command.zset;
 
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ZSetValue;
@@ -23,6 +24,9 @@ enum ZSetEnd {
       zset.forEachReverse(size - wanted, size, ScoredMember.into(elements));
     }
     ScoredMember.removeAll(elements, key, zset, txn);
+    if (wanted > 0) {
+      txn.raise(this == MIN ? KeyEvent.ZPOPMIN : KeyEvent.ZPOPMAX, key);
+    }
     return elements;
   }
 }

@@ -1,0 +1,31 @@
+package io.trivet.storage.keyspace;
+
+/// The classes in which [KeyEvent]s are switched on, with the letters of `notify-keyspace-events`.
+public enum KeyEventClass {
+  GENERIC('g'),
+  STRING('$'),
+  LIST('l'),
+  SET('s'),
+  HASH('h'),
+  ZSET('z'),
+  EXPIRED('x'),
+  EVICTED('e'),
+  STREAM('t'),
+  KEY_MISS('m'),
+  NEW_KEY('n');
+
+  private final char letter;
+
+  KeyEventClass(char letter) {
+    this.letter = letter;
+  }
+
+  public char letter() {
+    return letter;
+  }
+
+  @SuppressWarnings("EnumOrdinal") // never stored
+  int bit() {
+    return 1 << ordinal();
+  }
+}
