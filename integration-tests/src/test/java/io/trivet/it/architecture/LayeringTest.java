@@ -65,6 +65,7 @@ final class LayeringTest {
           "server.view",
           "server.cluster",
           "server.command",
+          "server.rdb",
           "server.failover",
           "server.script",
           "server.command.*",

@@ -32,6 +32,7 @@ final class Canonical {
       return false;
     }
     return switch (exchange.command()) {
+      case "dump" -> redis.isNil() == ours.isNil(); // PayloadExchangeTest has what they mean
       case "hgetall" -> pairs(redis).equals(pairs(ours));
       case "scan", "sscan" -> isSamePage(exchange, false);
       case "hscan", "zscan" -> isSamePage(exchange, true);

@@ -135,7 +135,8 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
 
   private static boolean isAboutKey(WireReply reply) {
     return reply.isError()
-        && (reply.text().startsWith("WRONGTYPE") || reply.text().equals("ERR no such key"));
+        && (reply.text().matches("(WRONGTYPE|BUSYKEY) .*")
+            || reply.text().equals("ERR no such key"));
   }
 
   private static boolean isArity(WireReply reply) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class LongWords {
 
   /// Of an element of a collection; in a hash, of a field with its value.
-  private static final long MOST_ELEMENT_BYTES = Runtime.getRuntime().maxMemory() / 10;
+  public static final long MOST_ELEMENT_BYTES = Runtime.getRuntime().maxMemory() / 10;
 
   /// Of a key, which is less: the rows of its entry, its expiry and its elements each repeat it.
   private static final long MOST_KEY_BYTES = Runtime.getRuntime().maxMemory() / 100;

@@ -162,6 +162,14 @@ public enum ErrorText {
           + " adjust."),
   SORT_NOT_DOUBLE("ERR One or more scores can't be converted into double"),
 
+  // Payloads
+  BUSY_KEY("BUSYKEY Target key name already exists."),
+  PAYLOAD_FOOTER("ERR DUMP payload version or checksum are wrong"),
+  PAYLOAD_FORMAT("ERR Bad data format"),
+  RESTORE_TTL("ERR Invalid TTL value, must be >= 0"),
+  RESTORE_IDLETIME("ERR Invalid IDLETIME value, must be >= 0"),
+  RESTORE_FREQ("ERR Invalid FREQ value, must be >= 0 and <= 255"),
+
   // Counted keys
   NUMKEYS_NOT_POSITIVE("ERR numkeys should be greater than 0"),
   NO_INPUT_KEY("ERR at least 1 input key is needed for '%s' command"),

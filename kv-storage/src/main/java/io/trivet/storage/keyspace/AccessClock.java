@@ -15,6 +15,7 @@ public final class AccessClock {
   private static final int LFU_START = 5;
   private static final int LFU_MAX = 255;
   private static final long MINUTE_MS = 60_000;
+  private static final long MOST_IDLE_MS = 11 * 24 * 60 * MINUTE_MS;
 
   private volatile boolean countsFrequency;
   private volatile int logFactor = 10;
@@ -33,7 +34,19 @@ public final class AccessClock {
 
   /// The bits of a new entry.
   int fresh(long nowMs) {
-    return countsFrequency ? (minutes(nowMs) << 8) | LFU_START : step(nowMs);
+    return countsFrequency ? ofFrequency(LFU_START, nowMs) : step(nowMs);
+  }
+
+  /// The bits of an entry that was last used so long ago: 11 days at most, so that it does not soon
+  /// look fresh again.
+  static int ofIdle(long idleMs, long nowMs) {
+    long steps = Math.ceilDiv(Math.min(idleMs, MOST_IDLE_MS), 1L << STEP_SHIFT);
+    return (step(nowMs) - (int) steps) & MASK;
+  }
+
+  /// The bits of an entry with this access counter.
+  static int ofFrequency(int counter, long nowMs) {
+    return (minutes(nowMs) << 8) | counter;
   }
 
   /// The bits after an access; the first one of a new entry, whose bits are 0, makes it fresh.
@@ -51,7 +64,7 @@ public final class AccessClock {
         counter++;
       }
     }
-    return (minutes(nowMs) << 8) | counter;
+    return ofFrequency(counter, nowMs);
   }
 
   /// Milliseconds since the last access, to 64 ms.

@@ -383,9 +383,18 @@ public final class KeyspaceTxn implements AutoCloseable {
     return keyspace.accessClock().frequency(lookup.entry(key).access(), nowMs);
   }
 
-  /// Sets the access bits of an existing key (RESTORE IDLETIME).
+  /// An existing key counts as unused for so long, unless frequencies are counted.
   public void idleMs(Bytes key, long idleMs) {
-    lookup.entry(key).access(keyspace.accessClock().fresh(nowMs - idleMs));
+    if (!keyspace.accessClock().countsFrequency()) {
+      lookup.entry(key).access(AccessClock.ofIdle(idleMs, nowMs));
+    }
+  }
+
+  /// An existing key has this access counter, 0 to 255, if frequencies are counted.
+  public void frequency(Bytes key, int counter) {
+    if (keyspace.accessClock().countsFrequency()) {
+      lookup.entry(key).access(AccessClock.ofFrequency(counter, nowMs));
+    }
   }
 
   /// Bytes of memory that an existing key takes.

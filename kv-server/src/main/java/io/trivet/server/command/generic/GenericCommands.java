@@ -13,6 +13,7 @@ public final class GenericCommands {
     return List.of(
         Copy.SPEC,
         Del.DEL,
+        Dump.SPEC,
         Exists.SPEC,
         Expire.EXPIRE,
         Expire.EXPIREAT,
@@ -28,6 +29,8 @@ public final class GenericCommands {
         RandomKey.SPEC,
         Rename.RENAME,
         Rename.RENAMENX,
+        Restore.RESTORE,
+        Restore.RESTORE_ASKING,
         Scan.SPEC,
         Sort.SORT,
         Sort.SORT_RO,

@@ -6,7 +6,10 @@ import io.trivet.server.command.CommandFixture;
 import io.trivet.server.command.string.StringCommands;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.resp.Request;
+import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -73,6 +76,25 @@ final class AccessTest {
     fixture.run(command.split(" "));
     long idle = ((Reply.Int64) fixture.run("OBJECT", "IDLETIME", "k")).value();
     assertThat(idle).isZero();
+  }
+
+  @Test
+  void aRestoredKeyHasTheUseThatThePolicyCounts() {
+    fixture.run("SET", "k", "1");
+    restore("IDLETIME", "9223372036854775807");
+    assertThat(fixture.run("OBJECT", "IDLETIME", "k")).isEqualTo(Reply.integer(11 * 86_400));
+    restore("FREQ", "100");
+    assertThat(fixture.run("OBJECT", "IDLETIME", "k")).isEqualTo(Reply.integer(0));
+    fixture.keyspace().accessClock().countFrequency(true, 10, 1);
+    restore("FREQ", "100");
+    assertThat(fixture.run("OBJECT", "FREQ", "k")).isEqualTo(Reply.integer(100));
+  }
+
+  private void restore(String option, String value) {
+    List<Bytes> words = new ArrayList<>();
+    Stream.of("RESTORE", "k", "0", "REPLACE", option, value).map(Bytes::utf8).forEach(words::add);
+    words.add(3, ((Reply.Bulk) fixture.run("DUMP", "k")).value());
+    assertThat(fixture.run(Request.of(words))).isEqualTo(Reply.OK);
   }
 
   @Test

@@ -1,0 +1,73 @@
+package io.trivet.server.rdb;
+
+import io.trivet.storage.value.Bytes;
+
+/// A place in untrusted bytes. Reading beyond their end is a bad payload, so no decoder checks
+/// bounds itself.
+final class ByteCursor {
+  private final byte[] bytes;
+  private final int end;
+  private int position;
+
+  ByteCursor(Bytes all) {
+    this(all.array(), all.length());
+  }
+
+  /// Over `bytes[0, end)`.
+  ByteCursor(byte[] bytes, int end) {
+    this.bytes = bytes;
+    this.end = end;
+  }
+
+  int position() {
+    return position;
+  }
+
+  int left() {
+    return end - position;
+  }
+
+  /// The next byte, unsigned, which is not taken.
+  int peek() {
+    Payload.require(position < end);
+    return bytes[position] & 0xFF;
+  }
+
+  /// Takes a byte, unsigned.
+  int octet() {
+    int octet = peek();
+    position++;
+    return octet;
+  }
+
+  /// Takes an unsigned number of up to 8 bytes, the lowest first.
+  long littleEndian(int width) {
+    return Long.reverseBytes(bigEndian(width)) >>> (Long.SIZE - width * Byte.SIZE);
+  }
+
+  /// Takes a number of up to 8 bytes in two's complement, the lowest first.
+  long signed(int width) {
+    return Long.reverseBytes(bigEndian(width)) >> (Long.SIZE - width * Byte.SIZE);
+  }
+
+  /// Takes an unsigned number of up to 8 bytes, the highest first.
+  long bigEndian(int width) {
+    long number = 0;
+    for (int i = 0; i < width; i++) {
+      number = (number << Byte.SIZE) | octet();
+    }
+    return number;
+  }
+
+  /// Takes a copy of so many bytes.
+  Bytes take(long length) {
+    int from = position;
+    skip(length);
+    return Bytes.copyOf(bytes, from, position);
+  }
+
+  void skip(long length) {
+    Payload.require(length >= 0 && length <= left());
+    position += (int) length;
+  }
+}

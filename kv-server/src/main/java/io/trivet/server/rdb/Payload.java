@@ -1,0 +1,80 @@
+package io.trivet.server.rdb;
+
+import io.trivet.server.command.LongWords;
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.storage.value.Bytes;
+import java.util.function.Consumer;
+
+/// The envelope of what DUMP gives and RESTORE takes.
+///
+/// ```
+/// | body | version of RDB: 2 bytes | CRC-64 of all before: 8 bytes |      little endian
+/// ```
+public final class Payload {
+  /// Of a payload that is made: what RESTORE takes as one word.
+  private static final long MOST_BYTES = Math.min(1L << 30, LongWords.MOST_ELEMENT_BYTES);
+
+  /// That of Redis 7.0: a server takes payloads of its own version and of older ones.
+  private static final int WRITTEN_VERSION = 10;
+
+  /// That of Redis 7.2.
+  private static final int NEWEST_VERSION = 11;
+
+  private static final int FOOTER_BYTES = Short.BYTES + Long.BYTES;
+
+  private Payload() {}
+
+  /// The payload of what `body` writes. That is called twice and must write the same: the first
+  /// time it is only measured, so that no more memory is taken than the payload has.
+  ///
+  /// @throws CommandError if it is too large for the heap
+  public static Bytes seal(Consumer<RdbWriter> body) {
+    RdbWriter measure = new RdbWriter(null);
+    body.accept(measure);
+    requireRoom(measure.size());
+    byte[] payload = new byte[(int) measure.size() + FOOTER_BYTES];
+    RdbWriter writer = new RdbWriter(payload);
+    body.accept(writer);
+    writer.littleEndian(WRITTEN_VERSION, Short.BYTES);
+    writer.littleEndian(Crc64.of(payload, payload.length - Long.BYTES), Long.BYTES);
+    return Bytes.of(payload);
+  }
+
+  /// A reader of the body.
+  ///
+  /// @throws CommandError if the payload is of a newer version, or its checksum is wrong
+  public static RdbReader open(Bytes payload) {
+    int bodyBytes = payload.length() - FOOTER_BYTES;
+    if (bodyBytes >= 0) {
+      ByteCursor footer = new ByteCursor(payload.slice(bodyBytes, payload.length()));
+      if (footer.littleEndian(Short.BYTES) <= NEWEST_VERSION
+          && footer.littleEndian(Long.BYTES)
+              == Crc64.of(payload.array(), bodyBytes + Short.BYTES)) {
+        return new RdbReader(new ByteCursor(payload.array(), bodyBytes));
+      }
+    }
+    throw new CommandError(ErrorText.PAYLOAD_FOOTER);
+  }
+
+  /// States what holds of a well-formed body.
+  ///
+  /// @throws CommandError if it does not
+  public static void require(boolean isWellFormed) {
+    if (!isWellFormed) {
+      throw malformed();
+    }
+  }
+
+  /// What is thrown at a body that is not well-formed.
+  public static CommandError malformed() {
+    return new CommandError(ErrorText.PAYLOAD_FORMAT);
+  }
+
+  /// Refuses to make a payload with a body of this size if it is too large.
+  static void requireRoom(long bodyBytes) {
+    if (bodyBytes + FOOTER_BYTES > MOST_BYTES) {
+      throw new CommandError(ErrorText.REPLY_TOO_LARGE);
+    }
+  }
+}

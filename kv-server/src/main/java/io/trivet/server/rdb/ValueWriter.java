@@ -1,0 +1,72 @@
+package io.trivet.server.rdb;
+
+import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.HashValue;
+import io.trivet.storage.value.ListValue;
+import io.trivet.storage.value.SetValue;
+import io.trivet.storage.value.ZSetValue;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the payload of a key. Of Redis's layouts it uses the plain ones, a count and the elements:
+/// whoever reads them chooses an encoding by their own limits.
+public final class ValueWriter {
+
+  private ValueWriter() {}
+
+  /// The payload of what a key holds, or null if it is absent. That is an access to the key.
+  ///
+  /// @throws CommandError if it is too large for the heap
+  public static @Nullable Bytes dump(Bytes key, KeyspaceTxn txn) {
+    CollectionValue collection = txn.collection(key);
+    if (!txn.touch(key)) {
+      return null;
+    }
+    if (collection != null) {
+      return Payload.seal(out -> write(collection, out));
+    }
+    int length = txn.stringLength(key);
+    Payload.requireRoom(length);
+    Bytes string = txn.stringRange(key, 0, length);
+    return Payload.seal(out -> {
+      out.octet(RdbType.STRING);
+      out.string(string);
+    });
+  }
+
+  private static void write(CollectionValue value, RdbWriter out) {
+    switch (value) {
+      case ListValue list -> {
+        begin(RdbType.LIST, list, out);
+        list.forEach(0, list.size(), out::string);
+      }
+      case SetValue set -> {
+        begin(RdbType.SET, set, out);
+        set.forEach(out::string);
+      }
+      case HashValue hash -> {
+        begin(RdbType.HASH, hash, out);
+        hash.forEach((field, fieldFrom, fieldTo, content, from, to) -> {
+          out.string(field, fieldFrom, fieldTo);
+          out.string(content, from, to);
+        });
+      }
+      case ZSetValue zset -> {
+        begin(RdbType.ZSET, zset, out);
+        zset.forEachReverse( // Redis builds its skip list fastest from the end
+            0,
+            zset.size(),
+            (member, from, to, score) -> {
+              out.string(member, from, to);
+              out.int64(Double.doubleToRawLongBits(score));
+            });
+      }
+    }
+  }
+
+  private static void begin(int type, CollectionValue value, RdbWriter out) {
+    out.octet(type);
+    out.length(value.size());
+  }
+}

@@ -1,0 +1,134 @@
+package io.trivet.server.rdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.trivet.server.command.CommandFixture;
+import io.trivet.server.node.AllCommands;
+import io.trivet.server.redis.RedisServer;
+import io.trivet.server.redis.WireReplies;
+import io.trivet.server.reply.Reply;
+import io.trivet.server.resp.Request;
+import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.EncodingLimits;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Values of every type and of many sizes go from the installed redis-server to us and back, and
+/// are what they were by its own digest.
+final class PayloadExchangeTest {
+  private static final int[] SIZES = {1, 5, 200, 1000};
+
+  /// Around the places where an encoding of lengths ends.
+  private static final int[] LENGTHS = {0, 63, 64, 125, 126, 4095, 4096, 16377, 16378, 16384};
+
+  private final SplittableRandom random = new SplittableRandom(12);
+
+  @TempDir Path folder;
+  private Socket socket;
+  private WireReplies replies;
+
+  @Test
+  void payloadsGoBothWays() throws IOException, InterruptedException {
+    boolean isRequired = Boolean.getBoolean("trivet.requireRedis");
+    assumeTrue(isRequired || Files.isExecutable(Path.of("/usr/bin/redis-server")));
+    try (RedisServer server =
+            RedisServer.start(
+                folder, "--enable-debug-command", "yes", "--sanitize-dump-payload", "yes");
+        Socket connected = server.connect();
+        CommandFixture ours =
+            new CommandFixture(AllCommands.declared(), EncodingLimits.defaults())) {
+      socket = connected;
+      replies = new WireReplies(new BufferedInputStream(socket.getInputStream()));
+      for (int size : SIZES) {
+        for (Supplier<String> words : List.<Supplier<String>>of(this::number, this::word)) {
+          exchange(ours, "SET", 1, () -> List.of(words.get().repeat(size % 7)));
+          exchange(ours, "RPUSH", size, () -> List.of(words.get()));
+          exchange(ours, "SADD", size, () -> List.of(words.get()));
+          exchange(ours, "HSET", size, () -> List.of(words.get(), words.get()));
+          exchange(ours, "ZADD", size, () -> List.of(score(), words.get()));
+        }
+      }
+      listpacksAreReadByRedis();
+    }
+  }
+
+  private void exchange(CommandFixture ours, String command, int size, Supplier<List<String>> item)
+      throws IOException {
+    List<String> words = new ArrayList<>(List.of(command, "k"));
+    IntStream.range(0, size).forEach(_ -> words.addAll(item.get()));
+    ask(Request.of("DEL", "k"));
+    ask(Request.of(words.toArray(String[]::new)));
+    Reply digest = ask(Request.of("DEBUG", "DIGEST-VALUE", "k"));
+
+    assertThat(ours.run(restore(ask(Request.of("DUMP", "k"))))).isEqualTo(Reply.OK);
+    assertThat(ask(restore(ours.run("DUMP", "k")))).isEqualTo(Reply.OK);
+
+    assertThat(ask(Request.of("DEBUG", "DIGEST-VALUE", "k")))
+        .as("%s of %d", command, size)
+        .isEqualTo(digest);
+  }
+
+  private void listpacksAreReadByRedis() throws IOException {
+    List<Bytes> elements = new ArrayList<>();
+    IntStream.range(0, 300).forEach(_ -> elements.add(Bytes.utf8(number())));
+    Arrays.stream(LENGTHS).forEach(length -> elements.add(Bytes.utf8("x".repeat(length))));
+    ListpackWriter listpack = new ListpackWriter();
+    elements.forEach(listpack::add);
+    Bytes payload =
+        Payload.seal(out -> {
+          out.octet(RdbType.LIST_OF_LISTPACKS);
+          out.length(1);
+          out.length(2);
+          out.string(listpack.toBytes());
+        });
+    assertThat(ask(restore(Reply.bulk(payload)))).isEqualTo(Reply.OK);
+    assertThat(ask(Request.of("LRANGE", "k", "0", "-1")))
+        .isEqualTo(Reply.array(elements.stream().map(Reply::bulk).toList()));
+  }
+
+  private String number() {
+    return Long.toString(random.nextLong() >> random.nextInt(Long.SIZE));
+  }
+
+  private String word() {
+    return random.nextInt(50) == 0
+        ? "y".repeat(LENGTHS[random.nextInt(LENGTHS.length)])
+        : "w" + number();
+  }
+
+  private String score() {
+    return random.nextInt(20) == 0 ? "-inf" : Double.toString(random.nextGaussian() * 1e6);
+  }
+
+  private static Request restore(Reply payload) {
+    Bytes bytes = ((Reply.Bulk) payload).value();
+    return Request.of(
+        List.of(
+            Bytes.utf8("RESTORE"), Bytes.utf8("k"), Bytes.utf8("0"), bytes, Bytes.utf8("REPLACE")));
+  }
+
+  private Reply ask(Request request) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    bytes.writeBytes(Bytes.utf8("*" + request.count() + "\r\n").array());
+    for (Bytes word : request.words(0, request.count())) {
+      bytes.writeBytes(Bytes.utf8("$" + word.length() + "\r\n").array());
+      bytes.writeBytes(word.array());
+      bytes.writeBytes(new byte[] {'\r', '\n'});
+    }
+    socket.getOutputStream().write(bytes.toByteArray());
+    return replies.next();
+  }
+}
