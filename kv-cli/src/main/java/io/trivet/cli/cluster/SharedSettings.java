@@ -30,7 +30,14 @@ final class SharedSettings {
         .forEach((name, value) -> {
           for (Founder founder : founders) {
             String own = founder.settings().getOrDefault(name, value);
-            if (!own.equals(value) && !value.equals("everysec")) { // or no: each disk's own affair
+            if (name.equals("users")) { // with hashes of passwords, which are not shown
+              if (!value.equals(founder.settings().get(name))) {
+                lines.add(
+                    "All nodes get the users of the first that has any, though %s has others."
+                        .formatted(founder.node().id()));
+              }
+            } else if (!own.equals(value)
+                && !value.equals("everysec")) { // or no: each disk's own affair
               lines.add(
                   "All shards begin with %s %s, though %s says %s."
                       .formatted(name, value, founder.node().id(), own));

@@ -83,6 +83,11 @@ public final class AddressWatch {
     }
   }
 
+  /// This node's part in deciding on the map; null if it has none.
+  @Nullable MapQuorum keeper() {
+    return keeper.get();
+  }
+
   /// A node says nothing more: what it said may be old when it is heard again.
   void lost(NodeId node) {
     said.remove(node);

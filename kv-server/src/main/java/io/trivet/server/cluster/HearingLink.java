@@ -52,6 +52,7 @@ final class HearingLink extends SimpleChannelInboundHandler<TalkMessage> {
       }
       case TalkMessage.Beat beat when speaker != null -> talk.beaten(speaker, beat);
       case TalkMessage.Newest(String text) when speaker != null -> take(text);
+      case TalkMessage.Proposal(String text) when speaker != null -> propose(text);
       default -> close("it says what is not its turn to say");
     }
   }
@@ -81,6 +82,14 @@ final class HearingLink extends SimpleChannelInboundHandler<TalkMessage> {
       TalkDecoder.send(channel, new TalkMessage.Want());
     } else if (map.version() > theirs) {
       TalkDecoder.send(channel, new TalkMessage.Newest(MapText.encode(map)));
+    }
+  }
+
+  private void propose(String text) {
+    try {
+      var _ = talk.proposeHere(MapText.decode(text));
+    } catch (MalformedMapException e) {
+      close(String.valueOf(e.getMessage()));
     }
   }
 

@@ -10,6 +10,8 @@ import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MalformedMapException;
 import io.trivet.raft.map.MapNode;
+import io.trivet.raft.map.MapOutcome;
+import io.trivet.raft.map.MapQuorum;
 import io.trivet.raft.map.MapText;
 import io.trivet.raft.peer.PeerPulse;
 import io.trivet.raft.peer.PeerPulse.Contact;
@@ -21,6 +23,7 @@ import io.trivet.storage.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -37,8 +40,8 @@ import org.slf4j.LoggerFactory;
 /// of a newer map asks for it. What is said goes into the [ClusterTable]; nothing is decided here.
 /// The words are those of [TalkMessage].
 ///
-/// Threads: all happens on the one event loop of the peer port; [#tell], [#links] and [#close] are
-/// for any.
+/// Threads: all happens on the one event loop of the peer port; [#tell], [#propose], [#links] and
+/// [#close] are for any.
 public final class NodeTalk implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeTalk.class);
   private static final int TELL_MS = 1_000;
@@ -126,6 +129,35 @@ public final class NodeTalk implements AutoCloseable {
   /// What this node serves has changed: says so at once.
   public void tell() {
     loop.execute(this::say);
+  }
+
+  /// Brings the keepers a proposal for the next map. What becomes of it, the next map tells.
+  public void propose(ClusterMap next) {
+    loop.execute(() -> {
+      if (!isClosed && !proposeHere(next)) {
+        TalkMessage proposal = new TalkMessage.Proposal(MapText.encode(next));
+        next.keepers().stream()
+            .map(spoken::get)
+            .filter(Objects::nonNull)
+            .forEach(link -> link.say(TalkDecoder.encode(proposal)));
+      }
+    });
+  }
+
+  /// False if this node is no keeper.
+  boolean proposeHere(ClusterMap next) {
+    MapQuorum quorum = addresses.keeper();
+    ClusterMap known = table.facts().map();
+    if (quorum != null && known != null) {
+      quorum.propose(
+          next,
+          outcome -> {
+            if (outcome instanceof MapOutcome.Refused) {
+              quorum.catchUp(known);
+            }
+          });
+    }
+    return quorum != null;
   }
 
   /// All connections with other nodes, those that this one made first.

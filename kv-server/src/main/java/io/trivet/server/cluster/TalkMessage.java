@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// | `want` | the other one | after `state`, if its map is older than that VERSION |
 /// | `map`, a line end, the text of the map | who connected | after `want` |
 /// | the same | the other one | after `state`, if its map is newer than that VERSION |
+/// | `propose`, a line end, the text of a map | who connected, and is no keeper | to keepers, for a change of the users |
 /// | `seek FORMAT NODE` | who connected, and has no map ([Seeds]) | in the place of `hello` |
 /// | `map` as above, or `withheld REASON` | the other one | after `seek`; then it closes |
 ///
@@ -68,6 +69,9 @@ sealed interface TalkMessage {
   /// The sender's map.
   record Newest(String text) implements TalkMessage {}
 
+  /// What the sender would have the next map be.
+  record Proposal(String text) implements TalkMessage {}
+
   /// Who asks for the map, because it has none.
   record Seek(NodeId node) implements TalkMessage {}
 
@@ -95,6 +99,7 @@ sealed interface TalkMessage {
       case Want() -> "want";
       case Seek(NodeId node) -> "seek " + FORMAT + " " + node.text();
       case Withheld(String reason) -> "withheld " + reason;
+      case Proposal(String text) -> "propose\n" + text;
       case Newest(String text) -> "map\n" + text;
     };
   }
@@ -105,6 +110,9 @@ sealed interface TalkMessage {
   static TalkMessage decode(String text) {
     if (text.startsWith("map\n")) {
       return new Newest(text.substring("map\n".length()));
+    }
+    if (text.startsWith("propose\n")) {
+      return new Proposal(text.substring("propose\n".length()));
     }
     List<String> words = Arrays.asList(text.split(" ", -1));
     return switch (words.getFirst()) {

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -245,6 +246,25 @@ public final class CommandSpec {
     }
   }
 
+  /// What a user is told who may not read all keys; null if the request names all that it reads.
+  @Nullable CommandError refusalWithoutAllKeys(Request request) {
+    if (declaration.unnamedKeys == null) {
+      return null;
+    }
+    try {
+      return declaration.unnamedKeys.apply(parse(request));
+    } catch (CommandError malformed) {
+      return null;
+    }
+  }
+
+  /// What a request does with a key, given the bits of [KeyFlag] that are declared for it.
+  public int keyFlagBits(Request request, int declared) {
+    return declaration.variableFlags == null || (declared & KeyFlag.VARIABLE_FLAGS.bit()) == 0
+        ? declared
+        : declaration.variableFlags.applyAsInt(request);
+  }
+
   /// Whether a request without keys to the whole cluster is for all shards, although requests of
   /// this command are for the node in general.
   public boolean isForAllShards(Request request) {
@@ -361,6 +381,8 @@ public final class CommandSpec {
       @Nullable ClusterLimit clusterLimit,
       Predicate<Request> forAllShards,
       Secrets secrets,
+      @Nullable ToIntFunction<Request> variableFlags,
+      @Nullable Function<Call, @Nullable CommandError> unnamedKeys,
       @Nullable Option<Permission> permission) {
 
     int nameWords() {
@@ -391,6 +413,8 @@ public final class CommandSpec {
           clusterLimit,
           forAllShards,
           secrets,
+          variableFlags,
+          unnamedKeys,
           permission);
     }
 
@@ -433,6 +457,8 @@ public final class CommandSpec {
     private List<Int64Arg> exchanged = List.of();
     private @Nullable ClusterLimit clusterLimit;
     private Predicate<Request> forAllShards = _ -> false;
+    private @Nullable ToIntFunction<Request> variableFlags;
+    private @Nullable Function<Call, @Nullable CommandError> unnamedKeys;
     private Secrets secrets = (_, _) -> false;
     private @Nullable Option<Permission> permission;
 
@@ -565,6 +591,18 @@ public final class CommandSpec {
       return this;
     }
 
+    /// What a request does with a key of [KeyFlag#VARIABLE_FLAGS], as bits of [KeyFlag].
+    public Builder variableFlags(ToIntFunction<Request> bits) {
+      variableFlags = bits;
+      return this;
+    }
+
+    /// Some calls read keys that their words do not name: a user who may not read all is refused.
+    public Builder unnamedKeys(Function<Call, @Nullable CommandError> refusal) {
+      unnamedKeys = refusal;
+      return this;
+    }
+
     /// Some words are secrets.
     public Builder secrets(Secrets words) {
       secrets = words;
@@ -664,6 +702,8 @@ public final class CommandSpec {
               clusterLimit,
               forAllShards,
               secrets,
+              variableFlags,
+              unnamedKeys,
               permission),
           handler,
           null,

@@ -250,11 +250,17 @@ public final class Config {
   /// @throws ConfigRewriteException if there is no file or it cannot be written; it is as before
   ///   then
   public void rewrite() throws ConfigRewriteException {
+    rewrite(get(SecurityOptions.USER));
+  }
+
+  /// The same with other `user` lines than those of the start.
+  public void rewrite(List<List<String>> users) throws ConfigRewriteException {
     synchronized (lock) {
       if (file == null) {
         throw new ConfigRewriteException("The server is running without a config file");
       }
-      new ConfigRewriter(family.getFirst().values, unwritten).rewrite(file);
+      ConfigValues now = family.getFirst().values.with(SecurityOptions.USER, users);
+      new ConfigRewriter(now, unwritten).rewrite(file);
     }
   }
 

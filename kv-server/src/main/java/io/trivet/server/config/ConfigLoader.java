@@ -24,7 +24,6 @@ public final class ConfigLoader {
   /// Directives of Redis that this server refuses, with the reason.
   private static final Map<String, String> REFUSED =
       Map.of(
-          "user", "users are not served: use requirepass",
           "loadmodule", "modules cannot be loaded",
           "sentinel", "this is no Sentinel");
 
@@ -43,6 +42,7 @@ public final class ConfigLoader {
   private final Set<Option<?>> inFile = new HashSet<>();
   private final Set<Option<?>> onCommandLine = new HashSet<>();
   private final Set<Path> filesWithSecrets = new LinkedHashSet<>();
+  private final Set<List<Object>> usersByFile = new HashSet<>();
   private final List<String> warnings = new ArrayList<>();
   private ConfigValues values = ConfigValues.defaults();
 
@@ -116,12 +116,24 @@ public final class ConfigLoader {
             case Origin.FileLine _ -> !inFile.add(option);
             case Origin.CommandLine _ -> !onCommandLine.add(option);
           };
+      requireNewUser(option, directive);
       values = values.after(option, words(option, directive), isAgain);
       places.add(option, directive.origin().where(), isAgain);
     } catch (BadValueException refused) {
       String name = directive.name();
       problems.add(
           directive.origin().where(), name + ": " + refused.reason() + commentHint(directive));
+    }
+  }
+
+  /// Another file may define a user again: CONFIG REWRITE writes all into the main one.
+  private void requireNewUser(Option<?> option, Directive directive) throws BadValueException {
+    if (option.equals(SecurityOptions.USER)
+        && directive.origin() instanceof Origin.FileLine line
+        && !directive.words().isEmpty()
+        && !usersByFile.add(List.of(line.file(), directive.words().getFirst()))) {
+      throw new BadValueException(
+          "Duplicate user found. A user can only be defined once in config files");
     }
   }
 

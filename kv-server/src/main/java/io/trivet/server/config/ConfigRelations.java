@@ -21,6 +21,10 @@ final class ConfigRelations {
     if (port != 0 && port == values.get(ObservabilityOptions.METRICS_PORT)) {
       problems.add("port, metrics-port", "both are " + port + ": they must differ");
     }
+    if (!values.get(SecurityOptions.ACLFILE).isEmpty()
+        && !values.get(SecurityOptions.USER).isEmpty()) {
+      problems.add("aclfile, user", "users stand in one place: move the user lines into that file");
+    }
     new GroupRelations(values, places, problems).check();
     if (values.get(ClusterOptions.CLUSTER_ENABLED)) {
       checkCluster(values, places, problems);
@@ -60,7 +64,14 @@ final class ConfigRelations {
     List<String> warnings = new ArrayList<>();
     boolean isOpen =
         values.get(NetworkOptions.BIND).stream().anyMatch(address -> !isLoopback(address));
-    boolean isBare = values.get(SecurityOptions.REQUIREPASS).isEmpty();
+    boolean hasDefault =
+        values.get(SecurityOptions.USER).stream()
+            .anyMatch(user -> user.getFirst().equals("default"));
+    boolean hasPassword = !values.get(SecurityOptions.REQUIREPASS).isEmpty();
+    if (hasDefault && hasPassword) {
+      warnings.add("the line user default overrides requirepass: take one of them out");
+    }
+    boolean isBare = !hasDefault && !hasPassword && values.get(SecurityOptions.ACLFILE).isEmpty();
     if (isOpen && isBare && !values.get(NetworkOptions.PROTECTED_MODE)) {
       warnings.add(
           "clients from other machines need no password: set requirepass or protected-mode yes");

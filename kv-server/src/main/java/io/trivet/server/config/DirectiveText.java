@@ -37,7 +37,7 @@ public final class DirectiveText {
   }
 
   /// A word as it is written into a file: in quotes if it would otherwise read differently.
-  static String quoted(String word) {
+  public static String quoted(String word) {
     if (!word.isEmpty() && word.chars().allMatch(DirectiveText::isPlain) && word.charAt(0) != '#') {
       return word;
     }

@@ -2,12 +2,18 @@ package io.trivet.server.config;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 
 /// The text of a file that a person or a tool wrote, whichever way it was saved.
 ///
@@ -20,6 +26,8 @@ public final class FileText {
   private static final String UTF_8_MARK = "\u00ef\u00bb\u00bf";
   private static final String LITTLE_ENDIAN_MARK = "\u00ff\u00fe";
   private static final String BIG_ENDIAN_MARK = "\u00fe\u00ff";
+  private static final Set<PosixFilePermission> OWNER_ONLY =
+      PosixFilePermissions.fromString("rw-------");
 
   private FileText() {}
 
@@ -62,6 +70,39 @@ public final class FileText {
           new FileSystemException(name, null, "it begins as " + charset + " and does not go on so");
       mixed.initCause(e);
       throw mixed;
+    }
+  }
+
+  /// Gives a file another text; a new one is for its owner only. It is written and synced beside
+  /// the old one and then takes its place, so that a crash leaves one of the two.
+  public static void replace(Path file, String text) throws IOException {
+    Set<PosixFilePermission> permissions =
+        Files.exists(file) ? Files.getPosixFilePermissions(file) : OWNER_ONLY;
+    Path fresh =
+        Files.createTempFile(
+            file.getParent(),
+            file.getFileName() + ".",
+            ".new",
+            PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+    try {
+      write(fresh, text);
+      Files.setPosixFilePermissions(fresh, permissions);
+      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(fresh);
+    }
+    try (FileChannel folder = FileChannel.open(file.getParent())) {
+      folder.force(true);
+    }
+  }
+
+  private static void write(Path file, String text) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.ISO_8859_1));
+      while (bytes.hasRemaining()) {
+        channel.write(bytes);
+      }
+      channel.force(true);
     }
   }
 }

@@ -42,6 +42,36 @@ public final class SecurityOptions {
               "Gives a command another name; \"\" removes it. May stand more than once, and only in"
                   + " the configuration file or on the command line.");
 
+  public static final Option<List<List<String>>> USER =
+      OptionDraft.of("user", new UsersKind())
+          .secret()
+          .notShown()
+          .byDefault(List.of())
+          .means(
+              "A user and its rules, as ACL SETUSER takes them; see users.md. Stands once for each"
+                  + " user, and only in the configuration file. A line for default overrides"
+                  + " requirepass. A cluster whose map has users goes by those.");
+
+  public static final Option<String> ACLFILE =
+      text("aclfile")
+          .byDefault("")
+          .means(
+              "File of user lines that the start and ACL LOAD read and ACL SAVE writes, in place of"
+                  + " such lines in the configuration file. A relative name is one in dir.");
+
+  public static final Option<String> ACL_PUBSUB_DEFAULT =
+      OptionDraft.of(
+              "acl-pubsub-default", new WordKind(List.of("allchannels", "resetchannels"), false))
+          .atRunTime()
+          .byDefault("resetchannels")
+          .means("Whether a new user or selector begins with all channels, or with none.");
+
+  public static final Option<Long> ACLLOG_MAX_LEN =
+      longInteger("acllog-max-len", 0, Long.MAX_VALUE)
+          .atRunTime()
+          .byDefault(128L)
+          .means("Denials that ACL LOG keeps; each takes a few kilobytes of memory at most.");
+
   private SecurityOptions() {}
 
   static OptionSection section() {
@@ -50,6 +80,10 @@ public final class SecurityOptions {
         List.of(
             REQUIREPASS,
             REQUIREPASS_FILE,
+            USER,
+            ACLFILE,
+            ACL_PUBSUB_DEFAULT,
+            ACLLOG_MAX_LEN,
             ENABLE_DEBUG_COMMAND,
             ENABLE_PROTECTED_CONFIGS,
             RENAME_COMMAND));
@@ -57,18 +91,9 @@ public final class SecurityOptions {
 
   static OptionSection sectionWithoutEffect() {
     return OptionSection.withoutEffect(
-        "Users and modules",
-        "There is one user, whose password is requirepass, and there are no loadable modules.",
+        "Modules",
+        "There are no loadable modules.",
         List.of(
-            text("aclfile")
-                .refusing(path -> !path.isEmpty(), "users are not served: use requirepass")
-                .byDefault(""),
-            longInteger("acllog-max-len", 0, Long.MAX_VALUE).atRunTime().byDefault(128L),
-            OptionDraft.of(
-                    "acl-pubsub-default",
-                    new WordKind(List.of("allchannels", "resetchannels"), false))
-                .atRunTime()
-                .byDefault("resetchannels"),
             choice("enable-module-command", Permission.class)
                 .refusing(who -> who != Permission.NO, "modules cannot be loaded: leave it at no")
                 .byDefault(Permission.NO)));

@@ -2,6 +2,7 @@ package io.trivet.server.dispatch;
 
 import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.Call;
+import io.trivet.server.command.Permissions;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
@@ -193,6 +194,7 @@ final class Blocking {
 
   private static @Nullable Reply attempt(KeyspaceTxn txn, BlockedCall blocked) {
     if (!txn.hasRoomToMove(Dispatcher.frameBytes(blocked.call().request()))
+        || !blocked.waiter().isPermitted(blocked)
         || !lockKeys(txn, blocked)) {
       blocked.waiter().retry(blocked);
       return null;
@@ -255,6 +257,12 @@ final class Blocking {
       // At the end of a hand-over all that it has seen is committed, and the gate may be shut.
       answered(call, reply, shared.clientPause().holdsAnswers() ? 0 : observedSequence);
       return true;
+    }
+
+    @Override
+    public boolean isPermitted(BlockedCall blocked) {
+      Call call = blocked.call();
+      return Permissions.allows(call.spec(), call.request(), client.session().user());
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.KeyspaceHandler;
 import io.trivet.server.command.LongWords;
+import io.trivet.server.command.Permissions;
 import io.trivet.server.command.ServerHandler;
 import io.trivet.server.command.SessionHandler;
 import io.trivet.server.command.WholeKeyspaceHandler;
@@ -121,7 +122,7 @@ public final class Dispatcher implements AutoCloseable {
 
   /// Executes one request. Its words need to be valid only during the call.
   public RequestState dispatch(Client client, Request request) {
-    RequestState outcome = route(client, request);
+    RequestState outcome = route(client, client.session().identity().admit(request));
     if (outcome != RequestState.AGAIN) {
       coldWaits.end(client); // however it ended: what it waited for is not the next one's
     }
@@ -519,8 +520,14 @@ public final class Dispatcher implements AutoCloseable {
       blocking.postpone(client, waiting);
       return;
     }
-    beginBatch();
     Call call = waiting.call();
+    CommandError denied = Permissions.refusal(call.spec(), call.request(), client.session());
+    if (denied != null) {
+      shared.observer().rejected(call.spec());
+      fail(client, reads, denied);
+      return;
+    }
+    beginBatch();
     RequestState outcome;
     try {
       outcome = runBlocking(client, call, waiting.handler(), RETRY, waiting.deadlineNs());

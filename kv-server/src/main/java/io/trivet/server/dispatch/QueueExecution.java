@@ -4,6 +4,7 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyspaceHandler;
+import io.trivet.server.command.Permissions;
 import io.trivet.server.command.WholeKeyspaceHandler;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
@@ -155,6 +156,10 @@ final class QueueExecution {
   private Reply executeOne(
       Session session, KeyspaceTxn txn, Transaction.Queued queued, ReplySize size) {
     CommandSpec spec = queued.spec();
+    CommandError denied = Permissions.refusalAtExec(spec, queued.request(), session);
+    if (denied != null) {
+      return failed(session, denied.reply());
+    }
     long startedNs = shared.clock().monotonicNs();
     int changedBytes = txn.changedBytes();
     Reply reply;

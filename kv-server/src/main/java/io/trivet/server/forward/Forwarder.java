@@ -1,5 +1,7 @@
 package io.trivet.server.forward;
 
+import io.trivet.server.acl.OnBehalf;
+import io.trivet.server.command.AclCategory;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.DeferredHandler;
@@ -106,7 +108,11 @@ final class Forwarder implements Elsewhere {
     isHomeAway |= shard.number() == cluster.shard();
     if (reach == Reach.SHARD || reach == Reach.PARTS) {
       Lane lane = lanes.lane(shard.number(), session.protocol(), session.id());
-      return pending.forward(lane, request, spec.has(CommandFlag.WRITE));
+      boolean callsOthers = spec.categories().contains(AclCategory.SCRIPTING);
+      return pending.forward(
+          lane,
+          callsOthers ? OnBehalf.of(session.user(), request) : request,
+          spec.has(CommandFlag.WRITE));
     }
     if (!pending.isEmpty()) {
       return pending.hold();

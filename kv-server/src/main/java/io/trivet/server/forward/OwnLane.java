@@ -11,6 +11,7 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RespEncoder;
 import io.trivet.server.session.Session;
+import io.trivet.server.session.SessionUser;
 import io.trivet.server.session.ShardError;
 import io.trivet.server.session.Transaction;
 import io.trivet.server.thread.BufferShortage;
@@ -59,7 +60,15 @@ final class OwnLane {
       client.onLoop(() -> pending.goOn(() -> unblock(own, isError)));
       return true;
     });
-    pending.await(own, call, reply -> waited(own, call, reply));
+    SessionUser user = client.session().identity();
+    user.awaitsElsewhere(call);
+    pending.await(
+        own,
+        call,
+        reply -> {
+          user.awaitsElsewhere(null);
+          waited(own, call, reply);
+        });
     return RequestState.WAITING;
   }
 

@@ -2,6 +2,8 @@ package io.trivet.server.forward;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.trivet.server.acl.OnBehalf;
+import io.trivet.server.acl.User;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestEncoder;
@@ -119,7 +121,9 @@ final class Parcel {
 
   /// Adds a transaction: one command with all that was queued before it. It is executed as a whole,
   /// and tried again as a whole.
-  void add(Transaction transaction) {
+  ///
+  /// @param exec as [#exec] gives it
+  void add(Transaction transaction, Request exec) {
     boolean isWrite = false;
     introduce(MULTI);
     for (Transaction.Queued queued : transaction.queued()) {
@@ -127,7 +131,12 @@ final class Parcel {
       isWrite |=
           queued.spec().has(CommandFlag.WRITE) || queued.spec().has(CommandFlag.MAY_REPLICATE);
     }
-    add(EXEC, RequestEncoder.mostBytes(EXEC), isWrite);
+    add(exec, RequestEncoder.mostBytes(exec), isWrite);
+  }
+
+  /// The end of a transaction, for a member that checks anew what a user has queued.
+  static Request exec(User user) {
+    return OnBehalf.of(user, EXEC);
   }
 
   /// Whether a transaction is short enough to be sent.
@@ -136,12 +145,12 @@ final class Parcel {
   }
 
   /// No transaction of these commands is longer; for one that a parcel [#holds].
-  static int mostBytes(Transaction transaction) {
-    return Math.toIntExact(length(transaction));
+  static int mostBytes(Transaction transaction, Request exec) {
+    return Math.toIntExact(length(transaction) + RequestEncoder.mostBytes(exec));
   }
 
   private static long length(Transaction transaction) {
-    long bytes = 2L * RequestEncoder.mostBytes(MULTI);
+    long bytes = RequestEncoder.mostBytes(MULTI);
     for (Transaction.Queued queued : transaction.queued()) {
       bytes += RequestEncoder.mostBytes(queued.request());
     }

@@ -88,8 +88,9 @@ final class PendingRequests implements Asker {
     if (bytes > 0 && bytes + transaction.queuedBytes() > MOST_BYTES) {
       return hold();
     }
-    Run run = begin(lane, takesReply(), Parcel.mostBytes(transaction));
-    run.parcel.add(transaction);
+    Request exec = Parcel.exec(client.session().user());
+    Run run = begin(lane, takesReply(), Parcel.mostBytes(transaction, exec));
+    run.parcel.add(transaction, exec);
     run.count(run.parcel.bytes());
     transaction.close();
     return RequestState.DONE;
@@ -140,7 +141,8 @@ final class PendingRequests implements Asker {
 
   /// The same for a transaction.
   void ask(Lane lane, Transaction transaction, Consumer<WholeReply> answered) {
-    begin(lane, Parcel.mostBytes(transaction), true, answered).add(transaction);
+    Request exec = Parcel.exec(client.session().user());
+    begin(lane, Parcel.mostBytes(transaction, exec), true, answered).add(transaction, exec);
     isAwaited = true;
   }
 

@@ -11,6 +11,7 @@ import io.trivet.raft.map.MapShard;
 import io.trivet.raft.map.MapText;
 import io.trivet.server.cluster.AddressWatch;
 import io.trivet.server.cluster.ClusterTable;
+import io.trivet.server.cluster.MapUsers;
 import io.trivet.server.cluster.NodeTalk;
 import io.trivet.server.cluster.PortWatch;
 import io.trivet.server.cluster.Seeds;
@@ -43,6 +44,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -82,6 +84,7 @@ final class ClusterNode implements ServingPart, MapAccess {
   private final NodeId self;
   private final MapFile file;
   private final ClusterTable table;
+  private final MapUsers users;
   private final ForwardPort forwards = new ForwardPort();
   private final List<HostedMember> members = new CopyOnWriteArrayList<>();
   private final HostedMember attendant;
@@ -102,6 +105,7 @@ final class ClusterNode implements ServingPart, MapAccess {
     this.self = new NodeId(config.get(GroupOptions.NODE_ID));
     this.file = new MapFile(config.get(DurabilityOptions.DIR).resolve(MAP));
     this.table = new ClusterTable(self, node.clock());
+    this.users = new MapUsers(node.access(), this::propose, node.loops().next(), node.clock());
     table.listen(() -> members.forEach(HostedMember::membersMoved));
     this.attendant =
         new HostedMember(
@@ -148,6 +152,7 @@ final class ClusterNode implements ServingPart, MapAccess {
         opened.attendant.start();
         opened.seek();
       } else {
+        opened.users.follow(map);
         if (opened.awaitsGroup(map)) {
           opened.attendant.start();
         }
@@ -269,7 +274,9 @@ final class ClusterNode implements ServingPart, MapAccess {
             + peerPort()
             + " "
             + config.get(ClusterOptions.ZONE);
-    return SharedOptions.of(config).entrySet().stream()
+    SortedMap<String, String> settings = SharedOptions.of(config);
+    settings.putAll(users.wishes());
+    return settings.entrySet().stream()
         .map(setting -> "\n" + setting.getKey() + " " + setting.getValue())
         .collect(Collectors.joining("", words.strip(), ""));
   }
@@ -339,6 +346,7 @@ final class ClusterNode implements ServingPart, MapAccess {
       if (refusal != null) {
         return refusal;
       }
+      users.follow(map);
       file.write(map);
       table.adopt(map);
       var _ = Server.startThread("cluster", () -> beginOrFail(map));
@@ -606,6 +614,13 @@ final class ClusterNode implements ServingPart, MapAccess {
     }
   }
 
+  private void propose(ClusterMap next) {
+    NodeTalk talking = talk;
+    if (talking != null) {
+      talking.propose(next);
+    }
+  }
+
   /// A newer map has been decided on: it is on disk before anybody goes by it.
   private void follow(ClusterMap map) {
     maps.execute(() -> {
@@ -613,6 +628,7 @@ final class ClusterNode implements ServingPart, MapAccess {
         if (table.isNews(map)) { // also than one that came meanwhile
           file.write(map);
           table.adopt(map);
+          users.follow(map);
         }
       } catch (IOException e) {
         node.fail().accept(e);

@@ -121,6 +121,7 @@ final class MemberRun {
               config,
               node.clock(),
               node.commands(),
+              node.access(),
               new RespEncoder(),
               node.channels(),
               node.clientMemory());

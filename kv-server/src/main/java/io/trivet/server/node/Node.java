@@ -1,6 +1,7 @@
 package io.trivet.server.node;
 
 import io.netty.channel.EventLoopGroup;
+import io.trivet.server.acl.AccessControl;
 import io.trivet.server.command.CommandTable;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.net.IoTransport;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 record Node(
     Clock clock,
     CommandTable commands,
+    AccessControl access,
     Metrics metrics,
     IoTransport transport,
     EventLoopGroup loops,
@@ -38,6 +40,7 @@ record Node(
     return new Node(
         clock,
         commands,
+        access,
         metrics,
         transport,
         loops,

@@ -2,8 +2,10 @@ package io.trivet.server.node;
 
 import io.netty.channel.EventLoopGroup;
 import io.trivet.raft.NodeAddress;
+import io.trivet.server.acl.AccessControl;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.CommandTable;
+import io.trivet.server.command.Demands;
 import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.GroupSettings;
@@ -104,6 +106,8 @@ public final class Server {
     supervision.starting();
     LiveSettings.fitMaxClients(config);
     CommandTable commands = commands();
+    AccessControl access =
+        AccessControl.open(config, Demands.catalog(AllCommands.declared()), clock);
     IoTransport transport = Settings.transport(config);
     serveMetrics();
     EventLoopGroup shared = transport.eventLoops(Settings.eventLoops(config), THREADS);
@@ -112,6 +116,7 @@ public final class Server {
         new Node(
             clock,
             commands,
+            access,
             metrics,
             transport,
             shared,

@@ -1,9 +1,9 @@
 package io.trivet.server.node;
 
+import io.trivet.server.acl.AccessControl;
 import io.trivet.server.command.CommandTable;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.ObservabilityOptions;
-import io.trivet.server.config.SecurityOptions;
 import io.trivet.server.dispatch.CommandRecorder;
 import io.trivet.server.metrics.ErrorMetrics;
 import io.trivet.server.metrics.StatisticsReset;
@@ -17,7 +17,6 @@ import io.trivet.server.session.ClientRegistry;
 import io.trivet.server.session.LatencyMonitor;
 import io.trivet.server.session.Monitors;
 import io.trivet.server.session.Outbox;
-import io.trivet.server.session.PasswordAuthentication;
 import io.trivet.server.session.ServerParts;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.SlowLog;
@@ -55,6 +54,8 @@ final class Services implements AutoCloseable {
   private final CommandRecorder recorder;
   private final Traffic traffic;
   private final ClientRegistry clients;
+  private final AccessControl users;
+  private final Runnable review;
   private volatile @Nullable ServerAccess access;
   private final ScheduledExecutorService sweeps =
       Executors.newSingleThreadScheduledExecutor(Server.THREADS.daemons("clients"));
@@ -63,6 +64,7 @@ final class Services implements AutoCloseable {
       Config config,
       Clock clock,
       CommandTable commands,
+      AccessControl users,
       RespEncoder encoder,
       Channels channels,
       ClientMemory clientMemory) {
@@ -78,6 +80,9 @@ final class Services implements AutoCloseable {
     this.recorder = new CommandRecorder(commands, clock, slowLog, latencies, monitors);
     this.traffic = new Traffic(recorder::executed);
     this.clients = new ClientRegistry(traffic, monitors, encoder, clientMemory);
+    this.users = users;
+    this.review = clients::usersChanged;
+    users.listen(review);
     observeOptions();
   }
 
@@ -123,7 +128,7 @@ final class Services implements AutoCloseable {
             data.figures(),
             traffic,
             new Statistics(recorder.metrics(), errors, reset),
-            new PasswordAuthentication(() -> config.get(SecurityOptions.REQUIREPASS), clock),
+            users,
             clients,
             pause,
             channels,
@@ -159,6 +164,7 @@ final class Services implements AutoCloseable {
 
   @Override
   public void close() {
+    users.forget(review);
     sweeps.shutdownNow();
   }
 

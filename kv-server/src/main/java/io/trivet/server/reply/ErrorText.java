@@ -234,6 +234,21 @@ public enum ErrorText {
   ACL_GENPASS_BITS(
       "ERR ACL GENPASS argument must be the number of bits for the output password, a positive"
           + " number up to %s"),
+  NO_PERMISSION("NOPERM %s"),
+  NO_PERMISSION_AT_EXEC(
+      "NOPERM ACLs rules changed between the moment the transaction was accumulated and the EXEC"
+          + " call. This command is no longer allowed for the following reason: %s"),
+  NO_PERMISSION_IN_SCRIPT("ERR ACL failure in script: %s"),
+  NO_PERMISSION_TO_SORT("ERR %s option of SORT denied due to insufficient ACL permissions."),
+  ACL_BAD_RULE("ERR Error in ACL SETUSER modifier '%s': %s"),
+  ACL_OPEN_SELECTOR("ERR Unmatched parenthesis in acl selector starting at '%s'."),
+  ACL_NOT_SAVED(
+      "ERR There was an error trying to save the ACLs. Please check the server logs for more"
+          + " information"),
+  ACL_MAP_FULL("ERR the cluster's map has room for %s bytes of users"),
+  ACL_IN_DOUBT(
+      "ERR the keepers of the cluster's map have not confirmed the change, which may or may not be"
+          + " made: look with ACL GETUSER"),
   ACL_DEFAULT_USER("ERR The 'default' user cannot be removed"),
   ACL_USER_NOT_FOUND("ERR User '%s' not found"),
   ACL_COMMAND_NOT_FOUND("ERR Command '%s' not found"),
@@ -317,8 +332,6 @@ public enum ErrorText {
   REPLICATION_NOT_SERVED(
       "ERR the server follows no Redis server: who follows whom in a group, the group decides"),
   REPLICATION_PORT("ERR Invalid master port"),
-  USERS_NOT_SERVED(
-      "ERR this version has one user, 'default', whose password is the option requirepass"),
   DEBUG_RELOAD_OPTION("ERR DEBUG RELOAD only supports the MERGE, NOFLUSH and NOSAVE options."),
   DEBUG_MEMORY_VALUE("ERR argument must be a memory value bigger than 1 and smaller than 4gb"),
   DEBUG_PROTOCOL_TYPE(

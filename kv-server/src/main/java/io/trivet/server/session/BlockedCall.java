@@ -33,6 +33,9 @@ public final class BlockedCall {
     /// @return false if it has ended already
     boolean end(BlockedCall call, Reply reply);
 
+    /// Whether its user may still run the call.
+    boolean isPermitted(BlockedCall call);
+
     /// A key may be ready, but whoever saw it could not serve it: attempt again.
     void retry(BlockedCall call);
   }

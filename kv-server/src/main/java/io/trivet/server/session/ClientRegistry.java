@@ -102,6 +102,11 @@ public final class ClientRegistry implements ClientDirectory {
     return session != null && session.endWait(isError);
   }
 
+  /// Users have changed: closes the clients that have lost by it what they are doing.
+  public void usersChanged() {
+    sessions.values().forEach(session -> session.identity().changed());
+  }
+
   /// What has to be done about once a second: closes clients that are idle for too long or do not
   /// read what they are sent, and measures the traffic.
   public void sweep(ServerAccess server) {

@@ -1,8 +1,8 @@
 package io.trivet.server.session;
 
+import io.trivet.server.acl.AccessControl;
 import io.trivet.server.config.Config;
 import io.trivet.server.pubsub.Channels;
-import io.trivet.server.view.Authentication;
 import io.trivet.server.view.ClientDirectory;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.DebugControl;
@@ -29,7 +29,7 @@ public record ServerParts(
     StorageFacts storage,
     TrafficFacts traffic,
     Statistics statistics,
-    Authentication authentication,
+    AccessControl access,
     ClientDirectory clients,
     PauseControl pauses,
     Channels channels,

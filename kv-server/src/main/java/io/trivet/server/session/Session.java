@@ -1,5 +1,7 @@
 package io.trivet.server.session;
 
+import io.trivet.server.acl.Account;
+import io.trivet.server.acl.User;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.config.GroupOptions;
 import io.trivet.server.pubsub.ChannelKind;
@@ -54,6 +56,7 @@ public final class Session implements SessionAccess, Subscriber {
   private final SessionBuffers buffers;
   private final SessionActivity activity;
   private final StrayClient stray;
+  private final SessionUser user;
   private final @Nullable ClusterRules cluster;
   private volatile int protocol = RespEncoder.RESP2;
   private volatile int databaseIndex;
@@ -86,6 +89,7 @@ public final class Session implements SessionAccess, Subscriber {
     this.encoder = encoder;
     this.monitors = monitors;
     this.traffic = traffic;
+    this.user = new SessionUser(this, link, server.access());
     this.isAuthenticated = isTrusted();
     this.connectedAtNs = server.clock().monotonicNs();
     this.subscriptions = new Subscriptions(server.channels(), this);
@@ -109,7 +113,7 @@ public final class Session implements SessionAccess, Subscriber {
 
   /// Whether it need not say who it is.
   private boolean isTrusted() {
-    return link.entrance() == Entrance.PEER || !server.authentication().isRequired();
+    return link.entrance() == Entrance.PEER || !server.access().isLoginRequired();
   }
 
   @Override
@@ -178,8 +182,19 @@ public final class Session implements SessionAccess, Subscriber {
   }
 
   @Override
-  public void authenticated(boolean isTrue) {
-    isAuthenticated = isTrue;
+  public void logIn(Account account) {
+    user.logIn(account);
+    isAuthenticated = true;
+  }
+
+  @Override
+  public User user() {
+    return user.user();
+  }
+
+  /// Who the client is, for those who bring its requests.
+  public SessionUser identity() {
+    return user;
   }
 
   @Override
@@ -268,6 +283,7 @@ public final class Session implements SessionAccess, Subscriber {
     traits.reset();
     databaseIndex = 0;
     protocol = RespEncoder.RESP2;
+    user.reset();
     isAuthenticated = isTrusted();
     hasSentinelPassword = false;
   }
@@ -451,7 +467,10 @@ public final class Session implements SessionAccess, Subscriber {
   @Override
   public void receive(Message message, long sequence) {
     boolean isForAll = isAuthenticated || PrimaryAnnouncement.isOne(message);
-    if (isGone || !isForAll || !subscriptions.covers(message)) {
+    if (isGone
+        || !isForAll
+        || !subscriptions.covers(message)
+        || !user.mayListen(message.kind(), message.name())) {
       return;
     }
     byte[] encoded = message.encoded();
@@ -579,6 +598,7 @@ public final class Session implements SessionAccess, Subscriber {
         transaction.isOpen() ? transaction.queuedCount() : -1,
         buffers.memory(),
         activity.command(),
+        user().name(),
         protocol,
         traits.libraryName(),
         traits.libraryVersion());

@@ -3,6 +3,7 @@ package io.trivet.server.session;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
+import io.trivet.server.command.Permissions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.NetworkOptions;
 import io.trivet.server.config.Option;
@@ -34,6 +35,11 @@ final class SessionRules {
     }
     if (session.inTransaction() && spec.has(CommandFlag.NO_MULTI)) {
       return new CommandError(ErrorText.NOT_IN_MULTI);
+    }
+    CommandError denied =
+        session.isAuthenticated() ? Permissions.refusal(spec, request, session) : null;
+    if (denied != null) {
+      return denied;
     }
     if (session.protocol() == RespEncoder.RESP2
         && session.subscriptions().isAny()
@@ -99,7 +105,7 @@ final class SessionRules {
     if (session.server().clients().count() > config.get(NetworkOptions.MAX_CLIENTS)) {
       return new CommandError(ErrorText.MAX_CLIENTS);
     }
-    boolean isOpen = !session.server().authentication().isRequired();
+    boolean isOpen = !session.server().access().isLoginRequired();
     if (isOpen && config.get(NetworkOptions.PROTECTED_MODE) && !session.isLocal()) {
       return new CommandError(ErrorText.PROTECTED_MODE);
     }

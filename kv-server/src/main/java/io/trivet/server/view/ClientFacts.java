@@ -34,6 +34,7 @@ public record ClientFacts(
     int queued,
     Memory memory,
     String lastCommand,
+    String user,
     int protocol,
     Bytes libraryName,
     Bytes libraryVersion) {

@@ -1,5 +1,6 @@
 package io.trivet.server.view;
 
+import io.trivet.server.acl.AccessControl;
 import io.trivet.server.config.Config;
 import io.trivet.server.pubsub.Channels;
 import io.trivet.storage.time.Clock;
@@ -26,8 +27,8 @@ public interface ServerAccess {
   /// What is counted of commands and errors.
   Statistics statistics();
 
-  /// Who may come in.
-  Authentication authentication();
+  /// Who may come in, and do what.
+  AccessControl access();
 
   /// Who is connected.
   ClientDirectory clients();

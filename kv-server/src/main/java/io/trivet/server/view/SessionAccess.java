@@ -1,5 +1,7 @@
 package io.trivet.server.view;
 
+import io.trivet.server.acl.Account;
+import io.trivet.server.acl.User;
 import io.trivet.server.pubsub.Publication;
 import io.trivet.server.pubsub.Subscriptions;
 import io.trivet.storage.value.Bytes;
@@ -50,7 +52,11 @@ public interface SessionAccess {
   /// Whether the client has proved who it is, or need not.
   boolean isAuthenticated();
 
-  void authenticated(boolean isTrue);
+  /// The client has proved to be this user.
+  void logIn(Account account);
+
+  /// Who the client is, with what it may do now. Threads: any.
+  User user();
 
   /// Whether the client, not authenticated, may look for the primary of this node's group all the
   /// same, as clients of Sentinel do.

@@ -66,7 +66,7 @@ final class ConfigLoaderTest {
         "requirepass \"a, unbalanced quotes",
         "`maxmemroy 1gb`, `unknown directive maxmemroy, did you mean maxmemory?`",
         "xyzzyxyzzy 1, unknown directive xyzzyxyzzy",
-        "user default on, user: users are not served: use requirepass",
+        "user, user: wrong number of arguments",
         "loadmodule x.so, loadmodule: modules cannot be loaded",
         "tls-port 6380, tls-port: TLS is not served: leave tls-port at 0",
         "maxclients 500  # as before, maxclients: wrong number of arguments; a comment needs a line"

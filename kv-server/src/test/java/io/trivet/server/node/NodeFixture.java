@@ -2,8 +2,10 @@ package io.trivet.server.node;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
+import io.trivet.server.acl.AccessControl;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.CommandTable;
+import io.trivet.server.command.Demands;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.commit.LocalCommit;
 import io.trivet.server.commit.ReleasePermit;
@@ -12,7 +14,6 @@ import io.trivet.server.config.Config;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.ObservabilityOptions;
-import io.trivet.server.config.SecurityOptions;
 import io.trivet.server.dispatch.ColdLoadQueue;
 import io.trivet.server.dispatch.ColdLoader;
 import io.trivet.server.dispatch.CommandRecorder;
@@ -37,7 +38,6 @@ import io.trivet.server.session.Entrance;
 import io.trivet.server.session.LatencyMonitor;
 import io.trivet.server.session.Monitors;
 import io.trivet.server.session.Outbox;
-import io.trivet.server.session.PasswordAuthentication;
 import io.trivet.server.session.ServerParts;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.SlowLog;
@@ -156,7 +156,7 @@ public final class NodeFixture implements AutoCloseable {
             new FakeStorage(keyspace, log, watermark, isMemoryFull),
             traffic,
             new Statistics(recorder.metrics(), errors, reset),
-            new PasswordAuthentication(() -> config.get(SecurityOptions.REQUIREPASS), clock),
+            users(commands),
             clients,
             pause,
             new Channels(),
@@ -182,6 +182,16 @@ public final class NodeFixture implements AutoCloseable {
             () -> mayWrite,
             clock);
     dispatcher = new Dispatcher(shared, keyspace.transaction(log.appender()));
+  }
+
+  private AccessControl users(List<CommandSpec> commands) {
+    try {
+      AccessControl users = AccessControl.open(config, Demands.catalog(commands), clock);
+      users.listen(clients::usersChanged);
+      return users;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static SlowLog slowLog(Config config) {

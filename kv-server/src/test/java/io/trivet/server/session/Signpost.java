@@ -1,7 +1,9 @@
 package io.trivet.server.session;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.trivet.server.acl.AccessControl;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.Demands;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.commit.ReleasePermit;
 import io.trivet.server.commit.ReplyGate;
@@ -15,6 +17,8 @@ import io.trivet.server.resp.RespEncoder;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.GroupAccess;
 import io.trivet.storage.time.Clock;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
@@ -39,7 +43,7 @@ public final class Signpost {
             unasked(),
             traffic,
             unasked(),
-            new PasswordAuthentication(() -> "", clock),
+            users(clock),
             unasked(),
             unasked(),
             new Channels(),
@@ -69,6 +73,14 @@ public final class Signpost {
   /// What the rules of a cluster ask nothing of.
   private static <T> T unasked() {
     return null;
+  }
+
+  private static AccessControl users(Clock clock) {
+    try {
+      return AccessControl.open(config(), Demands.catalog(List.of()), clock);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static Config config() {

@@ -26,8 +26,10 @@ import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.ParsedArg;
 import io.trivet.server.command.Repeated;
+import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.resp.Request;
 import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
@@ -69,6 +71,7 @@ public final class BitField {
           .complexity("O(1) for each step")
           .flags(WRITE, DENY_OOM)
           .arguments(KEY, STEPS)
+          .variableFlags(BitField::keyFlags)
           .handler((Call call, KeyspaceTxn txn) -> run(call.get(KEY), steps(call), txn));
 
   /// The declaration of BITFIELD_RO.
@@ -91,6 +94,21 @@ public final class BitField {
 
   private static ParsedArg<FieldOffset> offset() {
     return parsed("offset", INTEGER, FieldOffset::parse);
+  }
+
+  /// It only reads if all steps are GET; what cannot be parsed counts as a write.
+  private static int keyFlags(Request request) {
+    int writing = RW.bit() | ACCESS.bit() | UPDATE.bit();
+    try {
+      for (Call step : BITFIELD.parse(request).each(STEPS)) {
+        if (step.has(SET) || step.has(INCRBY)) {
+          return writing;
+        }
+      }
+      return RO.bit() | ACCESS.bit();
+    } catch (CommandError malformed) {
+      return writing;
+    }
   }
 
   /// Replies with one number a step, absent where a step failed for overflow. The string grows as

@@ -2,16 +2,18 @@ package io.trivet.server.command.connection;
 
 import static io.trivet.server.command.Arguments.bytes;
 
+import io.trivet.server.acl.Account;
+import io.trivet.server.acl.User;
 import io.trivet.server.command.Answer;
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.Permissions;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
-import io.trivet.server.view.Authentication;
 import io.trivet.server.view.SessionAccess;
 import io.trivet.storage.value.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -49,26 +51,32 @@ final class Auth {
 
   private static Reply execute(Call call, SessionAccess session) {
     Bytes user = call.find(USERNAME);
-    boolean isSentinelClient = session.admitSentinelClient(call.get(PASSWORD));
-    if (user == null && !session.server().authentication().isRequired() && !isSentinelClient) {
+    Bytes password = call.get(PASSWORD);
+    if (user == null
+        && session.server().access().ofDefault().user().needsNoPassword()
+        && !session.admitSentinelClient(password)) {
       throw new CommandError(ErrorText.NO_PASSWORD_CONFIGURED);
     }
-    boolean isTrue = isTrue(session, user == null ? Authentication.USER : user, call.get(PASSWORD));
-    return isTrue || isSentinelClient ? Reply.OK : Reply.error(ErrorText.WRONG_PASSWORD);
+    return logIn(call, user == null ? Bytes.utf8(User.DEFAULT) : user, password, session)
+        ? Reply.OK
+        : Reply.error(ErrorText.WRONG_PASSWORD);
   }
 
-  /// Lets the client in if the password is right.
-  static boolean isTrue(SessionAccess session, Bytes user, Bytes password) {
-    boolean isTrue = session.server().authentication().accepts(user, password);
-    if (isTrue) {
-      session.authenticated(true);
+  /// Lets the client in if the password is that of the user, or that for clients of Sentinel.
+  static boolean logIn(Call call, Bytes user, Bytes password, SessionAccess session) {
+    boolean isSentinelClient = session.admitSentinelClient(password);
+    Account account = session.server().access().logIn(user.toString(), password);
+    if (account != null) {
+      session.logIn(account);
+    } else if (!isSentinelClient) {
+      Permissions.noteFailedLogin(call, user, session);
     }
-    return isTrue;
+    return account != null || isSentinelClient;
   }
 
   /// The answer to a wrong password, or null if it comes later.
   static @Nullable Reply afterFailure(Reply reply, SessionAccess session, Answer answer) {
-    long delayMs = session.server().authentication().failed(session.host());
+    long delayMs = session.server().access().backOff().failed(session.host());
     if (delayMs == 0) {
       return reply;
     }

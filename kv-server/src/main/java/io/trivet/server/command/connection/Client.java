@@ -2,6 +2,7 @@ package io.trivet.server.command.connection;
 
 import io.trivet.server.command.AclCategory;
 import io.trivet.server.command.Call;
+import io.trivet.server.command.ClientLine;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;

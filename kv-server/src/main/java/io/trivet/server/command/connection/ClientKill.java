@@ -7,6 +7,7 @@ import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.oneOf;
 import static io.trivet.server.command.Arguments.repeated;
 
+import io.trivet.server.acl.AccessControl;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CallWords;
 import io.trivet.server.command.CommandFlag;
@@ -14,7 +15,6 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
-import io.trivet.server.view.Authentication;
 import io.trivet.server.view.ClientFacts;
 import io.trivet.server.view.ClientKind;
 import io.trivet.server.view.SessionAccess;
@@ -62,6 +62,7 @@ final class ClientKill {
       @Nullable ClientKind kind,
       @Nullable Bytes address,
       @Nullable Bytes localAddress,
+      @Nullable String user,
       boolean skipsCaller) {
 
     /// Another node is only closed by name: clients of its own would suffer.
@@ -69,6 +70,7 @@ final class ClientKill {
       boolean isNamed = id != null || address != null || localAddress != null;
       return (isNamed || client.kind() != ClientKind.NODE)
           && (id == null || client.id() == id)
+          && (user == null || client.user().equals(user))
           && (kind == null || client.kind() == kind)
           && (address == null || client.address().equals(address.toString()))
           && (localAddress == null || client.localAddress().equals(localAddress.toString()));
@@ -81,20 +83,21 @@ final class ClientKill {
   private static Reply execute(Call call, SessionAccess session) {
     CallWords words = call.words();
     if (words.left() == 1) {
-      Filter old = new Filter(null, null, words.take(), null, false);
+      Filter old = new Filter(null, null, words.take(), null, null, false);
       if (close(old, session) == 0) {
         throw new CommandError(ErrorText.NO_SUCH_CLIENT);
       }
       return Reply.OK;
     }
-    return Reply.integer(close(parse(words), session));
+    return Reply.integer(close(parse(words, session.server().access()), session));
   }
 
-  private static Filter parse(CallWords words) {
+  private static Filter parse(CallWords words, AccessControl access) {
     Long id = null;
     ClientKind kind = null;
     Bytes address = null;
     Bytes localAddress = null;
+    String user = null;
     boolean skipsCaller = true;
     while (words.left() > 0) {
       if (words.left() < 2) {
@@ -109,14 +112,14 @@ final class ClientKill {
       } else if (words.take("LADDR")) {
         localAddress = words.take();
       } else if (words.take("USER")) {
-        requireUser(words.take());
+        user = user(words.take().toString(), access);
       } else if (words.take("SKIPME")) {
         skipsCaller = isYes(words);
       } else {
         throw new CommandError(ErrorText.SYNTAX_ERROR);
       }
     }
-    return new Filter(id, kind, address, localAddress, skipsCaller);
+    return new Filter(id, kind, address, localAddress, user, skipsCaller);
   }
 
   private static long id(CallWords words) {
@@ -127,10 +130,11 @@ final class ClientKill {
     return id;
   }
 
-  private static void requireUser(Bytes name) {
-    if (!name.equals(Authentication.USER)) {
+  private static String user(String name, AccessControl access) {
+    if (access.find(name) == null) {
       throw new CommandError(ErrorText.NO_SUCH_USER, name);
     }
+    return name;
   }
 
   private static boolean isYes(CallWords words) {

@@ -8,6 +8,7 @@ import static io.trivet.server.command.Arguments.repeated;
 import io.trivet.server.command.Alternatives;
 import io.trivet.server.command.ArgumentType;
 import io.trivet.server.command.Call;
+import io.trivet.server.command.ClientLine;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;

@@ -81,8 +81,7 @@ final class Hello {
     Greeting greeting = parse(call.words(), session.protocol());
     if (greeting.user() != null
         && greeting.password() != null
-        && !Auth.isTrue(session, greeting.user(), greeting.password())
-        && !session.admitSentinelClient(greeting.password())) {
+        && !Auth.logIn(call, greeting.user(), greeting.password(), session)) {
       return Reply.error(ErrorText.WRONG_PASSWORD);
     }
     if (!session.isAuthenticated() && !session.isSentinelClient()) {

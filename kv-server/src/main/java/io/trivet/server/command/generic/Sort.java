@@ -65,6 +65,7 @@ public final class Sort {
               AclCategory.SET, AclCategory.SORTED_SET, AclCategory.LIST, AclCategory.DANGEROUS)
           .arguments(KEY, BY, LIMIT, GET, ORDER, ALPHA, STORE)
           .clusterLimit(Sort::refusalInCluster)
+          .unnamedKeys(Sort::refusalWithoutAllKeys)
           .wholeKeyspaceHandler((call, txn) -> execute(call, txn, call.find(STORE)));
 
   /// The declaration of SORT_RO.
@@ -80,6 +81,7 @@ public final class Sort {
               AclCategory.SET, AclCategory.SORTED_SET, AclCategory.LIST, AclCategory.DANGEROUS)
           .arguments(KEY, BY, LIMIT, GET, ORDER, ALPHA)
           .clusterLimit(Sort::refusalInCluster)
+          .unnamedKeys(Sort::refusalWithoutAllKeys)
           .wholeKeyspaceHandler((call, txn) -> execute(call, txn, null));
 
   private Sort() {}
@@ -98,6 +100,14 @@ public final class Sort {
     }
     boolean isNear = call.all(GET).stream().allMatch(get -> SortPattern.of(get).staysIn(slot));
     return isNear ? null : new CommandError(ErrorText.SORT_IN_CLUSTER, "GET");
+  }
+
+  private static @Nullable CommandError refusalWithoutAllKeys(Call call) {
+    Bytes by = call.find(BY);
+    if (by != null && SortPattern.of(by).leadsToKeys()) {
+      return new CommandError(ErrorText.NO_PERMISSION_TO_SORT, "BY");
+    }
+    return call.count(GET) == 0 ? null : new CommandError(ErrorText.NO_PERMISSION_TO_SORT, "GET");
   }
 
   private static Reply execute(Call call, KeyspaceTxn txn, @Nullable Bytes target) {

@@ -1,67 +1,35 @@
 package io.trivet.server.command.server;
 
 import static io.trivet.server.command.Arguments.bytes;
-import static io.trivet.server.command.Arguments.repeated;
 
+import io.trivet.server.acl.DenialLog;
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
+import io.trivet.server.command.CallWords;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Help;
-import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
-import io.trivet.server.view.Authentication;
 import io.trivet.server.view.ServerAccess;
-import io.trivet.storage.value.Bytes;
-import java.util.List;
 
-/// ACL, the container, with what there is to do about users, of whom there is one.
+/// ACL, the container, and ACL LOG.
 final class Acl {
-  private static final Repeated NAMES = repeated("username", bytes("username"));
+  private static final int ENTRIES_SHOWN = 10;
+  private static final double MS_PER_SECOND = 1_000;
+
   private static final BytesArg OPERATION = bytes("operation").optional();
-
-  private static final CommandSpec DELUSER =
-      administrative("DELUSER", "6.0.0")
-          .summary("Deletes users; the one there is stays.")
-          .complexity("O(1)")
-          .hints("request_policy:all_nodes", "response_policy:all_succeeded")
-          .arguments(NAMES)
-          .handler(Acl::delete);
-
-  private static final CommandSpec SETUSER =
-      administrative("SETUSER", "6.0.0")
-          .summary("Changes users; not served.")
-          .complexity("O(1)")
-          .history("6.2.0", "Patterns of channels.")
-          .history("7.0.0", "Selectors and permissions by key.")
-          .hints("request_policy:all_nodes", "response_policy:all_succeeded")
-          .arguments(bytes("username"), repeated("rule", bytes("rule")).optional())
-          .secrets((_, word) -> word > 1)
-          .handler(Acl::change);
 
   private static final CommandSpec LOG =
       administrative("LOG", "6.0.0")
-          .summary("Lists refusals of access; none are kept.")
-          .complexity("O(1)")
+          .summary("Lists the last denials of access, or forgets them.")
+          .complexity("O(N) where N is the number of entries shown")
           .history("7.2.0", "Number and times of the entries.")
           .arguments(OPERATION)
+          .surplusError(ErrorText.UNKNOWN_SUBCOMMAND_OR_ARITY)
           .handler(Acl::log);
-
-  private static final CommandSpec LOAD =
-      administrative("LOAD", "6.0.0")
-          .summary("Reads the file of users; there is none.")
-          .complexity("O(1)")
-          .handler(Acl::refuseFile);
-
-  private static final CommandSpec SAVE =
-      administrative("SAVE", "6.0.0")
-          .summary("Writes the file of users; there is none.")
-          .complexity("O(1)")
-          .hints("request_policy:all_nodes", "response_policy:all_succeeded")
-          .handler(Acl::refuseFile);
 
   static final CommandSpec SPEC =
       CommandSpec.named("ACL")
@@ -71,16 +39,16 @@ final class Acl {
           .complexity("Depends on the subcommand.")
           .subcommands(
               AclUser.CAT,
-              DELUSER,
+              AclChange.DELUSER,
               AclUser.DRYRUN,
               AclUser.GENPASS,
               AclUser.GETUSER,
               Help.of("ACL", "6.0.0", CommandGroup.SERVER),
               AclUser.LIST,
-              LOAD,
+              AclChange.LOAD,
               LOG,
-              SAVE,
-              SETUSER,
+              AclChange.SAVE,
+              AclChange.SETUSER,
               AclUser.USERS,
               AclUser.WHOAMI)
           .container();
@@ -100,29 +68,33 @@ final class Acl {
     return subcommand(name, since).flags(CommandFlag.ADMIN);
   }
 
-  private static Reply delete(Call call, ServerAccess server) {
-    if (call.all(NAMES).contains(Authentication.USER)) {
-      throw new CommandError(ErrorText.ACL_DEFAULT_USER);
-    }
-    return Reply.integer(0);
-  }
-
-  private static Reply change(Call call, ServerAccess server) {
-    throw new CommandError(ErrorText.USERS_NOT_SERVED);
-  }
-
   private static Reply log(Call call, ServerAccess server) {
-    Bytes operation = call.find(OPERATION);
-    if (operation == null || call.request().isInt64(call.word(OPERATION))) {
-      return Reply.array(List.of());
-    }
-    if (operation.toString().equalsIgnoreCase("reset")) {
+    DenialLog log = server.access().denials();
+    CallWords words = call.words();
+    if (words.take("RESET")) {
+      log.clear();
       return Reply.OK;
     }
-    throw new CommandError(ErrorText.NOT_AN_INTEGER);
+    if (words.left() > 0 && !words.isInt64()) {
+      throw new CommandError(ErrorText.NOT_AN_INTEGER);
+    }
+    long count = words.left() == 0 ? ENTRIES_SHOWN : Math.max(0, words.takeInt64());
+    long nowMs = server.clock().wallMs();
+    return Reply.array(log.newest(count).stream().map(entry -> entry(entry, nowMs)).toList());
   }
 
-  private static Reply refuseFile(Call call, ServerAccess server) {
-    throw new CommandError(ErrorText.ACL_NO_FILE);
+  private static Reply entry(DenialLog.Entry entry, long nowMs) {
+    DenialLog.Event event = entry.event();
+    return Reply.map(
+        Reply.bulk("count"), Reply.integer(entry.count()),
+        Reply.bulk("reason"), Reply.bulk(event.reason().wireName()),
+        Reply.bulk("context"), Reply.bulk(event.context().wireName()),
+        Reply.bulk("object"), Reply.bulk(event.object()),
+        Reply.bulk("username"), Reply.bulk(event.username()),
+        Reply.bulk("age-seconds"), Reply.number((nowMs - entry.updatedAtMs()) / MS_PER_SECOND),
+        Reply.bulk("client-info"), Reply.bulk(entry.client()),
+        Reply.bulk("entry-id"), Reply.integer(entry.id()),
+        Reply.bulk("timestamp-created"), Reply.integer(entry.createdAtMs()),
+        Reply.bulk("timestamp-last-updated"), Reply.integer(entry.updatedAtMs()));
   }
 }

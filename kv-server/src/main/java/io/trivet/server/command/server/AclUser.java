@@ -4,32 +4,34 @@ import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.repeated;
 
+import io.trivet.server.acl.Denial;
+import io.trivet.server.acl.Selector;
+import io.trivet.server.acl.User;
 import io.trivet.server.command.AclCategory;
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.Demands;
 import io.trivet.server.command.Int64Arg;
+import io.trivet.server.command.Permissions;
 import io.trivet.server.command.Repeated;
-import io.trivet.server.config.SecurityOptions;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
-import io.trivet.server.view.Authentication;
 import io.trivet.server.view.ServerAccess;
+import io.trivet.server.view.SessionAccess;
 import io.trivet.storage.value.Bytes;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 
-/// ACL WHOAMI, USERS, LIST, GETUSER, CAT, DRYRUN and GENPASS: the one user, who may do everything,
-/// and the categories of commands.
+/// ACL WHOAMI, USERS, LIST, GETUSER, CAT, DRYRUN and GENPASS: what can be asked about users and the
+/// categories of commands.
 final class AclUser {
   private static final int MAX_BITS = 4096;
   private static final int DEFAULT_BITS = 256;
@@ -46,19 +48,19 @@ final class AclUser {
       Acl.subcommand("WHOAMI", "6.0.0")
           .summary("Tells the name of the user.")
           .complexity("O(1)")
-          .handler((Call call, ServerAccess server) -> Reply.bulk(Authentication.USER));
+          .handler((Call call, SessionAccess session) -> Reply.bulk(session.user().name()));
 
   static final CommandSpec USERS =
       Acl.administrative("USERS", "6.0.0")
           .summary("Lists the names of the users.")
-          .complexity("O(1)")
-          .handler((Call call, ServerAccess server) -> Reply.bulks(List.of(Authentication.USER)));
+          .complexity("O(N) where N is the number of users")
+          .handler((Call call, ServerAccess server) -> each(server, User::name));
 
   static final CommandSpec LIST =
       Acl.administrative("LIST", "6.0.0")
           .summary("Lists the users and what they may do, as a file of users would have it.")
-          .complexity("O(1)")
-          .handler(AclUser::rules);
+          .complexity("O(N) where N is the number of users")
+          .handler((Call call, ServerAccess server) -> each(server, User::line));
 
   static final CommandSpec GETUSER =
       Acl.administrative("GETUSER", "6.0.0")
@@ -74,6 +76,7 @@ final class AclUser {
           .summary("Lists the categories of commands, or the commands of one.")
           .complexity("O(N) where N is the number of commands")
           .arguments(CATEGORY)
+          .surplusError(ErrorText.UNKNOWN_SUBCOMMAND_OR_ARITY)
           .handler(AclUser::categories);
 
   static final CommandSpec DRYRUN =
@@ -81,6 +84,7 @@ final class AclUser {
           .summary("Tells whether a user may run a command.")
           .complexity("O(1)")
           .arguments(RUNNER, COMMAND, ARGUMENTS)
+          .secrets((_, word) -> word > 3)
           .handler(AclUser::tryRun);
 
   static final CommandSpec GENPASS =
@@ -88,61 +92,43 @@ final class AclUser {
           .summary("Makes a password that nobody can guess.")
           .complexity("O(1)")
           .arguments(BITS)
+          .surplusError(ErrorText.UNKNOWN_SUBCOMMAND_OR_ARITY)
           .handler(AclUser::password);
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private AclUser() {}
 
-  private static Reply rules(Call call, ServerAccess server) {
-    return Reply.array(
-        Reply.bulk(
-            "user "
-                + Authentication.USER
-                + " on "
-                + secret(server)
-                + " sanitize-payload ~* &* +@all"));
+  private static Reply each(ServerAccess server, Function<User, String> text) {
+    return Reply.array(bulks(server.access().all().all().stream().map(text).toList()));
   }
 
-  /// The password as a rule: its hash, or that there is none.
-  private static String secret(ServerAccess server) {
-    return server.authentication().isRequired() ? "#" + hash(server) : "nopass";
-  }
-
-  private static String hash(ServerAccess server) {
-    String password = server.config().get(SecurityOptions.REQUIREPASS);
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      return HexFormat.of()
-          .formatHex(digest.digest(password.getBytes(StandardCharsets.ISO_8859_1)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
+  private static List<Reply> bulks(List<String> texts) {
+    return texts.stream().<Reply>map(Reply::bulk).toList();
   }
 
   private static Reply user(Call call, ServerAccess server) {
-    if (!call.get(NAME).equals(Authentication.USER)) {
+    User user = server.access().find(call.get(NAME).toString());
+    if (user == null) {
       return Reply.absent();
     }
-    boolean hasPassword = server.authentication().isRequired();
-    List<Reply> flags = new ArrayList<>(List.of(Reply.bulk("on")));
-    if (!hasPassword) {
-      flags.add(Reply.bulk("nopass"));
-    }
-    flags.add(Reply.bulk("sanitize-payload"));
-    return Reply.map(
-        Reply.bulk("flags"),
-        Reply.set(flags),
-        Reply.bulk("passwords"),
-        hasPassword ? Reply.array(Reply.bulk(hash(server))) : Reply.emptyArray(),
-        Reply.bulk("commands"),
-        Reply.bulk("+@all"),
-        Reply.bulk("keys"),
-        Reply.bulk("~*"),
-        Reply.bulk("channels"),
-        Reply.bulk("&*"),
-        Reply.bulk("selectors"),
-        Reply.emptyArray());
+    List<Reply> fields = new ArrayList<>();
+    fields.addAll(List.of(Reply.bulk("flags"), Reply.set(bulks(user.flags()))));
+    fields.addAll(List.of(Reply.bulk("passwords"), Reply.array(bulks(user.hashes()))));
+    fields.addAll(fields(user.selectors().getFirst()));
+    fields.add(Reply.bulk("selectors"));
+    fields.add(
+        Reply.array(
+            user.selectors().stream().skip(1).map(each -> Reply.map(fields(each))).toList()));
+    return Reply.map(fields);
+  }
+
+  private static List<Reply> fields(Selector selector) {
+    return bulks(
+        List.of(
+            "commands", String.join(" ", selector.commandRules()),
+            "keys", String.join(" ", selector.keyRules()),
+            "channels", String.join(" ", selector.channelRules())));
   }
 
   private static Reply categories(Call call, ServerAccess server) {
@@ -172,7 +158,8 @@ final class AclUser {
   }
 
   private static Reply tryRun(Call call, ServerAccess server) {
-    if (!call.get(RUNNER).equals(Authentication.USER)) {
+    User user = server.access().find(call.get(RUNNER).toString());
+    if (user == null) {
       throw new CommandError(ErrorText.ACL_USER_NOT_FOUND, call.get(RUNNER));
     }
     Request inner = call.request().tail(call.word(COMMAND));
@@ -183,7 +170,10 @@ final class AclUser {
     if (!spec.acceptsCount(inner.count())) {
       throw new CommandError(ErrorText.WRONG_ARITY, spec.name());
     }
-    return Reply.OK;
+    Denial denial = user.denial(Demands.of(spec, inner));
+    return denial == null
+        ? Reply.OK
+        : Reply.bulk(Permissions.explanation(denial, user, spec, inner));
   }
 
   private static Reply password(Call call, ServerAccess server) {

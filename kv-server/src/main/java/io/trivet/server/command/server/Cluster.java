@@ -51,6 +51,7 @@ final class Cluster {
                   .summary("Takes the first map of a cluster that this node is to be part of.")
                   .flags(CommandFlag.ADMIN, CommandFlag.LOADING)
                   .arguments(ClusterMaps.TEXT)
+                  .secrets((_, word) -> word > 1)
                   .workingHandler(
                       ClusterMaps::adopt, (call, session) -> Reply.error(ErrorText.NOT_IN_MULTI)),
               changing("BUMPEPOCH", "3.0.0"),
@@ -100,7 +101,7 @@ final class Cluster {
                   .handler(ClusterTopology::links),
               subcommand("MAP", "7.2.0")
                   .summary("Shows the newest map of the cluster that this node knows.")
-                  .flags(CommandFlag.LOADING)
+                  .flags(CommandFlag.ADMIN, CommandFlag.LOADING)
                   .handler(ClusterMaps::map),
               changing("MEET", "3.0.0", "ip", "port", "..."),
               subcommand("MYID", "3.0.0")
@@ -118,7 +119,7 @@ final class Cluster {
               changing("SAVECONFIG", "3.0.0"),
               subcommand("SELF", "7.2.0")
                   .summary("Tells how a map describes this node.")
-                  .flags(CommandFlag.LOADING)
+                  .flags(CommandFlag.ADMIN, CommandFlag.LOADING)
                   .handler(ClusterMaps::self),
               changing("SET-CONFIG-EPOCH", "3.0.0", "config-epoch"),
               changing("SETSLOT", "3.0.0", "slot", "subcommand", "..."),

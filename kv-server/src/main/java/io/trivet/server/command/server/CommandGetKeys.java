@@ -17,6 +17,7 @@ import io.trivet.server.resp.Request;
 import io.trivet.server.view.ServerAccess;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /// COMMAND GETKEYS and COMMAND GETKEYSANDFLAGS: which words of a request are keys.
 final class CommandGetKeys {
@@ -53,12 +54,13 @@ final class CommandGetKeys {
   private static Reply keysAndFlags(Call call, ServerAccess server) {
     Request inner = call.request().tail(call.word(COMMAND));
     KeyPositions found = find(inner, call.spec().table());
+    CommandSpec spec = Objects.requireNonNull(call.spec().table().find(inner));
     List<Reply> keys = new ArrayList<>();
     for (int i = 0; i < found.count(); i++) {
       keys.add(
           Reply.array(
               Reply.bulk(inner.word(found.word(i))),
-              CommandDescription.keyFlags(found.flagBits(i))));
+              CommandDescription.keyFlags(spec.keyFlagBits(inner, found.flagBits(i)))));
     }
     return Reply.array(keys);
   }

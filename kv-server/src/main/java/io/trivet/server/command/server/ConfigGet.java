@@ -197,7 +197,7 @@ final class ConfigGet {
 
   private static Reply rewritten(ServerAccess server) {
     try {
-      server.config().rewrite();
+      server.config().rewrite(server.access().directives());
       return Reply.OK;
     } catch (ConfigRewriteException refused) {
       return Reply.error("ERR " + refused.getMessage());

@@ -1,5 +1,7 @@
 package io.trivet.server.command.server;
 
+import io.trivet.server.acl.Denial;
+import io.trivet.server.acl.DenialLog;
 import io.trivet.server.config.ObservabilityOptions;
 import io.trivet.server.metrics.CommandTotals;
 import io.trivet.server.metrics.LatencySnapshot;
@@ -62,9 +64,11 @@ final class InfoStats {
     text.zeros("dump_payload_sanitizations", "total_reads_processed", "total_writes_processed");
     text.zeros("io_threaded_reads_processed", "io_threaded_writes_processed");
     text.zeros("reply_buffer_shrinks", "reply_buffer_expands");
-    text.field("acl_access_denied_auth", server.authentication().failures());
-    text.zeros("acl_access_denied_cmd");
-    text.zeros("acl_access_denied_key", "acl_access_denied_channel");
+    DenialLog denials = server.access().denials();
+    text.field("acl_access_denied_auth", denials.count(Denial.Reason.AUTH));
+    text.field("acl_access_denied_cmd", denials.count(Denial.Reason.COMMAND));
+    text.field("acl_access_denied_key", denials.count(Denial.Reason.KEY));
+    text.field("acl_access_denied_channel", denials.count(Denial.Reason.CHANNEL));
   }
 
   static void commands(InfoText text, ServerAccess server) {

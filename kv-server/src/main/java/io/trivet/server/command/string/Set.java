@@ -19,14 +19,19 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.Choice;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
+import io.trivet.server.command.KeyFlag;
 import io.trivet.server.command.Token;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.resp.Request;
 import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
 /// SET: stores a string at a key, whatever the key held.
 public final class Set {
+  private static final byte[] GET_WORD = {'G', 'E', 'T'};
+  private static final int FIRST_OPTION = 3;
+
   private static final KeyArg KEY = key("key", RW, ACCESS, UPDATE, VARIABLE_FLAGS);
   private static final BytesArg VALUE = bytes("value");
   private static final Choice<Condition> CONDITION = oneOf("condition", Condition.class);
@@ -49,6 +54,7 @@ public final class Set {
           .history("7.0.0", "NX and GET may stand together.")
           .flags(WRITE, DENY_OOM)
           .arguments(KEY, VALUE, CONDITION, GET, EXPIRATION)
+          .variableFlags(Set::keyFlags)
           .handler(Set::execute);
 
   private Set() {}
@@ -57,6 +63,16 @@ public final class Set {
   private enum Condition {
     NX,
     XX
+  }
+
+  /// Only with GET does anything of the old value get out.
+  private static int keyFlags(Request request) {
+    for (int word = FIRST_OPTION; word < request.count(); word++) {
+      if (request.isWord(word, GET_WORD)) {
+        return RW.bit() | ACCESS.bit() | UPDATE.bit();
+      }
+    }
+    return KeyFlag.OW.bit() | UPDATE.bit();
   }
 
   /// Replies with OK, or with nothing if the condition does not hold; with GET: with the string

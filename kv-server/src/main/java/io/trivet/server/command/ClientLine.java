@@ -1,17 +1,17 @@
-package io.trivet.server.command.connection;
+package io.trivet.server.command;
 
-import io.trivet.server.view.Authentication;
 import io.trivet.server.view.ClientFacts;
 
 /// A client as a line of CLIENT LIST: `name=value` pairs with Redis's names, and a line end.
 ///
 /// Fields of Redis that mean nothing here are 0: words of the command that runs, and blocks of
 /// replies, take no memory of their own.
-final class ClientLine {
+public final class ClientLine {
 
   private ClientLine() {}
 
-  static String of(ClientFacts client) {
+  /// The line of a client.
+  public static String of(ClientFacts client) {
     ClientFacts.Memory memory = client.memory();
     return "id=%d addr=%s laddr=%s fd=%d name=%s age=%d idle=%d flags=%s"
             .formatted(
@@ -40,7 +40,7 @@ final class ClientLine {
         + " events=r cmd=%s user=%s redir=-1 resp=%d lib-name=%s lib-ver=%s\n"
             .formatted(
                 client.lastCommand().isEmpty() ? "NULL" : client.lastCommand(),
-                Authentication.USER,
+                client.user(),
                 client.protocol(),
                 client.libraryName(),
                 client.libraryVersion());

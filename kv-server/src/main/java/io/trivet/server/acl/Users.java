@@ -1,0 +1,92 @@
+package io.trivet.server.acl;
+
+import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The users that rules have defined. `default` is among them only if rules speak of it: else it
+/// follows from each node's requirepass.
+///
+/// Threads: any; immutable.
+public final class Users {
+  static final Users NONE = new Users(new TreeMap<>());
+
+  private final NavigableMap<String, User> byName;
+
+  private Users(NavigableMap<String, User> byName) {
+    this.byName = byName;
+  }
+
+  /// These; of two with one name the later.
+  static Users of(Collection<User> users) {
+    NavigableMap<String, User> byName = new TreeMap<>();
+    users.forEach(user -> byName.put(user.name(), user));
+    return new Users(byName);
+  }
+
+  /// Reads what [#encode] wrote.
+  public static Users decode(String text, Grammar grammar) throws BadRuleException {
+    List<User> users = new ArrayList<>();
+    for (String line : lines(text)) {
+      users.add(defined(RuleText.unquoted(line), grammar));
+    }
+    return of(users);
+  }
+
+  private static List<String> lines(String text) throws BadRuleException {
+    try {
+      return Bytes.of(Base64.getDecoder().decode(text)).toString().lines().toList();
+    } catch (IllegalArgumentException _) {
+      throw new BadRuleException(BadRuleException.Fault.SYNTAX);
+    }
+  }
+
+  /// The user of a name and the rules behind it.
+  static User defined(List<String> words, Grammar grammar) throws BadRuleException {
+    if (words.isEmpty()) {
+      throw new BadRuleException(BadRuleException.Fault.SYNTAX);
+    }
+    return User.of(words.getFirst(), words.subList(1, words.size()), grammar);
+  }
+
+  /// All of them as one word of ASCII, for the cluster's map: the Base64 of a line for each, with
+  /// its name and rules quoted as in a configuration file. Persistent: never change, never reuse.
+  public String encode() {
+    String lines =
+        all().stream()
+            .map(user -> RuleText.quoted(user.definition()))
+            .collect(Collectors.joining("\n"));
+    return Base64.getEncoder().encodeToString(RuleText.bytes(lines).array());
+  }
+
+  /// The one of a name, or null.
+  public @Nullable User find(String name) {
+    return byName.get(name);
+  }
+
+  /// In the order of their names.
+  public Collection<User> all() {
+    return Collections.unmodifiableCollection(byName.values());
+  }
+
+  /// The same with a user, in place of the one of its name.
+  public Users with(User user) {
+    NavigableMap<String, User> next = new TreeMap<>(byName);
+    next.put(user.name(), user);
+    return new Users(next);
+  }
+
+  /// The same without some.
+  public Users without(Collection<String> names) {
+    NavigableMap<String, User> next = new TreeMap<>(byName);
+    names.forEach(next::remove);
+    return new Users(next);
+  }
+}

@@ -1,0 +1,173 @@
+package io.trivet.server.cluster;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.trivet.raft.map.ClusterMap;
+import io.trivet.server.acl.AccessControl;
+import io.trivet.server.acl.BadRuleException;
+import io.trivet.server.acl.UserKeeper;
+import io.trivet.server.acl.Users;
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.thread.RootTask;
+import io.trivet.storage.time.Clock;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps the users in the cluster's map, as its setting `users` (ADR-0024). Until a map has that,
+/// each node goes by its own files.
+///
+/// A change is a proposal for the next version of the map, of which only one can be committed. So
+/// it may be sent any number of times, and the map that comes says what became of it: the change is
+/// in it, or is made anew from it.
+///
+/// Threads: any. Bounded: each change that waits holds up its client.
+public final class MapUsers implements UserKeeper {
+  /// The name of the setting.
+  public static final String SETTING = "users";
+
+  /// Half of what a map may have.
+  private static final int MOST_BYTES = 128 << 10;
+
+  private static final int SEND_AGAIN_MS = 250;
+
+  /// Longer than the keepers take to elect a leader.
+  private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(10);
+
+  private static final Logger LOG = LoggerFactory.getLogger(MapUsers.class);
+
+  private record Change(
+      UnaryOperator<Users> function, Consumer<@Nullable CommandError> done, long deadlineNs) {}
+
+  private final AccessControl access;
+  private final Consumer<ClusterMap> keepers;
+  private final ScheduledExecutorService timer;
+  private final Clock clock;
+
+  @GuardedBy("this")
+  private final Deque<Change> changes = new ArrayDeque<>();
+
+  @GuardedBy("this")
+  private @Nullable ClusterMap followed;
+
+  /// What the first change has proposed; null if there is none.
+  @GuardedBy("this")
+  private @Nullable ClusterMap proposed;
+
+  /// @param keepers brings them a proposal, or fails to; must not block
+  public MapUsers(
+      AccessControl access,
+      Consumer<ClusterMap> keepers,
+      ScheduledExecutorService timer,
+      Clock clock) {
+    this.access = access;
+    this.keepers = keepers;
+    this.timer = timer;
+    this.clock = clock;
+  }
+
+  /// What this node would have a new map say; nothing if it defines no users.
+  public Map<String, String> wishes() {
+    Users own = access.defined();
+    return own.all().isEmpty() ? Map.of() : Map.of(SETTING, own.encode());
+  }
+
+  /// Goes by a map, unless it has seen a later one.
+  ///
+  /// @throws IOException if it cannot read its users, and so must serve nobody
+  public synchronized void follow(ClusterMap map) throws IOException {
+    ClusterMap before = followed;
+    if (before != null && before.version() >= map.version()) {
+      return;
+    }
+    String text = map.settings().get(SETTING);
+    if (text != null && !text.equals(access.defined().encode())) {
+      Users users = decode(text);
+      access.adopt(users);
+      LOG.info(
+          "users of the map put in force version={} count={}", map.version(), users.all().size());
+    }
+    followed = map;
+    access.keptBy(this);
+    ClusterMap sent = proposed;
+    if (sent != null && Objects.equals(text, sent.settings().get(SETTING))) {
+      changes.remove().done().accept(null);
+    } else if (sent != null && map.version() > sent.version()) { // one between was not seen
+      changes.remove().done().accept(new CommandError(ErrorText.ACL_IN_DOUBT));
+    }
+    proposeNext();
+  }
+
+  private Users decode(String text) throws IOException {
+    try {
+      return Users.decode(text, access.grammar());
+    } catch (BadRuleException bad) {
+      throw new IOException(
+          "this version cannot read the users of the map: " + bad.getMessage(), bad);
+    }
+  }
+
+  @Override
+  public synchronized void propose(
+      UnaryOperator<Users> change, Consumer<@Nullable CommandError> done) {
+    changes.add(new Change(change, done, clock.monotonicNs() + PATIENCE_NS));
+    if (proposed == null) {
+      proposeNext();
+    }
+  }
+
+  @GuardedBy("this")
+  private void proposeNext() {
+    proposed = null;
+    while (proposed == null && !changes.isEmpty()) {
+      try {
+        proposed = next(Objects.requireNonNull(followed), changes.element());
+        send(proposed);
+      } catch (CommandError refusal) {
+        changes.remove().done().accept(refusal);
+      }
+    }
+  }
+
+  private ClusterMap next(ClusterMap map, Change change) {
+    String text = change.function().apply(access.defined()).encode();
+    if (text.length() > MOST_BYTES) {
+      throw new CommandError(ErrorText.ACL_MAP_FULL, MOST_BYTES);
+    }
+    SortedMap<String, String> settings = new TreeMap<>(map.settings());
+    settings.put(SETTING, text);
+    return new ClusterMap(
+        map.clusterId(), map.version() + 1, map.keepers(), map.nodes(), map.shards(), settings);
+  }
+
+  private void send(ClusterMap proposal) {
+    keepers.accept(proposal);
+    var _ =
+        timer.schedule(
+            RootTask.of(() -> sendAgain(proposal)), SEND_AGAIN_MS, TimeUnit.MILLISECONDS);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // the very proposal: a later one has its own timer
+  private synchronized void sendAgain(ClusterMap proposal) {
+    if (proposal != proposed) {
+      return;
+    }
+    if (clock.monotonicNs() - changes.element().deadlineNs() < 0) {
+      send(proposal);
+    } else {
+      changes.remove().done().accept(new CommandError(ErrorText.ACL_IN_DOUBT));
+      proposeNext();
+    }
+  }
+}

@@ -1,0 +1,83 @@
+package io.trivet.server.command;
+
+import io.trivet.server.acl.CommandCatalog;
+import io.trivet.server.acl.Demand;
+import io.trivet.server.resp.Request;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Commands as access rules see them. All of it follows from the declarations.
+public final class Demands {
+  private static final int WRITES =
+      KeyFlag.UPDATE.bit() | KeyFlag.INSERT.bit() | KeyFlag.DELETE.bit();
+
+  private Demands() {}
+
+  /// What rules can name.
+  ///
+  /// @param declared all commands, also those that the configuration removes
+  public static CommandCatalog catalog(List<CommandSpec> declared) {
+    List<CommandSpec> all = new ArrayList<>(declared);
+    declared.forEach(spec -> all.addAll(spec.subcommands()));
+    Map<String, List<String>> subcommands = new HashMap<>();
+    all.forEach(spec -> subcommands.put(spec.name(), names(spec.subcommands().stream())));
+    Map<String, List<String>> categories = new HashMap<>();
+    for (AclCategory category : AclCategory.values()) {
+      categories.put(
+          category.wireName(),
+          names(all.stream().filter(spec -> spec.categories().contains(category))));
+    }
+    return new CommandCatalog(subcommands, categories);
+  }
+
+  private static List<String> names(Stream<CommandSpec> specs) {
+    return specs.map(CommandSpec::name).toList();
+  }
+
+  /// What a request asks for whose number of words is accepted. Its keys are those that the parser
+  /// finds, and so those that the handler gets; a request that the parser refuses uses none.
+  public static Demand of(CommandSpec spec, Request request) {
+    List<Demand.Use> uses = new ArrayList<>();
+    KeyPositions keys = new KeyPositions();
+    if (spec.hasKeys() && spec.keys(request, keys)) {
+      for (int i = 0; i < keys.count(); i++) {
+        int bits = spec.keyFlagBits(request, keys.flagBits(i));
+        if ((bits & KeyFlag.NOT_KEY.bit()) == 0) {
+          boolean reads = (bits & KeyFlag.ACCESS.bit()) != 0;
+          uses.add(new Demand.Use(keys.word(i), Demand.Kind.ofKey(reads, (bits & WRITES) != 0)));
+        }
+      }
+    }
+    addChannels(spec, request, uses);
+    return new Demand(spec.name(), spec.has(CommandFlag.NO_AUTH), request, uses);
+  }
+
+  /// Channels stand first. Where they are optional a command only leaves or counts them.
+  private static void addChannels(CommandSpec spec, Request request, List<Demand.Use> uses) {
+    if (!spec.has(CommandFlag.PUBSUB) || spec.arguments().isEmpty()) {
+      return;
+    }
+    Argument first = spec.arguments().getFirst();
+    Demand.Kind kind =
+        channelKind(first instanceof Repeated many ? many.item().sequence().at(0) : first);
+    if (kind != null && !first.isOptional()) {
+      int to = first instanceof Repeated ? request.count() : spec.nameWords() + 1;
+      for (int word = spec.nameWords(); word < to; word++) {
+        uses.add(new Demand.Use(word, kind));
+      }
+    }
+  }
+
+  private static Demand.@Nullable Kind channelKind(Argument argument) {
+    return switch (argument) {
+      case BytesArg bytes when bytes.isChannel() ->
+          bytes.isPattern() ? Demand.Kind.CHANNEL_PATTERN : Demand.Kind.CHANNEL;
+      case KeyArg key when key.flags().contains(KeyFlag.NOT_KEY) -> Demand.Kind.CHANNEL;
+      default -> null;
+    };
+  }
+}

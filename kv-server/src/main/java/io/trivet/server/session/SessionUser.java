@@ -1,0 +1,114 @@
+package io.trivet.server.session;
+
+import io.trivet.server.acl.AccessControl;
+import io.trivet.server.acl.Account;
+import io.trivet.server.acl.OnBehalf;
+import io.trivet.server.acl.User;
+import io.trivet.server.command.Call;
+import io.trivet.server.command.Permissions;
+import io.trivet.server.pubsub.ChannelKind;
+import io.trivet.server.resp.Request;
+import io.trivet.server.thread.RootTask;
+import io.trivet.storage.value.Bytes;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Who a client is, and what becomes of it when its user changes.
+///
+/// Threads: the client's event loop; [#user] and [#changed] are for any.
+public final class SessionUser {
+  private static final int LOOK_AGAIN_MS = 20;
+
+  private final Session session;
+  private final ClientLink link;
+  private final AccessControl access;
+
+  /// Null unless the client is another node.
+  private final @Nullable OnBehalf behalf;
+
+  private volatile Account account;
+  private @Nullable Call awaitedElsewhere;
+
+  SessionUser(Session session, ClientLink link, AccessControl access) {
+    this.session = session;
+    this.link = link;
+    this.access = access;
+    this.behalf = link.entrance() == Entrance.PEER ? new OnBehalf(access.grammar()) : null;
+    this.account = behalf == null ? access.ofDefault() : access.trusted();
+  }
+
+  User user() {
+    return account.user();
+  }
+
+  void logIn(Account proven) {
+    account = proven;
+  }
+
+  /// As when the client connected.
+  void reset() {
+    account = behalf == null ? access.ofDefault() : access.trusted();
+  }
+
+  /// A request has come. If another node says for whom, the session is that user until the next.
+  ///
+  /// @return the request itself
+  public Request admit(Request request) {
+    if (behalf == null) {
+      return request;
+    }
+    Account other = behalf.account(request);
+    Account next = other == null ? access.trusted() : other;
+    if (!next.equals(account)) { // a volatile write would cost each request
+      account = next;
+    }
+    return other == null ? request : request.tail(OnBehalf.WORDS);
+  }
+
+  /// Notes a blocking command for which another member waits; null when it is over.
+  public void awaitsElsewhere(@Nullable Call call) {
+    awaitedElsewhere = call;
+  }
+
+  /// Users have changed: the client is closed if its own is deleted, or has lost what it listens to
+  /// or waits for elsewhere.
+  void changed() {
+    if (behalf == null && !user().isUnrestricted()) {
+      link.onLoop(this::review);
+    }
+  }
+
+  private void review() {
+    if (session.isGone()) {
+      return;
+    }
+    boolean isWaiting = session.waitsForOthers();
+    if (link.isParked() && !isWaiting) { // for a worker, or for the answer to this very change
+      var _ = link.loop().schedule(RootTask.of(this::review), LOOK_AGAIN_MS, TimeUnit.MILLISECONDS);
+    } else if (isBarred()) {
+      if (isWaiting) {
+        link.abort();
+      } else {
+        session.closeAfterReply();
+        link.touch();
+      }
+    }
+  }
+
+  private boolean isBarred() {
+    Call call = awaitedElsewhere;
+    if (account.isDeleted()
+        || (call != null && !Permissions.allows(call.spec(), call.request(), user()))) {
+      return true;
+    }
+    return Arrays.stream(ChannelKind.values())
+        .anyMatch(kind ->
+            session.subscriptions().all(kind).stream().anyMatch(name -> !mayListen(kind, name)));
+  }
+
+  /// Clients of Sentinel are no user, and hear nothing but who is primary.
+  boolean mayListen(ChannelKind kind, Bytes name) {
+    return user().allowsChannel(name, kind == ChannelKind.PATTERN) || !session.isAuthenticated();
+  }
+}
