@@ -31,7 +31,8 @@ final class LeftOut {
         "quit shutdown monitor client|kill client|pause client|unpause client|reply client|unblock"
             + " debug|sleep debug|oom debug|panic failover replicaof slaveof");
     because(
-        "changes how a connection is spoken to: pushes and replies would mix; conversations test it",
+        "changes how a connection is spoken to: pushes and replies would mix; conversations test"
+            + " it",
         "hello auth reset client|tracking client|caching client|no-evict client|no-touch subscribe"
             + " psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe asking readonly"
             + " readwrite");
@@ -58,6 +59,9 @@ final class LeftOut {
             + " sentinel|help sentinel|master sentinel|masters sentinel|monitor sentinel|myid"
             + " sentinel|pending-scripts sentinel|remove sentinel|replicas sentinel|reset"
             + " sentinel|sentinels sentinel|set sentinel|slaves");
+    because(
+        "came with Redis 7.4; scripts have its answers",
+        "hexpire hpexpire hexpireat hpexpireat httl hpttl hexpiretime hpexpiretime hpersist");
     because("is a command of ours; VerifyTest has it", "verify");
     because(
         "is a command of ours; LocalClusterTest has it", "cluster|adopt cluster|map cluster|self");

@@ -23,6 +23,9 @@ record EffectText(int maxValueBytes) {
       case EffectRecord.HashPut e ->
           "%s, %s: %s".formatted(named("put field", e), quoted(e.field()), quoted(e.value()));
       case EffectRecord.HashRemove e -> with(named("remove field", e), e.field());
+      case EffectRecord.HashSetExpiry e ->
+          with(named("set expiry of field", e), e.field()) + ", " + expiry(e.expiresAtMs());
+      case EffectRecord.HashExpire e -> named("expire fields", e) + ", " + e.count();
       case EffectRecord.SetAdd e -> with(named("add member", e), e.member());
       case EffectRecord.SetRemove e -> with(named("remove member", e), e.member());
       case EffectRecord.ZSetPut e ->

@@ -18,8 +18,8 @@ public final class Payload {
   /// That of Redis 7.0: a server takes payloads of its own version and of older ones.
   private static final int WRITTEN_VERSION = 10;
 
-  /// That of Redis 7.2.
-  private static final int NEWEST_VERSION = 11;
+  /// That of Redis 7.4, the first whose fields expire.
+  static final int NEWEST_VERSION = 12;
 
   private static final int FOOTER_BYTES = Short.BYTES + Long.BYTES;
 
@@ -30,13 +30,18 @@ public final class Payload {
   ///
   /// @throws CommandError if it is too large for the heap
   public static Bytes seal(Consumer<RdbWriter> body) {
+    return seal(WRITTEN_VERSION, body);
+  }
+
+  /// [#seal(Consumer)] of a body that older versions cannot read.
+  static Bytes seal(int version, Consumer<RdbWriter> body) {
     RdbWriter measure = new RdbWriter(null);
     body.accept(measure);
     requireRoom(measure.size());
     byte[] payload = new byte[(int) measure.size() + FOOTER_BYTES];
     RdbWriter writer = new RdbWriter(payload);
     body.accept(writer);
-    writer.littleEndian(WRITTEN_VERSION, Short.BYTES);
+    writer.littleEndian(version, Short.BYTES);
     writer.littleEndian(Crc64.of(payload, payload.length - Long.BYTES), Long.BYTES);
     return Bytes.of(payload);
   }

@@ -18,6 +18,8 @@ final class RdbType {
   static final int ZSET_LISTPACK = 17;
   static final int LIST_OF_LISTPACKS = 18;
   static final int SET_LISTPACK = 20;
+  static final int HASH_WITH_TIMES = 24;
+  static final int HASH_LISTPACK_WITH_TIMES = 25;
 
   private RdbType() {}
 }

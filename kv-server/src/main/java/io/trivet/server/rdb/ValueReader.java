@@ -15,7 +15,7 @@ import io.trivet.storage.value.ZSetValue;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/// Makes a value of a payload, in any layout that Redis up to 7.2 has written but those of modules.
+/// Makes a value of a payload, in any layout that Redis up to 7.4 has written but those of modules.
 ///
 /// Elements are added one by one, as commands would add them: so the value is sound whatever the
 /// payload claims, and is encoded by this node's limits. A member twice, a score that is no number
@@ -67,6 +67,8 @@ public final class ValueReader {
       case RdbType.HASH_ZIPMAP -> hash(new Zipmap(input.string()));
       case RdbType.HASH_ZIPLIST -> hash(new Ziplist(input.string()));
       case RdbType.HASH_LISTPACK -> hash(new Listpack(input.string()));
+      case RdbType.HASH_WITH_TIMES -> new TimedHash(txn).read(input);
+      case RdbType.HASH_LISTPACK_WITH_TIMES -> new TimedHash(txn).readListpack(input);
       case RdbType.ZSET ->
           zset(strings(input.count()), _ -> Double.longBitsToDouble(input.int64()));
       case RdbType.ZSET_TEXT_SCORES -> zset(strings(input.count()), _ -> input.textDouble());

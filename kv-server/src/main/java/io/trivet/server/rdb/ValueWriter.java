@@ -23,6 +23,9 @@ public final class ValueWriter {
     if (!txn.touch(key)) {
       return null;
     }
+    if (collection instanceof HashValue hash && hash.firstExpiryMs() != HashValue.NEVER) {
+      return Payload.seal(Payload.NEWEST_VERSION, out -> TimedHash.write(hash, out));
+    }
     if (collection != null) {
       return Payload.seal(out -> write(collection, out));
     }

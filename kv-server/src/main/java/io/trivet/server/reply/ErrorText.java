@@ -189,6 +189,11 @@ public enum ErrorText {
   // Hashes
   HASH_NOT_AN_INTEGER("ERR hash value is not an integer"),
   HASH_NOT_A_FLOAT("ERR hash value is not a float"),
+  FIELD_EXPIRE_NEGATIVE("ERR invalid expire time, must be >= 0"),
+  FIELDS_MISSING("ERR Mandatory argument FIELDS is missing or not at the right position"),
+  FIELDS_MISCOUNTED("ERR The `numfields` parameter must match the number of arguments"),
+  NUMFIELDS_NOT_ABOVE_ZERO("ERR Parameter `numFields` should be greater than 0"),
+  NUMFIELDS_NOT_POSITIVE("ERR Number of fields must be a positive integer"),
 
   // Sorted sets and places
   MIN_MAX_NOT_A_FLOAT("ERR min or max is not a float"),

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 /// @time 1500                 1500 milliseconds pass
 /// @db 1                      later requests go to database 1
 /// @limits packed             only with the packed encodings (or: expanded), not with both
+/// @since 7.4                 an older redis-server is not asked
 /// ```
 ///
 /// A script starts with no keys. An error may be told only up to `...` at its end.
@@ -74,6 +75,7 @@ final class CommandScript {
   private final String name;
   private final List<Step> steps = new ArrayList<>();
   private String limits = "";
+  private String since = "";
 
   private CommandScript(String name) {
     this.name = name;
@@ -115,6 +117,11 @@ final class CommandScript {
     return limits.isEmpty() || limits.equals(thoseLimits);
   }
 
+  /// Whether a redis-server of this version knows its commands.
+  boolean isKnownTo(String version) {
+    return since.compareTo(version) <= 0;
+  }
+
   /// A request, its words as in redis-cli.
   static Request request(String line) {
     return Request.of(new Words(line).all());
@@ -138,6 +145,8 @@ final class CommandScript {
         steps.add(new Pause(Long.parseLong(line.substring(6))));
       } else if (line.startsWith("@db ")) {
         steps.add(new Selection(Integer.parseInt(line.substring(4))));
+      } else if (line.startsWith("@since ")) {
+        since = line.substring(7);
       } else if (line.startsWith("@limits ")) {
         limits = line.substring(8);
       } else if (!line.isEmpty() && !line.startsWith("#")) {

@@ -36,7 +36,9 @@ final class RedisScriptTest {
         Conversation redis = new Conversation(server.connect())) {
       assertThat(redis.version()).startsWith(INSTALLED);
       for (CommandScript script : CommandScript.all()) {
-        redis.run(script, wrong);
+        if (script.isKnownTo(INSTALLED)) {
+          redis.run(script, wrong);
+        }
       }
     }
     assertThat(wrong).isEmpty();

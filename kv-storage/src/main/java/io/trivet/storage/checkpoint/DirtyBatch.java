@@ -66,16 +66,14 @@ final class DirtyBatch implements DirtySink {
     }
     key.entry(place.space(), place.slot(), place.order(), place.keyAddress(), place.keyLength());
     CollectionValue collection = content.collection();
-    int contentBytes = collection == null ? content.length() : Integer.BYTES;
-    int at = rows.put(key.array(), key.length(), EntryRow.HEADER_BYTES + contentBytes);
+    int at = rows.put(key.array(), key.length(), EntryRow.HEADER_BYTES + content.length());
     EntryRow.writeHeader(rows.array(), at, entryVersion, kind, expiresAtMs);
-    if (collection == null) {
-      Native.copyOut(content.address(), rows.array(), at + EntryRow.HEADER_BYTES, content.length());
-    } else {
+    Native.copyOut(content.address(), rows.array(), at + EntryRow.HEADER_BYTES, content.length());
+    if (collection != null) {
       EntryRow.writeElements(rows.array(), at, collection.size());
       putRows(place, collection, Long.MAX_VALUE);
     }
-    list(place, expiresAtMs);
+    list(place);
   }
 
   @Override
@@ -91,7 +89,7 @@ final class DirtyBatch implements DirtySink {
     int at = rows.put(key.array(), key.length(), EntryRow.HEADER_BYTES + Integer.BYTES);
     EntryRow.writeHeader(rows.array(), at, entryVersion, kind, expiresAtMs);
     EntryRow.writePieces(rows.array(), at, value.length());
-    list(place, expiresAtMs);
+    list(place);
   }
 
   @Override
@@ -110,7 +108,7 @@ final class DirtyBatch implements DirtySink {
     }
     key.entry(place.space(), place.slot(), place.order(), place.keyAddress(), place.keyLength());
     rows.delete(key.array(), key.length());
-    list(place, 0);
+    list(place);
   }
 
   @Override
@@ -137,16 +135,16 @@ final class DirtyBatch implements DirtySink {
 
   /// Moves the key on the list of expiries, in the same batch as its entry: so the list has each
   /// expiring entry at its time, whatever becomes of the process.
-  private void list(Place place, long expiresAtMs) {
-    if (place.listedMs() == expiresAtMs) {
+  private void list(Place place) {
+    if (place.listedMs() == place.dueMs()) {
       return;
     }
     if (place.listedMs() != 0) {
       expiry(place, place.listedMs());
       rows.delete(key.array(), key.length());
     }
-    if (expiresAtMs != 0) {
-      expiry(place, expiresAtMs);
+    if (place.dueMs() != 0) {
+      expiry(place, place.dueMs());
       rows.put(key.array(), key.length(), 0);
     }
   }

@@ -10,7 +10,6 @@ import io.trivet.storage.store.EntryRow;
 import io.trivet.storage.store.StoreCursor;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
-import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.CorruptValueException;
 import io.trivet.storage.value.Encoding;
@@ -153,13 +152,14 @@ final class StoredEntries {
       if (!entry.kind().isExpanded() || type == null) {
         return inOneRow(key, entry);
       }
-      CollectionValue collection = rows(key, type, cursor, part);
+      CollectionValue collection =
+          rows(key, new RowsDecoder(type, entry.kind().hasFieldTimes()), cursor, part);
       if (collection.size() != entry.elements()) {
         throw damaged(
             key, collection.size() + " elements in rows instead of " + entry.elements(), null);
       }
       return new ColdEntry(
-          entry.version(), entry.kind(), entry.expiresAtMs(), Bytes.EMPTY, collection);
+          entry.version(), entry.kind(), entry.expiresAtMs(), entry.content(), collection);
     }
   }
 
@@ -200,10 +200,10 @@ final class StoredEntries {
         && Arrays.equals(row, 0, prefix.length, prefix, 0, prefix.length);
   }
 
-  private CollectionValue rows(ColdKey key, ValueType type, StoreCursor cursor, ReadRoom.Part part)
+  private CollectionValue rows(
+      ColdKey key, RowsDecoder decoder, StoreCursor cursor, ReadRoom.Part part)
       throws StoreException {
     byte[] prefix = new StoreKey().rows(key.space(), key.slot(), key.key().array()).copy();
-    RowsDecoder decoder = new RowsDecoder(type);
     try {
       boolean isRow = cursor.seek(prefix);
       while (isRow && startsWith(cursor.key(), prefix)) {

@@ -213,7 +213,7 @@ final class SlotDigester implements AutoCloseable {
       }
       byte[] prefix = each.rowPrefix.array();
       byte[] behind = StoreKey.behind(prefix);
-      RowsDecoder decoder = new RowsDecoder(type);
+      RowsDecoder decoder = new RowsDecoder(type, each.entry.kind().hasFieldTimes());
       boolean isRow = rows.seek(prefix);
       while (isRow && Arrays.compareUnsigned(rows.key(), behind) < 0) {
         byte[] row = rows.key();

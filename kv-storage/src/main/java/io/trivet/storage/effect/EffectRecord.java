@@ -44,9 +44,17 @@ public sealed interface EffectRecord {
   /// The string has these bytes at this offset; it grows by zeros as far as needed.
   record PutRange(int space, Bytes key, long offset, Bytes value) implements EffectRecord {}
 
+  /// The field has this value, and does not expire.
   record HashPut(int space, Bytes key, Bytes field, Bytes value) implements EffectRecord {}
 
   record HashRemove(int space, Bytes key, Bytes field) implements EffectRecord {}
+
+  /// The field expires at this time; 0 means never.
+  record HashSetExpiry(int space, Bytes key, long expiresAtMs, Bytes field)
+      implements EffectRecord {}
+
+  /// So many fields have expired: the first in the order of their times, then of their bytes.
+  record HashExpire(int space, Bytes key, int count) implements EffectRecord {}
 
   record SetAdd(int space, Bytes key, Bytes member) implements EffectRecord {}
 

@@ -13,6 +13,7 @@ package io.trivet.storage.effect;
 ///  SET_EXPIRY      expiry varlong
 ///  PUT_RANGE       offset varlong | bytes
 ///  HASH_PUT        field | value              HASH_REMOVE   field
+///  HASH_SET_EXPIRY expiry varlong | field     HASH_EXPIRE   count varlong
 ///  SET_ADD         member                     SET_REMOVE    member
 ///  ZSET_PUT        score u64 | member         ZSET_REMOVE   member
 ///  LIST_PUSH       first u8 | element          LIST_POP      first u8 | count varlong
@@ -56,7 +57,9 @@ public enum EffectType {
   LIST_TRIM(17),
   ASSIGN_SPACE(18),
   DIGEST_MARK(19),
-  DIGEST_SUM(20);
+  DIGEST_SUM(20),
+  HASH_SET_EXPIRY(21),
+  HASH_EXPIRE(22);
 
   /// Is added to the code where the key is one that the frame has named before.
   static final int NAMED_BEFORE = 0x80;

@@ -126,6 +126,17 @@ public final class EffectWriter {
     put(value);
   }
 
+  public void hashSetExpiry(FrameKey key, long expiresAtMs, Bytes field) {
+    start(EffectType.HASH_SET_EXPIRY, key, field.length());
+    frame.putVarLong(expiresAtMs);
+    put(field);
+  }
+
+  public void hashExpire(FrameKey key, int count) {
+    start(EffectType.HASH_EXPIRE, key, 0);
+    frame.putVarLong(count);
+  }
+
   public void zsetPut(FrameKey key, double score, Bytes member) {
     start(EffectType.ZSET_PUT, key, member.length());
     frame.putLong(Double.doubleToRawLongBits(score));

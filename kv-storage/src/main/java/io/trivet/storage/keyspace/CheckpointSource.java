@@ -395,7 +395,8 @@ public final class CheckpointSource {
           RecordDescriptor.version(record),
           kind,
           RecordDescriptor.expiresAtMs(record),
-          new DirtySink.Content(0, 0, collection));
+          new DirtySink.Content(
+              RecordDescriptor.valueAddress(record), kind.expandedBytes(), collection));
       keyspace.addHeapBytes(collection.heapBytes() - heapBytes);
     }
 
@@ -433,6 +434,7 @@ public final class CheckpointSource {
           RecordDescriptor.keyAddress(record),
           RecordDescriptor.keyLength(record),
           RecordDescriptor.listedMs(record),
+          RecordDescriptor.dueMs(record),
           hasRows && !keepsRows);
     }
   }

@@ -5,19 +5,24 @@ import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.effect.EffectWriter;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.Encoding;
 import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.ListValue;
+import io.trivet.storage.value.RowsDecoder;
 import io.trivet.storage.value.SetValue;
+import io.trivet.storage.value.ValueType;
 import io.trivet.storage.value.ZSetValue;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Objects;
 
 /// A whole collection as an effect: the packed bytes, or its elements one by one.
 ///
 /// ```
 ///  packed: one row, empty name, the packed bytes      hash: field, value     set: member, empty
 ///  zset:   member, score u64 little-endian            list: empty, element (in order)
+///  hash with times: its rows, as a checkpoint has them
 /// ```
 ///
 /// Persistent: never change.
@@ -49,6 +54,8 @@ final class CollectionEffect {
       return;
     }
     switch (value) {
+      case HashValue hash when hash.hasTimes() ->
+          hash.allRows((field, row) -> effects.row(field, Objects.requireNonNull(row)));
       case HashValue hash ->
           hash.forEach((field, fieldFrom, fieldTo, content, from, to) ->
               effects.row(range(field, fieldFrom, fieldTo), range(content, from, to)));
@@ -72,6 +79,11 @@ final class CollectionEffect {
       }
       byte[] packed = effect.rows().iterator().next().value().array();
       return CollectionValue.ofPacked(effect.type(), effect.encoding(), packed);
+    }
+    if (effect.encoding() == Encoding.HASHTABLE_EX) {
+      RowsDecoder decoder = new RowsDecoder(ValueType.HASH, true);
+      effect.rows().forEach(row -> decoder.add(row.row().array(), row.value().array()));
+      return decoder.build();
     }
     CollectionValue value = CollectionValue.create(effect.type());
     for (EffectRecord.Row row : effect.rows()) {

@@ -39,8 +39,9 @@ public interface DirtySink {
   void storedKeys(int space, int slot, StoredKeys keys, long sequence);
 
   /// Where a row belongs. `order` is the upper 32 bits of the key's hash; the key is valid during
-  /// the call only. `listedMs`: when the list of expiries has the key; 0: it does not. `hasRows`:
-  /// rows of an earlier collection are to be deleted first.
+  /// the call only. `listedMs`: when the list of expiries has the key; 0: it does not. `dueMs`:
+  /// when it is to have it, for the key or a field expires then. `hasRows`: rows of an earlier
+  /// collection are to be deleted first.
   record Place(
       int space,
       int slot,
@@ -48,8 +49,10 @@ public interface DirtySink {
       long keyAddress,
       int keyLength,
       long listedMs,
+      long dueMs,
       boolean hasRows) {}
 
-  /// The value: bytes in native memory (valid during the call only), or an expanded collection.
+  /// The value: bytes in native memory (valid during the call only), and the expanded collection
+  /// whose number they begin with.
   record Content(long address, int length, @Nullable CollectionValue collection) {}
 }

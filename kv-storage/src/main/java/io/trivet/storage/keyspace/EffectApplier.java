@@ -233,6 +233,9 @@ public final class EffectApplier {
           txn.changes().putRange(entry, Math.toIntExact(e.offset()), e.value());
       case EffectRecord.HashPut e -> new HashEditor(txn, entry).put(e.field(), e.value());
       case EffectRecord.HashRemove e -> new HashEditor(txn, entry).remove(e.field());
+      case EffectRecord.HashSetExpiry e ->
+          new HashEditor(txn, entry).expireAt(e.field(), e.expiresAtMs());
+      case EffectRecord.HashExpire e -> new HashEditor(txn, entry).expire(e.count());
       case EffectRecord.SetAdd e -> new SetEditor(txn, entry).add(e.member());
       case EffectRecord.SetRemove e -> new SetEditor(txn, entry).remove(e.member());
       case EffectRecord.ZSetPut e -> new ZSetEditor(txn, entry).put(e.member(), e.score());

@@ -5,6 +5,7 @@ import io.trivet.storage.effect.FrameKey;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.ValueType;
 import org.jspecify.annotations.Nullable;
 
@@ -120,6 +121,16 @@ final class Entry implements FrameKey {
   void hide() {
     record = 0;
     cell = SlotTable.ABSENT;
+  }
+
+  /// Makes the fields of a hash that are due look absent until the transaction ends, and with the
+  /// last one the key; the hash stays as it is.
+  void hideDueFields(long nowMs) {
+    HashValue rest = ((HashValue) value(ValueType.HASH)).withoutDue(nowMs);
+    value = rest.size() == 0 ? null : rest;
+    if (value == null) {
+      hide();
+    }
   }
 
   /// Notes that only the store knows the key: whoever asks again in this transaction must not take
@@ -381,17 +392,27 @@ final class Entry implements FrameKey {
 
   private void placeValue(CollectionValue loaded, long expiresAtMs) {
     RecordKind kind = RecordKind.of(loaded.type(), loaded.encoding());
-    if (kind.isExpanded() && isHeld(loaded)) {
-      changed = true;
-    } else if (kind.isExpanded()) {
-      releaseHeld();
-      int id = table.expanded().add(loaded);
-      Native.putInt(reshape(kind, Integer.BYTES, expiresAtMs, false), id);
+    if (kind.isExpanded()) {
+      placeExpanded(loaded, kind, expiresAtMs);
     } else {
       releaseHeld();
       byte[] packed = loaded.packed();
       long target = reshape(kind, packed.length, expiresAtMs, false);
       Native.copyIn(packed, 0, packed.length, target);
+    }
+  }
+
+  private void placeExpanded(CollectionValue loaded, RecordKind kind, long expiresAtMs) {
+    if (!isHeld(loaded)) {
+      releaseHeld();
+      int id = table.expanded().add(loaded);
+      Native.putInt(reshape(kind, kind.expandedBytes(), expiresAtMs, false), id);
+    } else if (kind != kind()) {
+      reshape(kind, kind.expandedBytes(), expiresAtMs, true);
+    }
+    changed = true;
+    if (kind.hasFieldTimes()) {
+      Native.putLong(valueAddress() + kind.fieldExpiryAt(), ((HashValue) loaded).firstExpiryMs());
     }
   }
 
@@ -411,6 +432,7 @@ final class Entry implements FrameKey {
       if (isExpanded()) {
         table.expanded().remove(Native.getInt(valueAddress()));
       }
+      countFieldTimes(RecordKind.STRING_RAW);
       RecordDescriptor.kind(record, RecordKind.STRING_RAW);
       RecordDescriptor.flag(record, RecordDescriptor.VALUE_COLD, false);
       RecordDescriptor.flag(record, RecordDescriptor.ROWS_CURRENT, false);
@@ -422,8 +444,7 @@ final class Entry implements FrameKey {
   private long reshape(RecordKind kind, int valueLength, long expiresAtMs, boolean keepsValue) {
     count(kind, expiresAtMs);
     long listedMs = record == 0 ? RecordDescriptor.NO_EXPIRY : RecordDescriptor.listedMs(record);
-    boolean isTimed =
-        expiresAtMs != RecordDescriptor.NO_EXPIRY || listedMs != RecordDescriptor.NO_EXPIRY;
+    boolean isTimed = RecordDescriptor.needsTimes(kind, expiresAtMs, listedMs);
     long bytes = RecordDescriptor.allocationBytes(keyLength, valueLength, isTimed);
     changed = true;
     if (record != 0
@@ -475,6 +496,13 @@ final class Entry implements FrameKey {
     int expiringAfter = expiresAtMs == RecordDescriptor.NO_EXPIRY ? 0 : 1;
     if (expiring != expiringAfter) {
       table.addExpiringKeys(expiringAfter - expiring);
+    }
+    countFieldTimes(kind);
+  }
+
+  private void countFieldTimes(RecordKind next) {
+    if (next.hasFieldTimes() != kind().hasFieldTimes()) {
+      table.addTimedHashes(next.hasFieldTimes() ? 1 : -1);
     }
   }
 

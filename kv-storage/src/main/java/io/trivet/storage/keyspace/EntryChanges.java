@@ -222,6 +222,18 @@ final class EntryChanges {
     frame.disownSince(before);
   }
 
+  /// Removes fields of a hash whose time has passed, so many at most; that stays too.
+  void expireFields(Entry entry, int most) {
+    int before = frame.ownBytes();
+    if (txn.undoLog().isKept()) {
+      keepEdited(entry);
+    }
+    HashEditor hash = new HashEditor(txn, entry);
+    hash.expire(Math.min(most, hash.value().dueCount(txn.nowMs())));
+    writeBack(entry);
+    frame.disownSince(before);
+  }
+
   private void discardHeap(Entry entry) {
     if (entry.isExpanded()) {
       ValueType type = entry.kind().type();

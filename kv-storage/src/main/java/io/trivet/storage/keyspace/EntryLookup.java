@@ -5,7 +5,7 @@ import io.trivet.storage.value.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the entry of a key for a transaction. The first look notes the version that the answer
-/// depends on (I21), and deletes a key whose time has passed (I30).
+/// depends on (I21), and deletes a key or the fields whose time has passed (I30).
 ///
 /// Each method throws [ColdMissException] if only the checkpoint store can tell.
 ///
@@ -17,6 +17,7 @@ final class EntryLookup {
   private final EntrySet entries;
   private final KeyArena keys;
   private final EntryChanges changes;
+  private int mostDueFields = Integer.MAX_VALUE;
 
   EntryLookup(KeyspaceTxn txn, EntrySet entries, KeyArena keys, EntryChanges changes) {
     this.txn = txn;
@@ -84,6 +85,17 @@ final class EntryLookup {
     return entry(space, slot, address, key.length());
   }
 
+  /// [KeyspaceTxn#expireSome].
+  boolean expireSome(Bytes key, int mostFields) {
+    mostDueFields = mostFields;
+    try {
+      Entry entry = entry(key);
+      return entry.isLive() && RecordDescriptor.isDue(entry.record(), txn.nowMs());
+    } finally {
+      mostDueFields = Integer.MAX_VALUE;
+    }
+  }
+
   /// Makes sure that a collection is in memory if the key holds one.
   ///
   /// @throws ColdMissException if it must be read from the checkpoint store
@@ -137,17 +149,33 @@ final class EntryLookup {
   }
 
   private void meet(Entry entry) {
-    long expiresAtMs = entry.expiresAtMs();
-    if (expiresAtMs == KeyspaceTxn.NEVER || expiresAtMs > txn.nowMs()) {
+    if (!RecordDescriptor.isDue(entry.record(), txn.nowMs())) {
       entry.announced(true);
       return;
     }
-    if (txn.isReadOnly()) {
+    long expiresAtMs = entry.expiresAtMs();
+    if (expiresAtMs == KeyspaceTxn.NEVER || expiresAtMs > txn.nowMs()) {
+      entry.announced(true);
+      meetFields(entry);
+    } else if (txn.isReadOnly()) {
       entry.hide();
     } else {
       changes.expire(entry);
       keyspace.countExpired();
       txn.events().add(KeyEvent.EXPIRED, entry);
+    }
+  }
+
+  /// Fields that are only in the store stay until somebody has them read: nobody sees them before.
+  private void meetFields(Entry entry) {
+    if (entry.isValueCold()) {
+      return;
+    }
+    if (txn.isReadOnly()) {
+      entry.hideDueFields(txn.nowMs());
+    } else {
+      changes.expireFields(entry, mostDueFields);
+      txn.events().raise(KeyEvent.HEXPIRED, entry);
     }
   }
 }

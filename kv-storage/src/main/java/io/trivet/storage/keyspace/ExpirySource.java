@@ -3,7 +3,8 @@ package io.trivet.storage.keyspace;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
 
-/// Finds keys in memory whose time has passed, slot by slot, so that a transaction can expire them.
+/// Finds keys in memory whose time has passed, or that of a field, slot by slot, so that a
+/// transaction can expire them.
 ///
 /// Threads: any; takes the slot's lock itself.
 public final class ExpirySource {
@@ -29,7 +30,8 @@ public final class ExpirySource {
   /// True if some key in memory can expire.
   public boolean hasExpiringKeys() {
     for (int database = 0; database < keyspace.databaseCount(); database++) {
-      if (keyspace.databases().space(database).expiringKeys() > 0) {
+      Space space = keyspace.databases().space(database);
+      if (space.expiringKeys() > 0 || space.timedHashes() > 0) {
         return true;
       }
     }
@@ -39,7 +41,7 @@ public final class ExpirySource {
   /// True if no key of the slot can expire; looks without the lock, so it may be out of date.
   public boolean isIdle(int slot) {
     for (SlotTable table : keyspace.tables(slot)) {
-      if (table.expiringKeys() > 0) {
+      if (mayBeDue(table)) {
         return false;
       }
     }
@@ -57,7 +59,7 @@ public final class ExpirySource {
       long order = position & ORDER_MASK;
       for (int i = (int) (position >>> POSITION_SHIFT); i < tables.length; i++, order = 0) {
         SlotTable table = tables[i];
-        if (table.expiringKeys() > 0) {
+        if (mayBeDue(table)) {
           int first = table.bucketOfOrder(order);
           int last = table.stepEnd(first, cells);
           show(table, first, last, nowMs, visitor);
@@ -72,12 +74,14 @@ public final class ExpirySource {
     }
   }
 
+  private static boolean mayBeDue(SlotTable table) {
+    return table.expiringKeys() > 0 || table.timedHashes() > 0;
+  }
+
   private static void show(SlotTable table, int from, int to, long nowMs, Visitor visitor) {
     for (int cell = from; cell < to; cell++) {
       long record = table.record(cell);
-      if (record != 0
-          && RecordDescriptor.expires(record)
-          && RecordDescriptor.expiresAtMs(record) <= nowMs) {
+      if (record != 0 && RecordDescriptor.isDue(record, nowMs)) {
         byte[] key = new byte[RecordDescriptor.keyLength(record)];
         Native.copyOut(RecordDescriptor.keyAddress(record), key, 0, key.length);
         visitor.due(table.space().id(), Bytes.of(key));

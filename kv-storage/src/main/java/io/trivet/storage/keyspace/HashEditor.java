@@ -9,6 +9,9 @@ import io.trivet.storage.value.ValueType;
 /// Changes one hash and records each change. Valid until the transaction ends.
 public final class HashEditor {
 
+  /// Names of expired fields that are on the heap at a time.
+  private static final int FIELDS_AT_ONCE = 256;
+
   private final KeyspaceTxn txn;
   private final Entry entry;
   private final HashValue value;
@@ -24,7 +27,7 @@ public final class HashEditor {
     return value;
   }
 
-  /// Sets a field; returns whether it is new.
+  /// Sets a field, which does not expire then; returns whether it is new.
   public boolean put(Bytes field, Bytes newValue) {
     if (!txn.isReplay()) {
       txn.effects().hashPut(entry, field, newValue);
@@ -33,6 +36,42 @@ public final class HashEditor {
     boolean isNew = value.put(field, newValue, txn.keyspace().limits());
     entry.valueChanged();
     return isNew;
+  }
+
+  /// Sets a field; its time stays.
+  public void putKeepingExpiry(Bytes field, Bytes newValue) {
+    long expiresAtMs = value.expiresAtMs(field);
+    put(field, newValue);
+    expireAt(field, expiresAtMs);
+  }
+
+  /// Sets when a field expires, if there is such a field; [HashValue#NEVER] removes its time.
+  ///
+  /// @param expiresAtMs milliseconds since 1970, behind the transaction's time
+  public void expireAt(Bytes field, long expiresAtMs) {
+    if (value.expiresAtMs(field) == expiresAtMs || !value.has(field)) {
+      return;
+    }
+    if (!txn.isReplay()) {
+      txn.effects().hashSetExpiry(entry, expiresAtMs, field);
+      keep(field);
+    }
+    value.expireAt(field, expiresAtMs);
+    entry.valueChanged();
+  }
+
+  /// Removes so many of the fields that expire first. One effect tells of all, so that it fits into
+  /// a frame however many they are.
+  void expire(int count) {
+    if (!txn.isReplay()) {
+      txn.effects().hashExpire(entry, count);
+    }
+    for (int left = count; left > 0; left -= FIELDS_AT_ONCE) {
+      for (Bytes field : value.firstToExpire(Math.min(left, FIELDS_AT_ONCE))) {
+        keep(field);
+        removeUnrecorded(field);
+      }
+    }
   }
 
   /// Removes a field; returns whether it was there.
@@ -63,6 +102,7 @@ public final class HashEditor {
   private void keep(Bytes field) {
     if (txn.changes().mustFollow(entry)) {
       Bytes former = value.get(field);
+      long expiresAtMs = value.expiresAtMs(field);
       txn.undoLog()
           .add(() -> {
             HashEditor now = new HashEditor(txn, entry);
@@ -70,6 +110,7 @@ public final class HashEditor {
               now.remove(field);
             } else {
               now.put(field, former);
+              now.expireAt(field, expiresAtMs);
             }
           });
     }

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// they met: the reply may leave when that sequence is committed ([#observedSequence], I21).
 ///
 /// Keys whose expiry has passed are absent; meeting one records its deletion, so the answer waits
-/// until that is committed (I30). A key that may be on disk only raises [ColdMissException] before
-/// anything is changed, if the caller asked [#requireResident] for all keys first.
+/// until that is committed (I30). So it is with the fields of a hash. A key that may be on disk
+/// only raises [ColdMissException] before anything is changed, if the caller asked
+/// [#requireResident] for all keys first.
 ///
 /// The methods that take an address work on native bytes without garbage, for the hottest commands;
 /// those bytes must stay valid until the commit.
@@ -346,9 +347,11 @@ public final class KeyspaceTxn implements AutoCloseable {
   }
 
   /// The version of a key for WATCH: differs if the key was changed in between. An absent key has
-  /// the version of its deletion as long as that is remembered.
+  /// the version of its deletion as long as that is remembered; a hash that has just lost fields
+  /// which were due has one above all others.
   public long version(Bytes key) {
-    return lookup.entry(key).version();
+    Entry entry = lookup.entry(key);
+    return entry.isLive() && entry.isChanged() ? Long.MAX_VALUE : entry.version();
   }
 
   /// When the key expires, milliseconds since 1970, or [#NEVER].
@@ -366,6 +369,12 @@ public final class KeyspaceTxn implements AutoCloseable {
       return;
     }
     changes.expireAt(entry, expiresAtMs);
+  }
+
+  /// Meets a key as every first look does, but of a hash removes only so many of the fields that
+  /// are due; returns whether more are. Nothing else may be asked of the key until the commit.
+  public boolean expireSome(Bytes key, int mostFields) {
+    return lookup.expireSome(key, mostFields);
   }
 
   /// Deletes a key; returns whether it was there.

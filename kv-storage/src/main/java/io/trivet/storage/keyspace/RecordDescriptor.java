@@ -80,7 +80,7 @@ final class RecordDescriptor {
   /// Fills the header of a new record; the caller copies the key and the value.
   static void initialize(
       long record, RecordKind kind, int keyLength, int valueLength, long expiry, long listed) {
-    boolean isTimed = expiry != NO_EXPIRY || listed != NO_EXPIRY;
+    boolean isTimed = needsTimes(kind, expiry, listed);
     int code = kind.code() | (isTimed ? TIMED : 0);
     Native.putLong(record, (long) code << 56);
     Native.putInt(record + ACCESS_OFFSET, 0);
@@ -90,6 +90,11 @@ final class RecordDescriptor {
       Native.putLong(record + HEADER_BYTES, expiry);
       Native.putLong(record + LISTED_OFFSET, listed);
     }
+  }
+
+  /// Whether a record must have room for the two times.
+  static boolean needsTimes(RecordKind kind, long expiry, long listed) {
+    return expiry != NO_EXPIRY || listed != NO_EXPIRY || kind.hasFieldTimes();
   }
 
   /// Takes version, access clock and flags over from the record that this one replaces.
@@ -149,15 +154,35 @@ final class RecordDescriptor {
     Native.putLong(record + HEADER_BYTES, expiresAtMs);
   }
 
+  /// When the key or the first of its fields expires, whichever is earlier, or [#NO_EXPIRY].
+  static long dueMs(long record) {
+    if (!isTimed(record)) {
+      return NO_EXPIRY;
+    }
+    RecordKind kind = kind(record);
+    long keyMs = Native.getLong(record + HEADER_BYTES);
+    long fieldMs =
+        kind.hasFieldTimes()
+            ? Native.getLong(valueAddress(record) + kind.fieldExpiryAt())
+            : NO_EXPIRY;
+    return RecordKind.earlier(keyMs, fieldMs);
+  }
+
+  /// Whether the time of the key or of one of its fields has passed.
+  static boolean isDue(long record, long nowMs) {
+    long dueMs = dueMs(record);
+    return dueMs != NO_EXPIRY && dueMs <= nowMs;
+  }
+
   /// When the store's list of expiries has the key, or [#NO_EXPIRY] if it does not.
   static long listedMs(long record) {
     return isTimed(record) ? Native.getLong(record + LISTED_OFFSET) : NO_EXPIRY;
   }
 
-  /// Notes that the store's list has the key at its expiry, and nowhere else.
+  /// Notes that the store's list has the key at [#dueMs], and nowhere else.
   static void listed(long record) {
     if (isTimed(record)) {
-      Native.putLong(record + LISTED_OFFSET, Native.getLong(record + HEADER_BYTES));
+      Native.putLong(record + LISTED_OFFSET, dueMs(record));
     }
   }
 

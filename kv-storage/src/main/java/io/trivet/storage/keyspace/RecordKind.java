@@ -21,7 +21,9 @@ public enum RecordKind {
   ZSET_PACKED(9, ValueType.ZSET, Encoding.LISTPACK),
   ZSET_EXPANDED(10, ValueType.ZSET, Encoding.SKIPLIST),
   HASH_PACKED(11, ValueType.HASH, Encoding.LISTPACK),
-  HASH_EXPANDED(12, ValueType.HASH, Encoding.HASHTABLE);
+  HASH_EXPANDED(12, ValueType.HASH, Encoding.HASHTABLE),
+  HASH_PACKED_TIMED(13, ValueType.HASH, Encoding.LISTPACK_EX),
+  HASH_EXPANDED_TIMED(14, ValueType.HASH, Encoding.HASHTABLE_EX);
 
   private static final RecordKind[] BY_CODE = values();
 
@@ -66,7 +68,29 @@ public enum RecordKind {
     return this == LIST_EXPANDED
         || this == SET_EXPANDED
         || this == ZSET_EXPANDED
-        || this == HASH_EXPANDED;
+        || this == HASH_EXPANDED
+        || this == HASH_EXPANDED_TIMED;
+  }
+
+  /// True for a hash whose fields may expire. The value bytes of its record and of its entry's row
+  /// have the earliest of their times, 8 bytes, little-endian, at [#fieldExpiryAt].
+  public boolean hasFieldTimes() {
+    return this == HASH_PACKED_TIMED || this == HASH_EXPANDED_TIMED;
+  }
+
+  /// Where the earliest time stands: first, or behind the number of an expanded hash.
+  public int fieldExpiryAt() {
+    return isExpanded() ? Integer.BYTES : 0;
+  }
+
+  /// When a hash is due: the earlier of its own expiry and that of a field, of which 0 is none.
+  public static long earlier(long keyMs, long fieldMs) {
+    return keyMs == 0 || (fieldMs != 0 && fieldMs < keyMs) ? fieldMs : keyMs;
+  }
+
+  /// The number of value bytes of an expanded collection, in its record and in its entry's row.
+  public int expandedBytes() {
+    return Integer.BYTES + (hasFieldTimes() ? Long.BYTES : 0);
   }
 
   /// The kind with a code; null if there is none.

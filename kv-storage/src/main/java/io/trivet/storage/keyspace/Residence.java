@@ -323,13 +323,14 @@ public final class Residence {
       return;
     }
     CollectionValue collection = cold.collection();
-    int length = collection == null ? cold.value().length() : Integer.BYTES;
+    int length = cold.value().length();
     boolean expires = cold.expiresAtMs() != RecordDescriptor.NO_EXPIRY;
     LoadedString string = cold.string();
     long record;
     if (string == null) {
       long expiresAtMs = cold.expiresAtMs();
-      record = Native.allocate(RecordDescriptor.allocationBytes(keyLength, length, expires));
+      boolean isTimed = RecordDescriptor.needsTimes(cold.kind(), expiresAtMs, expiresAtMs);
+      record = Native.allocate(RecordDescriptor.allocationBytes(keyLength, length, isTimed));
       RecordDescriptor.initialize(record, cold.kind(), keyLength, length, expiresAtMs, expiresAtMs);
       Native.copy(key, RecordDescriptor.keyAddress(record), keyLength);
       RecordDescriptor.version(record, cold.version());
@@ -339,8 +340,9 @@ public final class Residence {
     RecordDescriptor.access(record, keyspace.accessClock().fresh(nowMs));
     if (string != null) {
       Invariant.check(length == 0, "a string in two places", length, keyLength);
-    } else if (collection == null) {
+    } else {
       Native.copyIn(cold.value().array(), 0, length, RecordDescriptor.valueAddress(record));
+      RecordDescriptor.listed(record);
     }
     if (cold.kind().isExpanded()) {
       RecordDescriptor.flag(record, RecordDescriptor.HAS_ROWS, true);

@@ -50,6 +50,7 @@ final class SlotTable {
   private long nativeBytes;
   private long liveKeys;
   private int expiringKeys;
+  private int timedHashes;
   private long storedKeys;
   private long storedExpiring;
   private long residentStored;
@@ -165,6 +166,16 @@ final class SlotTable {
   void addLiveKeys(long keys) {
     liveKeys += keys;
     space.addLiveKeys(keys);
+  }
+
+  /// Hashes in memory whose fields may expire.
+  int timedHashes() {
+    return timedHashes;
+  }
+
+  void addTimedHashes(int hashes) {
+    timedHashes += hashes;
+    space.addTimedHashes(hashes);
   }
 
   void addExpiringKeys(int keys) {
@@ -375,6 +386,7 @@ final class SlotTable {
     addLiveKeys(-liveKeys);
     addColdExpiring(-coldExpiring);
     addExpiringKeys(-expiringKeys);
+    addTimedHashes(-timedHashes);
     expanded.clear();
     if (parts == null) {
       Native.free(cells, (long) cellCount * Long.BYTES);
@@ -411,6 +423,9 @@ final class SlotTable {
     }
     if (RecordDescriptor.expires(record)) {
       addExpiringKeys(keys);
+    }
+    if (RecordDescriptor.kind(record).hasFieldTimes()) {
+      addTimedHashes(keys);
     }
   }
 

@@ -25,6 +25,7 @@ final class Space {
   private final LongAdder liveKeys = new LongAdder();
   private final LongAdder expiringKeys = new LongAdder();
   private final LongAdder coldExpiringKeys = new LongAdder();
+  private final LongAdder timedHashes = new LongAdder();
   private final LongAdder nativeBytes;
   private long assignedSequence;
   private volatile int database = NONE;
@@ -76,6 +77,15 @@ final class Space {
   /// Keys that are only in the checkpoint store and have an expiry.
   long coldExpiringKeys() {
     return coldExpiringKeys.sum();
+  }
+
+  /// Hashes in memory whose fields may expire.
+  long timedHashes() {
+    return timedHashes.sum();
+  }
+
+  void addTimedHashes(long hashes) {
+    timedHashes.add(hashes);
   }
 
   void addColdExpiringKeys(long keys) {

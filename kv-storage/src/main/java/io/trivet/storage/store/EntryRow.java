@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 ///       8      1  kind: RecordKind code, bit 6 set if the value is a string in pieces
 ///       9      8  expires at, milliseconds since 1970; 0: never
 ///      17      .  string or packed bytes; of an expanded collection 4 bytes, the number of
-///                 elements; of a string in pieces 4 bytes, its length
+///                 elements, and of a hash with times 8 more (RecordKind.hasFieldTimes); of a
+///                 string in pieces 4 bytes, its length
 /// ```
 ///
 /// Persistent, big-endian: never change. A reader that meets an unknown kind treats the row as
@@ -27,7 +28,7 @@ public record EntryRow(
   public static final int HEADER_BYTES = 17;
 
   /// What [#read] needs to tell everything but the content of a string or a packed collection.
-  public static final int START_BYTES = HEADER_BYTES + Integer.BYTES;
+  public static final int START_BYTES = HEADER_BYTES + Integer.BYTES + Long.BYTES;
 
   private static final int KIND_AT = 8;
   private static final int EXPIRY_AT = 9;
@@ -75,7 +76,9 @@ public record EntryRow(
     if (kind == null
         || kind == RecordKind.TOMBSTONE
         || (isInPieces && kind.type() != ValueType.STRING)
-        || ((isInPieces || kind.isExpanded()) && value.length != HEADER_BYTES + Integer.BYTES)) {
+        || (isInPieces && value.length != HEADER_BYTES + Integer.BYTES)
+        || (kind.isExpanded() && value.length != HEADER_BYTES + kind.expandedBytes())
+        || (kind.hasFieldTimes() && value.length < START_BYTES)) {
       return null;
     }
     long version = bytes.getLong(0);
@@ -88,6 +91,16 @@ public record EntryRow(
   /// Whether the row that begins so has an expiry.
   public static boolean expires(byte[] header) {
     return header.length >= HEADER_BYTES && ByteBuffer.wrap(header).getLong(EXPIRY_AT) != 0;
+  }
+
+  /// When the key or the first of its fields expires, whichever is earlier; 0: never.
+  public long dueMs() {
+    if (!kind.hasFieldTimes()) {
+      return expiresAtMs;
+    }
+    int at = HEADER_BYTES + kind.fieldExpiryAt();
+    long fieldMs = Long.reverseBytes(ByteBuffer.wrap(row.array()).getLong(at));
+    return RecordKind.earlier(expiresAtMs, fieldMs);
   }
 
   /// A copy of what follows the header.

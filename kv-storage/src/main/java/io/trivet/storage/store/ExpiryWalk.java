@@ -26,8 +26,9 @@ public final class ExpiryWalk {
 
   /// A row on the list.
   ///
-  /// @param isStale the store's entry does not expire at that time
-  public record Due(Bytes row, StoreKey.Expiry expiry, boolean isStale) {}
+  /// @param isStale the store's entry does not expire at that time, nor its first field
+  /// @param isOfField it is a field that expires, which takes the whole hash to remove
+  public record Due(Bytes row, StoreKey.Expiry expiry, boolean isStale, boolean isOfField) {}
 
   /// True if the next step begins a new round.
   public boolean isAtStart() {
@@ -67,8 +68,9 @@ public final class ExpiryWalk {
       if (value != null && entry == null) {
         throw new CorruptStoreException(store.describe(), "an entry row that is none", null);
       }
-      boolean isStale = entry == null || entry.expiresAtMs() != expiries.get(i).expiresAtMs();
-      due.add(new Due(Bytes.of(rows.get(i)), expiries.get(i), isStale));
+      boolean isStale = entry == null || entry.dueMs() != expiries.get(i).expiresAtMs();
+      boolean isOfField = entry != null && entry.dueMs() != entry.expiresAtMs();
+      due.add(new Due(Bytes.of(rows.get(i)), expiries.get(i), isStale, isOfField));
     }
     return due;
   }

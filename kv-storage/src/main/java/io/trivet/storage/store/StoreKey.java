@@ -20,9 +20,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Persistent, big-endian: never change. `order` is the upper half of the key's hash, so that the
 /// entries of a slot lie in the order in which SCAN shows them. An entry that expires is on the
-/// list of expiries at its time; rows for other times are surplus. A row belongs to an expanded
-/// collection; its name is what [io.trivet.storage.value.RowsDecoder] says. A piece belongs to the
-/// string that its key has at that version.
+/// list of expiries at its time, or at that of its first field if that is earlier; rows for other
+/// times are surplus. A row belongs to an expanded collection; its name is what
+/// [io.trivet.storage.value.RowsDecoder] says. A piece belongs to the string that its key has at
+/// that version.
 ///
 /// Threads: one.
 public final class StoreKey {

@@ -9,6 +9,7 @@ import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.log.GroupLog;
+import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.ExpiryWalk;
 import io.trivet.storage.store.StoreException;
@@ -16,7 +17,7 @@ import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Expires keys that nobody asks for, in memory and in the store, in bounded steps.
+/// Expires keys and fields that nobody asks for, in memory and in the store, in bounded steps.
 ///
 /// A key is expired by meeting it in a transaction: that logs its deletion. So this is for the node
 /// that may write, the primary (I30).
@@ -31,6 +32,18 @@ public final class ExpiryCycle {
 
   /// Between two looks into a store where nothing is due.
   private static final long STORE_REST_MS = 1_000;
+
+  /// Fields of a hash that go under one lock, and how often that is done in a step.
+  private static final int FIELDS_AT_ONCE = 500;
+
+  private static final int ROUNDS_A_HASH = 200;
+
+  /// How much has gone of what is due of a key.
+  private enum Outcome {
+    NONE,
+    SOME,
+    ALL
+  }
 
   private final Keyspace keyspace;
   private final KeyspaceTxn txn;
@@ -107,7 +120,8 @@ public final class ExpiryCycle {
     for (ExpiryWalk.Due each : coldWalk.step(nowMs, COLD_KEYS_A_STEP * effort)) {
       int space = each.expiry().space();
       if (!each.isStale() && keyspace.databaseOf(space) >= 0) {
-        due.add(residence.coldKey(space, each.expiry().slot(), each.expiry().key(), false));
+        due.add(
+            residence.coldKey(space, each.expiry().slot(), each.expiry().key(), each.isOfField()));
       }
     }
     if (due.isEmpty()) {
@@ -119,33 +133,52 @@ public final class ExpiryCycle {
       if (!log.hasRoom(FRAME_BYTES)) {
         return expired;
       }
-      reader.loadNow(List.of(key));
-      expired += expire(List.of(key), nowMs);
+      expired += load(key) ? expire(List.of(key), nowMs) : 0;
     }
     return expired;
+  }
+
+  /// A hash that has no room now must not hold up the keys behind it, round after round.
+  private boolean load(ColdKey key) throws StoreException {
+    try {
+      reader.loadNow(List.of(key));
+      return true;
+    } catch (StoreException e) {
+      if (e.getCause() instanceof MemoryFullException) {
+        return false;
+      }
+      throw e;
+    }
   }
 
   private int expire(List<ColdKey> due, long nowMs) {
     int expired = 0;
     for (ColdKey key : due) {
       int database = keyspace.databaseOf(key.space());
-      if (database >= 0 && log.hasRoom(FRAME_BYTES)) {
-        expired += expire(database, key.slot(), key.key(), nowMs) ? 1 : 0;
+      Outcome outcome = database >= 0 ? Outcome.SOME : Outcome.NONE;
+      for (int i = 0;
+          outcome == Outcome.SOME && i < ROUNDS_A_HASH && log.hasRoom(FRAME_BYTES);
+          i++) {
+        outcome = expire(database, key.slot(), key.key(), nowMs);
+        expired += outcome == Outcome.NONE ? 0 : 1;
       }
     }
     return expired;
   }
 
-  private boolean expire(int database, int keySlot, Bytes key, long nowMs) {
+  private Outcome expire(int database, int keySlot, Bytes key, long nowMs) {
     txn.begin(database, nowMs);
     txn.keepAccessClock();
     txn.lock(keySlot);
     try {
-      txn.requireKnown(key);
-      return txn.commit() > 0;
+      boolean hasMore = txn.expireSome(key, FIELDS_AT_ONCE);
+      if (txn.commit() == 0) {
+        return Outcome.NONE;
+      }
+      return hasMore ? Outcome.SOME : Outcome.ALL;
     } catch (ColdMissException e) {
       txn.commit();
-      return false; // evicted meanwhile: the list of the store has it
+      return Outcome.NONE; // evicted meanwhile: the list of the store has it
     } finally {
       txn.unlock();
     }

@@ -69,7 +69,7 @@ public sealed interface CollectionValue permits HashValue, ListValue, SetValue, 
   void markRowsStored();
 
   /// False if rows that were stored earlier are not this value's any more: a list that was packed
-  /// in between starts anew.
+  /// in between starts anew, and so does a hash that gets its first time.
   default boolean hasStoredRows() {
     return true;
   }
@@ -95,6 +95,9 @@ public sealed interface CollectionValue permits HashValue, ListValue, SetValue, 
   /// @throws CorruptValueException if the bytes cannot be such a value; damage that does not show
   ///   at once is thrown when it is met
   static CollectionValue ofPacked(ValueType type, Encoding encoding, byte[] packed) {
+    if (type == ValueType.HASH && encoding == Encoding.LISTPACK_EX) {
+      return HashValue.ofPackedWithTimes(packed);
+    }
     if (encoding != Encoding.LISTPACK && !(type == ValueType.SET && encoding == Encoding.INTSET)) {
       throw new CorruptValueException("packed " + type + " as " + encoding);
     }

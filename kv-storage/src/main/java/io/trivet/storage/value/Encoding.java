@@ -1,6 +1,7 @@
 package io.trivet.storage.value;
 
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// How a value is represented, under the names that OBJECT ENCODING replies with.
 ///
@@ -15,7 +16,11 @@ public enum Encoding {
   INTSET(5, true),
   QUICKLIST(6, false),
   HASHTABLE(7, false),
-  SKIPLIST(8, false);
+  SKIPLIST(8, false),
+  /// A packed hash with fields that expire.
+  LISTPACK_EX(9, true, "listpackex"),
+  /// An expanded hash whose rows have times; to clients it is one like any other.
+  HASHTABLE_EX(10, false, "hashtable");
 
   private static final Encoding[] BY_CODE = byCode();
 
@@ -24,9 +29,13 @@ public enum Encoding {
   private final String wireName;
 
   Encoding(int code, boolean packed) {
+    this(code, packed, null);
+  }
+
+  Encoding(int code, boolean packed, @Nullable String wireName) {
     this.code = (byte) code;
     this.packed = packed;
-    this.wireName = name().toLowerCase(Locale.ROOT);
+    this.wireName = wireName != null ? wireName : name().toLowerCase(Locale.ROOT);
   }
 
   /// The name that OBJECT ENCODING replies with.

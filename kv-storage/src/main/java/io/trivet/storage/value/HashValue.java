@@ -1,35 +1,71 @@
 package io.trivet.storage.value;
 
+import java.util.List;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// A hash: fields with values.
 ///
 /// Expanded by the first field or value longer than the limit, or by the first field too many.
+///
+/// Fields may have a time at which they expire (ADR 0023). The hash only keeps the times: whoever
+/// has a clock removes what is due, or reads through [#withoutDue]. A packed hash has the bytes of
+/// [TimedFields] while it has times; an expanded one has such rows from its first time on, for to
+/// change their form is to write all of them anew.
 public final class HashValue implements CollectionValue {
+  /// In place of a time: the field does not expire.
+  public static final long NEVER = 0;
+
+  /// The latest time that a field can have, milliseconds since 1970: the limit of Redis's files.
+  public static final long LATEST_MS = (1L << 48) - 1;
+
   private PackedFields packed;
   private @Nullable EntryTable table;
+  private @Nullable FieldTimes times;
+  private boolean hasStoredRows = true;
+  private @Nullable Hidden hidden;
 
-  private HashValue(PackedFields packed, @Nullable EntryTable table) {
+  /// What a view does not show: so many fields, whose times are up to `nowMs`.
+  private static final class Hidden {
+    final long nowMs;
+    final int count;
+    @Nullable HashValue rest;
+
+    Hidden(long nowMs, int count) {
+      this.nowMs = nowMs;
+      this.count = count;
+    }
+  }
+
+  private HashValue(PackedFields packed, @Nullable EntryTable table, @Nullable FieldTimes times) {
     this.packed = packed;
+    this.times = times;
     this.table = table;
   }
 
   /// An empty packed hash.
   public static HashValue create() {
-    return new HashValue(new PackedFields(PackedBuffer.empty()), null);
+    return new HashValue(new PackedFields(PackedBuffer.empty()), null, null);
   }
 
   /// A hash over packed bytes, which it takes over.
   ///
   /// @throws CorruptValueException if the count is damaged
   public static HashValue ofPacked(byte[] packed) {
-    return new HashValue(new PackedFields(PackedBuffer.of(packed)), null);
+    return new HashValue(new PackedFields(PackedBuffer.of(packed)), null, null);
+  }
+
+  /// [#ofPacked] of a hash with times.
+  static HashValue ofPackedWithTimes(byte[] packed) {
+    return new HashValue(TimedFields.fields(packed), null, TimedFields.times(packed));
   }
 
   /// An expanded hash of the entries read from its rows.
-  static HashValue ofStoredEntries(EntryTable table) {
-    return new HashValue(new PackedFields(PackedBuffer.empty()), table);
+  ///
+  /// @param times null if the rows have none
+  static HashValue ofStoredEntries(EntryTable table, @Nullable FieldTimes times) {
+    return new HashValue(new PackedFields(PackedBuffer.empty()), table, times);
   }
 
   @Override
@@ -39,12 +75,17 @@ public final class HashValue implements CollectionValue {
 
   @Override
   public Encoding encoding() {
-    return table == null ? Encoding.LISTPACK : Encoding.HASHTABLE;
+    if (times == null) {
+      return table == null ? Encoding.LISTPACK : Encoding.HASHTABLE;
+    }
+    return table == null ? Encoding.LISTPACK_EX : Encoding.HASHTABLE_EX;
   }
 
   @Override
   public int size() {
-    return table == null ? packed.buffer().count() : table.size();
+    return table == null
+        ? packed.buffer().count()
+        : table.size() - (hidden == null ? 0 : hidden.count);
   }
 
   @Override
@@ -57,7 +98,8 @@ public final class HashValue implements CollectionValue {
     if (table != null) {
       throw new IllegalStateException("hash is expanded");
     }
-    return packed.buffer().packed();
+    byte[] fields = packed.buffer().packed();
+    return times == null ? fields : TimedFields.pack(fields, times);
   }
 
   /// The value of a field, or null if there is no such field.
@@ -66,7 +108,7 @@ public final class HashValue implements CollectionValue {
       ElementReader reader = packed.read(field);
       return reader == null ? null : reader.copy();
     }
-    byte[] entry = table.find(field);
+    byte[] entry = find(table, field);
     return entry == null ? null : Bytes.of(ExpandedElement.payload(entry));
   }
 
@@ -79,7 +121,7 @@ public final class HashValue implements CollectionValue {
       }
       return reader != null;
     }
-    byte[] entry = table.find(field);
+    byte[] entry = find(table, field);
     if (entry != null) {
       visitor.visit(entry, ExpandedElement.memberTo(entry), entry.length);
     }
@@ -88,7 +130,7 @@ public final class HashValue implements CollectionValue {
 
   /// Whether there is such a field.
   public boolean has(Bytes field) {
-    return table == null ? packed.has(field) : table.find(field) != null;
+    return table == null ? packed.has(field) : find(table, field) != null;
   }
 
   /// The number of bytes of a field's value; 0 if there is no such field.
@@ -97,12 +139,17 @@ public final class HashValue implements CollectionValue {
       ElementReader reader = packed.read(field);
       return reader == null ? 0 : reader.to() - reader.from();
     }
-    byte[] entry = table.find(field);
+    byte[] entry = find(table, field);
     return entry == null ? 0 : entry.length - ExpandedElement.memberTo(entry);
   }
 
-  /// Sets a field and says whether it is new.
+  private byte @Nullable [] find(EntryTable entries, Bytes field) {
+    return hidden != null && isDue(field, hidden.nowMs) ? null : entries.find(field);
+  }
+
+  /// Sets a field, which does not expire then, and says whether it is new.
   public boolean put(Bytes field, Bytes value, EncodingLimits limits) {
+    forgetTime(field);
     if (table == null) {
       if (Math.max(field.length(), value.length()) <= limits.hashMaxListpackValue()
           && packed.buffer().length() <= EncodingLimits.MAX_PACKED_BYTES) {
@@ -146,7 +193,97 @@ public final class HashValue implements CollectionValue {
 
   /// Removes a field and says whether it was there.
   public boolean remove(Bytes field) {
+    forgetTime(field);
     return table == null ? packed.remove(field) : table.remove(field) != null;
+  }
+
+  /// Whether it is in the form that has times; if not, no field expires.
+  public boolean hasTimes() {
+    return times != null;
+  }
+
+  /// When a field expires, milliseconds since 1970; [#NEVER] also if there is no such field.
+  public long expiresAtMs(Bytes field) {
+    return times == null ? NEVER : times.of(field);
+  }
+
+  /// The earliest time of all fields, or [#NEVER].
+  public long firstExpiryMs() {
+    return times == null ? NEVER : times.firstMs();
+  }
+
+  /// Gives a field a time, or with [#NEVER] none, and says whether there is such a field.
+  ///
+  /// @param expiresAtMs milliseconds since 1970, up to [#LATEST_MS]
+  public boolean expireAt(Bytes field, long expiresAtMs) {
+    if (!has(field)) {
+      return false;
+    }
+    if (expiresAtMs == NEVER) {
+      forgetTime(field);
+    } else {
+      FieldTimes all = times == null ? beginTimes() : times;
+      all.put(field, expiresAtMs, table == null);
+      if (table == null && !all.isPacked()) {
+        expand();
+      }
+    }
+    if (table != null) {
+      table.changed(field.hashCode(), Objects.requireNonNull(table.find(field)));
+    }
+    return true;
+  }
+
+  private FieldTimes beginTimes() {
+    if (table != null) {
+      table.markRows(false);
+      hasStoredRows = false;
+    }
+    times = FieldTimes.create();
+    return times;
+  }
+
+  private void forgetTime(Bytes field) {
+    if (times != null) {
+      times.put(field, NEVER, table == null);
+      if (table == null && times.isEmpty()) {
+        times = null;
+      }
+    }
+  }
+
+  /// How many fields have a time up to this one.
+  public int dueCount(long nowMs) {
+    return times == null ? 0 : times.dueCount(nowMs);
+  }
+
+  /// The fields that expire first, so many at most; the same ones on every copy.
+  public List<Bytes> firstToExpire(int count) {
+    return times == null ? List.of() : times.first(count);
+  }
+
+  /// The hash as it would be without the fields that are due, to be read only, and only until this
+  /// one changes. Of an expanded hash it is a view, which costs nothing to make.
+  public HashValue withoutDue(long nowMs) {
+    if (table == null) {
+      return copyWithoutFirst(dueCount(nowMs));
+    }
+    HashValue view = new HashValue(packed, table, times);
+    view.hidden = new Hidden(nowMs, dueCount(nowMs));
+    return view;
+  }
+
+  private boolean isDue(Bytes field, long nowMs) {
+    long expiresAtMs = expiresAtMs(field);
+    return expiresAtMs != NEVER && expiresAtMs <= nowMs;
+  }
+
+  /// A copy of what a view shows, made once: chance may take long to find the few that are left.
+  private HashValue rest(Hidden due) {
+    if (due.rest == null) {
+      due.rest = copy();
+    }
+    return due.rest;
   }
 
   /// Shows all fields.
@@ -158,7 +295,10 @@ public final class HashValue implements CollectionValue {
     }
   }
 
-  private static void show(byte[] entry, FieldVisitor visitor) {
+  private void show(byte[] entry, FieldVisitor visitor) {
+    if (hidden != null && isDue(Bytes.of(ExpandedElement.member(entry)), hidden.nowMs)) {
+      return;
+    }
     int memberTo = ExpandedElement.memberTo(entry);
     visitor.visit(
         entry, ExpandedElement.memberFrom(entry), memberTo, entry, memberTo, entry.length);
@@ -168,6 +308,8 @@ public final class HashValue implements CollectionValue {
   public void random(RandomGenerator random, FieldVisitor visitor) {
     if (table == null) {
       packed.sample(random, 1, visitor);
+    } else if (hidden != null) {
+      rest(hidden).random(random, visitor);
     } else if (table.size() > 0) {
       show(table.random(random), visitor);
     }
@@ -178,6 +320,8 @@ public final class HashValue implements CollectionValue {
   public void sample(RandomGenerator random, int picks, FieldVisitor visitor) {
     if (table == null) {
       packed.sample(random, picks, visitor);
+    } else if (hidden != null) {
+      rest(hidden).sample(random, picks, visitor);
     } else {
       table.sample(random, picks, entry -> show(entry, visitor));
     }
@@ -199,35 +343,68 @@ public final class HashValue implements CollectionValue {
   public void verify() {
     if (table == null) {
       packed.verify();
+      if (times != null) {
+        times.verify();
+      }
     }
   }
 
   @Override
   public long heapBytes() {
-    return HeapBytes.object(8) + (table == null ? packed.buffer().heapBytes() : table.heapBytes());
+    return HeapBytes.object(17)
+        + (table == null ? packed.buffer().heapBytes() : table.heapBytes())
+        + (times == null ? 0 : times.heapBytes());
   }
 
   @Override
   public HashValue copy() {
-    return table == null ? ofPacked(packed().clone()) : ofStoredEntries(table.copy());
+    return copyWithoutFirst(hidden == null ? 0 : hidden.count);
+  }
+
+  private HashValue copyWithoutFirst(int count) {
+    FieldTimes copiedTimes = times == null ? null : times.copy();
+    HashValue copy =
+        table == null
+            ? new HashValue(new PackedFields(packed.buffer().copy()), null, copiedTimes)
+            : ofStoredEntries(table.copy(), copiedTimes);
+    firstToExpire(count).forEach(copy::remove);
+    return copy;
   }
 
   @Override
   public void changedRows(RowVisitor visitor) {
     if (table != null) {
-      table.changedRows(visitor);
+      table.changedRows(withTimes(visitor));
     }
   }
 
   @Override
   public boolean takeChangedRows(long bytes, RowVisitor visitor) {
-    return table == null || table.takeChangedRows(bytes, visitor);
+    hasStoredRows = true;
+    return table == null || table.takeChangedRows(bytes, withTimes(visitor));
+  }
+
+  private RowVisitor withTimes(RowVisitor visitor) {
+    if (times == null) {
+      return visitor;
+    }
+    return (field, value) ->
+        visitor.row(
+            field,
+            value == null
+                ? null
+                : TimedFields.row(expiresAtMs(Bytes.of(field)), value, 0, value.length));
+  }
+
+  @Override
+  public boolean hasStoredRows() {
+    return hasStoredRows;
   }
 
   @Override
   public void allRows(RowVisitor visitor) {
     if (table != null) {
-      table.allRows(visitor);
+      table.allRows(withTimes(visitor));
     }
   }
 
@@ -238,6 +415,7 @@ public final class HashValue implements CollectionValue {
 
   @Override
   public void markRowsStored() {
+    hasStoredRows = true;
     if (table != null) {
       table.markRows(true);
     }

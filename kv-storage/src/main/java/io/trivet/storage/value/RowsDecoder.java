@@ -1,10 +1,13 @@
 package io.trivet.storage.value;
 
+import org.jspecify.annotations.Nullable;
+
 /// Builds an expanded collection from its rows.
 ///
 /// ```
 /// type     row                              value             Persistent: never change.
 /// hash     field                            value
+/// hash     field                            with times: as TimedFields says
 /// set      member                           empty
 /// zset     member                           score: 8 bytes, IEEE 754, little-endian
 /// list     order key: 8 bytes, big-endian   chunk: as a packed list
@@ -16,11 +19,18 @@ public final class RowsDecoder {
   private final ValueType type;
   private final EntryTable table = new EntryTable();
   private final ChunkDeque chunks = new ChunkDeque();
+  private final @Nullable FieldTimes times;
   private int elements;
 
   /// A decoder for a collection of this type.
   public RowsDecoder(ValueType type) {
+    this(type, false);
+  }
+
+  /// A decoder for a collection of this type; `hasTimes`: a hash whose rows have times.
+  public RowsDecoder(ValueType type, boolean hasTimes) {
     this.type = type;
+    this.times = hasTimes ? FieldTimes.create() : null;
   }
 
   /// Takes the next row. The value of a list's row is taken over, all else is copied.
@@ -28,11 +38,20 @@ public final class RowsDecoder {
   /// @throws CorruptValueException if that is no such row, or comes twice
   public void add(byte[] row, byte[] value) {
     switch (type) {
-      case HASH -> addEntry(row, value, value.length);
+      case HASH -> addField(row, value);
       case SET -> addEntry(row, value, 0);
       case ZSET -> addScore(row, value);
       case LIST -> addChunk(row, value);
       case STRING -> throw new CorruptValueException("row of a string");
+    }
+  }
+
+  private void addField(byte[] row, byte[] value) {
+    if (times == null) {
+      addEntry(row, value, value.length);
+    } else {
+      times.put(Bytes.of(row), TimedFields.time(value), false);
+      addEntry(row, TimedFields.value(value), value.length - Long.BYTES);
     }
   }
 
@@ -70,7 +89,7 @@ public final class RowsDecoder {
   /// @throws IllegalStateException if the type is no collection
   public CollectionValue build() {
     return switch (type) {
-      case HASH -> HashValue.ofStoredEntries(table);
+      case HASH -> HashValue.ofStoredEntries(table, times);
       case SET -> SetValue.ofStoredEntries(table);
       case ZSET -> ZSetValue.ofStoredEntries(table);
       case LIST -> ListValue.ofStoredChunks(chunks, elements);

@@ -14,7 +14,8 @@ import java.nio.ByteOrder;
 ///  digest    sum of all keys, modulo 2^64
 ///  key       mix of key, database, type, expiry and value
 ///  value     string: hash of its bytes        set:  sum of the hashes of its members
-///            list:   mix of each, in order    hash: sum of mix(field, value);  zset: member, score
+///            list:   mix of each, in order    hash: sum of mix(field, its time, value)
+///            zset:   sum of mix(member, score)
 /// ```
 ///
 /// 64 bits find accidents: two states that differ by one look alike once in 10^19 times. Who makes
@@ -112,7 +113,7 @@ public final class StateDigest {
             set.forEach((array, from, to) -> elements += hash(array, from, to, SEED));
         case HashValue hash ->
             hash.forEach((field, fieldFrom, fieldTo, content, from, to) ->
-                elements += hash(content, from, to, hash(field, fieldFrom, fieldTo, SEED)));
+                elements += hash(content, from, to, field(hash, field, fieldFrom, fieldTo)));
         case ZSetValue zset ->
             zset.forEach(
                 0,
@@ -121,6 +122,12 @@ public final class StateDigest {
                     elements += fold(hash(array, from, to, SEED) ^ bits(score), K0));
       }
       return fold(elements ^ value.size(), K1);
+    }
+
+    private static long field(HashValue hash, byte[] field, int from, int to) {
+      long expiresAtMs =
+          hash.hasTimes() ? hash.expiresAtMs(Bytes.copyOf(field, from, to)) : HashValue.NEVER;
+      return hash(field, from, to, SEED) ^ (expiresAtMs * K1);
     }
 
     private static long bits(double score) {

@@ -89,10 +89,13 @@ public final class KeyspaceCheck {
   private static Object plain(CollectionValue collection) {
     return switch (collection) {
       case HashValue hash -> {
-        Map<Bytes, Bytes> plain = new TreeMap<>();
-        hash.forEach((field, fieldFrom, fieldTo, value, valueFrom, valueTo) ->
-            plain.put(
-                Bytes.copyOf(field, fieldFrom, fieldTo), Bytes.copyOf(value, valueFrom, valueTo)));
+        Map<Bytes, KeyspaceModel.Held> plain = new TreeMap<>();
+        hash.forEach((field, fieldFrom, fieldTo, value, from, to) -> {
+          Bytes name = Bytes.copyOf(field, fieldFrom, fieldTo);
+          plain.put(
+              name, new KeyspaceModel.Held(Bytes.copyOf(value, from, to), hash.expiresAtMs(name)));
+        });
+        assertThat(hash.size()).as("fields").isEqualTo(plain.size());
         yield plain;
       }
       case ListValue list -> {

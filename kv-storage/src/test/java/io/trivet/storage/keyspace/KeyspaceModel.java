@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// Contents are replaced and never changed, so a copy of the maps is a snapshot.
 public final class KeyspaceModel {
 
-  /// The content of a key.
+  /// The content of a key, or of a field.
   ///
-  /// @param value Bytes, a `List<Bytes>`, a `Map<Bytes, Bytes>`, a `Set<Bytes>` or a `Map<Bytes,
+  /// @param value Bytes, a `List<Bytes>`, a `Map<Bytes, Held>`, a `Set<Bytes>` or a `Map<Bytes,
   ///   Double>`
   public record Held(Object value, long expiresAtMs) {}
 

@@ -50,6 +50,7 @@ public final class TableAudit {
     int dirty = 0;
     int tombstones = 0;
     int expiring = 0;
+    int timedHashes = 0;
     long resident = 0;
     long residentExpiring = 0;
     long live = 0;
@@ -66,6 +67,7 @@ public final class TableAudit {
       live += isLive ? 1 : 0;
       tombstones += isLive ? 0 : 1;
       expiring += RecordDescriptor.expires(record) ? 1 : 0;
+      timedHashes += RecordDescriptor.kind(record).hasFieldTimes() ? 1 : 0;
       resident += RecordDescriptor.isFlagged(record, RecordDescriptor.STORED) ? 1 : 0;
       residentExpiring +=
           RecordDescriptor.isFlagged(record, RecordDescriptor.STORED_EXPIRING) ? 1 : 0;
@@ -75,6 +77,7 @@ public final class TableAudit {
     assertThat(table.dirty()).as(where + "dirty").isEqualTo(dirty);
     assertThat(table.tombstones()).as(where + "tombstones").isEqualTo(tombstones);
     assertThat(table.expiringKeys()).as(where + "expiring").isEqualTo(expiring);
+    assertThat(table.timedHashes()).as(where + "hashes with times").isEqualTo(timedHashes);
     assertThat(table.isComplete())
         .as(where + "complete")
         .isEqualTo(table.storedKeys() == 0 || resident == table.storedKeys());

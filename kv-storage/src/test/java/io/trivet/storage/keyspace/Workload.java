@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
@@ -41,7 +42,12 @@ public final class Workload {
   private final RandomGenerator random;
   private final int keys;
   private final int maxValueBytes;
+
+  /// Chance for the times of fields: its own, so that a seed makes the changes it always made.
+  private final RandomGenerator timeRandom = new SplittableRandom(23);
+
   private boolean flushes = true;
+  private boolean leavesDueFields;
   private int refused;
 
   public Workload(RandomGenerator random, int keys, int maxValueBytes) {
@@ -53,6 +59,13 @@ public final class Workload {
   /// Leaves out FLUSHDB and SWAPDB.
   public Workload withoutFlushes() {
     flushes = false;
+    return this;
+  }
+
+  /// Leaves fields behind whose time has passed: the model does not have them, and whoever meets
+  /// them first logs their removal.
+  public Workload withDueFields() {
+    leavesDueFields = true;
     return this;
   }
 
@@ -88,6 +101,9 @@ public final class Workload {
         require(txn, database, chosen, usesValues);
         if (chosen.length == 1 && database == otherDatabase) {
           change(txn, model, database, chosen[0], kinds, nowMs);
+          if (leavesDueFields && usesValues) {
+            makeFieldsDue(txn, model, database, chosen[0]);
+          }
         } else {
           changeAllOrNothing(txn, model, database, otherDatabase, chosen, kinds, nowMs);
         }
@@ -100,6 +116,22 @@ public final class Workload {
       }
       loader.load(missed);
     }
+  }
+
+  /// One field stays: a hash without any would count among the keys until it is met.
+  private void makeFieldsDue(KeyspaceTxn txn, KeyspaceModel model, int database, Bytes key) {
+    KeyspaceModel.Held held = model.get(database, key);
+    if (held == null
+        || held.value() instanceof Scores
+        || !(held.value() instanceof TreeMap<?, ?> fields)) {
+      return;
+    }
+    TreeMap<?, ?> rest = (TreeMap<?, ?>) fields.clone();
+    HashEditor editor = txn.edit(CollectionType.HASH, key);
+    while (rest.size() > 1 && timeRandom.nextInt(3) != 0) {
+      editor.expireAt((Bytes) rest.pollLastEntry().getKey(), 1 + timeRandom.nextInt(3));
+    }
+    model.put(database, key, rest, held.expiresAtMs());
   }
 
   private static void require(KeyspaceTxn txn, int database, Bytes[] keys, boolean withValues) {
@@ -316,7 +348,8 @@ public final class Workload {
   @SuppressWarnings("unchecked")
   private void hash(
       KeyspaceTxn txn, KeyspaceModel model, int database, Bytes key, KeyspaceModel.Held held) {
-    TreeMap<Bytes, Bytes> hash = new TreeMap<>((Map<Bytes, Bytes>) held.value());
+    TreeMap<Bytes, KeyspaceModel.Held> hash =
+        new TreeMap<>((Map<Bytes, KeyspaceModel.Held>) held.value());
     HashEditor editor = txn.edit(CollectionType.HASH, key);
     for (int i = random.nextInt(6); i >= 0; i--) {
       Bytes field = member();
@@ -324,12 +357,27 @@ public final class Workload {
         editor.remove(field);
         hash.remove(field);
       } else {
-        Bytes value = value();
-        editor.put(field, value);
-        hash.put(field, value);
+        hash.put(field, put(editor, field, value(), hash.get(field)));
       }
     }
+    if (!hash.isEmpty() && timeRandom.nextInt(3) == 0) {
+      Bytes field = List.copyOf(hash.keySet()).get(timeRandom.nextInt(hash.size()));
+      long expiresAtMs =
+          timeRandom.nextInt(4) == 0 ? 0 : 4_000_000_000_000L + timeRandom.nextInt(9);
+      editor.expireAt(field, expiresAtMs);
+      hash.put(field, new KeyspaceModel.Held(hash.get(field).value(), expiresAtMs));
+    }
     keep(model, database, key, hash.isEmpty() ? null : hash, held);
+  }
+
+  private KeyspaceModel.Held put(
+      HashEditor editor, Bytes field, Bytes value, KeyspaceModel.@Nullable Held former) {
+    if (former != null && timeRandom.nextBoolean()) {
+      editor.putKeepingExpiry(field, value);
+      return new KeyspaceModel.Held(value, former.expiresAtMs());
+    }
+    editor.put(field, value);
+    return new KeyspaceModel.Held(value, 0);
   }
 
   @SuppressWarnings("unchecked")

@@ -62,6 +62,21 @@ final class DamagedBytesTest {
   }
 
   @Test
+  void damagedTimesOfFieldsAreRefusedOrRead() {
+    Random random = new Random(23);
+    for (int round = 0; round < ROUNDS; round++) {
+      HashValue hash = HashValue.create();
+      for (int number = 0; number < 3; number++) {
+        hash.put(Bytes.utf8("m" + number), Bytes.EMPTY, EncodingLimits.defaults());
+        hash.expireAt(Bytes.utf8("m" + number), 1 + random.nextInt(9));
+      }
+      byte[] damaged = damage(hash.packed(), random);
+      attempt(() -> use(HashValue.ofPackedWithTimes(damaged).withoutDue(5), random));
+    }
+    assertThat(refused).isBetween(ROUNDS / 10, ROUNDS - 1);
+  }
+
+  @Test
   void impossibleFormsAreRefused() {
     for (byte[] packed :
         new byte[][] {

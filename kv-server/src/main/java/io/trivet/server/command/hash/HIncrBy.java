@@ -58,7 +58,7 @@ public final class HIncrBy {
     if (((value ^ sum) & (increment ^ sum)) < 0) {
       throw new CommandError(ErrorText.INCREMENT_OVERFLOW);
     }
-    hash.put(field, Int64Text.format(sum));
+    hash.putKeepingExpiry(field, Int64Text.format(sum));
     txn.raise(KeyEvent.HINCRBY, key);
     return Reply.integer(sum);
   }

@@ -59,7 +59,7 @@ public final class HIncrByFloat {
       throw new CommandError(ErrorText.INCREMENT_NOT_FINITE);
     }
     Bytes text = sum.text();
-    hash.put(field, text);
+    hash.putKeepingExpiry(field, text);
     txn.raise(KeyEvent.HINCRBYFLOAT, key);
     return Reply.bulk(text);
   }

@@ -13,6 +13,9 @@ public final class HashCommands {
     return List.of(
         HDel.SPEC,
         HExists.SPEC,
+        HExpire.HEXPIRE,
+        HExpire.HEXPIREAT,
+        HTtl.HEXPIRETIME,
         HGet.SPEC,
         HGetAll.HGETALL,
         HIncrBy.SPEC,
@@ -21,11 +24,17 @@ public final class HashCommands {
         HLen.SPEC,
         HMGet.SPEC,
         HSet.HMSET,
+        HPersist.SPEC,
+        HExpire.HPEXPIRE,
+        HExpire.HPEXPIREAT,
+        HTtl.HPEXPIRETIME,
+        HTtl.HPTTL,
         HRandField.SPEC,
         HScan.SPEC,
         HSet.HSET,
         HSetNx.SPEC,
         HStrLen.SPEC,
+        HTtl.HTTL,
         HGetAll.HVALS);
   }
 }

@@ -25,7 +25,8 @@ import java.util.HexFormat;
 ///
 /// key in a database   mix key, then the value
 /// value               mix type, then string: mix it; list: mix each; set: add each;
-///                     hash: add for each field the digest of (mix field, mix value);
+///                     hash: add for each field the digest of (mix field, mix value,
+///                     and if it expires add "!!hexpire!!");
 ///                     sorted set: the same with member and score; expires: add "!!expire!!"
 /// all                 for each database that is not empty: mix its number, add each key's digest
 /// ```
@@ -33,6 +34,7 @@ import java.util.HexFormat;
 /// Threads: one.
 final class KeyDigest {
   private static final byte[] EXPIRES = "!!expire!!".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] FIELD_EXPIRES = "!!hexpire!!".getBytes(StandardCharsets.US_ASCII);
 
   private final MessageDigest sha1;
   private final byte[] digest;
@@ -118,23 +120,29 @@ final class KeyDigest {
           0,
           zset.size(),
           (array, from, to, score) ->
-              addPair(copy(array, from, to), Float64Text.formatBytes(score).array()));
+              add(pair(copy(array, from, to), Float64Text.formatBytes(score).array())));
     }
   }
 
   private void addHash(Bytes key, KeyspaceTxn txn) {
     HashValue hash = txn.view(CollectionType.HASH, key);
     if (hash != null) {
-      hash.forEach((field, fieldFrom, fieldTo, value, valueFrom, valueTo) ->
-          addPair(copy(field, fieldFrom, fieldTo), copy(value, valueFrom, valueTo)));
+      hash.forEach((field, fieldFrom, fieldTo, value, valueFrom, valueTo) -> {
+        byte[] name = copy(field, fieldFrom, fieldTo);
+        KeyDigest pair = pair(name, copy(value, valueFrom, valueTo));
+        if (hash.expiresAtMs(Bytes.of(name)) != HashValue.NEVER) {
+          pair.add(FIELD_EXPIRES);
+        }
+        add(pair);
+      });
     }
   }
 
-  private void addPair(byte[] first, byte[] second) {
+  private static KeyDigest pair(byte[] first, byte[] second) {
     KeyDigest pair = new KeyDigest();
     pair.mix(first);
     pair.mix(second);
-    add(pair);
+    return pair;
   }
 
   /// Redis's number of a type.

@@ -39,6 +39,15 @@ final class DebugDigestTest {
         .isEqualTo("*2\r\n+" + digest + "\r\n+" + NOTHING + "\r\n");
   }
 
+  /// As redis-server 7.4 has it.
+  @Test
+  void ofAHashWithAFieldThatExpires() {
+    client.ask("HSET", "d", "a", "1", "b", "2");
+    client.ask("HEXPIRE", "d", "100", "FIELDS", "1", "a");
+    assertThat(client.ask("DEBUG", "DIGEST-VALUE", "d"))
+        .isEqualTo("*1\r\n+c07db73128914a41e685572f9d83e5ec946f598d\r\n");
+  }
+
   @Test
   void ofEverything() {
     assertThat(client.ask("DEBUG", "DIGEST")).isEqualTo("+" + NOTHING + "\r\n");

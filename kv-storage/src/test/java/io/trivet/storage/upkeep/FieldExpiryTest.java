@@ -1,0 +1,196 @@
+package io.trivet.storage.upkeep;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.storage.checkpoint.SimCheckpoint;
+import io.trivet.storage.frame.FrameTooLargeException;
+import io.trivet.storage.keyspace.CollectionType;
+import io.trivet.storage.keyspace.HashEditor;
+import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.keyspace.TableAudit;
+import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.FieldVisitor;
+import io.trivet.storage.value.HashValue;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Fields go when their time has come, wherever their hash is. Of a hash with 4 fields, which is
+/// packed, or with 1200, the even fields expire soon and the odd ones later.
+class FieldExpiryTest {
+
+  private static final Bytes KEY = Bytes.utf8("h");
+  private static final long SOON_MS = 2_000;
+
+  @ParameterizedTest
+  @ValueSource(ints = {4, 1200})
+  void fieldsExpireInMemoryAndTheLastTakesTheKeyAlong(int fields) throws IOException {
+    try (SimCheckpoint node = filled(fields)) {
+      expire(node);
+      assertThat(sizeBeforeAnyTime(node)).isEqualTo(fields);
+      node.clock.advanceMs(SOON_MS);
+      expire(node);
+      assertThat(sizeBeforeAnyTime(node)).isEqualTo(fields / 2);
+      node.clock.advanceMs(SOON_MS);
+      expire(node);
+      assertThat(keyspace(node).size(0)).isZero();
+      TableAudit.check(keyspace(node));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {4, 1200})
+  void fieldsExpireThatOnlyTheStoreHas(int fields) throws IOException {
+    try (SimCheckpoint node = filled(fields)) {
+      node.change("h", txn -> txn.expireAt(KEY, txn.nowMs() + 100 * SOON_MS));
+      cool(node);
+      node.clock.advanceMs(SOON_MS);
+      expire(node);
+      assertThat(sizeBeforeAnyTime(node)).isEqualTo(fields / 2);
+      cool(node);
+      node.coldReader.loadNow(List.of(node.residence.coldKey(0, Slot.of(KEY.array()), KEY, false)));
+      run(node, node.clock.wallMs(), txn -> txn.expireAt(KEY, KeyspaceTxn.NEVER));
+      cool(node);
+      node.clock.advanceMs(SOON_MS);
+      expire(node);
+      assertThat(keyspace(node).size(0)).isZero();
+      node.checkpoint();
+      assertThat(node.rows(StoreKey.EXPIRY) + node.rows(StoreKey.ROW)).isZero();
+      TableAudit.check(keyspace(node));
+    }
+  }
+
+  /// As on a standby (I30).
+  @ParameterizedTest
+  @ValueSource(ints = {4, 1200})
+  void whoMayNotWriteSeesNoDueFieldAndRemovesNone(int fields) throws IOException {
+    try (SimCheckpoint node = filled(fields)) {
+      long end = node.log().appendedSequence();
+      node.clock.advanceMs(SOON_MS);
+      run(
+          node,
+          node.clock.wallMs(),
+          txn -> {
+            txn.readOnly();
+            HashValue hash = txn.view(CollectionType.HASH, KEY);
+            assertThat(hash.size()).isEqualTo(fields / 2);
+            assertThat(hash.get(field(0))).isNull();
+            assertThat(hash.has(field(1))).isTrue();
+            List<Integer> shown = new ArrayList<>();
+            FieldVisitor note =
+                (array, from, to, _, _, _) ->
+                    shown.add(Integer.valueOf(Bytes.copyOf(array, from, to).toString()));
+            hash.forEach(note);
+            hash.scan(0, fields, note);
+            hash.sample(txn.random(), fields / 2, note);
+            for (int i = 0; i < fields / 2; i++) {
+              hash.random(txn.random(), note);
+            }
+            assertThat(shown).hasSize(2 * fields).allMatch(number -> number % 2 == 1);
+          });
+      node.clock.advanceMs(SOON_MS);
+      run(
+          node,
+          node.clock.wallMs(),
+          txn -> {
+            txn.readOnly();
+            assertThat(txn.exists(KEY)).isFalse();
+          });
+      assertThat(node.log().appendedSequence()).isEqualTo(end);
+      assertThat(sizeBeforeAnyTime(node)).isEqualTo(fields);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {4, 1200})
+  void anUndoBringsFieldsBackWithTheirTimes(int fields) throws IOException {
+    try (SimCheckpoint node = filled(fields)) {
+      node.clock.advanceMs(2 * SOON_MS);
+      run(
+          node,
+          node.clock.wallMs(),
+          txn -> {
+            txn.keepUndo();
+            assertThat(txn.exists(KEY)).isFalse();
+            txn.breakOff(new FrameTooLargeException(1, 1));
+          });
+      assertThat(sizeBeforeAnyTime(node)).isEqualTo(fields);
+      TableAudit.check(keyspace(node));
+      expire(node);
+      assertThat(keyspace(node).size(0)).isZero();
+    }
+  }
+
+  /// The rows are stored before the first field gets a time, which changes their form.
+  private static SimCheckpoint filled(int fields) throws IOException {
+    SimCheckpoint node = new SimCheckpoint();
+    node.change(
+        "h",
+        txn -> {
+          HashEditor hash = txn.edit(CollectionType.HASH, KEY);
+          for (int i = 0; i < fields; i++) {
+            hash.put(field(i), KEY);
+          }
+        });
+    node.checkpoint();
+    node.change(
+        "h",
+        txn -> {
+          HashEditor hash = txn.edit(CollectionType.HASH, KEY);
+          for (int i = 0; i < fields; i++) {
+            hash.expireAt(field(i), txn.nowMs() + (1 + i % 2) * SOON_MS);
+          }
+        });
+    return node;
+  }
+
+  private static void cool(SimCheckpoint node) throws IOException {
+    node.checkpoint();
+    node.evictAll();
+    assertThat(node.rows(StoreKey.EXPIRY)).isEqualTo(1);
+  }
+
+  private static void expire(SimCheckpoint node) throws IOException {
+    try (KeyspaceTxn txn = keyspace(node).transaction(node.log().appender())) {
+      ExpiryCycle cycle =
+          new ExpiryCycle(keyspace(node), txn, node.log(), node.store, node.coldReader);
+      cycle.stepInMemory(node.clock.wallMs());
+      cycle.stepInStore(node.clock.wallMs());
+    }
+  }
+
+  /// The fields that the hash in memory really has, due or not.
+  private static int sizeBeforeAnyTime(SimCheckpoint node) {
+    int[] size = new int[1];
+    run(node, 1, txn -> size[0] = txn.view(CollectionType.HASH, KEY).size());
+    return size[0];
+  }
+
+  /// A transaction that has not met the key before `work` does.
+  private static void run(SimCheckpoint node, long nowMs, Consumer<KeyspaceTxn> work) {
+    try (KeyspaceTxn txn = keyspace(node).transaction(node.log().appender())) {
+      txn.begin(0, nowMs);
+      txn.lock(Slot.of(KEY.array()));
+      try {
+        work.accept(txn);
+      } finally {
+        txn.commit();
+        txn.unlock();
+      }
+    }
+  }
+
+  private static Bytes field(int number) {
+    return Bytes.utf8(Integer.toString(number));
+  }
+
+  private static Keyspace keyspace(SimCheckpoint node) {
+    return node.recovery.keyspace();
+  }
+}
