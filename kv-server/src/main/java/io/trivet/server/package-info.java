@@ -1,5 +1,5 @@
 /// What the command line sees of the server: [Main], which runs a node, [ConfiguredDir] and
-/// [ConfiguredPassword].
+/// [ConfiguredLogin].
 @NullMarked
 package io.trivet.server;
 

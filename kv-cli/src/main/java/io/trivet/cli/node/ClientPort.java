@@ -44,6 +44,9 @@ public record ClientPort(ServerAddress address, Login login) {
       if (reply instanceof RespValue.Failure refusal && refusal.code().equals("NOAUTH")) {
         throw new IOException(address + ": " + Login.MISSING);
       }
+      if (reply instanceof RespValue.Failure refusal && refusal.code().equals("NOPERM")) {
+        throw new IOException(address + ": " + refusal.message() + "; name another with --user");
+      }
       return reply;
     }
   }

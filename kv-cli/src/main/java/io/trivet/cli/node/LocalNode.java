@@ -2,7 +2,8 @@ package io.trivet.cli.node;
 
 import io.trivet.cli.resp.ServerAddress;
 import io.trivet.server.ConfiguredDir;
-import io.trivet.server.ConfiguredPassword;
+import io.trivet.server.ConfiguredLogin;
+import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.lang.management.ManagementFactory;
@@ -51,10 +52,12 @@ public final class LocalNode {
     return id;
   }
 
-  /// With what the tools log in: what was given, or else the password of its own file, or that of
+  /// With what the tools log in: what was given, or else what its own file says, or the password of
   /// the environment.
   public Login login(Login given) {
-    return given.or(new Login(ConfiguredPassword.of(configFile))).or(Login.ofEnvironment());
+    ConfiguredLogin own = ConfiguredLogin.of(configFile);
+    Bytes password = given.user().isEmpty() ? own.password() : Bytes.EMPTY;
+    return given.or(new Login("", password, own.renames())).or(Login.ofEnvironment());
   }
 
   /// Its process; null if it does not run.

@@ -8,13 +8,17 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What the tools say to a member that asks clients for a password.
+/// How the tools speak to a member: as whom, and by which names of commands.
 ///
+/// @param user empty for the default user
 /// @param password empty for none
-public record Login(Bytes password) {
+/// @param renames the names that commands have there, by their own in lower case
+public record Login(String user, Bytes password, Map<String, String> renames) {
   /// Says nothing.
   public static final Login NONE = new Login(Bytes.EMPTY);
 
@@ -26,6 +30,15 @@ public record Login(Bytes password) {
       "it wants a password: give --password-file, or set " + VARIABLE;
 
   private static final Bytes AUTH = Bytes.utf8("AUTH");
+
+  public Login {
+    renames = Map.copyOf(renames);
+  }
+
+  /// That of the default user.
+  public Login(Bytes password) {
+    this("", password, Map.of());
+  }
 
   /// The first line of a file.
   ///
@@ -45,9 +58,11 @@ public record Login(Bytes password) {
     return password == null ? NONE : new Login(Bytes.utf8(password));
   }
 
-  /// This one, or another if there is no password.
+  /// This one, with what it lacks from another.
   public Login or(Login other) {
-    return password.length() == 0 ? other : this;
+    Map<String, String> both = new HashMap<>(other.renames);
+    both.putAll(renames);
+    return new Login(user, password.isEmpty() ? other.password : password, both);
   }
 
   /// Connects, and logs in. A server that asks for no password lets everybody in.
@@ -56,8 +71,11 @@ public record Login(Bytes password) {
   public RespClient connect(ServerAddress address, int timeoutMs) throws IOException {
     RespClient client = RespClient.connect(address.host(), address.port(), timeoutMs);
     try {
-      if (password.length() > 0
-          && client.call(List.of(AUTH, password)) instanceof RespValue.Failure refused
+      client.rename(renames);
+      List<Bytes> words =
+          user.isEmpty() ? List.of(AUTH, password) : List.of(AUTH, Bytes.utf8(user), password);
+      if (!(user.isEmpty() && password.isEmpty())
+          && client.call(words) instanceof RespValue.Failure refused
           && refused.code().equals("WRONGPASS")) {
         throw new PasswordRefusedException(refused.message());
       }

@@ -1,7 +1,11 @@
 package io.trivet.cli.node;
 
+import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -18,8 +22,25 @@ public final class LoginOptions {
               + ".")
   private @Nullable Path passwordFile;
 
+  @Option(
+      names = "--user",
+      paramLabel = "NAME",
+      description = "The user whose password it is. Without it the default user.")
+  private String user = "";
+
+  @Option(
+      names = "--rename-command",
+      paramLabel = "OLD=NEW",
+      description =
+          "The name that a command has on the members; may be repeated. Those of the members' own"
+              + " files are known, if the command is told their folder.")
+  private Map<String, String> renames = new HashMap<>();
+
   /// What was given; [Login#NONE] if nothing.
   public Login login() throws IOException {
-    return passwordFile == null ? Login.NONE : Login.ofFile(passwordFile);
+    Map<String, String> names = new HashMap<>();
+    renames.forEach((own, name) -> names.put(own.toLowerCase(Locale.ROOT), name));
+    return new Login(user, Bytes.EMPTY, names)
+        .or(passwordFile == null ? Login.NONE : Login.ofFile(passwordFile));
   }
 }

@@ -7,7 +7,11 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /// A connection to a server that sends commands and waits for their replies. For tools and tests:
 /// it allocates per reply and blocks.
@@ -25,6 +29,7 @@ public final class RespClient implements AutoCloseable {
   private final CommandEncoder unsent = new CommandEncoder();
   private final RespDecoder decoder = new RespDecoder();
   private final byte[] received = new byte[RECEIVE_BYTES];
+  private Map<String, String> renames = Map.of();
 
   private RespClient(Socket socket) throws IOException {
     this.socket = socket;
@@ -48,6 +53,11 @@ public final class RespClient implements AutoCloseable {
     }
   }
 
+  /// From now on commands are sent under these names, which stand by their own in lower case.
+  public void rename(Map<String, String> names) {
+    renames = names;
+  }
+
   /// Sends a command, with what was put aside by [#send] before it, and returns its reply. Pushes
   /// that arrive first are dropped; a caller that wants them reads with [#read]. Replies to earlier
   /// [#send]s must have been read.
@@ -64,12 +74,17 @@ public final class RespClient implements AutoCloseable {
 
   /// Puts a command aside until [#flush]; its reply must be read with [#read].
   public void send(String... words) {
-    unsent.command(words);
+    send(Arrays.stream(words).map(Bytes::utf8).toList());
   }
 
   /// The same for words that are no text.
   public void send(List<Bytes> words) {
-    unsent.command(words);
+    String name =
+        words.isEmpty() ? null : renames.get(words.getFirst().toString().toLowerCase(Locale.ROOT));
+    unsent.command(
+        name == null
+            ? words
+            : Stream.concat(Stream.of(Bytes.utf8(name)), words.stream().skip(1)).toList());
   }
 
   /// Sends the commands put aside.

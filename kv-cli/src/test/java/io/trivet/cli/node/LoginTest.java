@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /// How the tools come in where members ask for a password.
 final class LoginTest {
@@ -29,6 +30,29 @@ final class LoginTest {
         RespClient client = SESAME.connect(address(server), 1_000)) {
       assertThat(client.call("PING")).isEqualTo(new RespValue.Simple("OK"));
       assertThat(heard).containsExactly(List.of("AUTH", "open sesame"), List.of("PING"));
+    }
+  }
+
+  @Test
+  void aUserLogsInAndSpeaksByTheNamesOfTheNodesFile() throws IOException {
+    Files.writeString(
+        LocalNode.configFile(folder, "n1"),
+        "requirepass not-his\nrename-command AUTH enter\nrename-command INFO tell\n");
+    Path secret = Files.writeString(folder.resolve("secret"), "his\n");
+    LoginOptions options =
+        CommandLine.populateCommand(
+            new LoginOptions(),
+            "--user=ops",
+            "--password-file=" + secret,
+            "--rename-command=CONFIG=tune");
+    Login login = new LocalNode(folder, "n1", List.of()).login(options.login());
+    try (ScriptedServer server = new ScriptedServer(words -> answer(words, "+OK\r\n"));
+        RespClient client = login.connect(address(server), 1_000)) {
+      client.call("INFO");
+      client.call("CONFIG", "GET", "info");
+      assertThat(heard)
+          .containsExactly(
+              List.of("enter", "ops", "his"), List.of("tell"), List.of("tune", "GET", "info"));
     }
   }
 

@@ -6,6 +6,7 @@ import io.trivet.raft.NodeId;
 import io.trivet.raft.WritePolicy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The replication group of this node, as its configuration has it.
@@ -86,8 +87,21 @@ public record GroupSettings(
     return settings;
   }
 
+  /// The requests with which a member asks the primary for a failover, by the names that commands
+  /// have here.
+  public static List<List<String>> failoverRequests(Config config) {
+    Map<String, String> renames = config.get(SecurityOptions.RENAME_COMMAND);
+    List<String> failover = List.of(renames.getOrDefault("failover", "FAILOVER"));
+    List<String> login = new ArrayList<>(credentials(config));
+    if (login.isEmpty()) {
+      return List.of(failover);
+    }
+    login.addFirst(renames.getOrDefault("auth", "AUTH"));
+    return List.of(login, failover);
+  }
+
   /// What a member says after AUTH to another one's client port; empty if it has no password.
-  public static List<String> credentials(Config config) {
+  static List<String> credentials(Config config) {
     String name = config.get(GroupOptions.MASTERUSER);
     String password = config.get(GroupOptions.MASTERAUTH);
     if (password.isEmpty()) {

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.trivet.raft.NodeAddress;
+import io.trivet.server.command.Answer;
+import io.trivet.server.resp.Request;
 import io.trivet.server.view.FailoverControl;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
@@ -34,19 +36,19 @@ final class AskedFailover implements FailoverControl {
   private static final int PATIENCE_MS = 2_000;
 
   private final Supplier<@Nullable NodeAddress> primary;
-  private final Supplier<List<String>> credentials;
+  private final Supplier<List<List<String>>> requests;
   private final ThreadFactory threads;
   private final AtomicBoolean isAsking = new AtomicBoolean();
   private volatile @Nullable FailoverControl own;
 
   /// @param primary where clients reach the primary; null while none is known
-  /// @param credentials what follows the word AUTH there; empty to do without
+  /// @param requests what is said there; the answer to the last one counts
   AskedFailover(
       Supplier<@Nullable NodeAddress> primary,
-      Supplier<List<String>> credentials,
+      Supplier<List<List<String>>> requests,
       ThreadFactory threads) {
     this.primary = primary;
-    this.credentials = credentials;
+    this.requests = requests;
     this.threads = threads;
   }
 
@@ -92,11 +94,10 @@ final class AskedFailover implements FailoverControl {
   }
 
   /// As an array of bulk strings: a password may have any byte.
-  private static byte[] request(String command, List<String> arguments) {
+  private static byte[] request(List<String> words) {
     ByteArrayOutputStream request = new ByteArrayOutputStream();
-    request.writeBytes("*%d\r\n".formatted(1 + arguments.size()).getBytes(UTF_8));
-    word(request, command);
-    arguments.forEach(argument -> word(request, argument));
+    request.writeBytes("*%d\r\n".formatted(words.size()).getBytes(UTF_8));
+    words.forEach(word -> word(request, word));
     return request.toByteArray();
   }
 
@@ -114,13 +115,12 @@ final class AskedFailover implements FailoverControl {
       socket.setSoTimeout(PATIENCE_MS);
       OutputStream out = socket.getOutputStream();
       BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
-      List<String> words = credentials.get();
-      if (!words.isEmpty()) {
-        out.write(request("AUTH", words));
-        var _ = in.readLine(); // a primary without a password refuses one, and serves all the same
+      String answer = null;
+      for (List<String> words : requests.get()) {
+        out.write(request(words));
+        answer = in.readLine(); // a primary without a password refuses one, and serves all the same
       }
-      out.write(request("FAILOVER", List.of()));
-      return failure(in.readLine());
+      return failure(answer);
     } catch (IOException e) {
       return "no answer from " + there + ": " + e.getMessage();
     } finally {

@@ -63,7 +63,7 @@ final class GroupView implements GroupAccess {
   GroupView(
       GroupSettings settings,
       GroupClients clients,
-      Supplier<List<String>> credentials,
+      Supplier<List<List<String>>> failoverRequests,
       Consumer<CommitPolicy> policyChanged,
       Clock clock,
       ThreadFactory threads) {
@@ -72,7 +72,7 @@ final class GroupView implements GroupAccess {
     this.policyChanged = policyChanged;
     this.clock = clock;
     this.facts = GroupView::voterFacts;
-    this.failovers = new AskedFailover(roles::primaryAddress, credentials, threads);
+    this.failovers = new AskedFailover(roles::primaryAddress, failoverRequests, threads);
   }
 
   /// This node keeps data. Before its part begins.

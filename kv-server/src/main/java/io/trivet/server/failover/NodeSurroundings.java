@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param home the event loop that executes commands and writes the log: a standby is fed from
 ///   there without a hand-over
 /// @param clients the node's clients
-/// @param credentials what this node says after AUTH to another member's client port; empty if
-///   nothing
+/// @param failoverRequests what this node says on the primary's client port to have it hand over
 /// @param failsOver whether a standby now replaces a primary that has not handed over
 /// @param policyChanged told of the group's policy when this node learns of another one
 /// @param clock both times
@@ -34,7 +33,7 @@ public record NodeSurroundings(
     @Nullable PeerTls tls,
     EventLoop home,
     GroupClients clients,
-    Supplier<List<String>> credentials,
+    Supplier<List<List<String>>> failoverRequests,
     BooleanSupplier failsOver,
     Consumer<CommitPolicy> policyChanged,
     Clock clock,

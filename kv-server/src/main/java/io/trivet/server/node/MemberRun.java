@@ -209,7 +209,7 @@ final class MemberRun {
             services.pause(),
             services.announcement(config.get(GroupOptions.GROUP_ID)),
             config.get(GroupOptions.NODE_ID)),
-        () -> GroupSettings.credentials(config),
+        () -> GroupSettings.failoverRequests(config),
         () -> ClusterOptions.failsOver(config),
         this::follow,
         node.clock(),

@@ -3,6 +3,7 @@ package io.trivet.server.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.NodeAddress;
+import io.trivet.server.resp.Request;
 import io.trivet.server.view.FailoverControl;
 import io.trivet.server.view.FailoverControl.Answer;
 import java.io.BufferedReader;
@@ -32,7 +33,8 @@ final class AskedFailoverTest {
   void memberThatIsNotPrimaryAsksThePrimaryOnceAtATime() throws IOException {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       NodeAddress there = new NodeAddress("127.0.0.1", server.getLocalPort());
-      AskedFailover failovers = new AskedFailover(() -> there, List::of, Thread::new);
+      AskedFailover failovers =
+          new AskedFailover(() -> there, () -> List.of(List.of("FAILOVER")), Thread::new);
 
       assertThat(failovers.beginFromAnywhere(failure::complete)).isEqualTo(Answer.PASSED_ON);
       try (Socket asked = server.accept()) {
@@ -53,8 +55,9 @@ final class AskedFailoverTest {
   void memberWithCredentialsSaysThemFirst(String answer) throws IOException {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       NodeAddress there = new NodeAddress("127.0.0.1", server.getLocalPort());
-      List<String> credentials = List.of("operator", "p ä");
-      AskedFailover failovers = new AskedFailover(() -> there, () -> credentials, Thread::new);
+      List<List<String>> requests =
+          List.of(List.of("AUTH", "operator", "p ä"), List.of("FAILOVER"));
+      AskedFailover failovers = new AskedFailover(() -> there, () -> requests, Thread::new);
 
       assertThat(failovers.beginFromAnywhere(failure::complete)).isEqualTo(Answer.PASSED_ON);
       try (Socket asked = server.accept()) {
