@@ -616,7 +616,7 @@ final class ClusterNode implements ServingPart, MapAccess {
 
   private void propose(ClusterMap next) {
     NodeTalk talking = talk;
-    if (talking != null) {
+    if (talking != null && !isLeaving) {
       talking.propose(next);
     }
   }

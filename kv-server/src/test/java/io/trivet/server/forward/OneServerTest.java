@@ -71,6 +71,22 @@ final class OneServerTest {
     assertThat(client.askAll(transaction).getLast()).isEqualTo("[OK, 1, PONG, a, OK]");
   }
 
+  /// The members here share no users: the other one knows only what it is told.
+  @Test
+  void aUsersRulesHoldWhereverItsCommandsAreExecuted() throws IOException {
+    other.ask("ACL", "SETUSER", "u", "on", "nopass", "+@all", "~" + there);
+    client.ask("AUTH", "u", "x");
+    assertThat(client.ask("GET", far)).isEqualTo("NOPERM No permissions to access a key");
+    assertThat(client.ask("SORT", there, "GET", "#")).contains("denied due to insufficient ACL");
+
+    client.askAll(List.of("MULTI", "INCR " + there, "DECR " + there, "SORT " + there + " GET #"));
+    other.ask("ACL", "SETUSER", "u", "-incr");
+    assertThat(client.ask("EXEC"))
+        .startsWith("[NOPERM ACLs rules changed")
+        .contains(", -1, ERR GET option of SORT denied");
+    assertThat(other.ask("INCR", there)).isEqualTo("0");
+  }
+
   @Test
   void theKeysOfASlotAreAskedOfItsShard() throws IOException {
     for (String key : List.of(here, there)) {
@@ -404,6 +420,16 @@ final class OneServerTest {
     assertThat(client.next()).isEqualTo("[" + there + ", a]");
     assertThat(client.next()).isEqualTo("PONG");
     assertThat(client.ask("BLPOP", there, "0")).isEqualTo("[" + there + ", b]");
+  }
+
+  @Test
+  void aClientIsClosedWhoseUserLosesTheKeyThatItWaitsForElsewhere() throws IOException {
+    other.ask("ACL", "SETUSER", "u", "on", "nopass", "+@all", "~*");
+    client.ask("AUTH", "u", "x");
+    send("BLPOP " + there + " 0");
+    awaitBlocked(1);
+    other.ask("ACL", "SETUSER", "u", "resetkeys");
+    assertThat(client.rest(10_000)).isEqualTo("<closed>");
   }
 
   @Test

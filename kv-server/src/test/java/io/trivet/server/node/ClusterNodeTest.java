@@ -18,6 +18,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -79,6 +80,34 @@ final class ClusterNodeTest {
       assertThat(maker.ask("CLUSTER", "ADOPT", text)).isEqualTo("OK");
       RunningServer.await(() -> answer(first, "SET", "key", "value").equals("OK"));
       assertThat(answer(first, "CONFIG", "GET", "appendfsync")).contains("always");
+    }
+  }
+
+  @Test
+  void allNodesGoByTheUsersOfTheMapAlsoOneThatIsNoKeeperOrStartsAlone() throws Exception {
+    ClusterMap kept =
+        new ClusterMap(
+            map.clusterId(),
+            1,
+            List.of(nodes.getFirst().id()),
+            nodes,
+            map.shards(),
+            map.settings());
+    mapFile(1).write(kept);
+    mapFile(2).write(kept);
+    try (RunningServer keeper = start(1);
+        RunningServer other = start(2, "user ofTheFile")) {
+      RunningServer.await(
+          () -> answer(other, "ACL", "SETUSER", "app", "on", ">sesame").equals("OK"));
+      RunningServer.await(() -> answer(keeper, "ACL", "USERS").equals("[app, default, ofTheFile]"));
+      assertThat(answer(keeper, "ACL", "DELUSER", "ofTheFile")).isEqualTo("1");
+      RunningServer.await(() -> answer(other, "ACL", "USERS").equals("[app, default]"));
+    }
+    byte[] stored = Base64.getDecoder().decode(mapFile(2).read().settings().get("users"));
+    assertThat(stored).asString().contains("app on").doesNotContain("sesame");
+    try (RunningServer alone = start(2, "user ofTheFile")) {
+      assertThat(answer(alone, "ACL", "USERS")).isEqualTo("[app, default]");
+      assertThat(answer(alone, "AUTH", "app", "sesame")).isEqualTo("OK");
     }
   }
 

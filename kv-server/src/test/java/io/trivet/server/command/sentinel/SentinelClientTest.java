@@ -8,6 +8,7 @@ import io.trivet.server.node.GroupMembers;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;
 import io.trivet.server.pubsub.PrimaryAnnouncement;
+import io.trivet.server.session.Entrance;
 import io.trivet.storage.value.Bytes;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +32,26 @@ final class SentinelClientTest {
       assertThat(client.ask("PUBLISH", "news", "x")).isEqualTo(NO_AUTH);
       assertThat(client.ask("SENTINEL", "FAILOVER", "main")).isEqualTo(NO_AUTH);
       assertThat(client.ask("INFO")).isEqualTo(NO_AUTH);
+    }
+  }
+
+  @Test
+  void goesByTheRulesOfItsUserAndWithoutOneByNone() {
+    try (NodeFixture node = member("")) {
+      node.group().becomePrimary(3, "n1", "n2");
+      NodeClient nobody = node.connect();
+      nobody.ask("SUBSCRIBE", "+switch-master");
+      NodeClient admin = node.connect(Entrance.PEER);
+      admin.ask("ACL", "SETUSER", "default", "reset");
+      admin.ask("ACL", "SETUSER", "finder", "on", ">lamp", "+sentinel|get-master-addr-by-name");
+      NodeClient finder = node.connect();
+      assertThat(address(finder)).isEqualTo(N1);
+      assertThat(finder.ask("AUTH", "finder", "lamp")).isEqualTo("+OK\r\n");
+      assertThat(address(finder)).isEqualTo(N1);
+      assertThat(finder.ask("SENTINEL", "REPLICAS", "main")).startsWith("-NOPERM");
+      new PrimaryAnnouncement(node.access().channels(), "main")
+          .changed(new NodeAddress("127.0.0.1", 7001), new NodeAddress("127.0.0.1", 7002));
+      assertThat(nobody.take()).contains("7002");
     }
   }
 
