@@ -15,16 +15,24 @@ public final class Demands {
   private static final int WRITES =
       KeyFlag.UPDATE.bit() | KeyFlag.INSERT.bit() | KeyFlag.DELETE.bit();
 
+  /// In Redis it has no subcommands, and rules written for Redis name any word behind it.
+  private static final String DEBUG = "debug";
+
   private Demands() {}
+
+  /// What rules call a command.
+  public static String name(CommandSpec spec) {
+    return spec.name().startsWith(DEBUG + "|") ? DEBUG : spec.name();
+  }
 
   /// What rules can name.
   ///
   /// @param declared all commands, also those that the configuration removes
   public static CommandCatalog catalog(List<CommandSpec> declared) {
     List<CommandSpec> all = new ArrayList<>(declared);
-    declared.forEach(spec -> all.addAll(spec.subcommands()));
+    declared.forEach(spec -> all.addAll(subcommands(spec)));
     Map<String, List<String>> subcommands = new HashMap<>();
-    all.forEach(spec -> subcommands.put(spec.name(), names(spec.subcommands().stream())));
+    all.forEach(spec -> subcommands.put(spec.name(), names(subcommands(spec).stream())));
     Map<String, List<String>> categories = new HashMap<>();
     for (AclCategory category : AclCategory.values()) {
       categories.put(
@@ -32,6 +40,10 @@ public final class Demands {
           names(all.stream().filter(spec -> spec.categories().contains(category))));
     }
     return new CommandCatalog(subcommands, categories);
+  }
+
+  private static List<CommandSpec> subcommands(CommandSpec spec) {
+    return spec.name().equals(DEBUG) ? List.of() : spec.subcommands();
   }
 
   private static List<String> names(Stream<CommandSpec> specs) {
@@ -53,7 +65,7 @@ public final class Demands {
       }
     }
     addChannels(spec, request, uses);
-    return new Demand(spec.name(), spec.has(CommandFlag.NO_AUTH), request, uses);
+    return new Demand(name(spec), spec.has(CommandFlag.NO_AUTH), request, uses);
   }
 
   /// Channels stand first. Where they are optional a command only leaves or counts them.

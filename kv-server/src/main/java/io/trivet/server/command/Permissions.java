@@ -79,7 +79,7 @@ public final class Permissions {
     }
     String object =
         denial.reason() == Denial.Reason.COMMAND
-            ? spec.name()
+            ? demand.command()
             : request.beginning(denial.word(), DenialLog.NAME_BYTES).toString();
     note(new DenialLog.Event(denial.reason(), context, object, user.name()), session);
     if (context == DenialLog.Context.LUA) {
@@ -112,7 +112,8 @@ public final class Permissions {
   }
 
   private static String ofCommand(User user, CommandSpec spec) {
-    return "User %s has no permissions to run the '%s' command".formatted(user.name(), spec.name());
+    return "User %s has no permissions to run the '%s' command"
+        .formatted(user.name(), Demands.name(spec));
   }
 
   private static String lost(Denial denial) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.trivet.server.command.AclCategory;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.CommandTable;
+import io.trivet.server.command.Demands;
 import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;
@@ -106,7 +107,7 @@ final class RedisDecisionsTest {
         continue;
       }
       int arity = Integer.parseInt(facts.split(", ", -1)[1]); // that of another version
-      commands.add(spec.name());
+      commands.add(Demands.name(spec));
       List<String> own = FORMS.stream().filter(form -> form.startsWith(name + " ")).toList();
       if (!own.isEmpty()) {
         forms.addAll(own);

@@ -137,24 +137,17 @@ final class AclUser {
       return Reply.array(
           Arrays.stream(AclCategory.values()).map(each -> Reply.bulk(each.wireName())).toList());
     }
-    String wanted = name.toString().toLowerCase(Locale.ROOT);
-    AclCategory category =
-        Arrays.stream(AclCategory.values())
-            .filter(each -> each.wireName().equals(wanted))
-            .findFirst()
-            .orElseThrow(() -> new CommandError(ErrorText.ACL_UNKNOWN_CATEGORY, name));
-    List<Reply> commands = new ArrayList<>();
-    for (CommandSpec spec : call.spec().table().commands()) {
-      add(commands, spec, category);
-      spec.subcommands().forEach(child -> add(commands, child, category));
+    List<String> commands =
+        server
+            .access()
+            .grammar()
+            .catalog()
+            .categories()
+            .get(name.toString().toLowerCase(Locale.ROOT));
+    if (commands == null) {
+      throw new CommandError(ErrorText.ACL_UNKNOWN_CATEGORY, name);
     }
-    return Reply.array(commands);
-  }
-
-  private static void add(List<Reply> commands, CommandSpec spec, AclCategory category) {
-    if (spec.categories().contains(category)) {
-      commands.add(Reply.bulk(spec.name()));
-    }
+    return Reply.array(bulks(commands));
   }
 
   private static Reply tryRun(Call call, ServerAccess server) {
