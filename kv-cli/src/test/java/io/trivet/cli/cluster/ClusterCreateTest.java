@@ -69,6 +69,18 @@ final class ClusterCreateTest {
   }
 
   @Test
+  void theMapHasTheUsersOfTheFirstNodeThatHasAny() throws Exception {
+    add("n1 *:7000 *:17000");
+    add("n2 *:7100 *:17100\nusers b25l");
+    add("n3 *:7200 *:17200\nusers dHdv");
+    assertThat(create("", "--yes")).isZero();
+    assertThat(nodes.getFirst().map().settings()).containsEntry("users", "b25l");
+    assertThat(printed.toString())
+        .contains("though n1 has others", "though n3 has others")
+        .doesNotContain("b25l", "dHdv");
+  }
+
+  @Test
   void nothingChangesUntilTheUserAgrees() throws IOException {
     three();
     for (String answer : List.of("no\n", "\n", "")) {

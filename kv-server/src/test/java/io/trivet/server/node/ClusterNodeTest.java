@@ -69,11 +69,13 @@ final class ClusterNodeTest {
     String text = MapText.encode(map) + "setting appendfsync always\n";
     mapFile(2).write(MapText.decode(text));
     mapFile(3).write(MapText.decode(text));
-    try (RunningServer first = start(1, "appendfsync no");
+    try (RunningServer first = start(1, "appendfsync no", "user app");
         RunningServer _ = start(2);
         RunningServer _ = start(3);
         RedisTalk maker = first.talk()) {
-      assertThat(maker.ask("CLUSTER", "SELF")).asString().contains("\nappendfsync no\n");
+      assertThat(maker.ask("CLUSTER", "SELF"))
+          .asString()
+          .contains("\nappendfsync no\n", "\nusers ");
       assertThat(maker.ask("CLUSTER", "ADOPT", text + "setting min-in-sync 3\n"))
           .asString()
           .contains("the map's min-in-sync");
