@@ -7,7 +7,9 @@ import io.trivet.cli.bench.load.Preamble;
 import io.trivet.cli.bench.report.Measurement;
 import io.trivet.cli.bench.report.Report;
 import io.trivet.cli.node.Login;
+import io.trivet.cli.node.TlsOptions;
 import io.trivet.cli.resp.ServerAddress;
+import io.trivet.cli.resp.Tls;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -42,6 +44,7 @@ import picocli.CommandLine.Spec;
     })
 public final class Bench implements Callable<Integer> {
   @Mixin private TargetOptions target = new TargetOptions();
+  @Mixin private TlsOptions security = new TlsOptions();
   @Mixin private LoadOptions load = new LoadOptions();
   @Mixin private RunOptions run = new RunOptions();
   @Spec private @Nullable CommandSpec spec;
@@ -88,24 +91,27 @@ public final class Bench implements Callable<Integer> {
       Map<String, String> described,
       Cancellation cancellation)
       throws IOException, InterruptedException {
+    Tls tls = security.tls();
     try (LoadGenerator generator = new LoadGenerator(load.threads(), System::nanoTime)) {
       BenchedServer a =
-          BenchedServer.connect(address, generator, greetingFor(address, greeting), load);
+          BenchedServer.connect(address, tls, generator, greetingFor(address, tls, greeting), load);
       ServerAddress compared = target.compared();
       if (compared == null) {
         return measureOne(a, described, cancellation);
       }
       BenchedServer b =
-          BenchedServer.connect(compared, generator, greetingFor(compared, greeting), load);
+          BenchedServer.connect(
+              compared, tls, generator, greetingFor(compared, tls, greeting), load);
       return new Comparison(a, b, run, this::tellProgress, cancellation).run(described);
     }
   }
 
   /// A server that asks for no password would refuse that of the environment.
-  private Preamble greetingFor(ServerAddress address, Preamble given) throws IOException {
+  private Preamble greetingFor(ServerAddress address, @Nullable Tls tls, Preamble given)
+      throws IOException {
     return given.password() == null
             && environmentPassword != null
-            && BenchedServer.wantsPassword(address)
+            && BenchedServer.wantsPassword(address, tls)
         ? new Preamble(given.user(), environmentPassword, given.isResp3(), given.db())
         : given;
   }

@@ -18,6 +18,7 @@ import io.trivet.cli.node.Login;
 import io.trivet.cli.resp.RespClient;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.cli.resp.ServerAddress;
+import io.trivet.cli.resp.Tls;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -49,11 +50,15 @@ final class BenchedServer {
   ///
   /// @throws IOException if it cannot be reached or refuses the greeting
   static BenchedServer connect(
-      ServerAddress address, LoadGenerator generator, Preamble greeting, LoadOptions options)
+      ServerAddress address,
+      @Nullable Tls tls,
+      LoadGenerator generator,
+      Preamble greeting,
+      LoadOptions options)
       throws IOException, InterruptedException {
-    InfoFields facts = ask(address, greeting);
+    InfoFields facts = ask(address, tls, greeting);
     LocalProcess process = LocalProcess.find(address, facts);
-    ServerLoad load = generator.connect(address, options.connections(), greeting);
+    ServerLoad load = generator.connect(address, tls, options.connections(), greeting);
     Subject subject = new Subject(address.toString(), facts.software());
     return new BenchedServer(subject, process, load, options);
   }
@@ -62,8 +67,9 @@ final class BenchedServer {
   /// group answers it to everybody, as a Sentinel does.
   ///
   /// @throws IOException if it does not answer
-  static boolean wantsPassword(ServerAddress address) throws IOException {
-    try (RespClient client = new ClientPort(address, Login.NONE).connect(INFO_TIMEOUT_MS)) {
+  static boolean wantsPassword(ServerAddress address, @Nullable Tls tls) throws IOException {
+    try (RespClient client =
+        new ClientPort(address, Login.NONE.over(tls)).connect(INFO_TIMEOUT_MS)) {
       return client.call("ECHO", "hello") instanceof RespValue.Failure refusal
           && refusal.code().equals("NOAUTH");
     }
@@ -109,8 +115,10 @@ final class BenchedServer {
     return new Measurement(name, result, window.serverCost(), window.generatorCpuNs());
   }
 
-  private static InfoFields ask(ServerAddress address, Preamble greeting) throws IOException {
-    try (RespClient client = new ClientPort(address, Login.NONE).connect(INFO_TIMEOUT_MS)) {
+  private static InfoFields ask(ServerAddress address, @Nullable Tls tls, Preamble greeting)
+      throws IOException {
+    try (RespClient client =
+        new ClientPort(address, Login.NONE.over(tls)).connect(INFO_TIMEOUT_MS)) {
       for (List<String> words : greeting.commands()) {
         client.call(words.toArray(String[]::new));
       }

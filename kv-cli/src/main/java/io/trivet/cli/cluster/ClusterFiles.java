@@ -151,18 +151,25 @@ final class ClusterFiles {
     }
   }
 
-  /// The last one counts, as for the node itself.
+  /// The last one counts, as for the node itself. Its `port`, or its `tls-port` if that is 0.
   private static int port(Path file) throws IOException {
-    String port = "";
-    for (String line : Files.readAllLines(file)) {
-      String[] words = line.strip().split("\\s+", -1);
-      if (words.length == 2 && words[0].equals("port") && words[1].matches("\\d{1,5}")) {
-        port = words[1];
-      }
-    }
-    if (port.isEmpty()) {
+    int plain = number(file, "port");
+    int port = plain == 0 ? number(file, "tls-port") : plain;
+    if (port == 0) {
       throw new IOException("no port in " + file);
     }
-    return Integer.parseInt(port);
+    return port;
+  }
+
+  /// The last value of a directive; 0 if there is none.
+  private static int number(Path file, String directive) throws IOException {
+    int number = 0;
+    for (String line : Files.readAllLines(file)) {
+      String[] words = line.strip().split("\\s+", -1);
+      if (words.length == 2 && words[0].equals(directive) && words[1].matches("\\d{1,5}")) {
+        number = Integer.parseInt(words[1]);
+      }
+    }
+    return number;
   }
 }

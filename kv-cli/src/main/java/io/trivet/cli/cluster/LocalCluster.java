@@ -88,6 +88,7 @@ public record LocalCluster(List<ClientPort> ports, LocalNodes nodes) {
     for (int i = 0; i < ports.size(); i++) {
       logins.put(nodes.all().get(i).id(), ports.get(i).login());
     }
-    return new Lookout(ports, id -> logins.getOrDefault(id.text(), Login.NONE));
+    Login stranger = Login.NONE.over(ports.getFirst().login().tls());
+    return new Lookout(ports, id -> logins.getOrDefault(id.text(), stranger));
   }
 }

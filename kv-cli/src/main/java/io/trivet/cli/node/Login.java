@@ -3,6 +3,7 @@ package io.trivet.cli.node;
 import io.trivet.cli.resp.RespClient;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.cli.resp.ServerAddress;
+import io.trivet.cli.resp.Tls;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// @param user empty for the default user
 /// @param password empty for none
 /// @param renames the names that commands have there, by their own in lower case
-public record Login(String user, Bytes password, Map<String, String> renames) {
+/// @param tls null for plain text
+public record Login(String user, Bytes password, Map<String, String> renames, @Nullable Tls tls) {
   /// Says nothing.
   public static final Login NONE = new Login(Bytes.EMPTY);
 
@@ -38,6 +40,16 @@ public record Login(String user, Bytes password, Map<String, String> renames) {
   /// That of the default user.
   public Login(Bytes password) {
     this("", password, Map.of());
+  }
+
+  /// One in plain text.
+  public Login(String user, Bytes password, Map<String, String> renames) {
+    this(user, password, renames, null);
+  }
+
+  /// The same over TLS, or with null in plain text.
+  public Login over(@Nullable Tls newTls) {
+    return new Login(user, password, renames, newTls);
   }
 
   /// The first line of a file.
@@ -62,14 +74,14 @@ public record Login(String user, Bytes password, Map<String, String> renames) {
   public Login or(Login other) {
     Map<String, String> both = new HashMap<>(other.renames);
     both.putAll(renames);
-    return new Login(user, password.isEmpty() ? other.password : password, both);
+    return new Login(user, password.isEmpty() ? other.password : password, both, tls);
   }
 
   /// Connects, and logs in. A server that asks for no password lets everybody in.
   ///
   /// @throws IOException if the server does not answer, or refuses the password
   public RespClient connect(ServerAddress address, int timeoutMs) throws IOException {
-    RespClient client = RespClient.connect(address.host(), address.port(), timeoutMs);
+    RespClient client = RespClient.connect(address.host(), address.port(), timeoutMs, tls);
     try {
       client.rename(renames);
       List<Bytes> words =

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// Where a tool takes the members' password from. The command line itself has no place for it:
@@ -36,11 +37,13 @@ public final class LoginOptions {
               + " files are known, if the command is told their folder.")
   private Map<String, String> renames = new HashMap<>();
 
+  @Mixin private TlsOptions tls = new TlsOptions();
+
   /// What was given; [Login#NONE] if nothing.
   public Login login() throws IOException {
     Map<String, String> names = new HashMap<>();
     renames.forEach((own, name) -> names.put(own.toLowerCase(Locale.ROOT), name));
-    return new Login(user, Bytes.EMPTY, names)
+    return new Login(user, Bytes.EMPTY, names, tls.tls())
         .or(passwordFile == null ? Login.NONE : Login.ofFile(passwordFile));
   }
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A connection to a server that sends commands and waits for their replies. For tools and tests:
 /// it allocates per reply and blocks.
@@ -41,12 +42,18 @@ public final class RespClient implements AutoCloseable {
   ///
   /// @param timeoutMs bound of the connect and of every later wait for bytes; 0 waits for ever
   public static RespClient connect(String host, int port, int timeoutMs) throws IOException {
+    return connect(host, port, timeoutMs, null);
+  }
+
+  /// The same over TLS, if that is given.
+  public static RespClient connect(String host, int port, int timeoutMs, @Nullable Tls tls)
+      throws IOException {
     Socket socket = new Socket();
     try {
       socket.setTcpNoDelay(true);
       socket.setSoTimeout(timeoutMs);
       socket.connect(new InetSocketAddress(host, port), timeoutMs);
-      return new RespClient(socket);
+      return new RespClient(tls == null ? socket : tls.secure(socket, host));
     } catch (IOException e) {
       socket.close();
       throw e;

@@ -8,6 +8,7 @@ import io.netty.util.NetUtil;
 import io.trivet.raft.NodeAddress;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// What makes a node part of a cluster, and how others reach it there.
 public final class ClusterOptions {
@@ -77,13 +78,20 @@ public final class ClusterOptions {
               "With hostname all nodes name this one to clients by its cluster-announce-hostname,"
                   + " if it has one, in the place of its address. unknown-endpoint is taken as"
                   + " ip.");
-  public static final Option<Integer> CLUSTER_ANNOUNCE_PORT =
+  private static final Option<Integer> CLUSTER_ANNOUNCE_PORT =
       integer("cluster-announce-port", 0, LAST_PORT)
           .atRunTime()
           .byDefault(0)
           .means(
               "Port under which clients reach port from outside; those of the shards follow it. 0"
                   + " is port itself. All nodes take a change within seconds.");
+  private static final Option<Integer> CLUSTER_ANNOUNCE_TLS_PORT =
+      integer("cluster-announce-tls-port", 0, LAST_PORT)
+          .atRunTime()
+          .byDefault(0)
+          .means(
+              "The same for tls-port. Where nodes have both ports, the two that they announce must"
+                  + " be equally far apart on all of them.");
   public static final Option<Integer> CLUSTER_ANNOUNCE_BUS_PORT =
       integer("cluster-announce-bus-port", 0, LAST_PORT)
           .atRunTime()
@@ -124,6 +132,7 @@ public final class ClusterOptions {
             CLUSTER_ANNOUNCE_HOSTNAME,
             CLUSTER_PREFERRED_ENDPOINT_TYPE,
             CLUSTER_ANNOUNCE_PORT,
+            CLUSTER_ANNOUNCE_TLS_PORT,
             CLUSTER_ANNOUNCE_BUS_PORT,
             CLUSTER_REPLICA_NO_FAILOVER,
             FORWARD_TIMEOUT_MS));
@@ -134,6 +143,36 @@ public final class ClusterOptions {
     String name = config.get(CLUSTER_ANNOUNCE_HOSTNAME);
     boolean isPreferred = config.get(CLUSTER_PREFERRED_ENDPOINT_TYPE).equals("hostname");
     return isPreferred && !name.isEmpty() ? name : config.get(CLUSTER_ANNOUNCE_IP);
+  }
+
+  /// The port by which the map knows this node: that for plain text, if it has one.
+  public static int announcedPort(Config config) {
+    int plain = announced(config, NetworkOptions.PORT, CLUSTER_ANNOUNCE_PORT);
+    return plain == 0 ? announced(config, TlsOptions.TLS_PORT, CLUSTER_ANNOUNCE_TLS_PORT) : plain;
+  }
+
+  /// How far the ports for TLS are above those of the map, on every node (ADR-0025); may be
+  /// negative. 0 if the node has not both kinds.
+  public static int tlsDistance(Config config) {
+    int tls = announced(config, TlsOptions.TLS_PORT, CLUSTER_ANNOUNCE_TLS_PORT);
+    return tls == 0 ? 0 : tls - announcedPort(config);
+  }
+
+  private static int announced(Config config, Option<Integer> bound, Option<Integer> outside) {
+    int port = config.node().get(bound);
+    return port == 0 || config.get(outside) == 0 ? port : config.get(outside);
+  }
+
+  /// Why this node has no ports for so many shards; null if it has.
+  public static @Nullable String lackOfPorts(Config node, int shards) {
+    int port = node.get(NetworkOptions.PORT);
+    int tlsPort = node.get(TlsOptions.TLS_PORT);
+    if (tlsPort == 0
+        || (tlsPort + shards <= LAST_PORT && (port == 0 || Math.abs(tlsPort - port) > shards))) {
+      return null;
+    }
+    return "tls-port: the %d ports above port, and those above tls-port, are for the shards: leave room for them"
+        .formatted(shards);
   }
 
   /// Refuses what a node of a cluster is to announce, if clients could not go there. Outside a
@@ -176,7 +215,7 @@ public final class ClusterOptions {
 
   /// The port for the other nodes.
   public static int peerPort(Config config) {
-    return peerPort(config.get(CLUSTER_PORT), config.get(NetworkOptions.PORT));
+    return peerPort(config.get(CLUSTER_PORT), NetworkOptions.mainPort(config));
   }
 
   static int peerPort(int clusterPort, int port) {

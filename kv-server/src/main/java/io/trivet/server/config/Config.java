@@ -28,6 +28,7 @@ public final class Config {
       Set.of(
           DurabilityOptions.DIR,
           NetworkOptions.PORT,
+          TlsOptions.TLS_PORT,
           GroupOptions.GROUP_ID,
           GroupOptions.GROUP_MEMBER,
           DurabilityOptions.APPENDFSYNC,
@@ -47,7 +48,7 @@ public final class Config {
 
   private final @Nullable Path file;
   private final List<String> warnings;
-  private final int nodePort;
+  private final Config node;
 
   private final ConfigObservers observers = new ConfigObservers();
 
@@ -58,7 +59,7 @@ public final class Config {
     this.unwritten = unwritten;
     this.file = file == null ? null : file.toAbsolutePath().normalize();
     this.warnings = List.copyOf(warnings);
-    this.nodePort = values.get(NetworkOptions.PORT);
+    this.node = this;
     this.lock = new Object();
     this.own = Set.of();
     this.family = new ArrayList<>(List.of(this));
@@ -70,7 +71,7 @@ public final class Config {
     this.unwritten = node.unwritten;
     this.file = node.file;
     this.warnings = List.of();
-    this.nodePort = node.nodePort;
+    this.node = node.node;
     this.lock = node.lock;
     this.family = node.family;
   }
@@ -86,13 +87,13 @@ public final class Config {
   /// The configuration of a member of this node that is one of several. It is to be released.
   ///
   /// @param directory of its data
-  /// @param port of its clients
+  /// @param shard its number, by which the ports of its clients are above the node's
   /// @param groupId of its group
   /// @param members of its group; the one with the node's id is this
   /// @param shared the settings of the cluster's map, see [SharedOptions]
   public Config ofMember(
       Path directory,
-      int port,
+      int shard,
       String groupId,
       List<GroupMember> members,
       Map<String, String> shared) {
@@ -100,11 +101,16 @@ public final class Config {
       return add(
           SharedOptions.over(values, shared)
               .with(DurabilityOptions.DIR, directory)
-              .with(NetworkOptions.PORT, port)
+              .with(NetworkOptions.PORT, above(NetworkOptions.PORT, shard))
+              .with(TlsOptions.TLS_PORT, above(TlsOptions.TLS_PORT, shard))
               .with(GroupOptions.GROUP_ID, groupId)
               .with(GroupOptions.GROUP_MEMBER, members),
           OF_MEMBER);
     }
+  }
+
+  private int above(Option<Integer> port, int shard) {
+    return get(port) == 0 ? 0 : get(port) + shard;
   }
 
   private Config add(ConfigValues begin, Set<Option<?>> its) {
@@ -135,9 +141,13 @@ public final class Config {
     return values.get(option);
   }
 
-  /// The `port` of the node, which in a cluster is not that of its members.
-  public int nodePort() {
-    return nodePort;
+  ConfigValues values() {
+    return values;
+  }
+
+  /// The configuration of the node, whose ports in a cluster are not those of its members.
+  public Config node() {
+    return node;
   }
 
   /// The full path of the configuration file, empty if there is none.
@@ -259,7 +269,7 @@ public final class Config {
       if (file == null) {
         throw new ConfigRewriteException("The server is running without a config file");
       }
-      ConfigValues now = family.getFirst().values.with(SecurityOptions.USER, users);
+      ConfigValues now = node.values.with(SecurityOptions.USER, users);
       new ConfigRewriter(now, unwritten).rewrite(file);
     }
   }

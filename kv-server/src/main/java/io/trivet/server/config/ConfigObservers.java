@@ -9,6 +9,10 @@ import java.util.Set;
 /// Threads: guarded by the lock of [Config].
 final class ConfigObservers {
   private record Watch<T>(Option<T> option, OptionObserver<T> observer) {
+    boolean isConcerned(Set<Option<?>> set, ConfigValues before, ConfigValues after) {
+      return (option.readsFiles() && set.contains(option)) || !before.agrees(after, option);
+    }
+
     void tell(ConfigValues values) throws BadValueException {
       observer.changed(values.get(option));
     }
@@ -49,8 +53,7 @@ final class ConfigObservers {
   void tell(Set<Option<?>> set, ConfigValues before, ConfigValues after) throws RefusedException {
     List<Watch<?>> told = new ArrayList<>();
     for (Watch<?> watch : watches) {
-      boolean isRead = watch.option().readsFiles() && set.contains(watch.option());
-      if (!isRead && before.agrees(after, watch.option())) {
+      if (!watch.isConcerned(set, before, after)) {
         continue;
       }
       try {
@@ -66,22 +69,28 @@ final class ConfigObservers {
   /// the old values again.
   void takeBack(RefusedException refusal, ConfigValues before) {
     for (Watch<?> watch : refusal.told) {
-      try {
-        watch.tell(before);
-      } catch (BadValueException refused) {
-        throw new IllegalStateException(
-            watch.option() + " cannot go back to its old value: " + refused.reason(), refused);
-      }
+      tellBack(watch, before);
     }
   }
 
   /// Tells all who were told of a change that it is taken back.
   void tellBack(Set<Option<?>> set, ConfigValues before, ConfigValues after) {
+    for (Watch<?> watch : watches) {
+      if (watch.isConcerned(set, before, after)) {
+        tellBack(watch, before);
+      }
+    }
+  }
+
+  /// The old files may be gone. Who reads them says so, and goes on with the new ones.
+  private static void tellBack(Watch<?> watch, ConfigValues before) {
     try {
-      tell(set, /* before= */ after, /* after= */ before);
-    } catch (RefusedException refused) {
-      throw new IllegalStateException(
-          refused.option() + " cannot go back to its old value: " + refused.reason(), refused);
+      watch.tell(before);
+    } catch (BadValueException refused) {
+      if (!watch.option().readsFiles()) {
+        throw new IllegalStateException(
+            watch.option() + " cannot go back to its old value: " + refused.reason(), refused);
+      }
     }
   }
 }

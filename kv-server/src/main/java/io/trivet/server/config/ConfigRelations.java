@@ -1,8 +1,10 @@
 package io.trivet.server.config;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /// What must hold between options, checked when the server starts.
 final class ConfigRelations {
@@ -14,13 +16,7 @@ final class ConfigRelations {
 
   /// Notes as a problem each relation that the values break.
   static void check(ConfigValues values, ConfigPlaces places, ConfigProblems problems) {
-    int port = values.get(NetworkOptions.PORT);
-    if (port == 0 || values.get(NetworkOptions.BIND).isEmpty()) {
-      problems.add("port, bind", "there is no address to serve clients on");
-    }
-    if (port != 0 && port == values.get(ObservabilityOptions.METRICS_PORT)) {
-      problems.add("port, metrics-port", "both are " + port + ": they must differ");
-    }
+    checkPorts(values, problems);
     if (!values.get(SecurityOptions.ACLFILE).isEmpty()
         && !values.get(SecurityOptions.USER).isEmpty()) {
       problems.add("aclfile, user", "users stand in one place: move the user lines into that file");
@@ -28,6 +24,24 @@ final class ConfigRelations {
     new GroupRelations(values, places, problems).check();
     if (values.get(ClusterOptions.CLUSTER_ENABLED)) {
       checkCluster(values, places, problems);
+    }
+  }
+
+  private static void checkPorts(ConfigValues values, ConfigProblems problems) {
+    boolean hasAddress =
+        NetworkOptions.mainPort(values) != 0 && !values.get(NetworkOptions.BIND).isEmpty();
+    if (!hasAddress && values.get(NetworkOptions.UNIX_SOCKET).isEmpty()) {
+      problems.add("port, bind", "there is no address to serve clients on");
+    }
+    List<Option<Integer>> ports =
+        List.of(NetworkOptions.PORT, TlsOptions.TLS_PORT, ObservabilityOptions.METRICS_PORT);
+    Map<Integer, Option<Integer>> taken = new HashMap<>();
+    for (Option<Integer> option : ports) {
+      int port = values.get(option);
+      Option<Integer> other = port <= 0 ? null : taken.put(port, option);
+      if (other != null) {
+        problems.add(other + ", " + option, "both are " + port + ": they must differ");
+      }
     }
   }
 
@@ -43,9 +57,14 @@ final class ConfigRelations {
           "cluster-enabled: the groups of a cluster are made by kv cluster create: take the"
               + " group-member lines out");
     }
-    int port = values.get(NetworkOptions.PORT);
+    int port = NetworkOptions.mainPort(values);
+    if (port == 0) {
+      problems.add(place, "cluster-enabled: a node of a cluster needs a port or a tls-port");
+    }
     int peerPort = ClusterOptions.peerPort(values.get(ClusterOptions.CLUSTER_PORT), port);
-    if (peerPort > ClusterOptions.LAST_PORT || peerPort == port) {
+    if (peerPort > ClusterOptions.LAST_PORT
+        || peerPort == port
+        || peerPort == values.get(TlsOptions.TLS_PORT)) {
       problems.add(
           place, "cluster-port: %d cannot be the port for other nodes".formatted(peerPort));
     }

@@ -82,14 +82,18 @@ final class GroupRelations {
 
   private void checkPorts(int at, GroupMember self) {
     int port = values.get(NetworkOptions.PORT);
-    if (self.client().port() != port) {
+    int tlsPort = values.get(TlsOptions.TLS_PORT);
+    if (self.client().port() != port && self.client().port() != tlsPort) {
       add(
           at,
-          "this is the node's own line, and its client port %d is not port %d"
-              .formatted(self.client().port(), port));
+          "this is the node's own line, and its client port %d is not port %d%s"
+              .formatted(
+                  self.client().port(), port, tlsPort == 0 ? "" : " or tls-port " + tlsPort));
     }
     int peerPort = self.peer().port();
-    if (peerPort == port || peerPort == ObservabilityOptions.metricsPort(values)) {
+    if (peerPort == port
+        || peerPort == tlsPort
+        || peerPort == ObservabilityOptions.metricsPort(values)) {
       add(
           at,
           "this is the node's own line, and its peer port %d serves clients or metrics"

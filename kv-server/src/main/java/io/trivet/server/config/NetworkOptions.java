@@ -22,7 +22,24 @@ public final class NetworkOptions {
   static final int MOST_ADDRESSES = 16;
 
   public static final Option<Integer> PORT =
-      integer("port", 0, LAST_PORT).byDefault(6379).means("TCP port on which clients are served.");
+      integer("port", 0, LAST_PORT)
+          .byDefault(6379)
+          .means(
+              "TCP port on which clients are served in plain text. 0 is none: then there must be a"
+                  + " tls-port or a unixsocket.");
+  public static final Option<String> UNIX_SOCKET =
+      text("unixsocket")
+          .byDefault("")
+          .means(
+              "Path of a Unix socket on which clients are served; empty is none. One that an"
+                  + " earlier run has left is replaced, and it is removed at the stop. In a cluster"
+                  + " it serves as the node's own port does.");
+  public static final Option<Integer> UNIX_SOCKET_PERM =
+      OptionDraft.of("unixsocketperm", new OctalKind(new NumberRange(0, 0x1ff)))
+          .byDefault(0)
+          .means(
+              "Permissions of unixsocket, such as 770; who may write to it may connect. 0 leaves"
+                  + " them to the umask.");
   public static final Option<List<String>> BIND =
       words("bind", MOST_ADDRESSES)
           .byDefault(List.of("127.0.0.1", "-::1"))
@@ -125,12 +142,24 @@ public final class NetworkOptions {
 
   private NetworkOptions() {}
 
+  /// The port that stands for a node or member, and from which others are counted: `port`, or
+  /// without one `tls-port`. 0 if it has neither.
+  public static int mainPort(Config config) {
+    return mainPort(config.values());
+  }
+
+  static int mainPort(ConfigValues values) {
+    return values.get(PORT) == 0 ? values.get(TlsOptions.TLS_PORT) : values.get(PORT);
+  }
+
   static OptionSection section() {
     return new OptionSection(
         "Network and clients",
         List.of(
             PORT,
             BIND,
+            UNIX_SOCKET,
+            UNIX_SOCKET_PERM,
             PROTECTED_MODE,
             TCP_BACKLOG,
             TCP_KEEPALIVE,
@@ -147,13 +176,8 @@ public final class NetworkOptions {
   static OptionSection sectionWithoutEffect() {
     return OptionSection.withoutEffect(
         "Network",
-        "Clients are served on TCP addresses by event loops only: there are no sockets in the file"
-            + " system and no marks on sockets, and each loop reads as well as writes.",
+        "Sockets get no marks and no source address, and each event loop reads as well as writes.",
         List.of(
-            text("unixsocket")
-                .refusing(path -> !path.isEmpty(), "Unix sockets are not served: use port and bind")
-                .byDefault(""),
-            OptionDraft.of("unixsocketperm", new OctalKind(new NumberRange(0, 0x1ff))).byDefault(0),
             yesNo("io-threads-do-reads").byDefault(false),
             longInteger("socket-mark-id", 0, 4_294_967_295L).byDefault(0L),
             text("bind-source-addr").atRunTime().byDefault("")));

@@ -70,11 +70,11 @@ public final class ObservabilityOptions {
 
   /// The port of the metrics, 0 if they are not served.
   public static int metricsPort(Config config) {
-    return metricsPort(config.get(METRICS_PORT), config.get(NetworkOptions.PORT));
+    return metricsPort(config.get(METRICS_PORT), NetworkOptions.mainPort(config));
   }
 
   static int metricsPort(ConfigValues values) {
-    return metricsPort(values.get(METRICS_PORT), values.get(NetworkOptions.PORT));
+    return metricsPort(values.get(METRICS_PORT), NetworkOptions.mainPort(values));
   }
 
   static OptionSection section() {
@@ -110,7 +110,10 @@ public final class ObservabilityOptions {
   }
 
   private static int metricsPort(int asked, int port) {
-    return asked == AutoIntegerKind.AUTO ? automaticPort(port) : asked;
+    if (asked != AutoIntegerKind.AUTO) {
+      return asked;
+    }
+    return port == 0 ? 0 : automaticPort(port);
   }
 
   private static int automaticPort(int port) {

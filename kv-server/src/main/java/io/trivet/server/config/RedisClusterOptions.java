@@ -29,11 +29,6 @@ final class RedisClusterOptions {
                 .atRunTime()
                 .byDefault("")
                 .hasNoEffect("Logs and tools call a node by its node-id."),
-            integer("cluster-announce-tls-port", 0, ClusterOptions.LAST_PORT)
-                .atRunTime()
-                .byDefault(0)
-                .hasNoEffect(
-                    "Clients are not served over TLS, and are told cluster-announce-port."),
             yesNo("tls-cluster")
                 .atRunTime()
                 .byDefault(false)

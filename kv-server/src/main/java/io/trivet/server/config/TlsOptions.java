@@ -6,11 +6,27 @@ import static io.trivet.server.config.OptionDraft.yesNo;
 
 import java.util.List;
 
-/// Certificates, keys, and where they are used: between the members of a group.
+/// Certificates, keys, and where they are used: for clients, and between nodes.
 ///
 /// Names and meanings are Redis's. Files are in the PEM format, relative to the folder in which the
 /// server was started.
 public final class TlsOptions {
+  public static final Option<Integer> TLS_PORT =
+      integer("tls-port", 0, ClusterOptions.LAST_PORT)
+          .atRunTime()
+          .byDefault(0)
+          .means(
+              "Port on which clients are served over TLS, on the addresses of bind; 0 is none. It"
+                  + " needs tls-cert-file and tls-key-file. In a cluster the ports of the shards"
+                  + " follow it as they follow port. CONFIG SET cannot change it.");
+  public static final Option<String> TLS_AUTH_CLIENTS =
+      OptionDraft.of("tls-auth-clients", new WordKind(List.of("no", "yes", "optional"), false))
+          .readingFiles()
+          .byDefault("yes")
+          .means(
+              "Whether a client of tls-port must show a certificate of a trusted authority. With"
+                  + " optional it need not, but one that it shows must be good. A certificate does"
+                  + " not replace the password.");
   public static final Option<Boolean> TLS_REPLICATION =
       yesNo("tls-replication")
           .atRunTime()
@@ -82,13 +98,52 @@ public final class TlsOptions {
           .means(
               "Versions of TLS that are spoken, in quotes if more than one: TLSv1.2, TLSv1.3. Empty"
                   + " is both. Older ones are not spoken.");
+  public static final Option<String> TLS_CIPHERS =
+      text("tls-ciphers")
+          .readingFiles()
+          .byDefault("")
+          .means(
+              "Ciphers for clients of TLS 1.2, as a cipher list of OpenSSL, such as"
+                  + " ECDHE+AESGCM:!AES128. It chooses among those that the JDK holds safe; empty"
+                  + " is all of them.");
+  public static final Option<String> TLS_CIPHERSUITES =
+      text("tls-ciphersuites")
+          .readingFiles()
+          .byDefault("")
+          .means(
+              "Ciphers for clients of TLS 1.3, with colons between them, such as"
+                  + " TLS_AES_256_GCM_SHA384. Empty is all.");
+  public static final Option<Boolean> TLS_PREFER_SERVER_CIPHERS =
+      yesNo("tls-prefer-server-ciphers")
+          .readingFiles()
+          .byDefault(false)
+          .means("Whether the server's order of ciphers decides, and not the client's.");
+  public static final Option<Boolean> TLS_SESSION_CACHING =
+      yesNo("tls-session-caching")
+          .readingFiles()
+          .byDefault(true)
+          .means(
+              "Whether a client may resume an earlier session, which saves most of a handshake."
+                  + " CONFIG SET of any directive of TLS ends all sessions that could be resumed.");
+  public static final Option<Integer> TLS_SESSION_CACHE_SIZE =
+      integer("tls-session-cache-size", 0, Integer.MAX_VALUE)
+          .readingFiles()
+          .byDefault(20_480)
+          .means("Sessions that are kept for clients who take no ticket; 0 is no limit.");
+  public static final Option<Integer> TLS_SESSION_CACHE_TIMEOUT =
+      integer("tls-session-cache-timeout", 0, Integer.MAX_VALUE)
+          .readingFiles()
+          .byDefault(300)
+          .means("Seconds for which a session can be resumed; 0 is not at all.");
 
   private TlsOptions() {}
 
   static OptionSection section() {
     return new OptionSection(
-        "TLS between the members of a group",
+        "TLS",
         List.of(
+            TLS_PORT,
+            TLS_AUTH_CLIENTS,
             TLS_REPLICATION,
             TLS_CERT_FILE,
             TLS_KEY_FILE,
@@ -98,29 +153,19 @@ public final class TlsOptions {
             TLS_CLIENT_KEY_FILE_PASS,
             TLS_CA_CERT_FILE,
             TLS_CA_CERT_DIR,
-            TLS_PROTOCOLS));
+            TLS_PROTOCOLS,
+            TLS_CIPHERS,
+            TLS_CIPHERSUITES,
+            TLS_PREFER_SERVER_CIPHERS,
+            TLS_SESSION_CACHING,
+            TLS_SESSION_CACHE_SIZE,
+            TLS_SESSION_CACHE_TIMEOUT));
   }
 
   static OptionSection sectionWithoutEffect() {
     return OptionSection.withoutEffect(
-        "TLS for clients",
-        "Clients are not served over TLS. Between nodes, also those of a cluster, only"
-            + " tls-replication turns it on, and the JDK chooses the ciphers.",
-        List.of(
-            integer("tls-port", 0, 65_535)
-                .atRunTime()
-                .refusing(port -> port != 0, "TLS is not served: leave tls-port at 0")
-                .byDefault(0),
-            text("tls-dh-params-file").atRunTime().byDefault(""),
-            OptionDraft.of(
-                    "tls-auth-clients", new WordKind(List.of("no", "yes", "optional"), false))
-                .atRunTime()
-                .byDefault("yes"),
-            text("tls-ciphers").atRunTime().byDefault(""),
-            text("tls-ciphersuites").atRunTime().byDefault(""),
-            yesNo("tls-prefer-server-ciphers").atRunTime().byDefault(false),
-            yesNo("tls-session-caching").atRunTime().byDefault(true),
-            integer("tls-session-cache-size", 0, Integer.MAX_VALUE).atRunTime().byDefault(20_480),
-            integer("tls-session-cache-timeout", 0, Integer.MAX_VALUE).atRunTime().byDefault(300)));
+        "Parameters of TLS",
+        "The JDK uses the named groups of RFC 7919 for Diffie-Hellman.",
+        List.of(text("tls-dh-params-file").atRunTime().byDefault("")));
   }
 }

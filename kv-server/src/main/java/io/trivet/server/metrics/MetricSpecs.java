@@ -143,6 +143,15 @@ public final class MetricSpecs {
               "Tenures seen to begin after another one: planned, unplanned, or forced by an"
                   + " operator.")
           .by("kind");
+  public static final MetricSpec TLS_FAILURES =
+      counter(
+              "trivet_tls_failures_total",
+              "Connections of clients that ended in the TLS handshake.")
+          .by("why");
+  public static final MetricSpec TLS_VALID =
+      gauge(
+          "trivet_tls_valid_seconds",
+          "Time until the certificate of tls-port ends; NaN without one.");
   public static final MetricSpec GROUP_TLS_FAILURES =
       counter(
               "trivet_group_tls_failures_total",
@@ -245,6 +254,8 @@ public final class MetricSpecs {
                 CONNECTIONS_BLOCKED,
                 CONNECTIONS_ACCEPTED,
                 CONNECTIONS_REFUSED,
+                TLS_FAILURES,
+                TLS_VALID,
                 NETWORK_RECEIVED,
                 NETWORK_SENT,
                 MEMORY_CLIENTS)));

@@ -24,8 +24,8 @@ import io.trivet.server.session.Outbox;
 import io.trivet.server.session.Session;
 import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.thread.ThreadRoots;
+import io.trivet.server.view.ConnectionType;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -65,8 +65,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   private final SocketWriter writer;
   private final Session session;
   private final @Nullable Elsewhere elsewhere;
-  private final InetSocketAddress address;
-  private final InetSocketAddress localAddress;
+  private final SocketEnds ends;
   private ConnectionLimits limitsSeen;
   private ConnectionLimits ownLimits;
   private ByteBuf input = Unpooled.EMPTY_BUFFER;
@@ -83,6 +82,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   /// @param forwarding for a client of the node's own port; else null
   Connection(
       Channel channel,
+      SocketEnds ends,
       Entrance entrance,
       @Nullable Forwarding forwarding,
       CommandLoop loop,
@@ -96,9 +96,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     this.ownLimits = own(limitsSeen, entrance);
     this.decoder = new RequestDecoder(ownLimits.requests());
     this.outbox = new Outbox(channel.alloc(), loop.gate(), this);
-    this.writer = new SocketWriter(channel, entrance != Entrance.PEER);
-    this.address = (InetSocketAddress) channel.remoteAddress();
-    this.localAddress = (InetSocketAddress) channel.localAddress();
+    this.writer =
+        new SocketWriter(channel, entrance != Entrance.PEER && ends.type() != ConnectionType.TLS);
+    this.ends = ends;
     this.session = sessions.apply(this);
     this.elsewhere = forwarding == null ? null : forwarding.of(this, loop.eventLoop());
     decoder.authenticated(session.isAuthenticated());
@@ -134,22 +134,27 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
 
   @Override
   public String address() {
-    return AddressText.of(address);
+    return ends.address();
   }
 
   @Override
   public String host() {
-    return AddressText.host(address);
+    return ends.host();
   }
 
   @Override
   public String localAddress() {
-    return AddressText.of(localAddress);
+    return ends.localAddress();
   }
 
   @Override
   public boolean isLocal() {
-    return address.getAddress().isLoopbackAddress();
+    return ends.isLocal();
+  }
+
+  @Override
+  public ConnectionType type() {
+    return ends.type();
   }
 
   @Override

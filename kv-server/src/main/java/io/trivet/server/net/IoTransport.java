@@ -6,18 +6,25 @@ import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.uring.IoUring;
 import io.netty.channel.uring.IoUringIoHandler;
+import io.netty.channel.uring.IoUringServerDomainSocketChannel;
 import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
 import io.trivet.raft.peer.PeerIo;
 import io.trivet.server.config.Transport;
 import io.trivet.server.thread.RootEventLoops;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.Path;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -30,11 +37,13 @@ import org.slf4j.LoggerFactory;
 /// @param handlers of the event loops
 /// @param serverChannel of sockets that listen
 /// @param channel of sockets that connect
+/// @param unixChannel of Unix sockets that listen
 public record IoTransport(
     String name,
     IoHandlerFactory handlers,
     Class<? extends ServerChannel> serverChannel,
-    Class<? extends Channel> channel) {
+    Class<? extends Channel> channel,
+    Class<? extends ServerChannel> unixChannel) {
 
   private static final Logger LOG = LoggerFactory.getLogger(IoTransport.class);
 
@@ -67,6 +76,13 @@ public record IoTransport(
     return new PeerIo(handlers, serverChannel, channel);
   }
 
+  /// The address of a Unix socket, in the type that this transport takes.
+  SocketAddress unixAddress(Path path) {
+    return unixChannel == NioServerDomainSocketChannel.class
+        ? UnixDomainSocketAddress.of(path)
+        : new DomainSocketAddress(path.toString());
+  }
+
   private static IoTransport insteadOfEpoll() {
     LOG.warn("transport=nio, for epoll is not available here", Epoll.unavailabilityCause());
     return nio();
@@ -77,7 +93,8 @@ public record IoTransport(
         "epoll",
         EpollIoHandler.newFactory(),
         EpollServerSocketChannel.class,
-        EpollSocketChannel.class);
+        EpollSocketChannel.class,
+        EpollServerDomainSocketChannel.class);
   }
 
   private static IoTransport ioUring() {
@@ -85,12 +102,17 @@ public record IoTransport(
         "io_uring",
         IoUringIoHandler.newFactory(),
         IoUringServerSocketChannel.class,
-        IoUringSocketChannel.class);
+        IoUringSocketChannel.class,
+        IoUringServerDomainSocketChannel.class);
   }
 
   private static IoTransport nio() {
     return new IoTransport(
-        "nio", NioIoHandler.newFactory(), NioServerSocketChannel.class, NioSocketChannel.class);
+        "nio",
+        NioIoHandler.newFactory(),
+        NioServerSocketChannel.class,
+        NioSocketChannel.class,
+        NioServerDomainSocketChannel.class);
   }
 
   private static IoTransport require(

@@ -24,10 +24,15 @@ import io.trivet.server.session.Entrance;
 import io.trivet.server.session.Outbox;
 import io.trivet.server.session.Session;
 import io.trivet.server.thread.RootTask;
+import io.trivet.server.tls.ClientTls;
+import io.trivet.server.view.ConnectionType;
+import io.trivet.storage.disk.FileFailure;
 import io.trivet.storage.disk.SystemError;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.UnsupportedAddressTypeException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +44,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,6 +74,7 @@ public final class Listener implements AutoCloseable {
   private final List<Channel> channels = new ArrayList<>();
   private final Surplus surplus = new Surplus();
   private final ChannelGroup clients = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+  private volatile @Nullable Path socketFile;
   private volatile boolean isClosed;
 
   /// Gives each event loop a dispatcher of its own.
@@ -97,14 +104,46 @@ public final class Listener implements AutoCloseable {
   ///   already
   /// @throws IOException if it cannot be bound; the message names it and what to change
   public boolean bind(ListenAddress wanted, int backlog) throws IOException {
-    return bind(wanted, backlog, new Accept(Entrance.MEMBER, null));
+    return bind(
+        wanted,
+        backlog,
+        new Accept(Entrance.MEMBER, null, channel -> overNetwork(channel, wanted.tls())));
   }
 
   /// The same for clients that know nothing of a cluster: the node's own port.
   ///
   /// @param forwarding has executed what this member does not
   public boolean bind(ListenAddress wanted, int backlog, Forwarding forwarding) throws IOException {
-    return bind(wanted, backlog, new Accept(Entrance.NODE, forwarding));
+    return bind(
+        wanted,
+        backlog,
+        new Accept(Entrance.NODE, forwarding, channel -> overNetwork(channel, wanted.tls())));
+  }
+
+  /// Listens on a Unix socket, whose file is there until [#close].
+  ///
+  /// @param forwarding if it serves as the node's own port; else null
+  /// @throws IOException if it cannot be made; the message names it and what to change
+  public void bind(SocketFile file, int backlog, @Nullable Forwarding forwarding)
+      throws IOException {
+    Entrance entrance = forwarding == null ? Entrance.MEMBER : Entrance.NODE;
+    ServerBootstrap bootstrap =
+        bootstrap(backlog, new Accept(entrance, forwarding, _ -> new SocketEnds.Unix(file.path())))
+            .channel(transport.unixChannel());
+    try {
+      file.create(path -> {
+        var bound = bootstrap.bind(transport.unixAddress(path)).awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+          throw new IOException(reason(bound.cause()), bound.cause());
+        }
+        channels.add(bound.channel());
+      });
+    } catch (IOException e) {
+      throw new IOException(
+          "cannot listen on %s: %s; change unixsocket".formatted(file.path(), FileFailure.text(e)),
+          e);
+    }
+    socketFile = file.path();
   }
 
   private boolean bind(ListenAddress wanted, int backlog, Accept accept) throws IOException {
@@ -113,16 +152,10 @@ public final class Listener implements AutoCloseable {
       return false; // all IPv6 addresses come with all IPv4 addresses
     }
     ServerBootstrap bootstrap =
-        new ServerBootstrap()
-            .group(eventLoops)
+        bootstrap(backlog, accept)
             .channel(transport.serverChannel())
-            .option(ChannelOption.SO_BACKLOG, backlog)
             .option(ChannelOption.SO_REUSEADDR, true)
-            .handler(surplus)
-            .childOption(ChannelOption.TCP_NODELAY, true)
-            .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
-            .childHandler(accept);
+            .childOption(ChannelOption.TCP_NODELAY, true);
     var bound = bootstrap.bind(address).awaitUninterruptibly();
     if (bound.isSuccess()) {
       channels.add(bound.channel());
@@ -133,9 +166,29 @@ public final class Listener implements AutoCloseable {
       return false;
     }
     throw new IOException(
-        "cannot listen on %s: %s; change port or bind"
-            .formatted(AddressText.of(address), reason(cause)),
+        "cannot listen on %s: %s; change %s or bind"
+            .formatted(
+                AddressText.of(address), reason(cause), wanted.tls() == null ? "port" : "tls-port"),
         cause);
+  }
+
+  private ServerBootstrap bootstrap(int backlog, Accept accept) {
+    return new ServerBootstrap()
+        .group(eventLoops)
+        .option(ChannelOption.SO_BACKLOG, backlog)
+        .handler(surplus)
+        .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
+        .childHandler(accept);
+  }
+
+  /// Prepares a connection of TCP that was accepted.
+  private SocketEnds overNetwork(Channel channel, @Nullable ClientTls tls) {
+    KeepAlive.set(channel, limits.get().keepAliveSeconds());
+    if (tls == null) {
+      return new SocketEnds.Network(ConnectionType.TCP, channel);
+    }
+    tls.accepting(channel);
+    return new SocketEnds.Network(ConnectionType.TLS, channel);
   }
 
   /// What the system says, without the name of the call and the number that epoll puts before it.
@@ -167,11 +220,16 @@ public final class Listener implements AutoCloseable {
                     var _ = channel.close();
                     return;
                   }
-                  Connection opened = new Accept(Entrance.PEER, null).open(channel);
+                  Connection opened =
+                      new Accept(Entrance.PEER, null, Listener::ofPeer).open(channel);
                   if (opened != null) {
                     opened.welcome(protocol);
                   }
                 }));
+  }
+
+  private static SocketEnds ofPeer(Channel channel) {
+    return new SocketEnds.Network(ConnectionType.TCP, channel);
   }
 
   private boolean servesAll(int port) {
@@ -186,9 +244,13 @@ public final class Listener implements AutoCloseable {
         || cause instanceof UnsupportedAddressTypeException;
   }
 
-  /// The addresses that are bound.
+  /// The addresses of TCP that are bound.
   public List<InetSocketAddress> addresses() {
-    return channels.stream().map(channel -> (InetSocketAddress) channel.localAddress()).toList();
+    return channels.stream()
+        .map(Channel::localAddress)
+        .filter(InetSocketAddress.class::isInstance)
+        .map(InetSocketAddress.class::cast)
+        .toList();
   }
 
   /// Closes all clients that are connected, with whatever they have not been answered yet, but for
@@ -240,9 +302,23 @@ public final class Listener implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
+    removeSocketFile();
     channels.forEach(channel -> channel.close().awaitUninterruptibly());
     endServices();
     clients.close().awaitUninterruptibly(CLOSE_MS);
+  }
+
+  /// Once only, and while it listens: after that the path may be another's.
+  private void removeSocketFile() {
+    Path path = socketFile;
+    socketFile = null;
+    try {
+      if (path != null) {
+        Files.deleteIfExists(path);
+      }
+    } catch (IOException e) {
+      LOG.warn("unixsocket not removed reason={}", FileFailure.text(e));
+    }
   }
 
   /// Lets the answers to what was executed leave, and tells other nodes what was not, so that they
@@ -296,15 +372,19 @@ public final class Listener implements AutoCloseable {
   private final class Accept extends ChannelInitializer<Channel> {
     private final Entrance entrance;
     private final @Nullable Forwarding forwarding;
+    private final Function<Channel, SocketEnds> prepare;
 
-    Accept(Entrance entrance, @Nullable Forwarding forwarding) {
+    Accept(
+        Entrance entrance, @Nullable Forwarding forwarding, Function<Channel, SocketEnds> prepare) {
+      this.prepare = prepare;
       this.entrance = entrance;
       this.forwarding = forwarding;
     }
 
     @Override
     protected void initChannel(Channel channel) {
-      KeepAlive.set(channel, limits.get().keepAliveSeconds());
+      // Not by the bootstrap, which warns each time that the JDK's Unix sockets lack it.
+      channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
       var _ = open(channel);
     }
 
@@ -319,6 +399,7 @@ public final class Listener implements AutoCloseable {
       Connection opened =
           new Connection(
               channel,
+              prepare.apply(channel),
               entrance,
               forwarding,
               loop,

@@ -22,8 +22,6 @@ import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupOptions;
-import io.trivet.server.config.NetworkOptions;
-import io.trivet.server.config.Option;
 import io.trivet.server.config.SharedOptions;
 import io.trivet.server.failover.PeerSide;
 import io.trivet.server.forward.ForwardPort;
@@ -115,7 +113,7 @@ final class ClusterNode implements ServingPart, MapAccess {
                 config::ofMember,
                 List::of,
                 seenFrom(ClusterAccess.NO_SHARD),
-                MemberPlan::openPort,
+                (listener, _) -> node.ports().openForNode(listener, null),
                 () -> {}),
             null);
   }
@@ -152,6 +150,7 @@ final class ClusterNode implements ServingPart, MapAccess {
         opened.attendant.start();
         opened.seek();
       } else {
+        opened.requirePorts(map);
         opened.users.follow(map);
         if (opened.awaitsGroup(map)) {
           opened.attendant.start();
@@ -165,6 +164,13 @@ final class ClusterNode implements ServingPart, MapAccess {
         opened.leave();
         opened.close(false);
       }
+    }
+  }
+
+  private void requirePorts(ClusterMap map) throws IOException {
+    String lack = ClusterOptions.lackOfPorts(config, map.shards().getLast().number());
+    if (lack != null) {
+      throw new IOException(lack);
     }
   }
 
@@ -285,22 +291,21 @@ final class ClusterNode implements ServingPart, MapAccess {
   /// configuration names one. Where the map says may be wrong: another node took the address.
   private NodeAddress clients(NodeAddress peer) {
     NodeAddress named = NodeAddress.parse(announced());
-    return named == null ? new NodeAddress(peer.host(), clientPort()) : named;
+    return named == null
+        ? new NodeAddress(peer.host(), ClusterOptions.announcedPort(config))
+        : named;
   }
 
   /// `HOST:PORT` of the clients; no host if the configuration names none.
   private String announced() {
     String host = ClusterOptions.announcedHost(config);
     boolean isBare = host.contains(":") && !host.startsWith("[");
-    return (isBare ? "[" + host + "]" : host) + ":" + clientPort();
-  }
-
-  private int clientPort() {
-    return orElse(ClusterOptions.CLUSTER_ANNOUNCE_PORT, config.get(NetworkOptions.PORT));
+    return (isBare ? "[" + host + "]" : host) + ":" + ClusterOptions.announcedPort(config);
   }
 
   private int peerPort() {
-    return orElse(ClusterOptions.CLUSTER_ANNOUNCE_BUS_PORT, boundPeerPort());
+    int announced = config.get(ClusterOptions.CLUSTER_ANNOUNCE_BUS_PORT);
+    return announced == 0 ? boundPeerPort() : announced;
   }
 
   /// The other nodes look for this one where its first map has it. So a port that only follows that
@@ -316,11 +321,6 @@ final class ClusterNode implements ServingPart, MapAccess {
   /// By what the other nodes know this one.
   private NodeAddress known(ClusterMap map) {
     return Objects.requireNonNull(map.node(self)).peer();
-  }
-
-  private int orElse(Option<Integer> announced, int own) {
-    int port = config.get(announced);
-    return port == 0 ? own : port;
   }
 
   @Override
@@ -346,6 +346,7 @@ final class ClusterNode implements ServingPart, MapAccess {
       if (refusal != null) {
         return refusal;
       }
+      requirePorts(map);
       users.follow(map);
       file.write(map);
       table.adopt(map);
@@ -509,7 +510,6 @@ final class ClusterNode implements ServingPart, MapAccess {
   }
 
   private MemberPlan plan(ClusterMap map, MapShard shard, boolean isHome) {
-    int port = config.get(NetworkOptions.PORT);
     Path directory = directory(shard.number());
     Supplier<List<GroupMember>> group = () -> group(shard);
     ClusterAccess seen = seenFrom(shard.number());
@@ -517,12 +517,12 @@ final class ClusterNode implements ServingPart, MapAccess {
         shard.number(),
         () ->
             config.ofMember(
-                directory, port + shard.number(), map.groupId(shard), group.get(), map.settings()),
+                directory, shard.number(), map.groupId(shard), group.get(), map.settings()),
         group,
         seen,
         (listener, member) -> {
           table.opens();
-          MemberPlan.openPort(listener, member);
+          node.ports().openForShard(listener, member);
           forwards.open(shardId(shard), listener::take);
           if (isHome) {
             openOwnPort(listener, seen);
@@ -578,7 +578,7 @@ final class ClusterNode implements ServingPart, MapAccess {
             node.clock());
     forwarding = opened;
     forwards.openForNode(listener::take);
-    Settings.bind(config, (address, backlog) -> listener.bind(address, backlog, opened));
+    node.ports().openForNode(listener, opened);
   }
 
   private String shardId(MapShard shard) {

@@ -10,6 +10,7 @@ import io.trivet.server.config.MemoryOptions;
 import io.trivet.server.config.NetworkOptions;
 import io.trivet.server.config.Option;
 import io.trivet.server.config.Setting;
+import io.trivet.server.config.TlsOptions;
 import io.trivet.server.net.ConnectionLimits;
 import io.trivet.server.process.DescriptorLimit;
 import io.trivet.storage.member.Storage;
@@ -41,6 +42,11 @@ final class LiveSettings {
     }
     config.observe(
         NetworkOptions.MAX_CLIENTS, clients -> requireDescriptors(clients, mostClients()));
+    config.observe(
+        TlsOptions.TLS_PORT,
+        _ -> {
+          throw new BadValueException("change it in the configuration file, and start again");
+        });
   }
 
   /// Lowers maxclients to what the process has file descriptors for.

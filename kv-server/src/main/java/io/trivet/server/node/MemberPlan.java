@@ -36,19 +36,14 @@ record MemberPlan(
   }
 
   /// The only member of a node, which goes by all that the node's file says.
-  static MemberPlan alone(Config node) {
+  static MemberPlan alone(Config node, ClientPorts ports) {
     return new MemberPlan(
         0,
         node::ofMember,
         () -> node.get(GroupOptions.GROUP_MEMBER),
         null,
-        MemberPlan::openPort,
+        (listener, _) -> ports.openForNode(listener, null),
         () -> {});
-  }
-
-  /// Opens the port that the member's configuration names.
-  static void openPort(Listener listener, Config config) throws IOException {
-    Settings.bind(config, listener::bind);
   }
 
   /// Whether it is a member of nothing: it answers on the node's own port and has no keys.

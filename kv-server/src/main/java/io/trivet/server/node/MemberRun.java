@@ -7,7 +7,6 @@ import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupOptions;
 import io.trivet.server.config.GroupSettings;
-import io.trivet.server.config.NetworkOptions;
 import io.trivet.server.config.Setting;
 import io.trivet.server.dispatch.Dispatcher;
 import io.trivet.server.dispatch.Shared;
@@ -320,7 +319,6 @@ final class MemberRun {
     return new NodeFacts(
         NodeFacts.newRunId(),
         node.clock().wallMs(),
-        config.get(NetworkOptions.PORT),
         node.transport().name(),
         Settings.eventLoops(config));
   }

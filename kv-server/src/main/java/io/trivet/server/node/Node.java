@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// What the members on one node share.
 ///
 /// @param metrics of the whole process
+/// @param ports on which clients come
 /// @param loops that execute commands, for all clients
 /// @param channels to which clients of all members listen
 /// @param clientMemory for the buffers of all their clients
@@ -27,6 +28,7 @@ record Node(
     AccessControl access,
     Metrics metrics,
     IoTransport transport,
+    ClientPorts ports,
     EventLoopGroup loops,
     Channels channels,
     ClientMemory clientMemory,
@@ -43,6 +45,7 @@ record Node(
         access,
         metrics,
         transport,
+        ports,
         loops,
         channels,
         clientMemory,

@@ -66,6 +66,7 @@ public final class Server {
   private volatile boolean isStoppedWell;
 
   private @Nullable HttpEndpoint http;
+  private @Nullable ClientPorts ports;
   private @Nullable Peering peering;
   private @Nullable EventLoopGroup loops;
   private @Nullable ServingPart serving;
@@ -109,6 +110,8 @@ public final class Server {
     AccessControl access =
         AccessControl.open(config, Demands.catalog(AllCommands.declared()), clock);
     IoTransport transport = Settings.transport(config);
+    ClientPorts doors = ClientPorts.of(config, metrics, clock);
+    ports = doors;
     serveMetrics();
     EventLoopGroup shared = transport.eventLoops(Settings.eventLoops(config), THREADS);
     loops = shared;
@@ -119,6 +122,7 @@ public final class Server {
             access,
             metrics,
             transport,
+            doors,
             shared,
             new Channels(),
             new ClientMemory(Machine.clientBytes()),
@@ -154,7 +158,7 @@ public final class Server {
     HostedMember only =
         new HostedMember(
             open == null ? node : node.with(open.tls(), node.shares()),
-            MemberPlan.alone(config),
+            MemberPlan.alone(config, node.ports()),
             open == null ? null : open.side());
     only.bind(health);
     serving = only;
@@ -216,6 +220,9 @@ public final class Server {
     }
     if (loops != null) {
       loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+    if (ports != null) {
+      ports.close();
     }
     if (http != null) {
       http.close();

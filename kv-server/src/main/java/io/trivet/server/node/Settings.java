@@ -170,35 +170,11 @@ final class Settings {
     };
   }
 
-  /// Listens on one address.
-  @FunctionalInterface
-  interface Binding {
-    /// Answers false if the address is optional and not there, or served already.
-    boolean bind(ListenAddress address, int backlog) throws IOException;
-  }
-
-  /// Listens for clients on the addresses and the port of a configuration.
-  ///
-  /// @throws IOException if an address is not to be had
-  static void bind(Config config, Binding binding) throws IOException {
-    int port = config.get(NetworkOptions.PORT);
-    boolean isBound = false;
-    for (ListenAddress each : addresses(config.get(NetworkOptions.BIND), port, "bind")) {
-      if (binding.bind(each, config.get(NetworkOptions.TCP_BACKLOG))) {
-        LOG.info("listening address={} protocol=resp", each.address());
-        isBound = true;
-      }
-    }
-    if (!isBound) {
-      throw new IOException("bind: this machine has none of the addresses");
-    }
-  }
-
   /// Looks whether the port of clients could be had now.
   ///
   /// @throws IOException if not, on an address that is not optional
   static void requireFreePort(Config config) throws IOException {
-    int port = config.get(NetworkOptions.PORT);
+    int port = NetworkOptions.mainPort(config);
     for (ListenAddress each : addresses(config.get(NetworkOptions.BIND), port, "bind")) {
       try (ServerSocket socket = new ServerSocket()) {
         socket.bind(each.address());

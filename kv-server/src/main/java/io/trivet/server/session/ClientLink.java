@@ -1,5 +1,6 @@
 package io.trivet.server.session;
 
+import io.trivet.server.view.ConnectionType;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import org.slf4j.Logger;
@@ -26,6 +27,9 @@ public interface ClientLink {
 
   /// Through which door it came.
   Entrance entrance();
+
+  /// What carries its bytes.
+  ConnectionType type();
 
   /// Where the client connects from, `IP:PORT`.
   String address();

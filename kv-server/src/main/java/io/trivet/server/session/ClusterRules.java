@@ -212,7 +212,7 @@ final class ClusterRules {
     boolean isHere =
         shard.number() == cluster.shard() && shard.primary().isOn(cluster.self()); // not any more
     return shard.takesClients() && !isHere
-        ? new CommandError(ErrorText.MOVED, slot, shard.address().place())
+        ? new CommandError(ErrorText.MOVED, slot, session.reachable(shard.address()).place())
         : down(shard, facts);
   }
 

@@ -3,6 +3,7 @@ package io.trivet.server.session;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.resp.Request;
+import io.trivet.server.view.ConnectionType;
 import io.trivet.storage.value.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -51,7 +52,7 @@ public final class Monitors {
     String head =
         "+%d.%06d [%d %s]"
             .formatted(
-                nowUs / 1_000_000, nowUs % 1_000_000, session.databaseIndex(), session.address());
+                nowUs / 1_000_000, nowUs % 1_000_000, session.databaseIndex(), origin(session));
     line.writeBytes(head.getBytes(StandardCharsets.ISO_8859_1));
     for (int word = 0; word < request.count(); word++) {
       line.write(' ');
@@ -88,5 +89,11 @@ public final class Monitors {
   private static void escape(int letter, ByteArrayOutputStream line) {
     line.write('\\');
     line.write(letter);
+  }
+
+  private static String origin(Session session) {
+    return session.connectionType() == ConnectionType.UNIX
+        ? "unix:" + session.host()
+        : session.address();
   }
 }

@@ -17,6 +17,7 @@ import io.trivet.server.resp.RespEncoder;
 import io.trivet.server.view.ClientFacts;
 import io.trivet.server.view.ClientKind;
 import io.trivet.server.view.ClientTraits;
+import io.trivet.server.view.ConnectionType;
 import io.trivet.server.view.ReplyMode;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.SessionAccess;
@@ -149,6 +150,11 @@ public final class Session implements SessionAccess, Subscriber {
   @Override
   public boolean isLocal() {
     return link.isLocal();
+  }
+
+  @Override
+  public ConnectionType connectionType() {
+    return link.type();
   }
 
   @Override
@@ -618,6 +624,7 @@ public final class Session implements SessionAccess, Subscriber {
             + (transaction.isOpen() ? "x" : "")
             + (isWaiting() ? "b" : "")
             + (closesAfterReply ? "c" : "")
+            + (link.type() == ConnectionType.UNIX ? "U" : "")
             + (isReadOnly ? "r" : "")
             + (traits.isKeptFromEviction() ? "e" : "")
             + (traits.leavesAccessClock() ? "T" : "");

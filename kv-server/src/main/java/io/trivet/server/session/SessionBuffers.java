@@ -27,6 +27,7 @@ public final class SessionBuffers {
   private final Transit monitorLines = new Transit();
   private final OutputGuard outputGuard = new OutputGuard();
   private volatile boolean isEvicted;
+  private boolean isClosedForOutput; // the session is gone only a moment later
 
   SessionBuffers(
       Session session,
@@ -195,22 +196,29 @@ public final class SessionBuffers {
   }
 
   private void checkOutput(long nowNs) {
+    if (isClosedForOutput || session.isGone()) {
+      return;
+    }
     OutputBufferLimits.Limit limit = outputLimit();
     long bytes = outputBytes();
-    if (!session.isGone() && !session.isAuthenticated() && bytes > UNAUTHENTICATED_OUTPUT_BYTES) {
+    if (!session.isAuthenticated() && bytes > UNAUTHENTICATED_OUTPUT_BYTES) {
       LOG.warn("client closed for unread replies before authentication id={}", session.id());
-      session.traffic().countClosedForOutput();
-      link.abort();
-    } else if (!session.isGone() && outputGuard.isBeyond(bytes, limit, nowNs)) {
+      closeForOutput();
+    } else if (outputGuard.isBeyond(bytes, limit, nowNs)) {
       LOG.warn(
           "client closed for unread replies id={} address={} class={} bytes={}",
           session.id(),
           link.address(),
           session.kind(),
           bytes);
-      session.traffic().countClosedForOutput();
-      link.abort();
+      closeForOutput();
     }
+  }
+
+  private void closeForOutput() {
+    isClosedForOutput = true;
+    session.traffic().countClosedForOutput();
+    link.abort();
   }
 
   private long outputBytes() {

@@ -7,7 +7,6 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.util.concurrent.GlobalEventExecutor;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.peer.PeerTls;
 import io.trivet.server.config.BadValueException;
@@ -21,10 +20,8 @@ import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
@@ -51,9 +48,6 @@ public final class GroupTls implements PeerTls, AutoCloseable {
   /// A certificate counts at the moment of the handshake: no later connection takes its check over.
   private static final int SESSION_SECONDS = 1;
 
-  /// So long before its end a certificate is spoken of, once a day.
-  private static final Duration NOTICE = Duration.ofDays(30);
-
   private static final int THREADS = 2;
   private static final int TASKS_WAITING = 1_024;
 
@@ -76,7 +70,7 @@ public final class GroupTls implements PeerTls, AutoCloseable {
   private final int handshakeMs;
   private final HandshakeLog failures;
   private final ThreadPoolExecutor tasks;
-  private final ScheduledFuture<?> reminders;
+  private final ExpiryReminder reminder;
   private volatile Contexts contexts;
 
   /// What new connections are made with.
@@ -96,7 +90,7 @@ public final class GroupTls implements PeerTls, AutoCloseable {
     this.members = List.copyOf(members);
     this.clock = clock;
     this.handshakeMs = handshakeMs;
-    this.failures = new HandshakeLog(clock::monotonicNs);
+    this.failures = new HandshakeLog("peer", clock::monotonicNs);
     this.contexts = first;
     this.tasks =
         new ThreadPoolExecutor(
@@ -107,8 +101,9 @@ public final class GroupTls implements PeerTls, AutoCloseable {
             new LinkedBlockingQueue<>(TASKS_WAITING),
             new DefaultThreadFactory("peer-tls", true));
     tasks.allowCoreThreadTimeOut(true);
-    this.reminders =
-        GlobalEventExecutor.INSTANCE.scheduleAtFixedRate(this::remind, 0, 1, TimeUnit.DAYS);
+    this.reminder =
+        new ExpiryReminder(
+            this::validMs, "a connection between members that is lost does not come back");
   }
 
   /// TLS between the members of a group, or the nodes of a cluster, if the configuration wants it;
@@ -183,7 +178,7 @@ public final class GroupTls implements PeerTls, AutoCloseable {
 
   @Override
   public void close() {
-    reminders.cancel(false);
+    reminder.close();
     tasks.shutdown();
   }
 
@@ -193,23 +188,11 @@ public final class GroupTls implements PeerTls, AutoCloseable {
     channel.pipeline().addLast(handler, new HandshakeWatch(failures));
   }
 
-  /// The connections that are open outlive a certificate, and hide its end until one is lost.
-  private void remind() {
-    Duration valid = Duration.ofMillis(validMs());
-    if (valid.compareTo(NOTICE) < 0) {
-      LOG.warn(
-          "the certificate of this node {} hours={}: once it has ended, a connection between"
-              + " members that is lost does not come back; renew it, and CONFIG SET tls-cert-file",
-          valid.isNegative() ? "has ended" : "ends soon",
-          valid.toHours());
-    }
-  }
-
   private void readAgain() throws BadValueException {
     try {
       contexts = read(config, self, members);
       LOG.info("certificates read again validMs={}", validMs());
-      remind();
+      reminder.remind();
     } catch (IOException e) {
       LOG.warn("certificates not taken reason={}", e.getMessage());
       throw new BadValueException(String.valueOf(e.getMessage()));
@@ -223,10 +206,7 @@ public final class GroupTls implements PeerTls, AutoCloseable {
     requireOwn(files.client(), self);
     warnOfOwn(files);
     MemberTrust trust = new MemberTrust(files.authorities(), members);
-    long expiryMs =
-        Math.min(
-            files.server().certificate().getNotAfter().toInstant().toEpochMilli(),
-            files.client().certificate().getNotAfter().toInstant().toEpochMilli());
+    long expiryMs = Math.min(files.server().expiryMs(), files.client().expiryMs());
     try {
       return new Contexts(
           context(SslContextBuilder.forServer(files.server().key(), files.server().chain()), files)

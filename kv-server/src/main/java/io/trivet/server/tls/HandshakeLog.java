@@ -19,6 +19,7 @@ final class HandshakeLog {
   private static final Logger LOG = LoggerFactory.getLogger(HandshakeLog.class);
   private static final long QUIET_NS = TimeUnit.SECONDS.toNanos(10);
 
+  private final String who;
   private final LongSupplier clockNs;
   private final Map<HandshakeFailure, Kind> kinds = new EnumMap<>(HandshakeFailure.class);
 
@@ -38,7 +39,9 @@ final class HandshakeLog {
     }
   }
 
-  HandshakeLog(LongSupplier clockNs) {
+  /// @param who is at the other end, as the log calls it
+  HandshakeLog(String who, LongSupplier clockNs) {
+    this.who = who;
     this.clockNs = clockNs;
     long nowNs = clockNs.getAsLong();
     for (HandshakeFailure each : HandshakeFailure.values()) {
@@ -55,7 +58,8 @@ final class HandshakeLog {
     kind.count.incrementAndGet();
     if (kind.mayLog(clockNs.getAsLong())) {
       LOG.warn(
-          "peer connection refused remote={} why={} reason={} unlogged={}",
+          "{} connection refused remote={} why={} reason={} unlogged={}",
+          who,
           remote,
           failure,
           reason(cause),

@@ -35,6 +35,11 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
     return chain.getFirst();
   }
 
+  /// When the certificate ends, on the wall clock.
+  long expiryMs() {
+    return certificate().getNotAfter().toInstant().toEpochMilli();
+  }
+
   private static boolean isPair(PublicKey ours, PrivateKey secret) throws IOException {
     byte[] sample = ours.getEncoded();
     try {

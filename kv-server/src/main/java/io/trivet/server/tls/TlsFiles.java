@@ -38,12 +38,7 @@ record TlsFiles(
   ///
   /// @throws IOException if that does not do; the message begins with the name of an option
   static TlsFiles read(Config config) throws IOException {
-    Identity server =
-        identity(
-            config,
-            TlsOptions.TLS_CERT_FILE,
-            TlsOptions.TLS_KEY_FILE,
-            TlsOptions.TLS_KEY_FILE_PASS);
+    Identity server = server(config);
     boolean hasOther = !config.get(TlsOptions.TLS_CLIENT_CERT_FILE).isEmpty();
     Identity client =
         hasOther
@@ -53,7 +48,13 @@ record TlsFiles(
                 TlsOptions.TLS_CLIENT_KEY_FILE,
                 TlsOptions.TLS_CLIENT_KEY_FILE_PASS)
             : server;
-    return new TlsFiles(server, client, trust(authorities(config)), protocols(config));
+    return new TlsFiles(server, client, trust(config), protocols(config));
+  }
+
+  /// Reads what is shown to who connects.
+  static Identity server(Config config) throws IOException {
+    return identity(
+        config, TlsOptions.TLS_CERT_FILE, TlsOptions.TLS_KEY_FILE, TlsOptions.TLS_KEY_FILE_PASS);
   }
 
   private static Identity identity(
@@ -102,8 +103,9 @@ record TlsFiles(
     }
   }
 
-  private static X509ExtendedTrustManager trust(List<X509Certificate> authorities)
-      throws IOException {
+  /// Reads the trusted authorities.
+  static X509ExtendedTrustManager trust(Config config) throws IOException {
+    List<X509Certificate> authorities = authorities(config);
     try {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
@@ -123,7 +125,8 @@ record TlsFiles(
     }
   }
 
-  private static List<String> protocols(Config config) throws IOException {
+  /// The versions of TLS that are spoken.
+  static List<String> protocols(Config config) throws IOException {
     String wanted = config.get(TlsOptions.TLS_PROTOCOLS).strip();
     if (wanted.isEmpty()) {
       return SPOKEN;

@@ -16,9 +16,6 @@ public interface ServerFacts {
   /// When the process began to serve, on the wall clock.
   long startedAtMs();
 
-  /// The port on which clients are served.
-  int port();
-
   /// How sockets are driven: epoll, io_uring or nio.
   String transport();
 

@@ -1,7 +1,9 @@
 package io.trivet.server.view;
 
+import io.trivet.raft.NodeAddress;
 import io.trivet.server.acl.Account;
 import io.trivet.server.acl.User;
+import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.pubsub.Publication;
 import io.trivet.server.pubsub.Subscriptions;
 import io.trivet.storage.value.Bytes;
@@ -19,6 +21,16 @@ public interface SessionAccess {
 
   /// Whether the client runs on this machine.
   boolean isLocal();
+
+  /// What carries the client's bytes.
+  ConnectionType connectionType();
+
+  /// Where this client reaches a port that the cluster's map names: over TLS if it came so.
+  default NodeAddress reachable(NodeAddress ofMap) {
+    return connectionType() == ConnectionType.TLS
+        ? ofMap.above(ClusterOptions.tlsDistance(server().config()))
+        : ofMap;
+  }
 
   /// Whether the client came by the node's own port in a cluster, which is for everybody.
   boolean isOnOwnPort();

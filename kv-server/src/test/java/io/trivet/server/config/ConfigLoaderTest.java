@@ -68,7 +68,8 @@ final class ConfigLoaderTest {
         "xyzzyxyzzy 1, unknown directive xyzzyxyzzy",
         "user, user: wrong number of arguments",
         "loadmodule x.so, loadmodule: modules cannot be loaded",
-        "tls-port 6380, tls-port: TLS is not served: leave tls-port at 0",
+        "enable-module-command yes, enable-module-command: modules cannot be loaded: leave it at"
+            + " no",
         "maxclients 500  # as before, maxclients: wrong number of arguments; a comment needs a line"
             + " of its own",
         "replicaof a 1, replicaof: the server follows no Redis server: a standby is a group-member",
@@ -314,8 +315,12 @@ final class ConfigLoaderTest {
   @Test
   void aRefusedValueMayBeOverriddenAndWhatHasNoEffectIsTold() throws Exception {
     String text =
-        "tls-port 6380\ndaemonize yes\nappendonly no\ndisable-thp yes\noom-score-adj yes\n";
-    assertThat(load(text, "--tls-port", "0").warnings())
+        "enable-module-command yes\n"
+            + "daemonize yes\n"
+            + "appendonly no\n"
+            + "disable-thp yes\n"
+            + "oom-score-adj yes\n";
+    assertThat(load(text, "--enable-module-command", "no").warnings())
         .satisfiesExactly(
             first -> assertThat(first).startsWith("without effect: appendonly. The log is always"),
             second ->
@@ -323,7 +328,8 @@ final class ConfigLoaderTest {
                     .startsWith(
                         "without effect: daemonize, oom-score-adj. The server runs in the"));
     assertThatThrownBy(() -> load(text))
-        .hasMessageEndingWith("kv.conf:1: tls-port: TLS is not served: leave tls-port at 0");
+        .hasMessageEndingWith(
+            "kv.conf:1: enable-module-command: modules cannot be loaded: leave it at no");
   }
 
   /// A member does not start on data that has more databases than it is told of.

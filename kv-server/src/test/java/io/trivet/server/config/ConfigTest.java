@@ -16,22 +16,24 @@ final class ConfigTest {
   void membersGoByWhatTheirMapHasButEachDiskChoosesBetweenEverysecAndNo() throws Exception {
     Config node = ConfigLoader.load(null, List.of("--databases=1", "--min-in-sync=2"));
     Map<String, String> shared = Map.of("appendfsync", "no", "databases", "16", "port", "1");
-    assertThat(SharedOptions.of(node.ofMember(Path.of("1"), 7001, "one", List.of(), shared)))
+    assertThat(SharedOptions.of(node.ofMember(Path.of("1"), 1, "one", List.of(), shared)))
         .hasToString("{appendfsync=everysec, databases=16, min-in-sync=2, write-policy=in-sync}");
   }
 
   @Test
   void aDiskThatAsksForMoreThanItsMapStillSyncsEachSecond() throws Exception {
     Config node = ConfigLoader.load(null, List.of("--appendfsync=always"));
-    Config member =
-        node.ofMember(Path.of("1"), 7001, "one", List.of(), Map.of("appendfsync", "no"));
+    Config member = node.ofMember(Path.of("1"), 1, "one", List.of(), Map.of("appendfsync", "no"));
     assertThat(member.get(DurabilityOptions.APPENDFSYNC)).isEqualTo(AppendFsync.EVERYSEC);
   }
 
   @Test
   void memberKnowsThePortOfItsNode() throws Exception {
     Config node = ConfigLoader.load(null, List.of("--port=7000"));
-    assertThat(node.ofMember(Path.of("1"), 7001, "one", List.of(), Map.of()).nodePort())
+    assertThat(
+            node.ofMember(Path.of("1"), 1, "one", List.of(), Map.of())
+                .node()
+                .get(NetworkOptions.PORT))
         .isEqualTo(7000);
   }
 
@@ -94,8 +96,8 @@ final class ConfigTest {
   @Test
   void aChangeThroughAMemberIsOneForAllUnlessItIsTheMembersOwn() throws Exception {
     Config node = ConfigLoader.load(null, List.of("--node-id", "n1"));
-    Config first = node.ofMember(Path.of("data/1"), 7001, "one", List.of(), Map.of());
-    Config second = node.ofMember(Path.of("data/2"), 7002, "two", List.of(), Map.of());
+    Config first = node.ofMember(Path.of("data/1"), 1, "one", List.of(), Map.of());
+    Config second = node.ofMember(Path.of("data/2"), 2, "two", List.of(), Map.of());
     List<String> seen = new ArrayList<>();
     second.observe(MemoryOptions.HZ, hz -> seen.add("second " + hz));
     second.observe(DurabilityOptions.APPENDFSYNC, sync -> seen.add("second " + sync));
@@ -105,7 +107,7 @@ final class ConfigTest {
     assertThat(node.get(DurabilityOptions.APPENDFSYNC)).isEqualTo(AppendFsync.EVERYSEC);
     assertThat(first.get(DurabilityOptions.APPENDFSYNC)).isEqualTo(AppendFsync.ALWAYS);
     assertThat(second.get(DurabilityOptions.APPENDFSYNC)).isEqualTo(AppendFsync.EVERYSEC);
-    assertThat(first.get(NetworkOptions.PORT)).isEqualTo(7001);
+    assertThat(first.get(NetworkOptions.PORT)).isEqualTo(node.get(NetworkOptions.PORT) + 1);
     second.release();
     set(node, "hz", "12", "appendfsync", "no");
     assertThat(seen).containsExactly("second 11");

@@ -2,6 +2,9 @@ package io.trivet.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.jraft.MapFile;
@@ -29,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 final class ClusterNodeTest {
   private static final String HOST = "127.0.0.1";
+  private static final int TLS_DISTANCE = -10_000;
 
   private final TestAuthority authority = TestAuthority.named("cluster");
   private final List<MapNode> nodes =
@@ -111,6 +115,49 @@ final class ClusterNodeTest {
       assertThat(answer(alone, "ACL", "USERS")).isEqualTo("[app, default]");
       assertThat(answer(alone, "AUTH", "app", "sesame")).isEqualTo("OK");
     }
+  }
+
+  @Test
+  void clientsAreToldThePortsOfTheKindByWhichTheyCame() throws Exception {
+    for (int node = 1; node <= nodes.size(); node++) {
+      mapFile(node).write(map);
+    }
+    try (RunningServer first = startWithTlsPort(1);
+        RunningServer _ = startWithTlsPort(2);
+        RunningServer third = startWithTlsPort(3)) {
+      RunningServer.await(() -> answer(first, "SET", "key", "value").equals("OK"));
+      RunningServer.await(() -> answer(third.port() + 1, "GET", "key").startsWith("MOVED"));
+      int plain = first.port() + 1;
+      int secure = plain + TLS_DISTANCE;
+      assertThat(answer(third.port() + 1, "GET", "key")).endsWith(":" + plain);
+      try (RedisTalk own = talkTls(third.port() + TLS_DISTANCE);
+          RedisTalk shard = talkTls(third.port() + TLS_DISTANCE + 1)) {
+        assertThat(own.ask("GET", "key")).isEqualTo("value");
+        assertThat(own.ask("CONFIG", "GET", "tls-port"))
+            .endsWith(third.port() + TLS_DISTANCE + "]");
+        assertThat(own.ask("INFO", "server")).contains("tcp_port:" + third.port());
+        assertThat(shard.ask("INFO", "server")).contains("tcp_port:" + (third.port() + 1));
+        assertThat(shard.ask("GET", "key")).isEqualTo("MOVED 12539 " + HOST + ":" + secure);
+        assertThat(shard.ask("CLUSTER", "SLOTS")).contains(HOST + ", " + secure + ",");
+        assertThat(shard.ask("CLUSTER", "NODES")).contains(HOST + ":" + secure + "@");
+        assertThat(shard.ask("CLUSTER", "SHARDS"))
+            .contains("port, %d, tls-port, %d,".formatted(plain, secure));
+      }
+    }
+  }
+
+  private RunningServer startWithTlsPort(int node) throws IOException {
+    int port = nodes.get(node - 1).client().port() + TLS_DISTANCE;
+    return start(node, tls(authority, "n" + node), "tls-port " + port, "tls-auth-clients no");
+  }
+
+  private RedisTalk talkTls(int port) throws IOException {
+    SslContextBuilder client =
+        SslContextBuilder.forClient()
+            .sslProvider(SslProvider.JDK)
+            .trustManager(authority.certificate());
+    return new RedisTalk(
+        ((JdkSslContext) client.build()).context().getSocketFactory().createSocket(HOST, port));
   }
 
   /// `kv cluster create` needs that to give the map to the others.

@@ -16,11 +16,6 @@ record FakeFacts(long startedAtMs) implements ServerFacts {
   }
 
   @Override
-  public int port() {
-    return 6379;
-  }
-
-  @Override
   public String transport() {
     return "epoll";
   }

@@ -1,7 +1,14 @@
 package io.trivet.server.session;
 
+import io.trivet.server.view.ConnectionType;
+
 /// The connection of a client on this machine that has no socket.
 public interface LocalLink extends ClientLink {
+  @Override
+  default ConnectionType type() {
+    return ConnectionType.TCP;
+  }
+
   @Override
   default String host() {
     return "127.0.0.1";

@@ -233,7 +233,7 @@ final class GroupTlsTest {
   /// Those of the tests are good for a day.
   @Test
   void theEndOfACertificateIsSpokenOfBefore() throws Exception {
-    Logger log = (Logger) LoggerFactory.getLogger(GroupTls.class);
+    Logger log = (Logger) LoggerFactory.getLogger(ExpiryReminder.class);
     ListAppender<ILoggingEvent> lines = new ListAppender<>();
     lines.start();
     log.addAppender(lines);

@@ -111,7 +111,7 @@ final class LoadConnection extends ChannelInboundHandlerAdapter implements Reply
   @Override
   public void channelRead(ChannelHandlerContext reading, Object message) throws IOException {
     ByteBuf received = (ByteBuf) message;
-    int length = received.readableBytes();
+    int length = received.readableBytes(); // at most a read, or a record of TLS
     byte[] incoming = loop.incoming();
     received.readBytes(incoming, 0, length);
     received.release();

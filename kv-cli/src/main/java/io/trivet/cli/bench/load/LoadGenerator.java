@@ -2,6 +2,7 @@ package io.trivet.cli.bench.load;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.IoHandlerFactory;
@@ -11,8 +12,10 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.trivet.cli.resp.ServerAddress;
+import io.trivet.cli.resp.Tls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// The event loops of the load, and the way to connect them to servers. It uses epoll where there
 /// is epoll.
@@ -54,8 +58,10 @@ public final class LoadGenerator implements AutoCloseable {
 
   /// Opens connections to a server, spread evenly over the loops, and greets it on each.
   ///
+  /// @param tls null for plain text
   /// @throws IOException if a connection is refused, or the greeting on it
-  public ServerLoad connect(ServerAddress address, int connections, Preamble greeting)
+  public ServerLoad connect(
+      ServerAddress address, @Nullable Tls tls, int connections, Preamble greeting)
       throws IOException, InterruptedException {
     byte[] hello = greeting.encode();
     List<LoadConnection> opened = new ArrayList<>();
@@ -65,7 +71,7 @@ public final class LoadGenerator implements AutoCloseable {
       while (opened.size() < until) {
         LoadLoop loop = loops.get(opened.size() % loops.size());
         LoadConnection connection = new LoadConnection(loop, hello, greeting.commands().size());
-        greeted.add(connect(address, connection));
+        greeted.add(connect(address, tls, connection));
         opened.add(connection);
       }
       await(address, CompletableFuture.allOf(greeted.toArray(CompletableFuture<?>[]::new)));
@@ -81,7 +87,8 @@ public final class LoadGenerator implements AutoCloseable {
     loops.forEach(LoadLoop::releaseBuffer);
   }
 
-  private static CompletableFuture<Void> connect(ServerAddress address, LoadConnection connection) {
+  private static CompletableFuture<Void> connect(
+      ServerAddress address, @Nullable Tls tls, LoadConnection connection) {
     EventLoop eventLoop = connection.loop().eventLoop();
     new Bootstrap()
         .group(eventLoop)
@@ -89,7 +96,16 @@ public final class LoadGenerator implements AutoCloseable {
         .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
         .option(ChannelOption.RECVBUF_ALLOCATOR, connection.loop().receiveAllocator())
-        .handler(connection)
+        .handler(
+            new ChannelInitializer<>() {
+              @Override
+              protected void initChannel(Channel channel) {
+                if (tls != null) {
+                  channel.pipeline().addLast(new SslHandler(tls.newEngine(address)));
+                }
+                channel.pipeline().addLast(connection);
+              }
+            })
         .connect(address.host(), address.port())
         .addListener(connect -> {
           Throwable cause = connect.cause();

@@ -161,14 +161,14 @@ final class ServerLoadTest {
         };
     try (ScriptedServer server = new ScriptedServer(welcome);
         LoadGenerator generator = new LoadGenerator(1, System::nanoTime)) {
-      generator.connect(address(server), CONNECTIONS, greeting);
+      generator.connect(address(server), null, CONNECTIONS, greeting);
       assertThat(heard)
           .containsExactlyInAnyOrder(
               List.of("AUTH", "me", "secret"), List.of("HELLO", "3"), List.of("SELECT", "3"));
     }
     try (ScriptedServer server = new ScriptedServer(_ -> "-WRONGPASS go away\r\n");
         LoadGenerator generator = new LoadGenerator(1, System::nanoTime)) {
-      assertThatThrownBy(() -> generator.connect(address(server), CONNECTIONS, greeting))
+      assertThatThrownBy(() -> generator.connect(address(server), null, CONNECTIONS, greeting))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("WRONGPASS go away");
     }
@@ -208,7 +208,7 @@ final class ServerLoadTest {
             replication);
     try (ScriptedServer server = new ScriptedServer(answer);
         LoadGenerator generator = new LoadGenerator(2, System::nanoTime)) {
-      ServerLoad load = generator.connect(address(server), CONNECTIONS, NO_GREETING);
+      ServerLoad load = generator.connect(address(server), null, CONNECTIONS, NO_GREETING);
       CountingWindow window = new CountingWindow();
       PhaseResult result = load.run(phase, window, cancellation);
       assertThat(window.opened).isEqualTo(1);

@@ -4,6 +4,10 @@ import io.trivet.raft.NodeId;
 import io.trivet.raft.map.SlotRange;
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
+import io.trivet.server.config.ClusterOptions;
+import io.trivet.server.config.Config;
+import io.trivet.server.config.NetworkOptions;
+import io.trivet.server.config.TlsOptions;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -15,6 +19,7 @@ import io.trivet.server.view.SessionAccess;
 import io.trivet.server.view.ShardFacts;
 import io.trivet.server.view.ShardMember;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -121,7 +126,7 @@ final class ClusterTopology {
         topology.facts.shards().stream()
             .flatMap(shard -> shard.shard().slots().stream().map(slots -> new Range(slots, shard)))
             .sorted(Comparator.comparing(Range::slots))
-            .map(range -> range(range.slots(), range.shard()))
+            .map(range -> topology.range(range.slots(), range.shard()))
             .toList());
   }
 
@@ -237,7 +242,7 @@ final class ClusterTopology {
     return "%s %s@%d %s %s 0 0 %d %s%s"
         .formatted(
             member.id(),
-            member.client().place(),
+            session.reachable(member.client()).place(),
             member.node().peer().port(),
             flags,
             place.isPrimary() ? "-" : shard.primary().id(),
@@ -250,7 +255,7 @@ final class ClusterTopology {
     return range.count() == 1 ? Integer.toString(range.first()) : range.toString();
   }
 
-  private static Reply range(SlotRange slots, ShardFacts shard) {
+  private Reply range(SlotRange slots, ShardFacts shard) {
     List<Reply> range = new ArrayList<>();
     range.add(Reply.integer(slots.first()));
     range.add(Reply.integer(slots.last()));
@@ -259,10 +264,10 @@ final class ClusterTopology {
     return Reply.array(range);
   }
 
-  private static Reply server(ShardMember member) {
+  private Reply server(ShardMember member) {
     return Reply.array(
         Reply.bulk(member.client().host()),
-        Reply.integer(member.client().port()),
+        Reply.integer(session.reachable(member.client()).port()),
         Reply.bulk(member.id()),
         Reply.map());
   }
@@ -286,11 +291,18 @@ final class ClusterTopology {
 
   private Reply details(Place place) {
     ShardMember member = place.member();
-    return Reply.map(
-        Reply.bulk("id"),
-        Reply.bulk(member.id()),
-        Reply.bulk("port"),
-        Reply.integer(member.client().port()),
+    Config config = session.server().config();
+    List<Reply> fields = new ArrayList<>(List.of(Reply.bulk("id"), Reply.bulk(member.id())));
+    int port = member.client().port();
+    if (config.get(NetworkOptions.PORT) != 0) {
+      Collections.addAll(fields, Reply.bulk("port"), Reply.integer(port));
+    }
+    if (config.get(TlsOptions.TLS_PORT) != 0) {
+      int tlsPort = port + ClusterOptions.tlsDistance(config);
+      Collections.addAll(fields, Reply.bulk("tls-port"), Reply.integer(tlsPort));
+    }
+    Collections.addAll(
+        fields,
         Reply.bulk("ip"),
         Reply.bulk(member.client().host()),
         Reply.bulk("endpoint"),
@@ -301,6 +313,7 @@ final class ClusterTopology {
         Reply.integer(logEnd(place)),
         Reply.bulk("health"),
         Reply.bulk(health(place)));
+    return Reply.map(fields);
   }
 
   private String health(Place place) {

@@ -100,8 +100,10 @@ final class ConfigGet {
     List<Reply> flat = new ArrayList<>();
     if (session.isOnOwnPort()) {
       options.keySet().removeIf(GroupPolicyChange::isOfPolicy); // those of one shard of several
-      String port = Integer.toString(session.server().config().nodePort());
-      options.replaceAll((name, value) -> name.equalsIgnoreCase("port") ? port : value);
+      Config node = session.server().config().node();
+      List<String> ports =
+          options.keySet().stream().filter(name -> name.matches("(?i)(tls-)?port")).toList();
+      options.putAll(node.show(ports, access(session)));
     }
     options.forEach((name, value) -> {
       flat.add(Reply.bulk(name));

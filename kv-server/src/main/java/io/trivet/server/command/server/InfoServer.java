@@ -1,7 +1,9 @@
 package io.trivet.server.command.server;
 
+import io.trivet.server.config.Config;
 import io.trivet.server.config.MemoryOptions;
 import io.trivet.server.config.NetworkOptions;
+import io.trivet.server.config.TlsOptions;
 import io.trivet.server.view.ClientKind;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.ServerFacts;
@@ -18,7 +20,7 @@ final class InfoServer {
   static void server(InfoText text, SessionAccess session) {
     ServerAccess server = session.server();
     ServerFacts facts = server.facts();
-    int port = session.isOnOwnPort() ? server.config().nodePort() : facts.port();
+    Config ports = session.isOnOwnPort() ? server.config().node() : server.config();
     long nowMs = server.clock().wallMs();
     long uptimeSeconds = TimeUnit.MILLISECONDS.toSeconds(nowMs - facts.startedAtMs());
     int hz = server.config().get(MemoryOptions.HZ);
@@ -43,7 +45,7 @@ final class InfoServer {
     text.field("process_id", facts.processId());
     text.field("process_supervised", "no");
     text.field("run_id", facts.runId());
-    text.field("tcp_port", port);
+    text.field("tcp_port", NetworkOptions.mainPort(ports));
     text.field("server_time_usec", server.clock().wallUs());
     text.field("uptime_in_seconds", uptimeSeconds);
     text.field("uptime_in_days", TimeUnit.SECONDS.toDays(uptimeSeconds));
@@ -54,7 +56,23 @@ final class InfoServer {
     text.field("config_file", server.config().fileName());
     text.zeros("io_threads_active");
     text.field("trivet_event_loops", facts.eventLoops());
-    text.field("listener0", "name=tcp,%sport=%d".formatted(bind(server), port));
+    listeners(text, server, ports);
+  }
+
+  /// Each kind has its number, as in Redis.
+  private static void listeners(InfoText text, ServerAccess server, Config ports) {
+    int port = ports.get(NetworkOptions.PORT);
+    if (port != 0) {
+      text.field("listener0", "name=tcp,%sport=%d".formatted(bind(server), port));
+    }
+    String socket = ports.get(NetworkOptions.UNIX_SOCKET);
+    if (!socket.isEmpty()) {
+      text.field("listener1", "name=unix,bind=" + socket);
+    }
+    int tlsPort = ports.get(TlsOptions.TLS_PORT);
+    if (tlsPort != 0) {
+      text.field("listener2", "name=tls,%sport=%d".formatted(bind(server), tlsPort));
+    }
   }
 
   private static String bind(ServerAccess server) {

@@ -157,13 +157,6 @@ final class ClusterTest {
   }
 
   @Test
-  void ownPortTellsThePortOfTheNode() {
-    NodeClient guest = port.node().connect(Entrance.NODE);
-    assertThat(text(guest, "INFO", "server")).contains("tcp_port:7001\r\n", ",port=7001\r\n");
-    assertThat(text(client, "INFO", "server")).contains("tcp_port:6379\r\n");
-  }
-
-  @Test
   void eachPortKnowsWhichMemberItIs() {
     assertThat(text(client, "CLUSTER", "MYID")).isEqualTo(id("n1", 1));
     assertThat(text(client, "CLUSTER", "MYSHARDID")).isEqualTo(HexId.ofShard(Maps.CLUSTER, 1));

@@ -1,0 +1,69 @@
+package io.trivet.cli.resp;
+
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
+
+/// The client's end of TLS. A server is believed if its certificate names the host that was asked
+/// for.
+///
+/// Threads: any.
+public final class Tls {
+  private final SSLContext context;
+
+  private Tls(SSLContext context) {
+    this.context = context;
+  }
+
+  /// Reads files in the PEM format.
+  ///
+  /// @param authorities that are trusted; null for those of the JDK
+  /// @param certificate that is shown; null for none
+  /// @param key of the certificate; null if it is in the same file
+  /// @throws IOException if one cannot be used; the message names it
+  public static Tls of(@Nullable Path authorities, @Nullable Path certificate, @Nullable Path key)
+      throws IOException {
+    SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
+    try {
+      if (authorities != null) {
+        builder.trustManager(authorities.toFile());
+      }
+      if (certificate != null) {
+        builder.keyManager(certificate.toFile(), (key == null ? certificate : key).toFile());
+      }
+    } catch (IllegalArgumentException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+    return new Tls(((JdkSslContext) builder.build()).context());
+  }
+
+  /// The engine of one connection.
+  public SSLEngine newEngine(ServerAddress server) {
+    SSLEngine engine = context.createSSLEngine(server.host(), server.port());
+    engine.setUseClientMode(true);
+    engine.setSSLParameters(checkingHost(engine.getSSLParameters()));
+    return engine;
+  }
+
+  /// Shakes hands on a socket that is connected.
+  Socket secure(Socket plain, String host) throws IOException {
+    SSLSocket socket =
+        (SSLSocket) context.getSocketFactory().createSocket(plain, host, plain.getPort(), true);
+    socket.setSSLParameters(checkingHost(socket.getSSLParameters()));
+    socket.startHandshake();
+    return socket;
+  }
+
+  private static SSLParameters checkingHost(SSLParameters parameters) {
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    return parameters;
+  }
+}
