@@ -4,6 +4,7 @@ import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdKeys;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.Residence;
+import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.EntryRow;
@@ -31,6 +32,7 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
   private static final int KEYS_AT_ONCE = 64;
 
   private final StoredEntries entries;
+  private final StoredEntries intoFreeRoom;
   private final CheckpointStore store;
   private final Clock clock;
   private final int maxQueuedKeys;
@@ -67,6 +69,8 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
       LongConsumer durations) {
     this.durations = durations;
     this.entries = new StoredEntries(store, new Residence(keyspace), room);
+    this.intoFreeRoom =
+        new StoredEntries(store, new Residence(keyspace), new PrefetchRoom(keyspace));
     this.store = store;
     this.clock = clock;
     this.maxQueuedKeys = maxQueuedKeys;
@@ -107,6 +111,20 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
   public void loadNow(List<ColdKey> keys) throws StoreException {
     entries.load(keys, clock.wallMs());
     loadedKeys.add(keys.size());
+  }
+
+  /// Loads a key on this thread if memory has room for it as it is; returns whether it had.
+  public boolean loadIfRoom(ColdKey key) throws StoreException {
+    try {
+      intoFreeRoom.load(List.of(key), clock.wallMs());
+    } catch (StoreException e) {
+      if (e.getCause() instanceof MemoryFullException) {
+        return false;
+      }
+      throw e;
+    }
+    loadedKeys.increment();
+    return true;
   }
 
   /// {@inheritDoc}

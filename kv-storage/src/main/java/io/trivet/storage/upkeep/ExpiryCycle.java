@@ -9,7 +9,6 @@ import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.log.GroupLog;
-import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.ExpiryWalk;
 import io.trivet.storage.store.StoreException;
@@ -138,17 +137,13 @@ public final class ExpiryCycle {
     return expired;
   }
 
-  /// A hash that has no room now must not hold up the keys behind it, round after round.
+  /// A hash may be larger than the heap. One that has no room now is met again in the next round.
   private boolean load(ColdKey key) throws StoreException {
-    try {
-      reader.loadNow(List.of(key));
-      return true;
-    } catch (StoreException e) {
-      if (e.getCause() instanceof MemoryFullException) {
-        return false;
-      }
-      throw e;
+    if (key.withValue()) {
+      return reader.loadIfRoom(key);
     }
+    reader.loadNow(List.of(key));
+    return true;
   }
 
   private int expire(List<ColdKey> due, long nowMs) {

@@ -106,6 +106,7 @@ final class SimNode {
     long nowMs = clock.wallMs();
     KeyspaceModel left = history.now().copy();
     left.expire(nowMs);
+    recovery.keyspace().room((_, _) -> true);
     try (KeyspaceTxn txn = recovery.keyspace().transaction(log().appender())) {
       ExpiryCycle cycle = new ExpiryCycle(recovery.keyspace(), txn, log(), store, coldReader);
       int expired;
@@ -211,11 +212,11 @@ final class SimNode {
         listed.add(expiry);
       } else if (row[0] == StoreKey.ENTRY) {
         EntryRow entry = EntryRow.read(each.getValue());
-        if (entry != null && entry.expiresAtMs() != 0) {
+        if (entry != null && entry.dueMs() != 0) {
           ByteBuffer place = ByteBuffer.wrap(row, 1, Integer.BYTES + Short.BYTES);
           Bytes key = Bytes.copyOf(row, StoreKey.ENTRY_KEY_AT, row.length);
           int space = place.getInt();
-          expected.add(new StoreKey.Expiry(entry.expiresAtMs(), space, place.getShort(), key));
+          expected.add(new StoreKey.Expiry(entry.dueMs(), space, place.getShort(), key));
         }
       }
     }

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -63,6 +64,20 @@ class FieldExpiryTest {
       node.checkpoint();
       assertThat(node.rows(StoreKey.EXPIRY) + node.rows(StoreKey.ROW)).isZero();
       TableAudit.check(keyspace(node));
+    }
+  }
+
+  @Test
+  void aHashStaysInTheStoreUntilMemoryHasRoomForIt() throws IOException {
+    try (SimCheckpoint node = filled(1200)) {
+      cool(node);
+      node.clock.advanceMs(2 * SOON_MS);
+      keyspace(node).room((_, _) -> false);
+      expire(node);
+      assertThat(keyspace(node).size(0)).isEqualTo(1);
+      keyspace(node).room((_, _) -> true);
+      expire(node);
+      assertThat(keyspace(node).size(0)).isZero();
     }
   }
 
@@ -130,6 +145,7 @@ class FieldExpiryTest {
   /// The rows are stored before the first field gets a time, which changes their form.
   private static SimCheckpoint filled(int fields) throws IOException {
     SimCheckpoint node = new SimCheckpoint();
+    keyspace(node).room((_, _) -> true);
     node.change(
         "h",
         txn -> {
