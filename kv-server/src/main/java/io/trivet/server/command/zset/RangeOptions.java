@@ -65,6 +65,11 @@ final class RangeOptions {
     return limited(call, range, isReverse);
   }
 
+  /// Whether the call says BYLEX.
+  boolean isByMember(Call call) {
+    return call.get(sortBy) == SortBy.BYLEX;
+  }
+
   /// The part of a range that LIMIT leaves.
   ElementQuery limited(Call call, ElementRange range, boolean isReverse) {
     return new ElementQuery(range, isReverse, call.get(offset, 0), call.get(count, -1));

@@ -97,10 +97,10 @@ public final class ZRange {
   }
 
   private static Reply range(Call call, KeyspaceTxn txn) {
-    ElementQuery query = OPTIONS.query(call, call.get(START), call.get(STOP));
-    if (call.has(WITHSCORES) && query.range() instanceof ElementRange.Members) {
+    if (call.has(WITHSCORES) && OPTIONS.isByMember(call)) {
       throw new CommandError(ErrorText.WITHSCORES_WITH_BYLEX);
     }
+    ElementQuery query = OPTIONS.query(call, call.get(START), call.get(STOP));
     return show(call, txn, query, call.has(WITHSCORES));
   }
 
