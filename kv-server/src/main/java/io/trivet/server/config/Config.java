@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The configuration of a running node, or of one of its members ([#ofMember]).
 ///
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// Threads: any. Changes and rewrites exclude each other; a reader sees all the values of one
 /// CONFIG SET or none of them.
 public final class Config {
+  private static final Logger LOG = LoggerFactory.getLogger(Config.class);
 
   /// What the members of a cluster's node have each for themselves. Everything else is the same on
   /// all: a change of it through one is a change for all.
@@ -206,6 +209,7 @@ public final class Config {
         changes.subList(0, told).forEach(change -> change.tellBack(options));
         throw ConfigSetException.failed(nameOf(refused.option(), settings), refused.reason());
       }
+      Options.missed(options, after).forEach(sentence -> LOG.warn("configuration {}", sentence));
     }
   }
 

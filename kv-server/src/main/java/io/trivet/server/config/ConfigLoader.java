@@ -9,7 +9,6 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +86,9 @@ public final class ConfigLoader {
     filesWithSecrets.forEach(this::warnIfOthersRead);
     warnings.addAll(ConfigRelations.warnings(values));
     warnings.addAll(ClusterOptions.warnings(values));
-    warnings.addAll(withoutEffect());
+    Set<Option<?>> given = new HashSet<>(inFile);
+    given.addAll(onCommandLine);
+    warnings.addAll(Options.missed(given, values));
     return new Config(values, unwritten, file, warnings);
   }
 
@@ -160,21 +161,6 @@ public final class ConfigLoader {
         directive.origin() instanceof Origin.FileLine
             && directive.words().stream().skip(1).anyMatch(word -> word.startsWith("#"));
     return isLikely ? "; a comment needs a line of its own" : "";
-  }
-
-  /// One sentence for each reason why directives that ask for something do nothing here.
-  private List<String> withoutEffect() {
-    Map<String, List<String>> names = new LinkedHashMap<>();
-    for (Option<?> option : Options.all()) {
-      boolean isSet = inFile.contains(option) || onCommandLine.contains(option);
-      if (isSet && option.isMissed(values)) {
-        names.computeIfAbsent(option.meaning(), reason -> new ArrayList<>()).add(option.name());
-      }
-    }
-    return names.entrySet().stream()
-        .map(entry ->
-            "without effect: " + String.join(", ", entry.getValue()) + ". " + entry.getKey())
-        .toList();
   }
 
   private String passwordOfFile() {

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// All options there are, by section and by name.
@@ -55,6 +56,20 @@ public final class Options {
   /// The option with a name or an alias, in any case, or null if there is none.
   public static @Nullable Option<?> named(String name) {
     return BY_NAME.get(name.toLowerCase(Locale.ROOT));
+  }
+
+  /// One sentence for each reason why options that were set, and ask for something, do nothing.
+  static List<String> missed(Set<Option<?>> set, ConfigValues values) {
+    Map<String, List<String>> names = new LinkedHashMap<>();
+    for (Option<?> option : ALL) {
+      if (set.contains(option) && option.isMissed(values)) {
+        names.computeIfAbsent(option.meaning(), _ -> new ArrayList<>()).add(option.name());
+      }
+    }
+    return names.entrySet().stream()
+        .map(entry ->
+            "without effect: " + String.join(", ", entry.getValue()) + ". " + entry.getKey())
+        .toList();
   }
 
   /// Every name and alias with its option, in the order of the reference.

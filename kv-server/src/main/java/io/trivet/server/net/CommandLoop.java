@@ -3,6 +3,7 @@ package io.trivet.server.net;
 import io.netty.channel.EventLoop;
 import io.trivet.server.commit.ReplyGate;
 import io.trivet.server.dispatch.Dispatcher;
+import io.trivet.server.session.Traffic;
 import io.trivet.server.thread.RootTask;
 import io.trivet.storage.log.LogFailedException;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ final class CommandLoop {
   private final Runnable turnEnd = RootTask.of(this::endTurn);
   private List<Connection> touched = new ArrayList<>();
   private List<Connection> ending = new ArrayList<>();
+  private long turnBeganNs;
 
   CommandLoop(EventLoop eventLoop, Dispatcher dispatcher, ReplyGate gate, BatchEnd batchEnd) {
     this.eventLoop = eventLoop;
@@ -47,6 +49,7 @@ final class CommandLoop {
   /// A connection has replies that are to be released at the end of this turn.
   void touch(Connection connection) {
     if (touched.isEmpty()) {
+      turnBeganNs = dispatcher.clock().monotonicNs();
       dispatcher.beginBatch();
       eventLoop.execute(turnEnd);
     }
@@ -54,6 +57,8 @@ final class CommandLoop {
   }
 
   private void endTurn() {
+    long beganNs = turnBeganNs; // the next may begin before this has ended
+    Traffic traffic = touched.getFirst().session().traffic();
     List<Connection> all = touched;
     touched = ending;
     ending = all;
@@ -70,5 +75,6 @@ final class CommandLoop {
     }
     all.clear();
     gate.release();
+    traffic.turned(dispatcher.clock().monotonicNs() - beganNs);
   }
 }

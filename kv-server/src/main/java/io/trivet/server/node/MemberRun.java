@@ -18,6 +18,7 @@ import io.trivet.server.failover.RoleGate;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.net.Listener;
 import io.trivet.server.process.FatalError;
+import io.trivet.server.process.Supervision;
 import io.trivet.server.resp.RespEncoder;
 import io.trivet.server.session.BlockedCalls;
 import io.trivet.server.view.FailoverControl;
@@ -320,6 +321,7 @@ final class MemberRun {
         NodeFacts.newRunId(),
         node.clock().wallMs(),
         node.transport().name(),
-        Settings.eventLoops(config));
+        Settings.eventLoops(config),
+        Supervision.tellsSystemd(config));
   }
 }

@@ -225,6 +225,11 @@ final class NoData implements NodeData, StorageFacts, SaveControl, DebugControl 
   }
 
   @Override
+  public long failuresInARow() {
+    return 0;
+  }
+
+  @Override
   public boolean isSaving() {
     return false;
   }

@@ -13,7 +13,8 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 
 /// What a node knows of itself and its process, asked of the machine where it may change.
-record NodeFacts(String runId, long startedAtMs, String transport, int eventLoops)
+record NodeFacts(
+    String runId, long startedAtMs, String transport, int eventLoops, boolean isSupervised)
     implements ServerFacts {
   private static final int RUN_ID_BYTES = 20;
   private static final double NS_PER_SECOND = 1e9;

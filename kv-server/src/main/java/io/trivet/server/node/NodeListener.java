@@ -113,6 +113,10 @@ final class NodeListener implements StorageListener {
   @Override
   public void checkpointLacksSpace(StoreFullException cause) {
     LOG.error("{}", cause.getMessage());
+    NodeSaves waiting = saves;
+    if (waiting != null) {
+      waiting.failed();
+    }
   }
 
   @Override
@@ -134,7 +138,7 @@ final class NodeListener implements StorageListener {
 
   private boolean isDiskShort() {
     Storage opened = storage;
-    return opened != null && (opened.diskReserve().isTouched() || opened.log().isDiskFull());
+    return opened != null && NodeStorage.isDiskShort(opened);
   }
 
   private void tellStorage() {

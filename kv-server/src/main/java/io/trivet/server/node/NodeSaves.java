@@ -25,6 +25,7 @@ final class NodeSaves implements SaveControl {
   private final Clock clock;
   private final LongAdder completed = new LongAdder();
   private final AtomicInteger running = new AtomicInteger();
+  private final AtomicInteger failures = new AtomicInteger();
   private volatile long lastSaveMs;
 
   @GuardedBy("this")
@@ -41,6 +42,11 @@ final class NodeSaves implements SaveControl {
   public CompletionStage<?> save() {
     running.incrementAndGet();
     return storage.checkpoint().whenComplete((_, _) -> running.decrementAndGet());
+  }
+
+  @Override
+  public long failuresInARow() {
+    return failures.get();
   }
 
   @Override
@@ -93,6 +99,12 @@ final class NodeSaves implements SaveControl {
   void checkpointed() {
     lastSaveMs = clock.wallMs();
     completed.increment();
+    failures.set(0);
+  }
+
+  /// A checkpoint lacked space.
+  void failed() {
+    failures.incrementAndGet();
   }
 
   private synchronized List<Waiter> reached(long sequence) {

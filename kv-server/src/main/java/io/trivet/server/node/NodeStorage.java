@@ -127,6 +127,11 @@ final class NodeStorage implements StorageFacts {
 
   @Override
   public boolean isLogWorking() {
-    return storage.log().failure() == null;
+    return storage.log().failure() == null && !isDiskShort(storage);
+  }
+
+  /// Whether writes are refused for want of space.
+  static boolean isDiskShort(Storage storage) {
+    return storage.diskReserve().isTouched() || storage.log().isDiskFull();
   }
 }

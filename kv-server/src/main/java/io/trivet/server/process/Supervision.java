@@ -34,15 +34,24 @@ public final class Supervision {
   /// @param socket where the service manager listens, from the environment; null if nowhere
   static Supervision of(Config config, @Nullable String socket) {
     Supervisor asked = config.get(ProcessOptions.SUPERVISED);
-    boolean tellsSystemd = asked == Supervisor.SYSTEMD || asked == Supervisor.AUTO;
     if (asked == Supervisor.SYSTEMD && socket == null) {
       LOG.warn("supervised systemd: nobody listens, {} is not set", NOTIFY_SOCKET);
     }
-    return new Supervision(tellsSystemd ? socket : null, pidFile(config));
+    return new Supervision(isForSystemd(asked) ? socket : null, pidFile(config));
   }
 
   public static Supervision of(Config config) {
     return of(config, System.getenv(NOTIFY_SOCKET));
+  }
+
+  /// Whether systemd listens, and the configuration has it told.
+  public static boolean tellsSystemd(Config config) {
+    return isForSystemd(config.get(ProcessOptions.SUPERVISED))
+        && System.getenv(NOTIFY_SOCKET) != null;
+  }
+
+  private static boolean isForSystemd(Supervisor asked) {
+    return asked == Supervisor.SYSTEMD || asked == Supervisor.AUTO;
   }
 
   /// The data is being recovered.

@@ -7,12 +7,16 @@ import io.trivet.server.resp.RespEncoder;
 import io.trivet.server.view.ClientDirectory;
 import io.trivet.server.view.ClientFacts;
 import io.trivet.server.view.ClientKind;
+import io.trivet.server.view.ClientLoad;
 import io.trivet.server.view.ServerAccess;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The sessions of all clients, by their numbers.
@@ -23,6 +27,8 @@ public final class ClientRegistry implements ClientDirectory {
   private final Monitors monitors;
   private final RespEncoder encoder;
   private final ConcurrentSkipListMap<Long, Session> sessions = new ConcurrentSkipListMap<>();
+  private final RecentPeak inputPeak = new RecentPeak();
+  private final RecentPeak outputPeak = new RecentPeak();
   private final AtomicLong lastId = new AtomicLong();
   private final ClientMemory memory;
 
@@ -89,6 +95,28 @@ public final class ClientRegistry implements ClientDirectory {
   }
 
   @Override
+  public ClientLoad load() {
+    List<BlockedCall> waits =
+        sessions.values().stream().map(Session::blockedCall).filter(Objects::nonNull).toList();
+    return new ClientLoad(
+        inputPeak.with(largest(ClientFacts.Memory::inputBufferBytes)),
+        outputPeak.with(largest(ClientFacts.Memory::outputBytes)),
+        waits.stream().filter(wait -> wait.deadlineNs() != BlockedCall.NEVER).count(),
+        waits.stream()
+            .flatMap(wait -> wait.keys().stream().map(key -> Map.entry(wait.databaseIndex(), key)))
+            .distinct()
+            .count());
+  }
+
+  private long largest(ToLongFunction<ClientFacts.Memory> bytes) {
+    return sessions.values().stream()
+        .map(each -> each.buffers().memory())
+        .mapToLong(bytes)
+        .max()
+        .orElse(0);
+  }
+
+  @Override
   public void close(long id) {
     Session session = sessions.get(id);
     if (session != null) {
@@ -111,6 +139,8 @@ public final class ClientRegistry implements ClientDirectory {
   /// read what they are sent, and measures the traffic.
   public void sweep(ServerAccess server) {
     traffic.sample(server.clock().monotonicNs());
+    inputPeak.sample(largest(ClientFacts.Memory::inputBufferBytes));
+    outputPeak.sample(largest(ClientFacts.Memory::outputBytes));
     Config config = server.config();
     long mostNs = TimeUnit.SECONDS.toNanos(config.get(NetworkOptions.TIMEOUT));
     boolean mayStray = StrayClient.mayBeOn(server);

@@ -1,6 +1,7 @@
 package io.trivet.server.session;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.trivet.server.view.LoopFacts;
 import io.trivet.server.view.TrafficFacts;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -15,6 +16,7 @@ public final class Traffic implements TrafficFacts {
   private static final double NS_PER_SECOND = 1e9;
 
   private final LongSupplier commands;
+  private final LoopCounters loops = new LoopCounters();
   private final LongAdder accepted = new LongAdder();
   private final LongAdder refused = new LongAdder();
   private final LongAdder received = new LongAdder();
@@ -62,11 +64,18 @@ public final class Traffic implements TrafficFacts {
   /// Counts bytes that came from a client.
   public void received(int bytes) {
     received.add(bytes);
+    loops.countRead();
   }
 
   /// Counts bytes that went to a client.
   public void sent(int bytes) {
     sent.add(bytes);
+    loops.countWrite();
+  }
+
+  /// Counts a turn of an event loop.
+  public void turned(long durationNs) {
+    loops.countTurn(durationNs);
   }
 
   void countAccepted() {
@@ -93,6 +102,7 @@ public final class Traffic implements TrafficFacts {
   ///
   /// @param nowNs on the monotonic clock
   synchronized void sample(long nowNs) {
+    loops.sample(nowNs);
     long commandsNow = commands.getAsLong();
     long receivedNow = received.sum();
     long sentNow = sent.sum();
@@ -126,6 +136,7 @@ public final class Traffic implements TrafficFacts {
             closedForOutput.sum(),
             closedForInput.sum(),
             evicted.sum());
+    loops.reset();
     samples = 0;
     rates = new Rates(0, 0, 0);
   }
@@ -203,5 +214,10 @@ public final class Traffic implements TrafficFacts {
   @Override
   public long evictedClients() {
     return evicted.sum() - atReset.evicted();
+  }
+
+  @Override
+  public LoopFacts loops() {
+    return loops.facts();
   }
 }

@@ -30,4 +30,7 @@ public interface ClientDirectory {
   /// @param isError whether the command answers an error, not what it says at its timeout
   /// @return false if the client does not wait, or is gone
   boolean unblock(long id, boolean isError);
+
+  /// What they hold and wait for.
+  ClientLoad load();
 }

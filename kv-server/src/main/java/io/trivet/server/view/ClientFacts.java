@@ -47,6 +47,11 @@ public record ClientFacts(
   /// @param outputBytes answered and not yet sent
   public record Memory(long inputBytes, long inputRoomBytes, long queuedBytes, long outputBytes) {
 
+    /// The buffer of requests, used or not.
+    public long inputBufferBytes() {
+      return inputBytes + inputRoomBytes;
+    }
+
     /// All of them.
     public long totalBytes() {
       return inputBytes + inputRoomBytes + queuedBytes + outputBytes;

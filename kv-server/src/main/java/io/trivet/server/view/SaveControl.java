@@ -14,6 +14,9 @@ public interface SaveControl {
   /// Checkpoints completed since the start.
   long completed();
 
+  /// Checkpoints that lacked space since the last that was completed.
+  long failuresInARow();
+
   /// Whether a checkpoint that was asked for is being made.
   boolean isSaving();
 

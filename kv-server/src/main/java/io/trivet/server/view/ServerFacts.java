@@ -36,4 +36,7 @@ public interface ServerFacts {
 
   /// Memory of the machine.
   long machineBytes();
+
+  /// Whether systemd is told how the process does.
+  boolean isSupervised();
 }

@@ -64,6 +64,6 @@ public interface StorageFacts {
   /// Up to where answers may leave.
   long committedSequence();
 
-  /// Whether the log takes writes; once it does not, it never will.
+  /// Whether the log takes writes: it has not failed, and its disk has space.
   boolean isLogWorking();
 }

@@ -36,4 +36,7 @@ public interface TrafficFacts {
 
   /// Clients closed because all together took too much memory, since the last reset.
   long evictedClients();
+
+  /// What the event loops did.
+  LoopFacts loops();
 }

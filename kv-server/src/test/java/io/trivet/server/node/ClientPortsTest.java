@@ -10,6 +10,7 @@ import io.netty.handler.ssl.SslProvider;
 import io.trivet.raft.jraft.TestAuthority;
 import io.trivet.server.redis.RedisTalk;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.StandardProtocolFamily;
@@ -21,6 +22,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Test;
@@ -50,6 +54,8 @@ final class ClientPortsTest {
 
       other.send(ascii("BLPOP list 0\r\n"));
       RunningServer.await(() -> client.ask("INFO", "clients").contains("blocked_clients:1"));
+      assertThat(client.ask("INFO", "clients"))
+          .contains("total_blocking_keys:1", "clients_in_timeout_table:0");
       client.ask("RPUSH", "list", "a");
       assertThat(other.next()).isEqualTo("[list, a]");
 
@@ -63,6 +69,10 @@ final class ClientPortsTest {
         RunningServer.await(
             () -> client.ask("INFO", "stats").contains("output_buffer_limit_disconnections:1"));
       }
+      assertThat(client.ask("INFO", "stats"))
+          .containsPattern("eventloop_cycles:[1-9]")
+          .containsPattern("eventloop_duration_sum:[1-9]")
+          .containsPattern("total_reads_processed:[1-9]");
       assertThat(server.page("/metrics")).containsPattern("trivet_tls_valid_seconds \\d");
     }
   }
@@ -113,6 +123,40 @@ final class ClientPortsTest {
     }
   }
 
+  @Test
+  void aGroupWithoutPlainPortsTellsThoseForTls() throws IOException {
+    int[] ports = {tlsPort, RunningServer.freePort(), RunningServer.freePort()};
+    StringBuilder members = new StringBuilder();
+    for (int i = 0; i < ports.length; i++) {
+      members.append(
+          "group-member n%d %s 127.0.0.1:%d 127.0.0.1:%d\n"
+              .formatted(i, i < 2 ? "data" : "voter", ports[i], RunningServer.freePort()));
+    }
+    List<CompletableFuture<RunningServer>> group = new ArrayList<>();
+    for (int i = 0; i < ports.length; i++) {
+      Path own = Files.createDirectory(folder.resolve("n" + i));
+      RunningServer.write(own, 0, tls(own, ports[i]), "node-id n" + i, members.toString());
+      group.add(
+          CompletableFuture.supplyAsync(() -> restart(own), work -> new Thread(work).start()));
+    }
+    try (RunningServer _ = group.get(0).join();
+        RunningServer _ = group.get(1).join();
+        RunningServer _ = group.get(2).join();
+        RedisTalk client = new RedisTalk(socket(known()))) {
+      String primary = "\\[127.0.0.1, (%d|%d)]".formatted(ports[0], ports[1]);
+      RunningServer.await(
+          () -> client.ask("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "main").matches(primary));
+    }
+  }
+
+  private static RunningServer restart(Path folder) {
+    try {
+      return RunningServer.restart(folder);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"auto", "nio"})
   void aUnixSocketReplacesAStaleOneAndGoesWithTheNode(String transport) throws IOException {
@@ -153,15 +197,20 @@ final class ClientPortsTest {
   }
 
   private RunningServer startWithTls(String... more) throws IOException {
-    authority.write(folder.resolve("ca.crt"));
-    authority.issue("127.0.0.1").write(folder, "node");
-    return RunningServer.start(
-        folder,
-        "tls-port " + tlsPort,
-        "tls-cert-file " + folder.resolve("node.crt"),
-        "tls-key-file " + folder.resolve("node.key"),
-        "tls-ca-cert-file " + folder.resolve("ca.crt"),
-        String.join("\n", more));
+    return RunningServer.start(folder, tls(folder, tlsPort), String.join("\n", more));
+  }
+
+  /// The lines of a node whose files are made in a folder.
+  private String tls(Path files, int port) throws IOException {
+    authority.write(files.resolve("ca.crt"));
+    authority.issue("127.0.0.1").write(files, "node");
+    return """
+    tls-port %2$d
+    tls-cert-file %1$s/node.crt
+    tls-key-file %1$s/node.key
+    tls-ca-cert-file %1$s/ca.crt
+    """
+        .formatted(files, port);
   }
 
   /// A resumed session is as old as the first.

@@ -49,4 +49,9 @@ record FakeFacts(long startedAtMs) implements ServerFacts {
   public long machineBytes() {
     return 1L << 34;
   }
+
+  @Override
+  public boolean isSupervised() {
+    return false;
+  }
 }

@@ -60,6 +60,11 @@ public final class FakeSaves implements SaveControl {
   }
 
   @Override
+  public long failuresInARow() {
+    return 0;
+  }
+
+  @Override
   public boolean isSaving() {
     return !running.isEmpty();
   }

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// [GroupTopology] has; a single node refuses all. What would change nodes or slots is refused:
 /// that is the map's affair.
 final class Cluster {
+  private static final String NONDETERMINISTIC = "nondeterministic_output";
   private static final BytesArg NODE_ID = bytes("node-id");
 
   /// FORCE or TAKEOVER; a name that released versions show.
@@ -56,6 +57,7 @@ final class Cluster {
                       ClusterMaps::adopt, (call, session) -> Reply.error(ErrorText.NOT_IN_MULTI)),
               changing("BUMPEPOCH", "3.0.0"),
               subcommand("COUNT-FAILURE-REPORTS", "3.0.0")
+                  .hints(NONDETERMINISTIC)
                   .summary("Tells whether this node has not heard a member for a while.")
                   .flags(CommandFlag.ADMIN)
                   .arguments(NODE_ID)
@@ -80,6 +82,7 @@ final class Cluster {
               changing("FLUSHSLOTS", "3.0.0"),
               changing("FORGET", "3.0.0", "node-id"),
               subcommand("GETKEYSINSLOT", "3.0.0")
+                  .hints(NONDETERMINISTIC)
                   .summary("Lists keys that this member has in a slot.")
                   .complexity("O(N) where N is the number of keys asked for")
                   .flags(CommandFlag.NAMES_SLOT)
@@ -90,6 +93,7 @@ final class Cluster {
                   .flags(CommandFlag.LOADING)
                   .handler(Cluster::help),
               subcommand("INFO", "3.0.0")
+                  .hints(NONDETERMINISTIC)
                   .summary("Tells whether all slots are served.")
                   .handler(inGroupToo(ClusterTopology::info, GroupTopology::info)),
               subcommand("KEYSLOT", "3.0.0")
@@ -97,6 +101,7 @@ final class Cluster {
                   .arguments(SlotKeys.KEY)
                   .handler(SlotKeys::slot),
               subcommand("LINKS", "7.0.0")
+                  .hints(NONDETERMINISTIC)
                   .summary("Lists the connections between this node and the others.")
                   .handler(ClusterTopology::links),
               subcommand("MAP", "7.2.0")
@@ -108,9 +113,11 @@ final class Cluster {
                   .summary("Tells the identity of this member.")
                   .handler(inGroupToo(ClusterTopology::myId, GroupTopology::myId)),
               subcommand("MYSHARDID", "7.2.0")
+                  .hints(NONDETERMINISTIC)
                   .summary("Tells the identity of this member's shard.")
                   .handler(ClusterTopology::myShardId),
               subcommand("NODES", "3.0.0")
+                  .hints(NONDETERMINISTIC)
                   .summary("Lists the members of all shards, a line each.")
                   .handler(ClusterTopology::nodes),
               replicas("REPLICAS", "5.0.0"),
@@ -124,11 +131,14 @@ final class Cluster {
               changing("SET-CONFIG-EPOCH", "3.0.0", "config-epoch"),
               changing("SETSLOT", "3.0.0", "slot", "subcommand", "..."),
               subcommand("SHARDS", "7.0.0")
+                  .hints(NONDETERMINISTIC)
                   .summary("Lists the shards, with their slots and members.")
                   .flags(CommandFlag.LOADING)
                   .handler(ClusterTopology::shards),
               replicas("SLAVES", "3.0.0"),
               subcommand("SLOTS", "3.0.0")
+                  .hints(NONDETERMINISTIC)
+                  .deprecated("7.0.0", "`CLUSTER SHARDS`")
                   .summary("Tells which members have which slots, the primary first.")
                   .flags(CommandFlag.LOADING)
                   .handler(inGroupToo(ClusterTopology::slots, GroupTopology::slots)))
@@ -170,6 +180,7 @@ final class Cluster {
   private static CommandSpec replicas(String name, String since) {
     return subcommand(name, since)
         .summary("Lists the standbys of a primary.")
+        .hints(NONDETERMINISTIC)
         .flags(CommandFlag.ADMIN)
         .arguments(NODE_ID)
         .handler(

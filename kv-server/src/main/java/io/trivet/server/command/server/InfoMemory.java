@@ -73,7 +73,7 @@ final class InfoMemory {
     text.field("rdb_changes_since_last_save", storage.dirtyEntries());
     text.flag("rdb_bgsave_in_progress", saves.isSaving());
     text.field("rdb_last_save_time", TimeUnit.MILLISECONDS.toSeconds(saves.lastSaveMs()));
-    text.field("rdb_last_bgsave_status", "ok");
+    text.field("rdb_last_bgsave_status", status(saves.failuresInARow() == 0));
     text.field("rdb_last_bgsave_time_sec", lastSeconds);
     text.field("rdb_current_bgsave_time_sec", -1);
     text.field("rdb_saves", saves.completed());
@@ -84,10 +84,10 @@ final class InfoMemory {
     text.zeros("aof_rewrite_scheduled");
     text.field("aof_last_rewrite_time_sec", lastSeconds);
     text.field("aof_current_rewrite_time_sec", -1);
-    text.field("aof_last_bgrewrite_status", "ok");
+    text.field("aof_last_bgrewrite_status", status(saves.failuresInARow() == 0));
     text.field("aof_rewrites", saves.completed());
-    text.zeros("aof_rewrites_consecutive_failures");
-    text.field("aof_last_write_status", storage.isLogWorking() ? "ok" : "err");
+    text.field("aof_rewrites_consecutive_failures", saves.failuresInARow());
+    text.field("aof_last_write_status", status(storage.isLogWorking()));
     text.zeros("aof_last_cow_size", "module_fork_in_progress", "module_fork_last_cow_size");
     text.field("aof_current_size", storage.appendedSequence() - storage.redoSequence());
     text.zeros("aof_base_size", "aof_pending_rewrite");
@@ -101,6 +101,10 @@ final class InfoMemory {
     text.field("trivet_checkpoint_redo_sequence", storage.redoSequence());
     text.field("trivet_checkpoint_dirty_entries", storage.dirtyEntries());
     text.field("trivet_cold_reads", storage.coldReads());
+  }
+
+  private static String status(boolean isWell) {
+    return isWell ? "ok" : "err";
   }
 
   /// Bytes of the log that the operating system does not have.

@@ -5,6 +5,7 @@ import io.trivet.server.config.MemoryOptions;
 import io.trivet.server.config.NetworkOptions;
 import io.trivet.server.config.TlsOptions;
 import io.trivet.server.view.ClientKind;
+import io.trivet.server.view.ClientLoad;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.ServerFacts;
 import io.trivet.server.view.SessionAccess;
@@ -43,7 +44,7 @@ final class InfoServer {
     text.field("multiplexing_api", facts.transport());
     text.field("java_version", System.getProperty("java.version"));
     text.field("process_id", facts.processId());
-    text.field("process_supervised", "no");
+    text.field("process_supervised", facts.isSupervised() ? "systemd" : "no");
     text.field("run_id", facts.runId());
     text.field("tcp_port", NetworkOptions.mainPort(ports));
     text.field("server_time_usec", server.clock().wallUs());
@@ -88,7 +89,9 @@ final class InfoServer {
     text.field("connected_clients", server.clients().count());
     text.field("cluster_connections", server.clients().nodeCount());
     text.field("maxclients", server.config().get(NetworkOptions.MAX_CLIENTS));
-    text.zeros("client_recent_max_input_buffer", "client_recent_max_output_buffer");
+    ClientLoad load = server.clients().load();
+    text.field("client_recent_max_input_buffer", load.recentInputBytes());
+    text.field("client_recent_max_output_buffer", load.recentOutputBytes());
     text.field("blocked_clients", server.clients().blockedCount());
     text.zeros("tracking_clients");
     text.field(
@@ -96,7 +99,9 @@ final class InfoServer {
         server.clients().all().stream()
             .filter(client -> client.kind() == ClientKind.PUBSUB)
             .count());
-    text.zeros("clients_in_timeout_table", "total_blocking_keys", "total_blocking_keys_on_nokey");
+    text.field("clients_in_timeout_table", load.timedWaits());
+    text.field("total_blocking_keys", load.awaitedKeys());
+    text.zeros("total_blocking_keys_on_nokey");
   }
 
   static void cpu(InfoText text, ServerAccess server) {

@@ -6,12 +6,14 @@ import io.trivet.server.config.ObservabilityOptions;
 import io.trivet.server.metrics.CommandTotals;
 import io.trivet.server.metrics.LatencySnapshot;
 import io.trivet.server.pubsub.ChannelKind;
+import io.trivet.server.view.LoopFacts;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.StorageFacts;
 import io.trivet.server.view.TrafficFacts;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
+import java.util.concurrent.TimeUnit;
 
 /// The sections of INFO that count: traffic, commands, their times, errors.
 final class InfoStats {
@@ -61,14 +63,32 @@ final class InfoStats {
         server.statistics().errors().sinceReset().values().stream()
             .mapToLong(Long::longValue)
             .sum());
-    text.zeros("dump_payload_sanitizations", "total_reads_processed", "total_writes_processed");
+    text.zeros("dump_payload_sanitizations");
+    LoopFacts loops = traffic.loops();
+    text.field("total_reads_processed", loops.reads());
+    text.field("total_writes_processed", loops.writes());
     text.zeros("io_threaded_reads_processed", "io_threaded_writes_processed");
     text.zeros("reply_buffer_shrinks", "reply_buffer_expands");
+    eventLoops(text, loops, server);
     DenialLog denials = server.access().denials();
     text.field("acl_access_denied_auth", denials.count(Denial.Reason.AUTH));
     text.field("acl_access_denied_cmd", denials.count(Denial.Reason.COMMAND));
     text.field("acl_access_denied_key", denials.count(Denial.Reason.KEY));
     text.field("acl_access_denied_channel", denials.count(Denial.Reason.CHANNEL));
+  }
+
+  private static void eventLoops(InfoText text, LoopFacts loops, ServerAccess server) {
+    long commandsNs =
+        server.statistics().commands().sinceReset().values().stream()
+            .mapToLong(totals -> totals.durations().sumNs())
+            .sum();
+    text.field("eventloop_cycles", loops.turns());
+    text.field("eventloop_duration_sum", TimeUnit.NANOSECONDS.toMicros(loops.turnsNs()));
+    text.field("eventloop_duration_cmd_sum", TimeUnit.NANOSECONDS.toMicros(commandsNs));
+    text.field("instantaneous_eventloop_cycles_per_sec", loops.turnsPerSecond());
+    text.field(
+        "instantaneous_eventloop_duration_usec",
+        TimeUnit.NANOSECONDS.toMicros(loops.recentTurnNs()));
   }
 
   static void commands(InfoText text, ServerAccess server) {
