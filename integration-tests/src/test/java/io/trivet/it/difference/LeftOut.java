@@ -62,6 +62,7 @@ final class LeftOut {
     because(
         "came with Redis 7.4; scripts have its answers",
         "hexpire hpexpire hexpireat hpexpireat httl hpttl hexpiretime hpexpiretime hpersist");
+    because("takes redis-server seconds; a conversation tests it", "pfselftest");
     because("is a command of ours; VerifyTest has it", "verify");
     because(
         "is a command of ours; LocalClusterTest has it", "cluster|adopt cluster|map cluster|self");

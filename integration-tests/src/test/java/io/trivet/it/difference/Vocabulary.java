@@ -177,6 +177,10 @@ final class Vocabulary {
   private static final Map<String, String> KEYS =
       Map.of("string", "s", "bitmap", "b", "list", "l", "hash", "h", "set", "t", "sorted-set", "z");
 
+  /// The same for families that keep a form of their own in strings or sorted sets.
+  private static final Map<String, String> OWN_KEYS = Map.of("geo", "g", "hyperloglog", "p");
+
+  private static final List<String> UNITS = List.of("km", "km", "KM", "mi", "m", "ft", "km", "x");
   private static final List<String> LETTERS = List.copyOf(KEYS.values());
   private static final List<String> ODD_KEYS = List.of("", OCTETS, "{t}1", "missing");
 
@@ -192,7 +196,7 @@ final class Vocabulary {
     if (dice < 4) {
       return any(ODD_KEYS);
     }
-    String letter = dice < 16 ? null : KEYS.get(group);
+    String letter = dice < 16 ? null : KEYS.getOrDefault(group, OWN_KEYS.get(group));
     if (letter == null) {
       letter = LETTERS.get(random.nextInt(LETTERS.size()));
     }
@@ -260,6 +264,7 @@ final class Vocabulary {
   private String text(String name, String group) {
     return switch (name) {
       case "min", "max", "start", "stop" -> any(random.nextBoolean() ? SCORE_ENDS : LEX_ENDS);
+      case "unit" -> any(UNITS);
       case "encoding" -> any(FIELD_TYPES);
       case "offset" -> any(BIT_PLACES);
       case "cursor" -> random.nextInt(8) == 0 ? any(ODD_NUMBERS) : "0";

@@ -8,16 +8,33 @@ import java.util.List;
 public final class Alternatives extends Argument {
   private final List<Argument> arguments;
   private final ErrorText conflict;
+  private final ErrorText missing;
 
-  Alternatives(String name, boolean isOptional, List<Argument> arguments, ErrorText conflict) {
+  Alternatives(
+      String name,
+      boolean isOptional,
+      List<Argument> arguments,
+      ErrorText conflict,
+      ErrorText missing) {
     super(name, null, isOptional);
     this.arguments = arguments;
     this.conflict = conflict;
+    this.missing = missing;
   }
 
   /// The same alternatives, of which the client may take none.
   public Alternatives optional() {
-    return new Alternatives(name(), true, arguments, conflict);
+    return new Alternatives(name(), true, arguments, conflict, missing);
+  }
+
+  /// The same alternatives with tokens; a request that ends without any gets `text` instead of a
+  /// syntax error, with the command's name as the client wrote it.
+  public Alternatives orError(ErrorText text) {
+    return new Alternatives(name(), isOptional(), arguments, conflict, text);
+  }
+
+  ErrorText missing() {
+    return missing;
   }
 
   List<Argument> arguments() {

@@ -254,7 +254,9 @@ final class CallParser {
       for (int i = from; i < to; i++) {
         Argument option = sequence.at(i);
         if (!option.isOptional() && call.onTape(base + scope.slotOf(option)) < 0) {
-          throw new CommandError(ErrorText.SYNTAX_ERROR);
+          throw next == end && option instanceof Alternatives either
+              ? new CommandError(either.missing(), request.word(0))
+              : new CommandError(ErrorText.SYNTAX_ERROR);
         }
       }
       return next;

@@ -63,7 +63,8 @@ final class DeclarationCheck {
     demand(!writes || !spec.has(CommandFlag.READONLY), spec, "is both write and readonly");
     boolean writesKey = spec.keySpecs().stream().anyMatch(DeclarationCheck::writes);
     if (spec.handler() instanceof KeyspaceHandler || spec.handler() instanceof BlockingHandler) {
-      demand(!writesKey || writes, spec, "writes a key and is no write");
+      boolean mayWrite = writes || spec.has(CommandFlag.MAY_REPLICATE);
+      demand(!writesKey || mayWrite, spec, "writes a key and is no write");
       demand(!writes || writesKey, spec, "is a write without a key that it writes");
     }
     demand(

@@ -37,6 +37,13 @@ public final class KeyspaceOptions {
               "Size up to which a list is kept packed: a positive number counts elements, -1 to -5"
                   + " are 4, 8, 16, 32 and 64 kilobytes."
                   + COST);
+  public static final Option<Long> HLL_SPARSE_MAX_BYTES =
+      memory("hll-sparse-max-bytes", 0, Long.MAX_VALUE)
+          .atRunTime()
+          .byDefault(3000L)
+          .means(
+              "Most bytes of a HyperLogLog that is kept sparse; a dense one takes 12 KiB. More"
+                  + " saves memory, and makes each PFADD take longer and log more.");
   public static final Option<Long> SET_MAX_INTSET_ENTRIES =
       longInteger("set-max-intset-entries", 0, Long.MAX_VALUE)
           .atRunTime()
@@ -74,6 +81,7 @@ public final class KeyspaceOptions {
             DATABASES,
             HASH_MAX_LISTPACK_ENTRIES,
             HASH_MAX_LISTPACK_VALUE,
+            HLL_SPARSE_MAX_BYTES,
             LIST_MAX_LISTPACK_SIZE,
             SET_MAX_INTSET_ENTRIES,
             SET_MAX_LISTPACK_ENTRIES,
@@ -85,11 +93,10 @@ public final class KeyspaceOptions {
   static OptionSection sectionWithoutEffect() {
     return OptionSection.withoutEffect(
         "Data types",
-        "They concern what this version does not have: compressed lists, HyperLogLog, streams,"
+        "They concern what this version does not have: compressed lists, streams,"
             + " keyspace events, client-side caching, scripts and sorting by locale.",
         List.of(
             integer("list-compress-depth", 0, Integer.MAX_VALUE).atRunTime().byDefault(0),
-            memory("hll-sparse-max-bytes", 0, Long.MAX_VALUE).atRunTime().byDefault(3000L),
             memory("stream-node-max-bytes", 0, Long.MAX_VALUE).atRunTime().byDefault(4096L),
             longInteger("stream-node-max-entries", 0, Long.MAX_VALUE).atRunTime().byDefault(100L),
             OptionDraft.of("notify-keyspace-events", new KeyspaceEventsKind())

@@ -4,7 +4,9 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.bitmap.BitmapCommands;
 import io.trivet.server.command.connection.ConnectionCommands;
 import io.trivet.server.command.generic.GenericCommands;
+import io.trivet.server.command.geo.GeoCommands;
 import io.trivet.server.command.hash.HashCommands;
+import io.trivet.server.command.hyperloglog.HyperLogLogCommands;
 import io.trivet.server.command.list.ListCommands;
 import io.trivet.server.command.pubsub.PubSubCommands;
 import io.trivet.server.command.sentinel.SentinelCommands;
@@ -27,7 +29,9 @@ public final class AllCommands {
             BitmapCommands.all(),
             ConnectionCommands.all(),
             GenericCommands.all(),
+            GeoCommands.all(),
             HashCommands.all(),
+            HyperLogLogCommands.all(),
             ListCommands.all(),
             PubSubCommands.all(),
             SentinelCommands.all(),

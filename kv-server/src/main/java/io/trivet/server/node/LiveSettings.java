@@ -114,6 +114,7 @@ final class LiveSettings {
         List.of(
             KeyspaceOptions.HASH_MAX_LISTPACK_ENTRIES,
             KeyspaceOptions.HASH_MAX_LISTPACK_VALUE,
+            KeyspaceOptions.HLL_SPARSE_MAX_BYTES,
             KeyspaceOptions.LIST_MAX_LISTPACK_SIZE,
             KeyspaceOptions.SET_MAX_INTSET_ENTRIES,
             KeyspaceOptions.SET_MAX_LISTPACK_ENTRIES,

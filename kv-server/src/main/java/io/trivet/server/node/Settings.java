@@ -256,7 +256,8 @@ final class Settings {
         toInt(config, KeyspaceOptions.SET_MAX_LISTPACK_ENTRIES),
         toInt(config, KeyspaceOptions.SET_MAX_LISTPACK_VALUE),
         toInt(config, KeyspaceOptions.ZSET_MAX_LISTPACK_ENTRIES),
-        toInt(config, KeyspaceOptions.ZSET_MAX_LISTPACK_VALUE));
+        toInt(config, KeyspaceOptions.ZSET_MAX_LISTPACK_VALUE),
+        toInt(config, KeyspaceOptions.HLL_SPARSE_MAX_BYTES));
   }
 
   private static int toInt(Config config, Option<Long> option) {

@@ -162,6 +162,14 @@ public enum ErrorText {
           + " adjust."),
   SORT_NOT_DOUBLE("ERR One or more scores can't be converted into double"),
 
+  // HyperLogLog
+  HLL_WRONG_TYPE("WRONGTYPE Key is not a valid HyperLogLog string value."),
+  HLL_CORRUPT("INVALIDOBJ Corrupted HLL object detected"),
+  HLL_NO_KEY("ERR The specified key does not exist"),
+  HLL_NOT_SPARSE("ERR HLL encoding is not sparse"),
+  HLL_SUBCOMMAND("ERR Unknown PFDEBUG subcommand '%s'"),
+  HLL_TEST_FAILED("ERR TESTFAILED the estimates of %s elements differ or are far off"),
+
   // Payloads
   BUSY_KEY("BUSYKEY Target key name already exists."),
   PAYLOAD_FOOTER("ERR DUMP payload version or checksum are wrong"),
@@ -207,6 +215,16 @@ public enum ErrorText {
   WITHSCORES_WITH_BYLEX("ERR syntax error, WITHSCORES not supported in combination with BYLEX"),
   WEIGHT_NOT_A_FLOAT("ERR weight value is not a float"),
   GEO_UNIT("ERR unsupported unit provided. please use M, KM, FT, MI"),
+  GEO_POSITION("ERR invalid longitude,latitude pair %s,%s"),
+  GEO_NOT_NUMERIC("ERR need numeric %s"),
+  GEO_NEGATIVE_RADIUS("ERR radius cannot be negative"),
+  GEO_NEGATIVE_BOX("ERR height or width cannot be negative"),
+  GEO_COUNT("ERR COUNT must be > 0"),
+  GEO_ANY("ERR the ANY argument requires COUNT argument"),
+  GEO_NO_MEMBER("ERR could not decode requested zset member"),
+  GEO_NO_CENTER("ERR exactly one of FROMMEMBER or FROMLONLAT can be specified for %s"),
+  GEO_NO_SHAPE("ERR exactly one of BYRADIUS and BYBOX can be specified for %s"),
+  GEO_STORE_WITH("ERR %s is not compatible with WITHDIST, WITHHASH and WITHCOORD options"),
 
   // Streams
   STREAM_MAXLEN_AND_MINID(

@@ -38,6 +38,9 @@ public sealed interface Reply {
   /// A double. RESP3: `,value`; RESP2: a byte string of the same digits.
   record Float64(double value) implements Reply {}
 
+  /// A double whose digits are given. RESP3: `,digits`; RESP2: a byte string.
+  record Decimal(String digits) implements Reply {}
+
   /// A truth value. RESP3: `#t` or `#f`; RESP2: `:1` or `:0`.
   record Truth(boolean value) implements Reply {}
 
@@ -116,6 +119,11 @@ public sealed interface Reply {
   /// A double.
   static Reply number(double value) {
     return new Float64(value);
+  }
+
+  /// A double with these digits, which need not be its shortest.
+  static Reply decimal(String digits) {
+    return new Decimal(digits);
   }
 
   /// A truth value.

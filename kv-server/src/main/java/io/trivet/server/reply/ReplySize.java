@@ -108,6 +108,7 @@ public final class ReplySize {
       case Reply.Failure(String text) -> text.length();
       case Reply.Bulk(Bytes value) -> value.length();
       case Reply.BulkText(String text) -> text.length();
+      case Reply.Decimal(String digits) -> digits.length();
       case Reply.BigNumber(String digits) -> digits.length();
       case Reply.Verbatim(_, Bytes text) -> text.length();
       case Reply.Bulks(_, List<? extends @Nullable Bytes> elements) -> {

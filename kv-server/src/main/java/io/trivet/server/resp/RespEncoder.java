@@ -70,6 +70,7 @@ public final class RespEncoder {
       case Reply.BulkText(String text) -> text(text, out);
       case Reply.Absent(boolean isArray) -> absent(isArray, out, protocol);
       case Reply.Float64(double value) -> number(value, out, protocol);
+      case Reply.Decimal(String digits) -> decimal(digits, out, protocol);
       case Reply.Truth(boolean value) -> truth(value, out, protocol);
       case Reply.BigNumber(String digits) -> bigNumber(digits, out, protocol);
       case Reply.Verbatim(String format, Bytes text) -> verbatim(format, text, out, protocol);
@@ -134,7 +135,10 @@ public final class RespEncoder {
       }
       return;
     }
-    String text = Float64Text.format(value);
+    decimal(Float64Text.format(value), out, protocol);
+  }
+
+  private void decimal(String text, ByteBuf out, int protocol) {
     if (protocol == RESP3) {
       out.writeByte(',');
       line(text, 0, text.length(), out);

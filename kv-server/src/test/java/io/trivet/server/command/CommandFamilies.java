@@ -2,7 +2,9 @@ package io.trivet.server.command;
 
 import io.trivet.server.command.bitmap.BitmapCommands;
 import io.trivet.server.command.generic.GenericCommands;
+import io.trivet.server.command.geo.GeoCommands;
 import io.trivet.server.command.hash.HashCommands;
+import io.trivet.server.command.hyperloglog.HyperLogLogCommands;
 import io.trivet.server.command.list.ListCommands;
 import io.trivet.server.command.set.SetCommands;
 import io.trivet.server.command.string.StringCommands;
@@ -19,7 +21,9 @@ final class CommandFamilies {
     return Stream.of(
             BitmapCommands.all(),
             GenericCommands.all(),
+            GeoCommands.all(),
             HashCommands.all(),
+            HyperLogLogCommands.all(),
             ListCommands.all(),
             SetCommands.all(),
             StringCommands.all(),

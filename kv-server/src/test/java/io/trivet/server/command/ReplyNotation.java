@@ -48,6 +48,7 @@ final class ReplyNotation {
           isResp3
               ? new Leaf("," + Float64Text.format(r.value()))
               : bulk(Float64Text.formatBytes(r.value()));
+      case Reply.Decimal r -> isResp3 ? new Leaf("," + r.digits()) : bulk(Bytes.utf8(r.digits()));
       case Reply.Truth r ->
           new Leaf(isResp3 ? (r.value() ? "#t" : "#f") : (r.value() ? ":1" : ":0"));
       case Reply.BigNumber r -> isResp3 ? new Leaf("(" + r.digits()) : bulk(Bytes.utf8(r.digits()));

@@ -1,21 +1,15 @@
 package io.trivet.server.rdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.trivet.server.command.CommandFixture;
 import io.trivet.server.node.AllCommands;
-import io.trivet.server.redis.RedisServer;
-import io.trivet.server.redis.WireReplies;
+import io.trivet.server.redis.RedisOracle;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
-import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,21 +31,16 @@ final class PayloadExchangeTest {
   private final SplittableRandom random = new SplittableRandom(12);
 
   @TempDir Path folder;
-  private Socket socket;
-  private WireReplies replies;
+  private RedisOracle redis;
 
   @Test
   void payloadsGoBothWays() throws IOException, InterruptedException {
-    boolean isRequired = Boolean.getBoolean("trivet.requireRedis");
-    assumeTrue(isRequired || Files.isExecutable(Path.of("/usr/bin/redis-server")));
-    try (RedisServer server =
-            RedisServer.start(
+    try (RedisOracle oracle =
+            new RedisOracle(
                 folder, "--enable-debug-command", "yes", "--sanitize-dump-payload", "yes");
-        Socket connected = server.connect();
         CommandFixture ours =
             new CommandFixture(AllCommands.declared(), EncodingLimits.defaults())) {
-      socket = connected;
-      replies = new WireReplies(new BufferedInputStream(socket.getInputStream()));
+      redis = oracle;
       for (int size : SIZES) {
         for (Supplier<String> words : List.<Supplier<String>>of(this::number, this::word)) {
           exchange(ours, "SET", 1, () -> List.of(words.get().repeat(size % 7)));
@@ -69,14 +58,14 @@ final class PayloadExchangeTest {
       throws IOException {
     List<String> words = new ArrayList<>(List.of(command, "k"));
     IntStream.range(0, size).forEach(_ -> words.addAll(item.get()));
-    ask(Request.of("DEL", "k"));
-    ask(Request.of(words.toArray(String[]::new)));
-    Reply digest = ask(Request.of("DEBUG", "DIGEST-VALUE", "k"));
+    redis.ask(Request.of("DEL", "k"));
+    redis.ask(Request.of(words.toArray(String[]::new)));
+    Reply digest = redis.ask(Request.of("DEBUG", "DIGEST-VALUE", "k"));
 
-    assertThat(ours.run(restore(ask(Request.of("DUMP", "k"))))).isEqualTo(Reply.OK);
-    assertThat(ask(restore(ours.run("DUMP", "k")))).isEqualTo(Reply.OK);
+    assertThat(ours.run(restore(redis.ask(Request.of("DUMP", "k"))))).isEqualTo(Reply.OK);
+    assertThat(redis.ask(restore(ours.run("DUMP", "k")))).isEqualTo(Reply.OK);
 
-    assertThat(ask(Request.of("DEBUG", "DIGEST-VALUE", "k")))
+    assertThat(redis.ask(Request.of("DEBUG", "DIGEST-VALUE", "k")))
         .as("%s of %d", command, size)
         .isEqualTo(digest);
   }
@@ -94,8 +83,8 @@ final class PayloadExchangeTest {
           out.length(2);
           out.string(listpack.toBytes());
         });
-    assertThat(ask(restore(Reply.bulk(payload)))).isEqualTo(Reply.OK);
-    assertThat(ask(Request.of("LRANGE", "k", "0", "-1")))
+    assertThat(redis.ask(restore(Reply.bulk(payload)))).isEqualTo(Reply.OK);
+    assertThat(redis.ask(Request.of("LRANGE", "k", "0", "-1")))
         .isEqualTo(Reply.array(elements.stream().map(Reply::bulk).toList()));
   }
 
@@ -118,17 +107,5 @@ final class PayloadExchangeTest {
     return Request.of(
         List.of(
             Bytes.utf8("RESTORE"), Bytes.utf8("k"), Bytes.utf8("0"), bytes, Bytes.utf8("REPLACE")));
-  }
-
-  private Reply ask(Request request) throws IOException {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    bytes.writeBytes(Bytes.utf8("*" + request.count() + "\r\n").array());
-    for (Bytes word : request.words(0, request.count())) {
-      bytes.writeBytes(Bytes.utf8("$" + word.length() + "\r\n").array());
-      bytes.writeBytes(word.array());
-      bytes.writeBytes(new byte[] {'\r', '\n'});
-    }
-    socket.getOutputStream().write(bytes.toByteArray());
-    return replies.next();
   }
 }

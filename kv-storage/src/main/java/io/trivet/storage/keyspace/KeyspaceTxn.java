@@ -637,7 +637,8 @@ public final class KeyspaceTxn implements AutoCloseable {
     return lookup;
   }
 
-  boolean isReadOnly() {
+  /// Whether nothing may be changed, see [#readOnly].
+  public boolean isReadOnly() {
     return isReadOnly;
   }
 

@@ -14,6 +14,7 @@ package io.trivet.storage.value;
 /// @param setMaxListpackValue most bytes of a member of such a set
 /// @param zsetMaxListpackEntries most members of a packed sorted set
 /// @param zsetMaxListpackValue most bytes of a member of a packed sorted set
+/// @param hllSparseMaxBytes most bytes of a string that is a sparse HyperLogLog
 public record EncodingLimits(
     int hashMaxListpackEntries,
     int hashMaxListpackValue,
@@ -22,7 +23,8 @@ public record EncodingLimits(
     int setMaxListpackEntries,
     int setMaxListpackValue,
     int zsetMaxListpackEntries,
-    int zsetMaxListpackValue) {
+    int zsetMaxListpackValue,
+    int hllSparseMaxBytes) {
 
   /// No packed collection is longer, whatever the options say: it would be copied by each command.
   static final int MAX_PACKED_BYTES = 1 << 26;
@@ -31,7 +33,7 @@ public record EncodingLimits(
   private static final int COUNTED_CHUNK_BYTES = 8192;
 
   private static final EncodingLimits DEFAULTS =
-      new EncodingLimits(128, 64, -2, 512, 128, 64, 128, 64);
+      new EncodingLimits(128, 64, -2, 512, 128, 64, 128, 64, 3000);
 
   /// The defaults of Redis 7.2.
   public static EncodingLimits defaults() {

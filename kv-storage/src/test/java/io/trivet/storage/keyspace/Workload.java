@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class Workload {
 
   /// Limits that collections pass early.
-  public static final EncodingLimits SMALL = new EncodingLimits(3, 24, 3, 3, 3, 24, 3, 24);
+  public static final EncodingLimits SMALL = new EncodingLimits(3, 24, 3, 3, 3, 24, 3, 24, 3000);
 
   private static final int ALL_CHANGES = 100;
 

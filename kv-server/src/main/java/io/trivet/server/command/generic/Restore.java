@@ -25,6 +25,7 @@ import io.trivet.server.rdb.ValueReader;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
@@ -78,9 +79,11 @@ final class Restore {
     long expiresAtMs = call.has(ABSTTL) ? ttl : txn.nowMs() + ttl; // an overflow has passed
     if (ttl != 0 && expiresAtMs <= txn.nowMs()) {
       txn.remove(key);
+      txn.raise(KeyEvent.RESTORE, key);
       return Reply.OK;
     }
     value.put(key, ttl == 0 ? KeyspaceTxn.NEVER : expiresAtMs);
+    txn.raise(KeyEvent.RESTORE, key);
     if (call.has(IDLETIME)) {
       txn.idleMs(key, Math.min(call.get(IDLETIME), Long.MAX_VALUE / SECOND_MS) * SECOND_MS);
     } else if (call.has(FREQ)) {

@@ -1,0 +1,74 @@
+package io.trivet.server.command.geo;
+
+import static io.trivet.server.command.Arguments.block;
+import static io.trivet.server.command.Arguments.either;
+import static io.trivet.server.command.Arguments.key;
+import static io.trivet.server.command.Arguments.token;
+import static io.trivet.server.command.CommandFlag.DENY_OOM;
+import static io.trivet.server.command.CommandFlag.READONLY;
+import static io.trivet.server.command.CommandFlag.WRITE;
+import static io.trivet.server.command.CommandGroup.GEO;
+import static io.trivet.server.command.KeyFlag.OW;
+import static io.trivet.server.command.KeyFlag.UPDATE;
+
+import io.trivet.server.command.Alternatives;
+import io.trivet.server.command.Block;
+import io.trivet.server.command.BytesArg;
+import io.trivet.server.command.Call;
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.KeyArg;
+import io.trivet.server.command.Token;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.KeyEvent;
+import io.trivet.storage.keyspace.KeyspaceTxn;
+import java.util.List;
+
+/// GEOSEARCH and GEOSEARCHSTORE: the places in a circle or a box.
+final class GeoSearch {
+  private static final KeyArg TARGET = key("destination", OW, UPDATE);
+  private static final BytesArg FROMMEMBER = SearchWords.MEMBER.after("FROMMEMBER");
+  private static final Block FROMLONLAT =
+      block("fromlonlat", SearchWords.LONGITUDE, SearchWords.LATITUDE).after("FROMLONLAT");
+  private static final Block BYRADIUS =
+      block("circle", SearchWords.RADIUS, SearchWords.RADIUS_UNIT).after("BYRADIUS");
+  private static final Block BYBOX =
+      block("box", SearchWords.WIDTH, SearchWords.HEIGHT, SearchWords.BOX_UNIT).after("BYBOX");
+  private static final Alternatives FROM =
+      either("from", FROMMEMBER, FROMLONLAT).orError(ErrorText.GEO_NO_CENTER);
+  private static final Alternatives BY =
+      either("by", BYRADIUS, BYBOX).orError(ErrorText.GEO_NO_SHAPE);
+  private static final Token STOREDIST = token("STOREDIST");
+
+  static final CommandSpec GEOSEARCH =
+      declaration("GEOSEARCH")
+          .summary("Replies with the places in a circle or a box.")
+          .flags(READONLY)
+          .arguments(SearchWords.arguments(List.of(SearchWords.SOURCE, FROM, BY)))
+          .handler((Call call, KeyspaceTxn txn) -> search(call).show(txn));
+
+  static final CommandSpec GEOSEARCHSTORE =
+      declaration("GEOSEARCHSTORE")
+          .summary("Stores the places in a circle or a box; the WITH options are refused.")
+          .flags(WRITE, DENY_OOM)
+          .arguments(
+              SearchWords.arguments(List.of(TARGET, SearchWords.SOURCE, FROM, BY), STOREDIST))
+          .handler(GeoSearch::store);
+
+  private GeoSearch() {}
+
+  private static CommandSpec.Builder declaration(String name) {
+    return CommandSpec.named(name).since("6.2.0").group(GEO).complexity(GeoRadius.COMPLEXITY);
+  }
+
+  private static Reply store(Call call, KeyspaceTxn txn) {
+    return search(call).store(txn, call.get(TARGET), call.has(STOREDIST), KeyEvent.GEOSEARCHSTORE);
+  }
+
+  private static SearchWords search(Call call) {
+    Shape shape = call.has(BYBOX) ? SearchWords.box(call) : SearchWords.circle(call);
+    return call.has(FROMMEMBER)
+        ? SearchWords.aroundMember(call, call.get(FROMMEMBER), shape)
+        : SearchWords.aroundPosition(call, shape);
+  }
+}
