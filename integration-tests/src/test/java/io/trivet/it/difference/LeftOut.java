@@ -63,6 +63,7 @@ final class LeftOut {
         "came with Redis 7.4; scripts have its answers",
         "hexpire hpexpire hexpireat hpexpireat httl hpttl hexpiretime hpexpiretime hpersist");
     because("takes redis-server seconds; a conversation tests it", "pfselftest");
+    because("would connect to whatever host its words name; MigrateTest has it", "migrate");
     because("is a command of ours; VerifyTest has it", "verify");
     because(
         "is a command of ours; LocalClusterTest has it", "cluster|adopt cluster|map cluster|self");

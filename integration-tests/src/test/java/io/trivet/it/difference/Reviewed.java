@@ -50,7 +50,16 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
                   e.redis().isError()
                       && e.ours().isError()
                       && e.ours().text().indexOf('\0') > 0
-                      && e.ours().text().startsWith(e.redis().text())),
+                      && e.ours().text().startsWith(e.redis().text().replaceFirst("'$", ""))),
+          same(
+              "a geographic search is checked for its structure first, for its center last",
+              e ->
+                  e.command().startsWith("geo")
+                      && areTwoFaults(e)
+                      && (e.ours().text().equals("ERR syntax error")
+                          || e.redis()
+                              .text()
+                              .matches("ERR (invalid longitude|could not decode).*"))),
           same(
               "7.2 has a lowest rank, 7.0 has not",
               e -> e.command().equals("lpos") && e.has("-9223372036854775808")),

@@ -19,9 +19,10 @@ import java.util.regex.Pattern;
 public final class UnrulyClients {
   private static final int CLIENTS = 8;
 
-  /// What is meant to end, stall or change a server, if its words are left to chance.
+  /// What is meant to end, stall or change a server, or would call any host, if its words are left
+  /// to chance.
   private static final Pattern NOT_BY_CHANCE =
-      Pattern.compile("shutdown|debug.*|client.pause|config.(set|rewrite)|.*failover|.*of");
+      Pattern.compile("migrate|shutdown|debug.*|client.pause|config.(set|rewrite)|.*failover|.*of");
 
   private static final List<String> STATES =
       List.of(

@@ -181,6 +181,7 @@ final class Vocabulary {
   private static final Map<String, String> OWN_KEYS = Map.of("geo", "g", "hyperloglog", "p");
 
   private static final List<String> UNITS = List.of("km", "km", "KM", "mi", "m", "ft", "km", "x");
+  private static final List<String> SKETCH_VIEWS = List.of("ENCODING", "decode", "TODENSE", "x");
   private static final List<String> LETTERS = List.copyOf(KEYS.values());
   private static final List<String> ODD_KEYS = List.of("", OCTETS, "{t}1", "missing");
 
@@ -255,6 +256,9 @@ final class Vocabulary {
   }
 
   private String number(String name) {
+    if (name.endsWith("itude") && random.nextInt(10) > 0) {
+      return Double.toString(random.nextInt(-300, 300) / 100.0);
+    }
     if (name.equals("timeout")) {
       return any(WAITS);
     }
@@ -264,6 +268,7 @@ final class Vocabulary {
   private String text(String name, String group) {
     return switch (name) {
       case "min", "max", "start", "stop" -> any(random.nextBoolean() ? SCORE_ENDS : LEX_ENDS);
+      case "subcommand" -> any(SKETCH_VIEWS);
       case "unit" -> any(UNITS);
       case "encoding" -> any(FIELD_TYPES);
       case "offset" -> any(BIT_PLACES);

@@ -15,7 +15,7 @@ public final class Arguments {
 
   /// A key, and what the command does with it: one of RO, RW, OW, RM first.
   public static KeyArg key(String name, KeyFlag access, KeyFlag... flags) {
-    return new KeyArg(name, null, false, EnumSet.of(access, flags), true);
+    return new KeyArg(name, null, false, EnumSet.of(access, flags), true, null);
   }
 
   /// One key or more. [Call#all(Repeated)] gives them.

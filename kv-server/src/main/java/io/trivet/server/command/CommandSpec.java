@@ -626,6 +626,11 @@ public final class CommandSpec {
       return build(handler);
     }
 
+    /// A command that takes something of its keys to another server.
+    public CommandSpec errandHandler(ErrandHandler handler) {
+      return build(handler);
+    }
+
     /// A function of the call and the client's session.
     public CommandSpec handler(SessionHandler handler) {
       return build(handler);

@@ -109,7 +109,7 @@ final class DeclaredKeys {
       if (position < 0) {
         continue;
       }
-      if (argument instanceof KeyArg key) {
+      if (argument instanceof KeyArg key && key.isKeyIn(call)) {
         found.add(position, key.flagBits());
       } else if (argument instanceof Repeated repeated && repeated.hasKeys()) {
         for (Call item : call.each(repeated)) {

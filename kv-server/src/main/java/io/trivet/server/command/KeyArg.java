@@ -9,21 +9,33 @@ import org.jspecify.annotations.Nullable;
 public final class KeyArg extends WordArgument<KeyArg> {
   private final EnumSet<KeyFlag> flags;
   private final boolean isSearchable;
+  private final @Nullable Argument replacement;
 
   KeyArg(
       String name,
       @Nullable Keyword token,
       boolean isOptional,
       EnumSet<KeyFlag> flags,
-      boolean isSearchable) {
+      boolean isSearchable,
+      @Nullable Argument replacement) {
     super(name, token, isOptional);
     this.flags = flags;
     this.isSearchable = isSearchable;
+    this.replacement = replacement;
   }
 
   /// The same key, whose token clients must not search for, since other words may look like it.
   public KeyArg unsearchable() {
-    return new KeyArg(name(), token(), isOptional(), flags, false);
+    return new KeyArg(name(), token(), isOptional(), flags, false, replacement);
+  }
+
+  /// The same key, whose word only holds a place in a call that has `other`.
+  public KeyArg unless(Argument other) {
+    return new KeyArg(name(), token(), isOptional(), flags, isSearchable, other);
+  }
+
+  boolean isKeyIn(Call call) {
+    return replacement == null || !call.has(replacement);
   }
 
   Set<KeyFlag> flags() {
@@ -40,7 +52,7 @@ public final class KeyArg extends WordArgument<KeyArg> {
 
   @Override
   KeyArg with(@Nullable Keyword token, boolean isOptional) {
-    return new KeyArg(name(), token, isOptional, flags, isSearchable);
+    return new KeyArg(name(), token, isOptional, flags, isSearchable, replacement);
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.ContainerHandler;
 import io.trivet.server.command.DeferredHandler;
 import io.trivet.server.command.EntryHandler;
+import io.trivet.server.command.ErrandHandler;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.KeyspaceHandler;
@@ -70,6 +71,7 @@ public final class Dispatcher implements AutoCloseable {
   private final Offload offload;
   private final Residence residence;
   private final ColdWaits coldWaits;
+  private final Errands errands;
   private @Nullable Call reusedCall;
   private long nowMs;
   private boolean isClosed;
@@ -94,6 +96,7 @@ public final class Dispatcher implements AutoCloseable {
     this.offload = new Offload(shared, exec, this);
     this.residence = new Residence(txn.keyspace());
     this.coldWaits = new ColdWaits(shared.coldLoader(), residence);
+    this.errands = new Errands(shared);
   }
 
   /// The clock that requests go by.
@@ -122,9 +125,13 @@ public final class Dispatcher implements AutoCloseable {
 
   /// Executes one request. Its words need to be valid only during the call.
   public RequestState dispatch(Client client, Request request) {
+    if (errands.isAway(client)) {
+      return RequestState.AGAIN;
+    }
     RequestState outcome = route(client, client.session().identity().admit(request));
     if (outcome != RequestState.AGAIN) {
       coldWaits.end(client); // however it ended: what it waited for is not the next one's
+      errands.end(client);
     }
     return outcome;
   }
@@ -326,6 +333,7 @@ public final class Dispatcher implements AutoCloseable {
       return RequestState.DONE;
     }
     return switch (spec.handler()) {
+      case ErrandHandler handler -> runErrand(client, parse(client, spec, request), handler);
       case KeyspaceHandler handler -> runKeyed(client, parse(client, spec, request), handler);
       case BlockingHandler handler -> {
         Call call = parse(client, spec, request);
@@ -445,6 +453,28 @@ public final class Dispatcher implements AutoCloseable {
     }
     session.reply(reply, txn.observedSequence());
     return RequestState.DONE;
+  }
+
+  /// The first step of a command with an errand, or, when the request comes again, the last.
+  private RequestState runErrand(Client client, Call call, ErrandHandler handler) {
+    ErrandHandler.Errand back = errands.of(client);
+    if (back != null) {
+      return runKeyed(client, call, (_, locked) -> back.end(locked));
+    }
+    lockKeys(client, call);
+    ErrandHandler.Errand errand;
+    try {
+      txn.requireWritable();
+      errand = handler.begin(call, client.session().server(), requireResident());
+    } catch (RuntimeException | Error e) {
+      txn.breakOff(e);
+      throw e;
+    } finally {
+      txn.commit(); // the deletion of keys that it found expired
+      txn.unlock();
+    }
+    errands.start(client, errand);
+    return RequestState.AGAIN;
   }
 
   private RequestState runBlocking(
@@ -568,6 +598,7 @@ public final class Dispatcher implements AutoCloseable {
   public void disconnected(Client client) {
     var _ = blocking.cancel(client);
     coldWaits.end(client);
+    errands.end(client);
   }
 
   private RequestState runFlow(Client client, FlowHandler flow, Call call) {

@@ -26,8 +26,10 @@ public final class WorkerPool implements AutoCloseable {
 
   private final LinkedBlockingQueue<Work> queue = new LinkedBlockingQueue<>();
   private final List<Thread> threads = new ArrayList<>();
+  private final ThreadFactory factory;
 
   public WorkerPool(int count, ThreadFactory factory, Supplier<KeyspaceTxn> transactions) {
+    this.factory = factory;
     for (int i = 0; i < count; i++) {
       KeyspaceTxn txn = transactions.get();
       Thread thread = factory.newThread(() -> work(txn));
@@ -40,6 +42,15 @@ public final class WorkerPool implements AutoCloseable {
   /// Runs `work` on a worker, with its transaction. It must not throw.
   public void submit(Consumer<KeyspaceTxn> work) {
     queue.add(new Work(work));
+  }
+
+  /// Runs something that needs no data and may wait for long, on a thread that is no worker.
+  Thread startApart(String name, Runnable work) {
+    Thread thread = factory.newThread(work);
+    thread.setName(name);
+    thread.setDaemon(true);
+    thread.start();
+    return thread;
   }
 
   /// Has everything done that was submitted before; the stage ends then, on a worker. One call at a

@@ -3,6 +3,7 @@ package io.trivet.server.forward;
 import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.ErrandHandler;
 import io.trivet.server.command.FlowHandler;
 
 /// How far a command of a client reaches that knows nothing of shards. It follows from the
@@ -55,6 +56,8 @@ enum Reach {
     if (isForProxies) {
       return PARTS;
     }
-    return spec.handler() instanceof BlockingHandler ? SHARD_IN_TIME : SHARD;
+    return spec.handler() instanceof BlockingHandler || spec.handler() instanceof ErrandHandler
+        ? SHARD_IN_TIME
+        : SHARD;
   }
 }

@@ -177,6 +177,16 @@ public enum ErrorText {
   RESTORE_TTL("ERR Invalid TTL value, must be >= 0"),
   RESTORE_IDLETIME("ERR Invalid IDLETIME value, must be >= 0"),
   RESTORE_FREQ("ERR Invalid FREQ value, must be >= 0 and <= 255"),
+  MIGRATE_KEY_NOT_EMPTY(
+      "ERR When using MIGRATE KEYS option, the key argument must be set to the empty string"),
+  MIGRATE_CONNECT("IOERR error or timeout connecting to the client"),
+  MIGRATE_IO("IOERR error or timeout %s to target instance"),
+  MIGRATE_TARGET("ERR Target instance replied with error: %s"),
+  MIGRATE_CHANGED(
+      "ERR %s of the keys changed on their way and stay as they are here; the target has them as"
+          + " they were: migrate them again with REPLACE"),
+  ERRAND_UNDER_LOCKS("ERR '%s' is not possible in a transaction or a script"),
+  TOO_MANY_ERRANDS("TRYAGAIN too much is on its way to other servers"),
 
   // Counted keys
   NUMKEYS_NOT_POSITIVE("ERR numkeys should be greater than 0"),

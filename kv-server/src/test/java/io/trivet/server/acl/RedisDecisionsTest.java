@@ -50,6 +50,7 @@ final class RedisDecisionsTest {
           eval s 2 _ _ _|eval_ro s 1 _ _|evalsha s 1 _|evalsha_ro s 2 _ _|fcall f 1 _ _|fcall_ro f 1 _
           xread count 1 streams _ _ 0 0|xreadgroup group g c streams _ >
           georadius _ 0 0 1 km store _|georadiusbymember _ m 1 km storedist _
+          pfmerge _ _|pfmerge _ _ _
           migrate h 1 _ 0 1|migrate h 1 _ 0 1 copy auth keys\
           """
               .split("[|\n]"));

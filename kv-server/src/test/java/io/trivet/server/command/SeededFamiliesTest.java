@@ -2,6 +2,8 @@ package io.trivet.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.server.node.NodeClient;
+import io.trivet.server.node.NodeFixture;
 import io.trivet.server.redis.RedisOracle;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
@@ -57,6 +59,22 @@ final class SeededFamiliesTest {
       }
     }
     same("PFDEBUG GETREG union");
+  }
+
+  @Test
+  void ofADenseSketchOnlyChangesAreLoggedAndAStandbyLogsNothing() {
+    try (NodeFixture node = new NodeFixture(CommandFamilies.all())) {
+      NodeClient client = node.connect();
+      client.ask("PFADD", "h");
+      client.ask("PFDEBUG", "TODENSE", "h");
+      long before = node.access().saves().appendedSequence();
+      assertThat(client.ask("PFADD", "h", "a", "b")).isEqualTo(":1\r\n");
+      long after = node.access().saves().appendedSequence();
+      assertThat(after - before).isBetween(1L, 200L); // sequences count the bytes of the log
+      node.mayWrite(false);
+      assertThat(client.ask("PFCOUNT", "h")).isEqualTo(":2\r\n");
+      assertThat(node.access().saves().appendedSequence()).isEqualTo(after);
+    }
   }
 
   @Test

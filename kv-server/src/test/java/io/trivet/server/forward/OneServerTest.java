@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;
+import io.trivet.server.redis.RedisOracle;
 import io.trivet.server.redis.RedisTalk;
+import io.trivet.server.reply.Reply;
 import io.trivet.server.session.Entrance;
 import io.trivet.server.view.ServingState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -17,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,6 +66,19 @@ final class OneServerTest {
     assertThat(client.ask("UNLINK", here)).isEqualTo("1");
     assertThat(client.ask("DEL", here, there, far)).isEqualTo("2");
     assertThat(client.ask("MGET", here, there, far)).isEqualTo("[(nil), (nil), (nil)]");
+  }
+
+  @Test
+  void keysMigrateFromTheirShard(@TempDir Path folder) throws Exception {
+    try (RedisOracle redis = new RedisOracle(folder)) {
+      String port = Integer.toString(redis.port());
+      client.ask("MSET", here, "1", there, "2");
+      assertThat(client.ask("MIGRATE", "127.0.0.1", port, here, "0", "9000")).isEqualTo("OK");
+      assertThat(client.ask("MIGRATE", "127.0.0.1", port, "", "0", "9000", "KEYS", there))
+          .isEqualTo("OK");
+      assertThat(client.ask("EXISTS", here, there)).isEqualTo("0");
+      assertThat(redis.ask("EXISTS", here, there)).isEqualTo(Reply.integer(2));
+    }
   }
 
   @Test

@@ -19,6 +19,7 @@ public final class GenericCommands {
         Expire.EXPIREAT,
         Ttl.EXPIRETIME,
         Keys.SPEC,
+        Migrate.SPEC,
         Move.SPEC,
         ObjectCommand.SPEC,
         Persist.SPEC,

@@ -84,6 +84,9 @@ final class Restore {
     }
     value.put(key, ttl == 0 ? KeyspaceTxn.NEVER : expiresAtMs);
     txn.raise(KeyEvent.RESTORE, key);
+    if (txn.type(key) == null) {
+      return Reply.OK; // a hash whose fields were all due
+    }
     if (call.has(IDLETIME)) {
       txn.idleMs(key, Math.min(call.get(IDLETIME), Long.MAX_VALUE / SECOND_MS) * SECOND_MS);
     } else if (call.has(FREQ)) {
