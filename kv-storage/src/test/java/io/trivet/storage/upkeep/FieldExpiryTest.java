@@ -135,7 +135,16 @@ class FieldExpiryTest {
             assertThat(txn.exists(KEY)).isFalse();
             txn.breakOff(new FrameTooLargeException(1, 1));
           });
-      assertThat(sizeBeforeAnyTime(node)).isEqualTo(fields);
+      run(
+          node,
+          1,
+          txn -> {
+            HashValue hash = txn.view(CollectionType.HASH, KEY);
+            for (int i = 0; i < fields; i++) {
+              assertThat(hash.expiresAtMs(field(i)))
+                  .isEqualTo(node.clock.wallMs() - (1 - i % 2) * SOON_MS);
+            }
+          });
       TableAudit.check(keyspace(node));
       expire(node);
       assertThat(keyspace(node).size(0)).isZero();
