@@ -19,6 +19,8 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
   private static final Set<String> EXPIRES = Set.of("expire", "pexpire");
   private static final Set<String> WAITS = Set.of("blmove", "brpoplpush");
   private static final Set<String> EMPTY = Set.of("0", "-1", "-2");
+  private static final Set<String> LAST_COUNTS =
+      Set.of("DB", "RANK", "WEIGHTS", "WITHVALUES", "FROMLONLAT", "FROMMEMBER");
   private static final String END_OF_RANGE = "ERR min or max is not a float";
 
   private static final String WORDS_FIRST =
@@ -51,6 +53,13 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
                       && e.ours().isError()
                       && e.ours().text().indexOf('\0') > 0
                       && e.ours().text().startsWith(e.redis().text().replaceFirst("'$", ""))),
+          parts(
+              "of some options that are given twice only the last is looked at",
+              e ->
+                  isWordError(e.redis())
+                      && LAST_COUNTS.stream()
+                          .anyMatch(option ->
+                              e.request().stream().filter(option::equalsIgnoreCase).count() > 1)),
           same(
               "a geographic search is checked for its structure first, for its center last",
               e ->
