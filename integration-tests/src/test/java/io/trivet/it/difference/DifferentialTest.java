@@ -98,6 +98,18 @@ final class DifferentialTest {
         .isEmpty();
   }
 
+  @Test
+  void nodeRaisesTheKeyspaceEventsOfRedis() throws IOException {
+    try (EventPair servers = new EventPair(redis.port(), node.port())) {
+      for (long seed = SEED; seed < SEED + Math.max(1, COMMANDS / STEPS / 4); seed++) {
+        servers.run(new StreamWriter(documentation, seed).steps(STEPS), seed);
+      }
+      System.out.println("difference: events=" + servers.heard());
+      assertThat(String.join("\n", servers.differences())).isEmpty();
+      assertThat(servers.heard()).isNotEmpty();
+    }
+  }
+
   private static void run(
       ServerPair servers, long seed, Coverage coverage, Map<String, String> failures)
       throws IOException {

@@ -67,6 +67,7 @@ final class LeftOut {
     because("is a command of ours; VerifyTest has it", "verify");
     because(
         "is a command of ours; LocalClusterTest has it", "cluster|adopt cluster|map cluster|self");
+    because("is a command of ours; ClusterEventsTest has it", "pubsub|event");
     because("waits for replicas; conversations test it", "wait waitaof");
     because(
         "names another request, whose syntax decides; tables of facts test it",

@@ -48,6 +48,7 @@ public final class CommandSpec {
   private final Scope scope;
   private final int arity;
   private final DeclaredKeys keys;
+  private final boolean readsKeys;
   private final Set<CommandFlag> flags;
   private final Set<AclCategory> categories;
 
@@ -73,6 +74,10 @@ public final class CommandSpec {
     this.keys = DeclaredKeys.of(scope, declaration.nameWords());
     this.flags = declaration.derivedFlags(keys.areMovable());
     this.categories = declaration.derivedCategories(isContainer());
+    this.readsKeys =
+        hasKeys()
+            && (flags.contains(CommandFlag.READONLY)
+                || keySpecs().stream().anyMatch(spec -> spec.flags().contains(KeyFlag.RO)));
   }
 
   /// Begins the declaration of a command, or of a subcommand as `CONTAINER|NAME`.
@@ -263,6 +268,11 @@ public final class CommandSpec {
     return declaration.variableFlags == null || (declared & KeyFlag.VARIABLE_FLAGS.bit()) == 0
         ? declared
         : declaration.variableFlags.applyAsInt(request);
+  }
+
+  /// Whether it has keys that it only reads.
+  public boolean readsKeys() {
+    return readsKeys;
   }
 
   /// Whether a request without keys to the whole cluster is for all shards, although requests of

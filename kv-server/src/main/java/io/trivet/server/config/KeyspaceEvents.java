@@ -1,5 +1,9 @@
 package io.trivet.server.config;
 
+import io.trivet.storage.keyspace.KeyEventClass;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The classes of keyspace events that are published, as the letters of `notify-keyspace-events`:
@@ -10,9 +14,22 @@ public record KeyspaceEvents(String letters) {
   private static final String IN_ALL = "g$lshzxetd";
   private static final String OTHERS = "nKEm";
 
-  /// Whether any event goes anywhere: without `K` or `E` none does.
-  public boolean isOff() {
-    return letters.indexOf('K') < 0 && letters.indexOf('E') < 0;
+  /// Whether events go to the channels of their keys.
+  public boolean isByKey() {
+    return letters.indexOf('K') >= 0;
+  }
+
+  /// Whether keys go to the channels of their events.
+  public boolean isByEvent() {
+    return letters.indexOf('E') >= 0;
+  }
+
+  /// The classes whose events go anywhere: without `K` or `E` none does.
+  public Set<KeyEventClass> classes() {
+    String all = isByKey() || isByEvent() ? letters.replace("A", IN_ALL) : "";
+    return Arrays.stream(KeyEventClass.values())
+        .filter(each -> all.indexOf(each.letter()) >= 0)
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   /// The classes that a text of letters in any order names, or null if one is unknown.

@@ -16,6 +16,15 @@ public final class KeyspaceOptions {
       integer("databases", 1, 1_000_000)
           .byDefault(16)
           .means("Databases that SELECT chooses from, numbered from 0.");
+  public static final Option<KeyspaceEvents> NOTIFY_KEYSPACE_EVENTS =
+      OptionDraft.of("notify-keyspace-events", new KeyspaceEventsKind())
+          .atRunTime()
+          .byDefault(new KeyspaceEvents(""))
+          .means(
+              "Which keyspace events are published. K: on the channel of the key, E: on that of the"
+                  + " event; g generic, $ strings, l lists, s sets, h hashes, z sorted sets, t"
+                  + " streams, x expired, e evicted, A all of these; m misses, n new keys. Each"
+                  + " event costs about a PUBLISH.");
   public static final Option<Long> HASH_MAX_LISTPACK_ENTRIES =
       longInteger("hash-max-listpack-entries", 0, Long.MAX_VALUE)
           .alias("hash-max-ziplist-entries")
@@ -79,6 +88,7 @@ public final class KeyspaceOptions {
         "Databases and encodings",
         List.of(
             DATABASES,
+            NOTIFY_KEYSPACE_EVENTS,
             HASH_MAX_LISTPACK_ENTRIES,
             HASH_MAX_LISTPACK_VALUE,
             HLL_SPARSE_MAX_BYTES,
@@ -94,17 +104,11 @@ public final class KeyspaceOptions {
     return OptionSection.withoutEffect(
         "Data types",
         "They concern what this version does not have: compressed lists, streams,"
-            + " keyspace events, client-side caching, scripts and sorting by locale.",
+            + " client-side caching, scripts and sorting by locale.",
         List.of(
             integer("list-compress-depth", 0, Integer.MAX_VALUE).atRunTime().byDefault(0),
             memory("stream-node-max-bytes", 0, Long.MAX_VALUE).atRunTime().byDefault(4096L),
             longInteger("stream-node-max-entries", 0, Long.MAX_VALUE).atRunTime().byDefault(100L),
-            OptionDraft.of("notify-keyspace-events", new KeyspaceEventsKind())
-                .atRunTime()
-                .refusing(
-                    events -> !events.isOff(),
-                    "keyspace events are not published by this version: leave it empty")
-                .byDefault(new KeyspaceEvents("")),
             longInteger("tracking-table-max-keys", 0, Long.MAX_VALUE)
                 .atRunTime()
                 .byDefault(1_000_000L),

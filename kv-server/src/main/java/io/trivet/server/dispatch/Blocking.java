@@ -140,6 +140,7 @@ final class Blocking {
       return;
     }
     int database = txn.database();
+    txn.raiseMisses(false);
     while (serveOnce(txn)) {}
     txn.useDatabase(database);
   }

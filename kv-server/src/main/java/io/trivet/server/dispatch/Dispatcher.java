@@ -199,6 +199,9 @@ public final class Dispatcher implements AutoCloseable {
       return RequestState.AGAIN;
     }
     unseenBytes += frameBytes;
+    if (unseenBytes >= UNSEEN_BYTES && session.isAheadOfEvents(spec)) {
+      return awaitDelivery(client);
+    }
     if (unseenBytes >= UNSEEN_BYTES && awaitsMemory(client, spec, frameBytes)) {
       return RequestState.AGAIN;
     }
@@ -678,6 +681,7 @@ public final class Dispatcher implements AutoCloseable {
         && !call.spec().has(CommandFlag.ALWAYS_TOUCHES)) {
       txn.keepAccessClock();
     }
+    client.session().executes(call.spec(), txn);
     txn.expect(frameBytes(call.request()));
     locks.lock(txn);
   }

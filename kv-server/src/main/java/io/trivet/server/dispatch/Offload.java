@@ -43,7 +43,15 @@ final class Offload {
     call.reuse(spec, own, client.session().databaseIndex());
     boolean locksAll = spec.has(CommandFlag.WRITE);
     Session session = client.session();
-    submit(client, spec, own, locksAll, txn -> handler.executeAtOnce(call, session, txn));
+    submit(
+        client,
+        spec,
+        own,
+        locksAll,
+        txn -> {
+          session.executes(spec, txn);
+          return handler.executeAtOnce(call, session, txn);
+        });
     return RequestState.WAITING;
   }
 

@@ -166,6 +166,7 @@ final class QueueExecution {
     boolean failed = false;
     try {
       size.requireRoom();
+      session.executes(spec, txn);
       requireKeys(queued, txn);
       Call call = spec.parse(queued.request());
       call.reuse(spec, queued.request(), session.databaseIndex());

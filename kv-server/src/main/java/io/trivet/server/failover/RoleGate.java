@@ -36,6 +36,11 @@ public final class RoleGate implements ReleasePermit {
     return permit.isGiven(asked);
   }
 
+  /// Whether this node is primary, with its lease or not. False from before its clients are cut.
+  public boolean isLeading() {
+    return permit instanceof Primary;
+  }
+
   /// This node is about to serve.
   void lead(Lease lease, Confirmations confirmations) {
     permit = new Primary(lease, confirmations);

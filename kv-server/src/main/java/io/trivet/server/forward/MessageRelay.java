@@ -60,8 +60,17 @@ public final class MessageRelay implements Relay {
   @Override
   public void take(ChannelKind kind, Bytes channel, Bytes payload) {
     Bytes name = Bytes.utf8(kind == ChannelKind.SHARD ? "SPUBLISH" : "PUBLISH");
-    Request request = Request.of(List.of(name, channel, payload));
-    transit.hand(executor, (long) channel.length() + payload.length(), () -> tellAll(request));
+    hand(List.of(name, channel, payload));
+  }
+
+  @Override
+  public void takeEvent(Bytes channel, Bytes payload) {
+    hand(List.of(Bytes.utf8("PUBSUB"), Bytes.utf8("EVENT"), channel, payload));
+  }
+
+  private void hand(List<Bytes> words) {
+    Request request = Request.of(words);
+    transit.hand(executor, words.stream().mapToLong(Bytes::length).sum(), () -> tellAll(request));
   }
 
   @Override

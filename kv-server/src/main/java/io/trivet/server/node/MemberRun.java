@@ -57,6 +57,7 @@ final class MemberRun {
   private final RoleGate gate;
   private final NodeData data;
   private final Listener listener;
+  private final KeyListeners keyListeners;
   private @Nullable GroupNode group;
   private volatile boolean hasLeft;
 
@@ -79,6 +80,13 @@ final class MemberRun {
     this.services = services;
     this.gate = gate;
     this.data = data;
+    this.keyListeners =
+        new KeyListeners(
+            node.channels(),
+            plan.cluster(),
+            node.loops().next(),
+            data.watermark(),
+            gate::isLeading);
     Shared shared =
         new Shared(
             node.commands(),
@@ -166,6 +174,9 @@ final class MemberRun {
         plan.cluster(),
         work -> data.workers().submit(_ -> work.run()),
         node.stop()::accept);
+    if (data instanceof StoredData stored) {
+      keyListeners.attach(stored.storage().keyspace(), config);
+    }
     NodeMetrics.bind(metrics, services);
     data.bind(metrics, config);
   }
@@ -208,6 +219,7 @@ final class MemberRun {
             data.workers(),
             services.pause(),
             services.announcement(config.get(GroupOptions.GROUP_ID)),
+            keyListeners::endTenure,
             config.get(GroupOptions.NODE_ID)),
         () -> GroupSettings.failoverRequests(config),
         () -> ClusterOptions.failsOver(config),
@@ -302,6 +314,7 @@ final class MemberRun {
     if (group != null) {
       group.close();
     }
+    keyListeners.endTenure();
     listener.releaseLoops();
     hasLeft = true;
   }

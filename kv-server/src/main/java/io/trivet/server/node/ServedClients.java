@@ -16,24 +16,28 @@ final class ServedClients implements GroupClients {
   private final WorkerPool workers;
   private final PauseControl pauses;
   private final PrimaryAnnouncement announcement;
+  private final Runnable endTenure;
   private final String nodeId;
 
+  /// @param endTenure forgets what else waits for a commit, when clients are cut
   ServedClients(
       Listener listener,
       WorkerPool workers,
       PauseControl pauses,
       PrimaryAnnouncement announcement,
+      Runnable endTenure,
       String nodeId) {
     this.listener = listener;
     this.workers = workers;
     this.pauses = pauses;
     this.announcement = announcement;
+    this.endTenure = endTenure;
     this.nodeId = nodeId;
   }
 
   @Override
   public CompletionStage<?> cut() {
-    return listener.closeClients().thenCompose(_ -> workers.finishSubmitted());
+    return listener.closeClients().thenCompose(_ -> workers.finishSubmitted()).thenRun(endTenure);
   }
 
   @Override

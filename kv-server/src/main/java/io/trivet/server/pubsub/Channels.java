@@ -3,9 +3,12 @@ package io.trivet.server.pubsub;
 import io.trivet.server.bytes.GlobPattern;
 import io.trivet.storage.value.Bytes;
 import java.util.Collection;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Who listens to which channel: the registry of all subscriptions of a node.
 ///
@@ -17,6 +20,14 @@ public final class Channels {
 
   /// Those who listen by one pattern.
   private record Matching(GlobPattern pattern, Set<Subscriber> subscribers) {}
+
+  private static final Logger LOG = LoggerFactory.getLogger(Channels.class);
+
+  /// How the channels of keyspace events begin.
+  private static final String EVENTS = "__key";
+
+  /// More than publishers can bring about, who wait earlier.
+  private static final long FLOOD_BYTES = 16 << 20;
 
   private final ConcurrentHashMap<Bytes, Set<Subscriber>> channels = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Bytes, Set<Subscriber>> shardChannels = new ConcurrentHashMap<>();
@@ -35,6 +46,11 @@ public final class Channels {
   public long pendingBytes(boolean isForOthers) {
     Relay others = relay;
     return transit.bytes() + (isForOthers && others != null ? others.pendingBytes() : 0);
+  }
+
+  /// Whether so much is under way that writers should wait, since their events would add to it.
+  public boolean isFlooded() {
+    return pendingBytes(true) > FLOOD_BYTES;
   }
 
   /// Begins a subscription.
@@ -77,6 +93,51 @@ public final class Channels {
       }
     });
     return publication;
+  }
+
+  /// The same for a keyspace event of one of this node's shards.
+  Publication publishEvent(int shard, Bytes channel, Bytes payload) {
+    Publication publication = publish(channel, payload);
+    Relay others = relay;
+    if (others != null && publication.isWanted()) {
+      publication.relay(() -> others.takeEvent(channel, payload));
+    }
+    if (publication.count() > 0) {
+      publication.keepTo(shard);
+    }
+    return publication;
+  }
+
+  /// Sends a keyspace event that is committed on another node to those who hear all shards.
+  public void passEventOn(Bytes channel, Bytes payload) {
+    Publication publication = publishEvent(Subscriber.ALL_SHARDS, channel, payload);
+    if (publication.count() > 0) {
+      publication.keep();
+      publication.post(0);
+    }
+  }
+
+  /// Keyspace events of a shard are lost: closes all on this node who may have listened for them.
+  void loseEvents(int shard) {
+    LOG.warn(
+        "keyspace events are lost, too many were raised at once: their subscribers are closed");
+    for (ChannelKind kind : List.of(ChannelKind.CHANNEL, ChannelKind.PATTERN)) {
+      names(kind).stream()
+          .filter(name -> mayNameEvents(kind, name.toString()))
+          .flatMap(name -> subscribers(kind, name).stream())
+          .filter(subscriber -> Publication.hears(subscriber, shard))
+          .forEach(Subscriber::lose);
+    }
+  }
+
+  /// Of a pattern only what stands before its first special character is looked at.
+  private static boolean mayNameEvents(ChannelKind kind, String name) {
+    return name.startsWith(EVENTS)
+        || (kind == ChannelKind.PATTERN && EVENTS.startsWith(name.split("[*?\\[\\\\]", 2)[0]));
+  }
+
+  Transit transit() {
+    return transit;
   }
 
   /// Finds who listens to a channel of a shard now, and makes their messages.

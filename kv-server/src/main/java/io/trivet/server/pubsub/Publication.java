@@ -52,6 +52,17 @@ public final class Publication {
     relay = null;
   }
 
+  /// Leaves those out who do not hear the keyspace events of a shard.
+  void keepTo(int shard) {
+    deliveries.removeIf(delivery -> !hears(delivery.subscriber(), shard));
+  }
+
+  /// Whether a subscriber hears the keyspace events of a shard.
+  static boolean hears(Subscriber subscriber, int shard) {
+    int heard = subscriber.heardShard();
+    return heard == Subscriber.ALL_SHARDS || heard == shard;
+  }
+
   /// Whether there is anybody to tell, here or on other nodes.
   public boolean isWanted() {
     return count() > 0 || relay != null;
@@ -82,6 +93,15 @@ public final class Publication {
       }
     }
     others.forEach((loop, all) -> transit.hand(loop, heapBytes(), () -> handOver(all, sequence)));
+  }
+
+  /// Like [#deliver], from any thread: each subscriber gets what is posted in the order of that.
+  void post(long sequence) {
+    Runnable toOthers = relay;
+    if (toOthers != null) {
+      toOthers.run();
+    }
+    deliveries.forEach(delivery -> delivery.subscriber().post(delivery.message(), sequence));
   }
 
   private static void handOver(List<Delivery> deliveries, long sequence) {

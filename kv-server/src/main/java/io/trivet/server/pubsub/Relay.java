@@ -9,6 +9,9 @@ public interface Relay {
   /// Never waits.
   void take(ChannelKind kind, Bytes channel, Bytes payload);
 
+  /// The same for a keyspace event.
+  void takeEvent(Bytes channel, Bytes payload);
+
   /// The memory of messages under way, as far as it is worth waiting for them.
   long pendingBytes();
 }

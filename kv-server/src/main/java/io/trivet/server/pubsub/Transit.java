@@ -24,6 +24,11 @@ public final class Transit {
     });
   }
 
+  /// Counts messages that wait elsewhere; negative when they do no more.
+  void add(long messageBytes) {
+    bytes.addAndGet(messageBytes);
+  }
+
   /// What waits now.
   public long bytes() {
     return bytes.get();

@@ -256,6 +256,7 @@ public enum ErrorText {
   CLIENT_UNBLOCK_REASON("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR"),
   UNBLOCKED("UNBLOCKED client unblocked via CLIENT UNBLOCK"),
   TRACKING_NOT_SERVED("ERR client-side caching is not served by this version"),
+  ONLY_BETWEEN_NODES("ERR this command is only for the nodes of a cluster"),
   MONITOR_IN_MULTI("ERR MONITOR isn't allowed for DENY BLOCKING client"),
   MONITOR_KEYSPACE("ERR Replica can't interact with the keyspace"),
   CACHING_NOT_ALLOWED(

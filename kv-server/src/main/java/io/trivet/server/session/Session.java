@@ -17,10 +17,12 @@ import io.trivet.server.resp.RespEncoder;
 import io.trivet.server.view.ClientFacts;
 import io.trivet.server.view.ClientKind;
 import io.trivet.server.view.ClientTraits;
+import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ConnectionType;
 import io.trivet.server.view.ReplyMode;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.SessionAccess;
+import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -55,6 +57,7 @@ public final class Session implements SessionAccess, Subscriber {
   private final Subscriptions subscriptions;
   private final Publisher publisher;
   private final SessionBuffers buffers;
+  private final Inbox inbox;
   private final SessionActivity activity;
   private final StrayClient stray;
   private final SessionUser user;
@@ -98,6 +101,7 @@ public final class Session implements SessionAccess, Subscriber {
     this.activity = new SessionActivity(connectedAtNs);
     this.buffers =
         new SessionBuffers(this, link, outbox, publisher, activity, clientMemory.newPart());
+    this.inbox = new Inbox(link, buffers, () -> false);
     this.stray = new StrayClient(this, server.clock().wallMs());
     this.cluster = server.cluster() == null ? null : new ClusterRules(server.cluster(), this);
   }
@@ -125,6 +129,11 @@ public final class Session implements SessionAccess, Subscriber {
   @Override
   public boolean isOnShardPort() {
     return cluster != null && link.entrance() == Entrance.MEMBER;
+  }
+
+  @Override
+  public boolean isOtherNode() {
+    return link.entrance() == Entrance.PEER;
   }
 
   @Override
@@ -307,11 +316,17 @@ public final class Session implements SessionAccess, Subscriber {
 
   /// A request came.
   public void began(CommandSpec spec) {
+    inbox.deliver();
     activity.came(spec.name());
     isErrorAnswered = false;
     if (isHeld) {
       isHeld = false;
     }
+  }
+
+  /// The transaction is about to execute a command of this client, before it looks at its keys.
+  public void executes(CommandSpec spec, KeyspaceTxn txn) {
+    txn.raiseMisses(spec.readsKeys());
   }
 
   /// The request is held back until a pause is over; then it comes again.
@@ -424,6 +439,7 @@ public final class Session implements SessionAccess, Subscriber {
     if (reply instanceof Reply.Failure(String text)) {
       countError(text);
     }
+    inbox.deliver();
     publisher.answered(sequence);
   }
 
@@ -460,6 +476,11 @@ public final class Session implements SessionAccess, Subscriber {
     return publisher.isAheadOfDelivery();
   }
 
+  /// Whether a command has to wait until fewer keyspace events are under way (I36).
+  public boolean isAheadOfEvents(CommandSpec spec) {
+    return server.channels().isFlooded() && writes(spec);
+  }
+
   @Override
   public void publish(Publication publication) {
     publisher.publish(publication);
@@ -472,6 +493,27 @@ public final class Session implements SessionAccess, Subscriber {
 
   @Override
   public void receive(Message message, long sequence) {
+    inbox.deliver(); // the events of what the publisher has written before
+    put(message, sequence);
+  }
+
+  @Override
+  public void post(Message message, long sequence) {
+    inbox.post(message.encoded().length, () -> put(message, sequence));
+  }
+
+  @Override
+  public int heardShard() {
+    ClusterAccess access = server.cluster();
+    return access == null || isOnOwnPort() ? ALL_SHARDS : access.shard();
+  }
+
+  @Override
+  public void lose() {
+    link.onLoop(link::abort);
+  }
+
+  private void put(Message message, long sequence) {
     boolean isForAll = isAuthenticated || PrimaryAnnouncement.isOne(message);
     if (isGone
         || !isForAll

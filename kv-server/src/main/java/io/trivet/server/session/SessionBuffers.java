@@ -94,11 +94,18 @@ public final class SessionBuffers {
   /// Shows a line of MONITOR; from any thread. Commands do not wait for that: the client is closed
   /// if its loop is behind by half of the memory of all clients.
   void show(byte[] line) {
-    if (memoryPart.canHold(2 * monitorLines.bytes())) {
+    if (mayQueue(monitorLines.bytes())) {
       monitorLines.hand(link.loop(), line.length, () -> session.putMonitorLine(line));
-    } else if (!isEvicted) {
+    }
+  }
+
+  /// Whether more may wait for the client's loop where so much does; else the client is closed.
+  /// From any thread.
+  boolean mayQueue(long queuedBytes) {
+    if (!isEvicted && !memoryPart.canHold(2 * queuedBytes)) {
       evict();
     }
+    return !isEvicted;
   }
 
   /// One message may be copied for thousands of clients before the turn ends: so what is large is

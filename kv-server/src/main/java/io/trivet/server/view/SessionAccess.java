@@ -39,6 +39,9 @@ public interface SessionAccess {
   /// for a node.
   boolean isOnShardPort();
 
+  /// Whether the client is another node of the cluster.
+  boolean isOtherNode();
+
   /// Whether the client came to a node of a cluster that waits for its map or for its members. It
   /// reaches no shard, and is closed when the node's own port opens.
   boolean isEarly();

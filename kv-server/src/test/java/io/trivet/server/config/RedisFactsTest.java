@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// What redis-server 7.0.15 answers to CONFIG GET and SET, against what we answer. With `-Drewrite`
 /// the answers are asked anew of the redis-server that is installed.
 final class RedisFactsTest {
-  private static final String NO_EVENTS = "keyspace events are not published";
   private static final Path RECORD = Path.of("src/test/resources/config/redis-7.0.15.txt");
 
   /// Requests that we answer otherwise, with the reason.
@@ -29,10 +28,6 @@ final class RedisFactsTest {
           Map.entry("CONFIG GET io-threads", "event loops, chosen by the machine"),
           Map.entry("CONFIG GET maxmemory-samples", "no candidates are kept beside the sample"),
           Map.entry("CONFIG GET client-output-buffer-limit", "normal clients have a limit"),
-          Map.entry("CONFIG SET notify-keyspace-events 'KEA'", NO_EVENTS),
-          Map.entry("CONFIG SET notify-keyspace-events Exdtehs$lzgmK", NO_EVENTS),
-          Map.entry("CONFIG SET notify-keyspace-events nmEKdt", NO_EVENTS),
-          Map.entry("CONFIG GET notify-keyspace-events", NO_EVENTS),
           Map.entry("CONFIG SET min-replicas-to-write 7", "min-in-sync does this"),
           Map.entry("CONFIG SET min-slaves-to-write 7", "min-in-sync does this"),
           Map.entry("CONFIG SET cluster-announce-hostname 'zz zz'", "checked only in a cluster"));

@@ -41,6 +41,17 @@ final class MessageFloodTest {
 
     @Override
     public void receive(Message message, long sequence) {}
+
+    @Override
+    public void post(Message message, long sequence) {}
+
+    @Override
+    public int heardShard() {
+      return ALL_SHARDS;
+    }
+
+    @Override
+    public void lose() {}
   }
 
   @BeforeEach

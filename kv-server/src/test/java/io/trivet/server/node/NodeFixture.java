@@ -83,6 +83,7 @@ public final class NodeFixture implements AutoCloseable {
   private final Shared shared;
   private final Dispatcher dispatcher;
   private final ServerAccess access;
+  private final KeyListeners keyListeners;
   private final FakeSaves saves;
   private final FakeGroup group;
   private int nextPort = 50_000;
@@ -133,19 +134,12 @@ public final class NodeFixture implements AutoCloseable {
     Monitors monitors = new Monitors();
     SlowLog slowLog = slowLog(config);
     LatencyMonitor latencies = new LatencyMonitor(0);
-    config.observe(ObservabilityOptions.SLOWLOG_LOG_SLOWER_THAN, slowLog::thresholdUs);
-    config.observe(ObservabilityOptions.SLOWLOG_MAX_LEN, slowLog::maxEntries);
-    config.observe(ObservabilityOptions.LATENCY_MONITOR_THRESHOLD, latencies::thresholdMs);
+    observe(slowLog, latencies);
     CommandRecorder recorder = new CommandRecorder(table, clock, slowLog, latencies, monitors);
     Traffic traffic = new Traffic(recorder::executed);
     ErrorMetrics errors = new ErrorMetrics();
     RespEncoder encoder = new RespEncoder();
     ClientPause pause = new ClientPause(clock);
-    StatisticsReset reset = new StatisticsReset();
-    reset.add(recorder.metrics()::reset);
-    reset.add(errors::reset);
-    reset.add(traffic::reset);
-    reset.add(keyspace::resetCounters);
     clients = new ClientRegistry(traffic, monitors, encoder, clientMemory);
     workers = new WorkerPool(1, Thread::new, () -> keyspace.transaction(log.appender()));
     access =
@@ -155,7 +149,7 @@ public final class NodeFixture implements AutoCloseable {
             new FakeFacts(clock.wallMs()),
             new FakeStorage(keyspace, log, watermark, isMemoryFull),
             traffic,
-            new Statistics(recorder.metrics(), errors, reset),
+            new Statistics(recorder.metrics(), errors, reset(recorder, errors, traffic)),
             users(commands),
             clients,
             pause,
@@ -182,6 +176,13 @@ public final class NodeFixture implements AutoCloseable {
             () -> mayWrite,
             clock);
     dispatcher = new Dispatcher(shared, keyspace.transaction(log.appender()));
+    keyListeners = new KeyListeners(access.channels(), cluster, loop, watermark, () -> mayWrite);
+    keyListeners.attach(keyspace, config);
+  }
+
+  /// The member is primary no more.
+  public void endTenure() {
+    keyListeners.endTenure();
   }
 
   private AccessControl users(List<CommandSpec> commands) {
@@ -192,6 +193,21 @@ public final class NodeFixture implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private void observe(SlowLog slowLog, LatencyMonitor latencies) {
+    config.observe(ObservabilityOptions.SLOWLOG_LOG_SLOWER_THAN, slowLog::thresholdUs);
+    config.observe(ObservabilityOptions.SLOWLOG_MAX_LEN, slowLog::maxEntries);
+    config.observe(ObservabilityOptions.LATENCY_MONITOR_THRESHOLD, latencies::thresholdMs);
+  }
+
+  private StatisticsReset reset(CommandRecorder recorder, ErrorMetrics errors, Traffic traffic) {
+    StatisticsReset reset = new StatisticsReset();
+    reset.add(recorder.metrics()::reset);
+    reset.add(errors::reset);
+    reset.add(traffic::reset);
+    reset.add(keyspace::resetCounters);
+    return reset;
   }
 
   private static SlowLog slowLog(Config config) {

@@ -36,6 +36,7 @@ final class ServedClientsTest {
           workers,
           node.access().pauses(),
           new PrimaryAnnouncement(node.access().channels(), "main"),
+          () -> {},
           "n1");
 
   @AfterEach

@@ -57,6 +57,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   private @Nullable Entry current;
   private boolean touchesAccessClock = true;
   private boolean isReadOnly;
+  private boolean raisesMisses;
   private long hits;
   private long misses;
 
@@ -83,6 +84,7 @@ public final class KeyspaceTxn implements AutoCloseable {
     replayedSequence = 0;
     touchesAccessClock = true;
     isReadOnly = false;
+    raisesMisses = false;
   }
 
   /// Starts the application of a logged frame: its effects change only entries of older versions
@@ -287,6 +289,12 @@ public final class KeyspaceTxn implements AutoCloseable {
     if (entry != null) {
       events.raise(event, entry);
     }
+  }
+
+  /// From now on a read that does not find its key raises [KeyEvent#KEYMISS], or does not: a key
+  /// that is looked at only to be written is not missed.
+  public void raiseMisses(boolean isTrue) {
+    raisesMisses = isTrue;
   }
 
   // Keys
@@ -558,6 +566,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   /// @param slot of the key
   /// @throws WrongTypeException if the key holds no string
   public boolean findString(int slot, long key, int keyLength) {
+    raisesMisses = true;
     return findString(lookup.entry(slot, key, keyLength));
   }
 
@@ -708,6 +717,9 @@ public final class KeyspaceTxn implements AutoCloseable {
       return true;
     }
     misses++;
+    if (raisesMisses) {
+      events.add(KeyEvent.KEYMISS, entry);
+    }
     return false;
   }
 

@@ -118,7 +118,9 @@ public final class BitField {
     for (FieldOperation step : steps) {
       bytes = step.kind() == FieldOperation.Kind.GET ? bytes : Math.max(bytes, step.lastByte() + 1);
     }
-    boolean isNew = txn.type(key) == null;
+    txn.raiseMisses(bytes == 0);
+    boolean isNew = !txn.exists(key);
+    txn.raiseMisses(false);
     boolean grows = bytes > txn.stringLength(key);
     if (grows) {
       txn.putRange(key, bytes - 1, Bytes.of(new byte[1]));

@@ -91,6 +91,7 @@ public final class BitOp {
       throw new CommandError(ErrorText.BITOP_NOT_SOURCES);
     }
     int length = longest(sources, txn);
+    txn.raiseMisses(false); // each source has been looked for
     txn.keyspace().requireRoom(length, false);
     byte[] result = HeapStrings.allocate(length);
     if (txn.findString(sources.getFirst())) {

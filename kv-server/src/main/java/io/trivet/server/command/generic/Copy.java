@@ -55,9 +55,13 @@ public final class Copy {
     if (database == home && source.equals(target)) {
       throw new CommandError(ErrorText.SAME_OBJECT);
     }
+    txn.raiseMisses(false);
     DatabaseIndex.requireResident(source, target, database, txn);
-    boolean isFree = call.has(REPLACE) || !DatabaseIndex.exists(target, database, txn);
-    if (!txn.touch(source) || !isFree) {
+    txn.raiseMisses(true);
+    boolean isFound = txn.touch(source);
+    txn.raiseMisses(false); // the target is not missed
+
+    if (!isFound || (!call.has(REPLACE) && DatabaseIndex.exists(target, database, txn))) {
       return Reply.integer(0);
     }
     txn.copy(source, database, target);

@@ -75,6 +75,10 @@ final class SortPattern {
     }
     Bytes source = key(element);
     ValueType type = txn.type(source);
+    if (type == null) {
+      var _ = txn.exists(source); // a miss
+      return null;
+    }
     if (field == null) {
       return type == ValueType.STRING ? txn.string(source) : null;
     }

@@ -45,7 +45,7 @@ record Sorting(
   ///
   /// @param isStored the result is kept, so that the order of a set must not be left to chance
   List<@Nullable Bytes> run(Bytes key, KeyspaceTxn txn, boolean isStored) {
-    ValueType type = txn.type(key);
+    ValueType type = txn.exists(key) ? txn.type(key) : null;
     if (type == ValueType.STRING || type == ValueType.HASH) {
       throw new CommandError(ErrorText.WRONG_TYPE);
     }

@@ -31,7 +31,7 @@ public final class Type {
   private Type() {}
 
   private static Reply execute(Call call, KeyspaceTxn txn) {
-    ValueType type = txn.type(call.get(KEY));
+    ValueType type = txn.exists(call.get(KEY)) ? txn.type(call.get(KEY)) : null;
     return Reply.simple(type == null ? "none" : type.wireName());
   }
 }

@@ -81,6 +81,7 @@ final class PubSub {
           .complexity("Depends on the subcommand.")
           .subcommands(
               CHANNEL_NAMES,
+              RelayedEvent.SPEC,
               Help.of("PUBSUB", "6.2.0", CommandGroup.PUBSUB),
               NUMPAT,
               NUMSUB,

@@ -35,6 +35,7 @@ public final class GetDel {
 
   private static Reply execute(Call call, KeyspaceTxn txn) {
     Bytes key = call.get(KEY);
+    txn.raiseMisses(true);
     Bytes old = txn.string(key);
     txn.remove(key);
     txn.raise(KeyEvent.DEL, key);

@@ -45,6 +45,7 @@ public final class GetEx {
   private static Reply execute(Call call, KeyspaceTxn txn) {
     Bytes key = call.get(KEY);
     long expiresAtMs = Expiration.expiresAtMs(call, txn);
+    txn.raiseMisses(true);
     Bytes value = txn.string(key);
     if (value == null) {
       return Reply.absent();

@@ -40,6 +40,7 @@ public final class GetSet {
 
   private static Reply execute(Call call, KeyspaceTxn txn) {
     Bytes key = call.get(KEY);
+    txn.raiseMisses(true);
     Bytes old = txn.string(key);
     txn.putString(key, call.get(VALUE));
     txn.raise(KeyEvent.SET, key);

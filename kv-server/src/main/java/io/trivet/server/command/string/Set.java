@@ -82,7 +82,9 @@ public final class Set {
     long expiresAtMs = Expiration.expiresAtMs(call, txn);
     Condition condition = call.get(CONDITION);
     boolean returnsOld = call.has(GET);
+    txn.raiseMisses(returnsOld);
     Bytes old = returnsOld ? txn.string(key) : null;
+    txn.raiseMisses(false);
     if (condition != null && txn.exists(key) != (condition == Condition.XX)) {
       return Reply.bulkOrAbsent(old);
     }
@@ -95,8 +97,7 @@ public final class Set {
       txn.putStringKeepingExpiry(key, call.get(VALUE));
       txn.raise(KeyEvent.SET, key);
     } else if (expiresAtMs != KeyspaceTxn.NEVER && expiresAtMs <= txn.nowMs()) {
-      txn.remove(key);
-      txn.raise(KeyEvent.DEL, key);
+      expireAtOnce(key, txn);
     } else {
       txn.putString(key, call.get(VALUE), expiresAtMs);
       txn.raise(KeyEvent.SET, key);
@@ -104,5 +105,14 @@ public final class Set {
         txn.raise(KeyEvent.EXPIRE, key);
       }
     }
+  }
+
+  /// The time has passed already: the key is set and expires, and no value is kept for that.
+  private static void expireAtOnce(Bytes key, KeyspaceTxn txn) {
+    txn.putString(key, Bytes.EMPTY);
+    txn.raise(KeyEvent.SET, key);
+    txn.raise(KeyEvent.EXPIRE, key);
+    txn.remove(key);
+    txn.raise(KeyEvent.EXPIRED, key);
   }
 }
