@@ -62,6 +62,7 @@ final class LayeringTest {
           "server.replication",
           "server.acl",
           "server.pubsub",
+          "server.tracking",
           "server.view",
           "server.cluster",
           "server.command",

@@ -37,10 +37,11 @@ public final class ClientLine {
                 memory.queuedBytes(),
                 memory.outputBytes(),
                 memory.totalBytes())
-        + " events=r cmd=%s user=%s redir=-1 resp=%d lib-name=%s lib-ver=%s\n"
+        + " events=r cmd=%s user=%s redir=%d resp=%d lib-name=%s lib-ver=%s\n"
             .formatted(
                 client.lastCommand().isEmpty() ? "NULL" : client.lastCommand(),
                 client.user(),
+                client.redirect(),
                 client.protocol(),
                 client.libraryName(),
                 client.libraryVersion());

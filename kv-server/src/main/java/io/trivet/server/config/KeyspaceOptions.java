@@ -25,6 +25,14 @@ public final class KeyspaceOptions {
                   + " event; g generic, $ strings, l lists, s sets, h hashes, z sorted sets, t"
                   + " streams, x expired, e evicted, A all of these; m misses, n new keys. Each"
                   + " event costs about a PUBLISH.");
+  public static final Option<Long> TRACKING_TABLE_MAX_KEYS =
+      longInteger("tracking-table-max-keys", 0, Long.MAX_VALUE)
+          .atRunTime()
+          .byDefault(1_000_000L)
+          .means(
+              "Most keys whose readers are remembered for CLIENT TRACKING, 0 for any number. Beyond"
+                  + " it, or beyond a sixteenth of the heap, keys are invalidated that have not"
+                  + " changed.");
   public static final Option<Long> HASH_MAX_LISTPACK_ENTRIES =
       longInteger("hash-max-listpack-entries", 0, Long.MAX_VALUE)
           .alias("hash-max-ziplist-entries")
@@ -89,6 +97,7 @@ public final class KeyspaceOptions {
         List.of(
             DATABASES,
             NOTIFY_KEYSPACE_EVENTS,
+            TRACKING_TABLE_MAX_KEYS,
             HASH_MAX_LISTPACK_ENTRIES,
             HASH_MAX_LISTPACK_VALUE,
             HLL_SPARSE_MAX_BYTES,
@@ -104,14 +113,11 @@ public final class KeyspaceOptions {
     return OptionSection.withoutEffect(
         "Data types",
         "They concern what this version does not have: compressed lists, streams,"
-            + " client-side caching, scripts and sorting by locale.",
+            + " scripts and sorting by locale.",
         List.of(
             integer("list-compress-depth", 0, Integer.MAX_VALUE).atRunTime().byDefault(0),
             memory("stream-node-max-bytes", 0, Long.MAX_VALUE).atRunTime().byDefault(4096L),
             longInteger("stream-node-max-entries", 0, Long.MAX_VALUE).atRunTime().byDefault(100L),
-            longInteger("tracking-table-max-keys", 0, Long.MAX_VALUE)
-                .atRunTime()
-                .byDefault(1_000_000L),
             longInteger("busy-reply-threshold", 0, Long.MAX_VALUE)
                 .alias("lua-time-limit")
                 .atRunTime()

@@ -2,6 +2,7 @@ package io.trivet.server.dispatch;
 
 import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.Call;
+import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.Permissions;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.Reply;
@@ -140,7 +141,6 @@ final class Blocking {
       return;
     }
     int database = txn.database();
-    txn.raiseMisses(false);
     while (serveOnce(txn)) {}
     txn.useDatabase(database);
   }
@@ -196,10 +196,12 @@ final class Blocking {
   private static @Nullable Reply attempt(KeyspaceTxn txn, BlockedCall blocked) {
     if (!txn.hasRoomToMove(Dispatcher.frameBytes(blocked.call().request()))
         || !blocked.waiter().isPermitted(blocked)
+        || blocked.waiter().keepsWhatItReads(blocked)
         || !lockKeys(txn, blocked)) {
       blocked.waiter().retry(blocked);
       return null;
     }
+    txn.serveOthers();
     txn.useDatabase(blocked.databaseIndex());
     try {
       for (Bytes key : blocked.keys()) {
@@ -264,6 +266,11 @@ final class Blocking {
     public boolean isPermitted(BlockedCall blocked) {
       Call call = blocked.call();
       return Permissions.allows(call.spec(), call.request(), client.session().user());
+    }
+
+    @Override
+    public boolean keepsWhatItReads(BlockedCall call) {
+      return client.session().tracker() != null && call.call().spec().has(CommandFlag.READONLY);
     }
 
     @Override

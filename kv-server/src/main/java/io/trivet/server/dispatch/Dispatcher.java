@@ -331,6 +331,7 @@ public final class Dispatcher implements AutoCloseable {
     if (spec.inPlaceHandler() instanceof NativeHandler handler
         && request.heap() == null
         && client.session().takesReplies()
+        && client.session().tracker() == null
         && shared.blockedCalls().isEmpty()
         && runNative(client, handler, request)) {
       return RequestState.DONE;

@@ -3,10 +3,12 @@ package io.trivet.server.node;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.KeyspaceOptions;
+import io.trivet.server.process.Machine;
 import io.trivet.server.pubsub.Channels;
 import io.trivet.server.pubsub.CommittedEvents;
 import io.trivet.server.pubsub.KeyspaceNotifier;
 import io.trivet.server.pubsub.Subscriber;
+import io.trivet.server.tracking.TrackingTable;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.storage.keyspace.Keyspace;
 import java.util.concurrent.Executor;
@@ -17,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: made and attached by one; [#endTenure] by any.
 final class KeyListeners {
+  /// The part of the heap that a tracking table may take.
+  private static final int TRACKING_PART = 16;
+
   private final @Nullable CommittedEvents committed;
   private final KeyspaceNotifier notifier;
 
@@ -36,7 +41,10 @@ final class KeyListeners {
   }
 
   /// Listens to a keyspace as the configuration says, now and after CONFIG SET.
-  void attach(Keyspace keyspace, Config config) {
+  void attach(Keyspace keyspace, TrackingTable tracking, Config config) {
+    tracking.attach(keyspace, Machine.heapBytes() / TRACKING_PART);
+    tracking.mostKeys(config.get(KeyspaceOptions.TRACKING_TABLE_MAX_KEYS));
+    config.observe(KeyspaceOptions.TRACKING_TABLE_MAX_KEYS, tracking::mostKeys);
     notifier.publish(keyspace, config.get(KeyspaceOptions.NOTIFY_KEYSPACE_EVENTS));
     config.observe(
         KeyspaceOptions.NOTIFY_KEYSPACE_EVENTS, events -> notifier.publish(keyspace, events));

@@ -175,7 +175,7 @@ final class MemberRun {
         work -> data.workers().submit(_ -> work.run()),
         node.stop()::accept);
     if (data instanceof StoredData stored) {
-      keyListeners.attach(stored.storage().keyspace(), config);
+      keyListeners.attach(stored.storage().keyspace(), services.clients().tracking(), config);
     }
     NodeMetrics.bind(metrics, services);
     data.bind(metrics, config);

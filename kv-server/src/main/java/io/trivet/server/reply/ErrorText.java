@@ -255,7 +255,30 @@ public enum ErrorText {
   CLIENT_PAUSE_MODE("ERR CLIENT PAUSE mode must be WRITE or ALL"),
   CLIENT_UNBLOCK_REASON("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR"),
   UNBLOCKED("UNBLOCKED client unblocked via CLIENT UNBLOCK"),
-  TRACKING_NOT_SERVED("ERR client-side caching is not served by this version"),
+  TRACKING_ONLY_ON_PRIMARY("ERR CLIENT TRACKING is served by a primary only"),
+  TRACKING_ON_OWN_PORT(
+      "ERR CLIENT TRACKING is not served on a node's own port, connect to the ports of the shards"),
+  REDIRECT_TO_NOBODY("ERR The client ID you want redirect to does not exist"),
+
+  PREFIX_WITHOUT_BCAST("ERR PREFIX option requires BCAST mode to be enabled"),
+  BCAST_SWITCHED(
+      "ERR You can't switch BCAST mode on/off before disabling tracking for this client, and"
+          + " then re-enabling it with a different mode."),
+  BCAST_WITH_OPTION("ERR OPTIN and OPTOUT are not compatible with BCAST"),
+  OPTIN_AND_OPTOUT("ERR You can't specify both OPTIN mode and OPTOUT mode"),
+  OPTIN_SWITCHED(
+      "ERR You can't switch OPTIN/OPTOUT mode before disabling tracking for this client, and"
+          + " then re-enabling it with a different mode."),
+  PREFIX_OVERLAPS_EXISTING(
+      "ERR Prefix '%s' overlaps with an existing prefix '%s'. Prefixes for a single client must"
+          + " not overlap."),
+  PREFIX_OVERLAPS_PROVIDED(
+      "ERR Prefix '%s' overlaps with another provided prefix '%s'. Prefixes for a single client"
+          + " must not overlap."),
+  CACHING_YES_WITHOUT_OPTIN(
+      "ERR CLIENT CACHING YES is only valid when tracking is enabled in OPTIN mode."),
+  CACHING_NO_WITHOUT_OPTOUT(
+      "ERR CLIENT CACHING NO is only valid when tracking is enabled in OPTOUT mode."),
   ONLY_BETWEEN_NODES("ERR this command is only for the nodes of a cluster"),
   MONITOR_IN_MULTI("ERR MONITOR isn't allowed for DENY BLOCKING client"),
   MONITOR_KEYSPACE("ERR Replica can't interact with the keyspace"),

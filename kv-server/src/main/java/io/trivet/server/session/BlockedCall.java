@@ -38,6 +38,9 @@ public final class BlockedCall {
 
     /// A key may be ready, but whoever saw it could not serve it: attempt again.
     void retry(BlockedCall call);
+
+    /// Whether the client tracks what the call reads, which only a transaction of its own notes.
+    boolean keepsWhatItReads(BlockedCall call);
   }
 
   private final Waiter waiter;
@@ -100,6 +103,11 @@ public final class BlockedCall {
     boolean wasFree = !isClaimed;
     isClaimed = true;
     return wasFree;
+  }
+
+  /// Whether its wait is over.
+  synchronized boolean isClaimed() {
+    return isClaimed;
   }
 
   /// Makes an attempt unless the wait is over, and claims it if that gives an answer.

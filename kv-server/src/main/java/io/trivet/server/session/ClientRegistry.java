@@ -4,6 +4,7 @@ import io.trivet.server.config.Config;
 import io.trivet.server.config.MemoryOptions;
 import io.trivet.server.config.NetworkOptions;
 import io.trivet.server.resp.RespEncoder;
+import io.trivet.server.tracking.TrackingTable;
 import io.trivet.server.view.ClientDirectory;
 import io.trivet.server.view.ClientFacts;
 import io.trivet.server.view.ClientKind;
@@ -31,6 +32,7 @@ public final class ClientRegistry implements ClientDirectory {
   private final RecentPeak outputPeak = new RecentPeak();
   private final AtomicLong lastId = new AtomicLong();
   private final ClientMemory memory;
+  private final TrackingTable tracking = new TrackingTable(this::recipient);
 
   /// The map would have to count its entries.
   private final AtomicInteger count = new AtomicInteger();
@@ -78,6 +80,16 @@ public final class ClientRegistry implements ClientDirectory {
   @Override
   public int nodeCount() {
     return nodeCount.get();
+  }
+
+  @Override
+  public TrackingTable tracking() {
+    return tracking;
+  }
+
+  private @Nullable Session recipient(long id) {
+    Session session = sessions.get(id);
+    return session == null || session.isOtherNode() || session.closesAfterReply() ? null : session;
   }
 
   private AtomicInteger counter(Session session) {

@@ -17,12 +17,14 @@ final class Inbox {
   /// What the objects around a letter take, about.
   private static final int LETTER_BYTES = 128;
 
+  private record Letter(long bytes, Runnable action) {}
+
   private final ClientLink link;
   private final SessionBuffers buffers;
   private final BooleanSupplier mustWait;
 
   @GuardedBy("this")
-  private List<Runnable> letters = List.of();
+  private List<Letter> letters = List.of();
 
   @GuardedBy("this")
   private long bytes;
@@ -47,23 +49,34 @@ final class Inbox {
       hasLetters = true;
       link.onLoop(this::deliver);
     }
-    letters.add(letter);
+    letters.add(new Letter(LETTER_BYTES + letterBytes, letter));
     bytes += LETTER_BYTES + letterBytes;
   }
 
   /// Runs the letters that have come.
   void deliver() {
     if (hasLetters) {
-      take().forEach(Runnable::run);
+      int count = count();
+      if (!mustWait.getAsBoolean()) {
+        take(count).forEach(letter -> letter.action().run());
+      }
     }
   }
 
-  /// Asks under the lock: no letter comes in between the question and the taking.
-  private synchronized List<Runnable> take() {
-    if (mustWait.getAsBoolean()) {
-      return List.of();
+  private synchronized int count() {
+    return letters.size();
+  }
+
+  /// Takes only those that had come before the question: a later one may be for a reply that has
+  /// become due since.
+  private synchronized List<Letter> take(int count) {
+    List<Letter> all = letters;
+    if (count < all.size()) {
+      letters = new ArrayList<>(all.subList(count, all.size()));
+      bytes = letters.stream().mapToLong(Letter::bytes).sum();
+      link.onLoop(this::deliver);
+      return all.subList(0, count);
     }
-    List<Runnable> all = letters;
     letters = List.of();
     bytes = 0;
     hasLetters = false;

@@ -2,6 +2,7 @@ package io.trivet.server.session;
 
 import io.trivet.server.acl.Account;
 import io.trivet.server.acl.User;
+import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.config.GroupOptions;
 import io.trivet.server.pubsub.ChannelKind;
@@ -14,6 +15,9 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RespEncoder;
+import io.trivet.server.tracking.Notice;
+import io.trivet.server.tracking.Recipient;
+import io.trivet.server.tracking.Tracker;
 import io.trivet.server.view.ClientFacts;
 import io.trivet.server.view.ClientKind;
 import io.trivet.server.view.ClientTraits;
@@ -39,7 +43,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Threads: the connection's event loop; a worker while the connection is parked for it. What
 /// others may see of it, [#facts], [#endWait] and identity, is for any.
-public final class Session implements SessionAccess, Subscriber {
+public final class Session implements SessionAccess, Subscriber, Recipient {
   private static final Logger LOG = LoggerFactory.getLogger(Session.class);
 
   private static final int UNAUTHENTICATED_SUBSCRIPTIONS = 64;
@@ -72,6 +76,7 @@ public final class Session implements SessionAccess, Subscriber {
   private volatile @Nullable BlockedCall blockedCall;
   private volatile @Nullable ClientWait wait;
   private volatile boolean isHeld;
+  private volatile @Nullable Tracker tracker;
   private boolean isErrorAnswered;
   private boolean isGone;
   private Runnable whenGone = () -> {};
@@ -101,7 +106,7 @@ public final class Session implements SessionAccess, Subscriber {
     this.activity = new SessionActivity(connectedAtNs);
     this.buffers =
         new SessionBuffers(this, link, outbox, publisher, activity, clientMemory.newPart());
-    this.inbox = new Inbox(link, buffers, () -> false);
+    this.inbox = new Inbox(link, buffers, this::isReplyDue);
     this.stray = new StrayClient(this, server.clock().wallMs());
     this.cluster = server.cluster() == null ? null : new ClusterRules(server.cluster(), this);
   }
@@ -279,6 +284,20 @@ public final class Session implements SessionAccess, Subscriber {
   }
 
   @Override
+  public @Nullable Tracker tracker() {
+    return tracker;
+  }
+
+  @Override
+  public void tracker(@Nullable Tracker started) {
+    Tracker before = tracker;
+    if (before != null && started == null) {
+      before.stop();
+    }
+    tracker = started;
+  }
+
+  @Override
   public boolean monitor() {
     boolean isNew = !isMonitor;
     isMonitor = true;
@@ -295,6 +314,7 @@ public final class Session implements SessionAccess, Subscriber {
     monitors.remove(this);
     transaction.close();
     subscriptions.endAll();
+    tracker(null);
     traits.reset();
     databaseIndex = 0;
     protocol = RespEncoder.RESP2;
@@ -327,6 +347,10 @@ public final class Session implements SessionAccess, Subscriber {
   /// The transaction is about to execute a command of this client, before it looks at its keys.
   public void executes(CommandSpec spec, KeyspaceTxn txn) {
     txn.raiseMisses(spec.readsKeys());
+    Tracker tracking = tracker;
+    if (tracking != null) {
+      tracking.executes(spec.readsKeys() && spec.has(CommandFlag.READONLY), txn);
+    }
   }
 
   /// The request is held back until a pause is over; then it comes again.
@@ -439,6 +463,10 @@ public final class Session implements SessionAccess, Subscriber {
     if (reply instanceof Reply.Failure(String text)) {
       countError(text);
     }
+    Tracker tracking = tracker;
+    if (tracking != null) {
+      tracking.answered(transaction.isOpen() || activity.command().startsWith("client|"));
+    }
     inbox.deliver();
     publisher.answered(sequence);
   }
@@ -503,6 +531,25 @@ public final class Session implements SessionAccess, Subscriber {
   }
 
   @Override
+  public void post(Notice notice, long sequence) {
+    inbox.post(notice.heapBytes(), () -> put(notice, sequence));
+  }
+
+  private void put(Notice notice, long sequence) {
+    byte[] encoded = notice.encode(protocol == RespEncoder.RESP3, subscriptions.isAny());
+    if (!isGone && isAuthenticated && encoded.length > 0) {
+      buffers.put(encoded[0], encoded, sequence);
+    }
+  }
+
+  /// Whether a client that tracks keys is about to be answered; one that waits for keys is not.
+  private boolean isReplyDue() {
+    Tracker tracking = tracker;
+    BlockedCall call = blockedCall;
+    return tracking != null && (call == null ? tracking.isReplyDue() : call.isClaimed());
+  }
+
+  @Override
   public int heardShard() {
     ClusterAccess access = server.cluster();
     return access == null || isOnOwnPort() ? ALL_SHARDS : access.shard();
@@ -559,6 +606,9 @@ public final class Session implements SessionAccess, Subscriber {
       before.dropTimeout();
     }
     blockedCall = call;
+    if (call != null && tracker != null) {
+      link.onLoop(inbox::deliver); // what has waited for a reply that is not coming yet
+    }
   }
 
   /// Notes another wait that can be ended from outside, or with null that there is none any more.
@@ -594,6 +644,7 @@ public final class Session implements SessionAccess, Subscriber {
     buffers.release();
     transaction.abandon(() -> {
       subscriptions.endAll();
+      tracker(null);
       monitors.remove(this);
     });
     ClientWait ended = wait;
@@ -647,6 +698,7 @@ public final class Session implements SessionAccess, Subscriber {
         buffers.memory(),
         activity.command(),
         user().name(),
+        Tracker.redirectOf(tracker),
         protocol,
         traits.libraryName(),
         traits.libraryVersion());
@@ -660,11 +712,13 @@ public final class Session implements SessionAccess, Subscriber {
   }
 
   private String flags() {
+    Tracker tracking = tracker;
     String flags =
         (isMonitor ? "O" : "")
             + (subscriptions.isAny() ? "P" : "")
             + (transaction.isOpen() ? "x" : "")
             + (isWaiting() ? "b" : "")
+            + (tracking == null ? "" : tracking.flags())
             + (closesAfterReply ? "c" : "")
             + (link.type() == ConnectionType.UNIX ? "U" : "")
             + (isReadOnly ? "r" : "")

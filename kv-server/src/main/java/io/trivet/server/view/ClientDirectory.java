@@ -1,5 +1,6 @@
 package io.trivet.server.view;
 
+import io.trivet.server.tracking.TrackingTable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,4 +34,7 @@ public interface ClientDirectory {
 
   /// What they hold and wait for.
   ClientLoad load();
+
+  /// Who has read which keys.
+  TrackingTable tracking();
 }

@@ -35,6 +35,7 @@ public record ClientFacts(
     Memory memory,
     String lastCommand,
     String user,
+    long redirect,
     int protocol,
     Bytes libraryName,
     Bytes libraryVersion) {

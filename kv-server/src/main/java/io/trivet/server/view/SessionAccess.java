@@ -6,7 +6,9 @@ import io.trivet.server.acl.User;
 import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.pubsub.Publication;
 import io.trivet.server.pubsub.Subscriptions;
+import io.trivet.server.tracking.Tracker;
 import io.trivet.storage.value.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /// What commands may see and change of the session that calls them.
 public interface SessionAccess {
@@ -107,6 +109,12 @@ public interface SessionAccess {
 
   /// What the client listens to.
   Subscriptions subscriptions();
+
+  /// How the client tracks keys; null if it does not.
+  @Nullable Tracker tracker();
+
+  /// Tracks keys so from now on, or with null no more.
+  void tracker(@Nullable Tracker started);
 
   /// Sends a message on its way, behind the reply of the command that publishes it and not before
   /// all is committed that the client may know of.

@@ -177,7 +177,7 @@ public final class NodeFixture implements AutoCloseable {
             clock);
     dispatcher = new Dispatcher(shared, keyspace.transaction(log.appender()));
     keyListeners = new KeyListeners(access.channels(), cluster, loop, watermark, () -> mayWrite);
-    keyListeners.attach(keyspace, config);
+    keyListeners.attach(keyspace, clients.tracking(), config);
   }
 
   /// The member is primary no more.

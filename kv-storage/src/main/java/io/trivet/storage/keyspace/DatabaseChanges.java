@@ -8,6 +8,7 @@ public final class DatabaseChanges {
   private final KeyspaceTxn txn;
   private final Keyspace keyspace;
   private boolean isChanged;
+  private boolean isFlushed;
 
   DatabaseChanges(KeyspaceTxn txn) {
     this.txn = txn;
@@ -17,6 +18,7 @@ public final class DatabaseChanges {
   /// Empties a numbered database at once: it gets a new space (I13), unless it is empty. Then the
   /// answer waits for whatever has emptied it (I21).
   public void flush(int database) {
+    isFlushed = true;
     if (keyspace.size(database) > 0) {
       assign(database, keyspace.databases().fresh());
     } else {
@@ -48,6 +50,7 @@ public final class DatabaseChanges {
 
   /// Exchanges the content of two numbered databases.
   public void swap(int one, int other) {
+    isFlushed = true;
     Space first = keyspace.databases().space(one);
     assign(one, keyspace.databases().space(other));
     assign(other, first);
@@ -80,8 +83,14 @@ public final class DatabaseChanges {
     }
   }
 
+  /// Whether a database was to be flushed or exchanged, even an empty one.
+  boolean isFlushed() {
+    return isFlushed;
+  }
+
   void forget() {
     isChanged = false;
+    isFlushed = false;
   }
 
   /// The space that a database had. The one that it got is forgotten if nobody else has it: the log

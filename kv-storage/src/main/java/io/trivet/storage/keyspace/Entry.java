@@ -31,6 +31,8 @@ final class Entry implements FrameKey {
   private boolean missed;
   private boolean isKept;
   private boolean isAnnounced;
+  private boolean isReadBeforeChange;
+  private boolean isReadSinceChange;
   private @Nullable CollectionValue value;
   private long heapBytesSeen;
 
@@ -50,6 +52,8 @@ final class Entry implements FrameKey {
     missed = false;
     isKept = false;
     isAnnounced = false;
+    isReadBeforeChange = false;
+    isReadSinceChange = false;
     value = null;
     cell = table.find(address, length, keyHash);
     layoutSeen = table.layoutChanges();
@@ -163,6 +167,25 @@ final class Entry implements FrameKey {
 
   void announced(boolean now) {
     isAnnounced = now;
+  }
+
+  /// A client that keeps what it reads sees the key as it is now.
+  void read() {
+    isReadSinceChange = true;
+  }
+
+  boolean isReadBeforeChange() {
+    return isReadBeforeChange;
+  }
+
+  boolean isReadSinceChange() {
+    return isReadSinceChange;
+  }
+
+  private void noteChange() {
+    changed = true;
+    isReadBeforeChange |= isReadSinceChange;
+    isReadSinceChange = false;
   }
 
   /// True if the collection was looked at, and may be in the hands of an editor.
@@ -410,7 +433,7 @@ final class Entry implements FrameKey {
     } else if (kind != kind()) {
       reshape(kind, kind.expandedBytes(), expiresAtMs, true);
     }
-    changed = true;
+    noteChange();
     if (kind.hasFieldTimes()) {
       Native.putLong(valueAddress() + kind.fieldExpiryAt(), ((HashValue) loaded).firstExpiryMs());
     }
@@ -446,7 +469,7 @@ final class Entry implements FrameKey {
     long listedMs = record == 0 ? RecordDescriptor.NO_EXPIRY : RecordDescriptor.listedMs(record);
     boolean isTimed = RecordDescriptor.needsTimes(kind, expiresAtMs, listedMs);
     long bytes = RecordDescriptor.allocationBytes(keyLength, valueLength, isTimed);
-    changed = true;
+    noteChange();
     if (record != 0
         && RecordDescriptor.isTimed(record) == isTimed
         && RecordDescriptor.allocationBytes(record) == bytes

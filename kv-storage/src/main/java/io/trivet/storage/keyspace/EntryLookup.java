@@ -115,6 +115,12 @@ final class EntryLookup {
 
   /// @param withValue what to ask the store for, if it must be asked
   private Entry entry(Space space, int slot, long key, int keyLength, boolean withValue) {
+    Entry entry = find(space, slot, key, keyLength, withValue);
+    txn.reads().met(entry);
+    return entry;
+  }
+
+  private Entry find(Space space, int slot, long key, int keyLength, boolean withValue) {
     SlotTable table = keyspace.table(slot, space);
     long hash = KeyHash.of(key, keyLength, keyspace.hashSeed());
     Entry entry = entries.find(table, key, keyLength, hash);
@@ -162,6 +168,7 @@ final class EntryLookup {
     } else {
       changes.expire(entry);
       keyspace.countExpired();
+      txn.reads().shareAuthorship();
       txn.events().add(KeyEvent.EXPIRED, entry);
     }
   }

@@ -42,6 +42,7 @@ public final class Keyspace {
   private volatile int epoch = 1;
   private volatile long flushedSequence;
   private volatile int eventClasses;
+  private volatile @Nullable ChangeListener changeListener;
   private volatile @Nullable KeyEventListener eventListener;
   private volatile Room room = (bytes, isCollection) -> true;
   private volatile ColdKeys coldKeys = (space, slot, fromOrder, toOrder, visitor) -> {};
@@ -120,6 +121,15 @@ public final class Keyspace {
   public void raiseEvents(Set<KeyEventClass> classes, KeyEventListener listener) {
     eventListener = listener;
     eventClasses = classes.stream().mapToInt(KeyEventClass::bit).sum();
+  }
+
+  /// Who is told of changed keys from now on; null for nobody.
+  public void changeListener(@Nullable ChangeListener listener) {
+    changeListener = listener;
+  }
+
+  @Nullable ChangeListener changeListener() {
+    return changeListener;
   }
 
   /// The bits of the classes whose events are raised.

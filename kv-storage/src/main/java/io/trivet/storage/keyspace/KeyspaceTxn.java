@@ -43,6 +43,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   private final FrameDraft frame;
   private final UndoLog undoLog;
   private final RaisedEvents events;
+  private final TrackedReads reads = new TrackedReads();
   private final HeldSlots held;
   private final EntryChanges changes;
   private final DatabaseChanges databases;
@@ -85,6 +86,7 @@ public final class KeyspaceTxn implements AutoCloseable {
     touchesAccessClock = true;
     isReadOnly = false;
     raisesMisses = false;
+    reads.begin();
   }
 
   /// Starts the application of a logged frame: its effects change only entries of older versions
@@ -182,6 +184,10 @@ public final class KeyspaceTxn implements AutoCloseable {
     changes.writeBack(entries);
     long appended = frame.append(keyspace.epoch(), nowMs);
     long sequence = isReplay() ? replayedSequence : appended;
+    ChangeListener listener = keyspace.changeListener();
+    if (listener != null) {
+      reads.tell(listener, entries, databases.isFlushed(), Math.max(observedSequence, sequence));
+    }
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
       if (entry.isChanged()) {
@@ -295,6 +301,19 @@ public final class KeyspaceTxn implements AutoCloseable {
   /// that is looked at only to be written is not missed.
   public void raiseMisses(boolean isTrue) {
     raisesMisses = isTrue;
+  }
+
+  /// It works for a client that tracks keys, which keeps those that are looked at next, or does
+  /// not.
+  public void readFor(KeyReader client, boolean isKept) {
+    reads.readFor(client, isKept);
+  }
+
+  /// What follows is done for other clients.
+  public void serveOthers() {
+    raisesMisses = false;
+    reads.stopNoting();
+    reads.shareAuthorship();
   }
 
   // Keys
@@ -677,6 +696,10 @@ public final class KeyspaceTxn implements AutoCloseable {
   /// The effects of this transaction; starts its frame.
   EffectWriter effects() {
     return frame.effects();
+  }
+
+  TrackedReads reads() {
+    return reads;
   }
 
   RaisedEvents events() {

@@ -93,7 +93,7 @@ final class InfoServer {
     text.field("client_recent_max_input_buffer", load.recentInputBytes());
     text.field("client_recent_max_output_buffer", load.recentOutputBytes());
     text.field("blocked_clients", server.clients().blockedCount());
-    text.zeros("tracking_clients");
+    text.field("tracking_clients", server.clients().tracking().clientCount());
     text.field(
         "pubsub_clients",
         server.clients().all().stream()

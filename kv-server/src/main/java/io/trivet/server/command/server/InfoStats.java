@@ -56,7 +56,9 @@ final class InfoStats {
     text.zeros("slave_expires_tracked_keys", "active_defrag_hits", "active_defrag_misses");
     text.zeros("active_defrag_key_hits", "active_defrag_key_misses");
     text.zeros("total_active_defrag_time", "current_active_defrag_time");
-    text.zeros("tracking_total_keys", "tracking_total_items", "tracking_total_prefixes");
+    text.field("tracking_total_keys", server.clients().tracking().keyCount());
+    text.field("tracking_total_items", server.clients().tracking().itemCount());
+    text.field("tracking_total_prefixes", server.clients().tracking().prefixCount());
     text.zeros("unexpected_error_replies");
     text.field(
         "total_error_replies",
