@@ -8,6 +8,7 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandDescription;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.CommandTable;
+import io.trivet.server.command.KeyFlag;
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.CommandError;
@@ -79,6 +80,9 @@ final class CommandGetKeys {
     KeyPositions found = new KeyPositions();
     if (!spec.keys(inner, found)) {
       throw new CommandError(ErrorText.KEYS_INVALID_ARGUMENTS);
+    }
+    if (found.count() > 0 && (found.flagBits(0) & KeyFlag.NOT_KEY.bit()) != 0) {
+      throw new CommandError(ErrorText.KEYS_NO_ARGUMENTS); // channels of shards
     }
     return found;
   }

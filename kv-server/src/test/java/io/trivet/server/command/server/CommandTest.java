@@ -10,6 +10,7 @@ import io.trivet.server.command.CommandTable;
 import io.trivet.server.command.KeyFlag;
 import io.trivet.server.command.KeyspaceHandler;
 import io.trivet.server.command.ServerHandler;
+import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeFixture;
 import io.trivet.server.redis.FactTable;
 import io.trivet.server.redis.RedisServer;
@@ -139,6 +140,14 @@ final class CommandTest {
       return ReplyReader.text(handler.execute(spec.parse(request), NODE.access()));
     } catch (CommandError e) {
       return e.text();
+    }
+  }
+
+  @Test
+  void theChannelOfAShardIsNoKey() {
+    try (NodeFixture node = new NodeFixture(AllCommands.declared())) {
+      assertThat(node.connect().ask("COMMAND", "GETKEYS", "SPUBLISH", "channel", "message"))
+          .isEqualTo("-ERR The command has no key arguments\r\n");
     }
   }
 
