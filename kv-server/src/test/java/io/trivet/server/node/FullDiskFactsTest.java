@@ -1,0 +1,68 @@
+package io.trivet.server.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.server.commit.CommitWatermark;
+import io.trivet.server.commit.ReleasePermit;
+import io.trivet.server.metrics.Metrics;
+import io.trivet.storage.disk.SimDisk;
+import io.trivet.storage.member.SimStorage;
+import io.trivet.storage.member.SimStore;
+import io.trivet.storage.member.Storage;
+import io.trivet.storage.member.StorageListener;
+import io.trivet.storage.member.StorageOptions;
+import io.trivet.storage.store.StoreFullException;
+import io.trivet.storage.time.SettableClock;
+import java.io.IOException;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// What the status fields of INFO persistence are made of while a disk is full.
+final class FullDiskFactsTest {
+  private final Random random = new Random(1);
+  private final SettableClock clock = new SettableClock();
+  private final SimDisk disk = new SimDisk(random);
+  private Storage storage;
+
+  @BeforeEach
+  void open() throws IOException {
+    storage =
+        SimStorage.recover(
+            disk,
+            new SimStore(random),
+            StorageOptions.defaults(),
+            clock,
+            random,
+            new StorageListener() {});
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    storage.close();
+  }
+
+  @Test
+  void theLogDoesNotWorkWhileWritesAreRefused() throws IOException {
+    NodeStorage facts = new NodeStorage(storage, new CommitWatermark(0, ReleasePermit.ALWAYS));
+    assertThat(facts.isLogWorking()).isTrue();
+    disk.limitTo(1L << 30);
+    storage.diskReserve().bytes(Long.MAX_VALUE);
+    SimStorage.start(storage, () -> 0, () -> false).steps().keepHouse();
+    assertThat(facts.isLogWorking()).isFalse();
+  }
+
+  @Test
+  void checkpointsHaveFailedUntilOneIsComplete() {
+    NodeSaves saves = new NodeSaves(storage, clock);
+    try (Metrics metrics = new Metrics()) {
+      NodeListener listener = new NodeListener(new StorageTimes(metrics), () -> {});
+      listener.tell(saves);
+      listener.checkpointLacksSpace(new StoreFullException("full", false, new IOException()));
+    }
+    assertThat(saves.failuresInARow()).isOne();
+    saves.checkpointed();
+    assertThat(saves.failuresInARow()).isZero();
+  }
+}
