@@ -33,7 +33,8 @@ public final class NetworkOptions {
           .means(
               "Path of a Unix socket on which clients are served; empty is none. One that an"
                   + " earlier run has left is replaced, and it is removed at the stop. In a cluster"
-                  + " it serves as the node's own port does.");
+                  + " it serves as the node's own port does. The path may have 107 bytes, of which"
+                  + " its folder has 83 at most.");
   public static final Option<Integer> UNIX_SOCKET_PERM =
       OptionDraft.of("unixsocketperm", new OctalKind(new NumberRange(0, 0x1ff)))
           .byDefault(0)

@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /// The file of a Unix socket.
 ///
@@ -34,16 +33,11 @@ public record SocketFile(Path path, int permissions) {
   /// @throws IOException if something else is there, or it cannot be made
   void create(Binding binding) throws IOException {
     requirePlace();
-    Path folder =
-        path.resolveSibling("." + Long.toString(ProcessHandle.current().pid(), 36) + ".kv");
-    Path made = folder.resolve("s");
     requireShort(path);
-    requireShort(made);
-    Files.deleteIfExists(made);
-    Files.deleteIfExists(folder);
-    Files.createDirectory(
-        folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    Path folder = Files.createTempDirectory(path.resolveSibling(""), ".");
+    Path made = folder.resolve("s");
     try {
+      requireShort(made);
       binding.listenAt(made);
       if (permissions != 0) {
         Files.setAttribute(made, "unix:mode", permissions);
