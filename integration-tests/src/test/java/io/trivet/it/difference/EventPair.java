@@ -14,7 +14,7 @@ final class EventPair implements AutoCloseable {
   private static final String END = "end of the step";
 
   /// Comes in whichever step the time of the key runs out.
-  private static final String BY_THE_CLOCK = "expired __keyspace@0__:expired";
+  private static final String BY_THE_CLOCK = "expired __keyspace@\\d+__:expired";
 
   private final Side redis;
   private final Side ours;
@@ -125,7 +125,7 @@ final class EventPair implements AutoCloseable {
       for (; !message.getLast().text().equals(END); message = listener.read().children()) {
         events.add(message.get(3).text() + " " + message.get(2).text());
       }
-      events.remove(BY_THE_CLOCK);
+      events.removeIf(event -> event.matches(BY_THE_CLOCK));
       if (replies.stream().anyMatch(Side::isFaultInWords)) {
         events.removeIf(event -> event.startsWith("keymiss "));
       }
