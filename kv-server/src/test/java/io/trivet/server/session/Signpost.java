@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// executes none.
 public final class Signpost {
   private static final Config CONFIG = config();
+  private static final AccessControl USERS = users();
 
   private final ClusterRules rules;
 
@@ -43,7 +44,7 @@ public final class Signpost {
             unasked(),
             traffic,
             unasked(),
-            users(clock),
+            USERS,
             unasked(),
             unasked(),
             new Channels(),
@@ -75,9 +76,9 @@ public final class Signpost {
     return null;
   }
 
-  private static AccessControl users(Clock clock) {
+  private static AccessControl users() {
     try {
-      return AccessControl.open(config(), Demands.catalog(List.of()), clock);
+      return AccessControl.open(CONFIG, Demands.catalog(List.of()), unasked());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
