@@ -33,6 +33,7 @@ final class Canonical {
     }
     return switch (exchange.command()) {
       case "dump" -> redis.isNil() == ours.isNil(); // PayloadExchangeTest has what they mean
+      case "xpending" -> withoutIdleTimes(redis).equals(withoutIdleTimes(ours));
       case "hgetall" -> pairs(redis).equals(pairs(ours));
       case "scan", "sscan" -> isSamePage(exchange, false);
       case "hscan", "zscan" -> isSamePage(exchange, true);
@@ -65,6 +66,15 @@ final class Canonical {
     }
     pairs.sort(null);
     return pairs;
+  }
+
+  private static List<String> withoutIdleTimes(WireReply reply) {
+    return reply.children().stream()
+        .map(each ->
+            each.children().size() == 4
+                ? List.of(each.children().subList(0, 2), each.children().getLast()).toString()
+                : each.toString())
+        .toList();
   }
 
   /// Pages are compared only if both are the whole: a cursor says nothing to anybody else.

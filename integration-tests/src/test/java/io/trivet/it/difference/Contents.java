@@ -82,6 +82,7 @@ final class Contents {
       case "hash" -> List.of("HGETALL", key);
       case "set" -> List.of("SMEMBERS", key);
       case "zset" -> List.of("ZRANGE", key, "0", "-1");
+      case "stream" -> List.of("XRANGE", key, "-", "+");
       default -> List.of("GET", key);
     };
   }

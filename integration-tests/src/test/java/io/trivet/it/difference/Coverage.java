@@ -38,7 +38,7 @@ final class Coverage {
 
   private static String name(Exchange exchange) {
     String command = exchange.command();
-    return command.equals("object") || command.equals("pubsub")
+    return command.equals("object") || command.equals("pubsub") || command.equals("xgroup")
         ? command + "|" + exchange.word(1).toLowerCase(Locale.ROOT)
         : command;
   }

@@ -68,6 +68,10 @@ final class LeftOut {
     because(
         "is a command of ours; LocalClusterTest has it", "cluster|adopt cluster|map cluster|self");
     because("is a command of ours; ClusterEventsTest has it", "pubsub|event");
+    because("answers with the server's own sentences", "xgroup|help xinfo|help");
+    because(
+        "tells times, and in 7.0 fewer fields and consumers; scripts test it",
+        "xinfo|consumers xinfo|groups xinfo|stream");
     because("waits for replicas; conversations test it", "wait waitaof");
     because(
         "names another request, whose syntax decides; tables of facts test it",

@@ -70,6 +70,29 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
                               .text()
                               .matches("ERR (invalid longitude|could not decode).*"))),
           same(
+              "7.2 names the command whose streams and ids differ in number, 7.0 does not",
+              e -> e.redis().isError() && e.ours().text().startsWith("ERR Unbalanced 'xread")),
+          parts(
+              "7.2 makes a consumer that gets nothing, 7.0 does not",
+              e ->
+                  e.command().equals("xgroup")
+                      && e.word(1).equals("CREATECONSUMER")
+                      && e.redis().text().equals("1")
+                      && e.ours().text().equals("0")),
+          same(
+              "an error shows all of a name, Redis what stands before a NUL",
+              e ->
+                  e.redis().isError()
+                      && e.redis().text().startsWith("NOGROUP ")
+                      && e.ours().text().startsWith("NOGROUP ")
+                      && e.ours().text().indexOf('\0') > 0),
+          same(
+              "LPOS: of several ranks only the last must not be zero",
+              e ->
+                  e.command().equals("lpos")
+                      && e.redis().text().startsWith("ERR RANK can't be zero")
+                      && e.request().stream().filter("RANK"::equalsIgnoreCase).count() > 1),
+          same(
               "7.2 has a lowest rank, 7.0 has not",
               e -> e.command().equals("lpos") && e.has("-9223372036854775808")),
           same(

@@ -114,6 +114,9 @@ final class StreamWriter {
       case "spop" -> new Step(List.of(choices(command, key), request, List.of("DEL", key)));
       case "srandmember", "hrandfield", "zrandmember" ->
           new Step(List.of(choices(command, key), withFewRepetitions(request)));
+      case "xadd" ->
+          Step.of(request.stream().map(word -> word.equals("*") ? "9-*" : word).toList());
+      case "xread", "xreadgroup" -> Step.of(withShortWait(request));
       case "randomkey" -> new Step(List.of(choices(command, key), request));
       // A watched key that is again as it was counts as unchanged with us.
       case "flushdb", "flushall", "swapdb" -> new Step(List.of(List.of("UNWATCH"), request));
@@ -125,6 +128,16 @@ final class StreamWriter {
   /// of them in one reply took redis-server 23 GB, which ended it.
   private static List<String> withFewRepetitions(List<String> request) {
     return request.stream().map(word -> word.matches("-\\d{5,18}") ? "-1000" : word).toList();
+  }
+
+  private static List<String> withShortWait(List<String> request) {
+    List<String> words = new ArrayList<>(request);
+    for (int i = 1; i < words.size(); i++) {
+      if (words.get(i - 1).equalsIgnoreCase("BLOCK") && words.get(i).matches("\\d+")) {
+        words.set(i, "1");
+      }
+    }
+    return words;
   }
 
   private static boolean isByLex(List<String> request) {

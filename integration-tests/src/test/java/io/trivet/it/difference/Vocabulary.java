@@ -173,9 +173,52 @@ final class Vocabulary {
   private static final List<String> BIT_PLACES =
       List.of("0", "1", "5", "8", "#0", "#1", "#3", "100", "-1", "#-1", "x", "#", "4294967296");
 
+  /// Ids are never left to the clock, which differs between two servers.
+  private static final List<String> STREAM_IDS =
+      List.of(
+          "0",
+          "0",
+          "1",
+          "1-1",
+          "2",
+          "3",
+          "4",
+          "5",
+          "5-1",
+          "6",
+          "7",
+          "8-0",
+          "9",
+          "5-*",
+          "9-*",
+          "$",
+          ">",
+          ">",
+          "-",
+          "+",
+          "(2",
+          "(5-1",
+          "1-",
+          "x",
+          "18446744073709551615-18446744073709551615");
+
   /// The letter with which the keys begin that mostly hold the type of a family.
   private static final Map<String, String> KEYS =
-      Map.of("string", "s", "bitmap", "b", "list", "l", "hash", "h", "set", "t", "sorted-set", "z");
+      Map.of(
+          "string",
+          "s",
+          "bitmap",
+          "b",
+          "list",
+          "l",
+          "hash",
+          "h",
+          "set",
+          "t",
+          "sorted-set",
+          "z",
+          "stream",
+          "x");
 
   /// The same for families that keep a form of their own in strings or sorted sets.
   private static final Map<String, String> OWN_KEYS = Map.of("geo", "g", "hyperloglog", "p");
@@ -206,6 +249,9 @@ final class Vocabulary {
 
   /// A word for an argument that is neither key nor token.
   String word(Argument argument, String group) {
+    if (group.equals("stream")) {
+      return ofStream(argument);
+    }
     return switch (argument.type()) {
       case "integer" -> integer(argument.name(), group);
       case "unix-time" -> any(group.equals("string") ? COMING_MOMENTS : MOMENTS);
@@ -236,6 +282,16 @@ final class Vocabulary {
       case 0 -> word.toUpperCase(Locale.ROOT);
       case 1 -> Character.toUpperCase(word.charAt(0)) + word.substring(1).toLowerCase(Locale.ROOT);
       default -> word;
+    };
+  }
+
+  private String ofStream(Argument argument) {
+    return switch (argument.name()) {
+      case "group", "consumer" -> any(List.of("a", "a", "a", "b"));
+      case "field", "value" -> any(TEXTS.subList(0, 3));
+      case "min-idle-time" -> any(List.of("0", "0", "0", "-1", "100000000", "x"));
+      case "ms", "unix-time-milliseconds" -> any(List.of("-1", "x"));
+      default -> argument.type().equals("integer") ? any(COUNTS) : any(STREAM_IDS);
     };
   }
 

@@ -3,6 +3,9 @@ package io.trivet.cli.log;
 import io.trivet.storage.effect.DigestRange;
 import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.PendingEntry;
+import io.trivet.storage.value.StreamChange;
+import io.trivet.storage.value.StreamHead;
 import java.time.Instant;
 
 /// An effect in words, on one line.
@@ -39,6 +42,7 @@ record EffectText(int maxValueBytes) {
           with(named("remove elements", e), e.element()) + ", count " + e.count();
       case EffectRecord.ListTrim e ->
           "%s to [%d, %d)".formatted(named("trim", e), e.from(), e.to());
+      case EffectRecord.OfStream e -> named("stream", e) + ": " + of(e.change());
       case EffectRecord.AssignSpace e ->
           "database %d begins anew as space %d".formatted(e.database(), e.space());
       case EffectRecord.DigestMark e -> digestMark(e.range());
@@ -46,6 +50,35 @@ record EffectText(int maxValueBytes) {
           "digest of the mark at %d: %016x of %d keys"
               .formatted(e.markSequence(), e.sum(), e.keys());
     };
+  }
+
+  private String of(StreamChange change) {
+    return switch (change) {
+      case StreamChange.Append c ->
+          "append %s, %s"
+              .formatted(c.entry().id(), c.entry().words().stream().map(this::quoted).toList());
+      case StreamChange.Remove c -> "remove " + c.id();
+      case StreamChange.Trim c -> "trim through " + c.last();
+      case StreamChange.PutHead(StreamHead head) ->
+          "last id %s, deleted up to %s, %d added"
+              .formatted(head.lastId(), head.maxDeletedId(), head.entriesAdded());
+      case StreamChange.PutGroup c ->
+          "put group %s at %s, %d read"
+              .formatted(quoted(c.group()), c.lastDeliveredId(), c.entriesRead());
+      case StreamChange.RemoveGroup c -> "remove group " + quoted(c.group());
+      case StreamChange.PutConsumer c -> "put consumer " + in(c.group(), c.consumer());
+      case StreamChange.RemoveConsumer c -> "remove consumer " + in(c.group(), c.consumer());
+      case StreamChange.PutPending c ->
+          "pending for %s: %s"
+              .formatted(
+                  in(c.group(), c.consumer()), c.entries().stream().map(PendingEntry::id).toList());
+      case StreamChange.RemovePending c ->
+          "pending no more in group %s: %s".formatted(quoted(c.group()), c.ids());
+    };
+  }
+
+  private String in(Bytes group, Bytes consumer) {
+    return quoted(consumer) + " of group " + quoted(group);
   }
 
   private static String digestMark(DigestRange range) {

@@ -29,7 +29,8 @@ public record BlockingHandler(
   /// One attempt of a blocking command.
   @FunctionalInterface
   public interface Attempt {
-    /// Answers, or returns null if it would have to wait; then nothing has been changed.
+    /// Answers, or returns null if it would have to wait; then nothing has been changed that
+    /// another waiter could be served by, and in a later attempt nothing at all.
     ///
     /// @throws io.trivet.server.reply.CommandError if it cannot be done; that is an answer, too,
     ///   and ends the wait, while a [io.trivet.storage.keyspace.WrongTypeException] in a later

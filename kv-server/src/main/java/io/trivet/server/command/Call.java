@@ -215,7 +215,8 @@ public final class Call {
     return memory;
   }
 
-  /// Keeps something for the next attempt of this blocking command (the last id of XREAD's `$`).
+  /// Keeps something for the next attempt of this blocking command. A [Request] is what the call
+  /// means from now on, also for the next primary: XREAD with an id in place of `$`.
   public void remember(Object thing) {
     memory = thing;
   }

@@ -48,7 +48,11 @@ final class CallParser {
     } else if (scope.isUniform()) {
       call.useWordsFrom(spec.nameWords());
     } else {
-      new CallParser(call).structure(spec);
+      try {
+        new CallParser(call).structure(spec);
+      } catch (CommandError e) {
+        throw spec.mistake(call, e);
+      }
     }
   }
 

@@ -1,5 +1,7 @@
 package io.trivet.server.command;
 
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
 import io.trivet.storage.value.Bytes;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +32,11 @@ public final class CallWords {
     return true;
   }
 
+  /// The next word, which stays the next.
+  public Bytes peek() {
+    return request.word(next);
+  }
+
   /// Takes the next word.
   public Bytes take() {
     return request.word(next++);
@@ -43,5 +50,15 @@ public final class CallWords {
   /// Takes the next word, which is an integer if [#isInt64] said so.
   public long takeInt64() {
     return request.int64(next++);
+  }
+
+  /// Takes the next word as an integer.
+  ///
+  /// @throws CommandError with `text` and its values if it is none
+  public long takeInt64(ErrorText text, Object... values) {
+    if (!isInt64()) {
+      throw new CommandError(text, values);
+    }
+    return takeInt64();
   }
 }

@@ -351,6 +351,11 @@ public final class CommandSpec {
     return declaration.takesOptionsOnce;
   }
 
+  /// What is said to a call in which the parser has found this error.
+  CommandError mistake(Call call, CommandError found) {
+    return declaration.mistake == null ? found : declaration.mistake.apply(call.words());
+  }
+
   /// Whether the handler reads the words itself, whatever they are.
   boolean hasFreeWords() {
     return declaration.hasFreeWords;
@@ -386,6 +391,7 @@ public final class CommandSpec {
       boolean namesSurplusWord,
       boolean takesOptionsOnce,
       boolean hasFreeWords,
+      @Nullable Function<CallWords, CommandError> mistake,
       @Nullable Int64Arg database,
       List<Int64Arg> exchanged,
       @Nullable ClusterLimit clusterLimit,
@@ -418,6 +424,7 @@ public final class CommandSpec {
           namesSurplusWord,
           takesOptionsOnce,
           hasFreeWords,
+          mistake,
           database,
           exchanged,
           clusterLimit,
@@ -463,6 +470,7 @@ public final class CommandSpec {
     private boolean namesSurplusWord;
     private boolean takesOptionsOnce;
     private boolean hasFreeWords;
+    private @Nullable Function<CallWords, CommandError> mistake;
     private @Nullable Int64Arg database;
     private List<Int64Arg> exchanged = List.of();
     private @Nullable ClusterLimit clusterLimit;
@@ -566,6 +574,12 @@ public final class CommandSpec {
     /// An option that is given twice is a syntax error; else it counts as it was given last.
     public Builder optionsOnce() {
       takesOptionsOnce = true;
+      return this;
+    }
+
+    /// What is said to words that do not follow the syntax, where Redis says more than that.
+    public Builder mistake(Function<CallWords, CommandError> explanation) {
+      mistake = explanation;
       return this;
     }
 
@@ -712,6 +726,7 @@ public final class CommandSpec {
               namesSurplusWord,
               takesOptionsOnce,
               hasFreeWords,
+              mistake,
               database,
               exchanged,
               clusterLimit,

@@ -65,7 +65,9 @@ final class DeclarationCheck {
     if (spec.handler() instanceof KeyspaceHandler || spec.handler() instanceof BlockingHandler) {
       boolean mayWrite = writes || spec.has(CommandFlag.MAY_REPLICATE);
       demand(!writesKey || mayWrite, spec, "writes a key and is no write");
-      demand(!writes || writesKey, spec, "is a write without a key that it writes");
+      // For Redis, and so for its ACLs, XREADGROUP only reads its keys.
+      boolean consumes = spec.group() == CommandGroup.STREAM && spec.has(CommandFlag.BLOCKING);
+      demand(!writes || writesKey || consumes, spec, "is a write without a key that it writes");
     }
     demand(
         spec.has(CommandFlag.BLOCKING) || !(spec.handler() instanceof BlockingHandler),

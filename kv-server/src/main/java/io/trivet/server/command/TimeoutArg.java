@@ -34,7 +34,7 @@ public final class TimeoutArg extends WordArgument<TimeoutArg> {
   ///
   /// @param leftMs what is left of a timeout of so many milliseconds
   public static Request shortened(Call call, LongUnaryOperator leftMs) {
-    Request request = call.request();
+    Request request = call.remembered() instanceof Request fixed ? fixed : call.request();
     List<Bytes> words = new ArrayList<>(request.words(0, request.count()));
     for (Argument argument : call.spec().scope().members()) {
       if (argument instanceof TimeoutArg timeout && call.has(timeout) && call.get(timeout) > 0) {

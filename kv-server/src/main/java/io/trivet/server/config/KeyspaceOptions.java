@@ -88,6 +88,20 @@ public final class KeyspaceOptions {
           .atRunTime()
           .byDefault(64L)
           .means("Longest member of a sorted set that is kept packed." + COST);
+  public static final Option<Long> STREAM_NODE_MAX_BYTES =
+      memory("stream-node-max-bytes", 0, Long.MAX_VALUE)
+          .atRunTime()
+          .byDefault(4096L)
+          .means(
+              "Most bytes of a block of a stream's entries; 0, and anything above, is 1 MB."
+                  + " A block is stored as a whole, and trimming with `~` removes whole blocks.");
+  public static final Option<Long> STREAM_NODE_MAX_ENTRIES =
+      longInteger("stream-node-max-entries", 0, Long.MAX_VALUE)
+          .atRunTime()
+          .byDefault(100L)
+          .means(
+              "Most entries of a block of a stream; 0 is any number. More save memory,"
+                  + " and take longer to search.");
 
   private KeyspaceOptions() {}
 
@@ -106,18 +120,18 @@ public final class KeyspaceOptions {
             SET_MAX_LISTPACK_ENTRIES,
             SET_MAX_LISTPACK_VALUE,
             ZSET_MAX_LISTPACK_ENTRIES,
-            ZSET_MAX_LISTPACK_VALUE));
+            ZSET_MAX_LISTPACK_VALUE,
+            STREAM_NODE_MAX_BYTES,
+            STREAM_NODE_MAX_ENTRIES));
   }
 
   static OptionSection sectionWithoutEffect() {
     return OptionSection.withoutEffect(
         "Data types",
-        "They concern what this version does not have: compressed lists, streams,"
+        "They concern what this version does not have: compressed lists,"
             + " scripts and sorting by locale.",
         List.of(
             integer("list-compress-depth", 0, Integer.MAX_VALUE).atRunTime().byDefault(0),
-            memory("stream-node-max-bytes", 0, Long.MAX_VALUE).atRunTime().byDefault(4096L),
-            longInteger("stream-node-max-entries", 0, Long.MAX_VALUE).atRunTime().byDefault(100L),
             longInteger("busy-reply-threshold", 0, Long.MAX_VALUE)
                 .alias("lua-time-limit")
                 .atRunTime()

@@ -62,7 +62,9 @@ final class Blocking {
     BlockedCall blocked = new BlockedCall(wait, kept, handler, keys, deadlineNs);
     shared.blockedCalls().add(blocked);
     client.session().blockedCall(blocked);
-    if (deadlineNs != BlockedCall.NEVER) {
+    if (!shared.mayWrite().getAsBoolean()) {
+      retrySoon(wait, blocked); // a standby has no transaction that would serve it
+    } else if (deadlineNs != BlockedCall.NEVER) {
       long delayNs = deadlineNs - shared.clock().monotonicNs();
       blocked.timeout(
           client.loop().schedule(() -> wait.timeOut(blocked), delayNs, TimeUnit.NANOSECONDS));
@@ -84,9 +86,12 @@ final class Blocking {
   /// Has a call attempt again a little later, or give up at its deadline: nothing may be written
   /// now. On the client's loop.
   void postpone(Client client, BlockedCall due) {
-    long deadlineNs = due.deadlineNs();
     Wait wait = new Wait(client, shared.endOfLog());
-    BlockedCall later = suspended(wait, due.call(), due.handler(), deadlineNs);
+    retrySoon(wait, suspended(wait, due.call(), due.handler(), due.deadlineNs()));
+  }
+
+  private void retrySoon(Wait wait, BlockedCall later) {
+    long deadlineNs = later.deadlineNs();
     long leftNs =
         deadlineNs == BlockedCall.NEVER
             ? Long.MAX_VALUE
@@ -100,7 +105,7 @@ final class Blocking {
           }
         };
     later.timeout(
-        client.loop().schedule(next, Math.min(leftNs, POSTPONED_NS), TimeUnit.NANOSECONDS));
+        wait.client.loop().schedule(next, Math.min(leftNs, POSTPONED_NS), TimeUnit.NANOSECONDS));
   }
 
   /// When a call that starts to wait now gives up.

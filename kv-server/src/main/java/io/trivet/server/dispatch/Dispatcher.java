@@ -549,7 +549,8 @@ public final class Dispatcher implements AutoCloseable {
     if (isClosed) {
       return; // and the client is gone
     }
-    if (!shared.mayWrite().getAsBoolean() || shared.clientPause().holdsWrites()) {
+    boolean writes = waiting.call().spec().has(CommandFlag.WRITE);
+    if (writes && (!shared.mayWrite().getAsBoolean() || shared.clientPause().holdsWrites())) {
       reads.end();
       blocking.postpone(client, waiting);
       return;

@@ -60,6 +60,7 @@ final class OwnLane {
       client.onLoop(() -> pending.goOn(() -> unblock(own, isError)));
       return true;
     });
+    StreamEnds.ask(call, own, pending);
     SessionUser user = client.session().identity();
     user.awaitsElsewhere(call);
     pending.await(

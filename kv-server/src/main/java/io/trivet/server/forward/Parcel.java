@@ -157,7 +157,8 @@ final class Parcel {
     return bytes;
   }
 
-  /// Its only command has other words each time that it is moved, never more than the time before.
+  /// Its only command has other words each time that it is moved, never more than [#movedBytes]
+  /// said.
   void renewBy(Supplier<Request> request) {
     renewal = request;
   }

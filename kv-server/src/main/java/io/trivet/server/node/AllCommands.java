@@ -12,6 +12,7 @@ import io.trivet.server.command.pubsub.PubSubCommands;
 import io.trivet.server.command.sentinel.SentinelCommands;
 import io.trivet.server.command.server.ServerCommands;
 import io.trivet.server.command.set.SetCommands;
+import io.trivet.server.command.stream.StreamCommands;
 import io.trivet.server.command.string.StringCommands;
 import io.trivet.server.command.transaction.TransactionCommands;
 import io.trivet.server.command.zset.ZSetCommands;
@@ -39,7 +40,8 @@ public final class AllCommands {
             SetCommands.all(),
             StringCommands.all(),
             TransactionCommands.all(),
-            ZSetCommands.all())
+            ZSetCommands.all(),
+            StreamCommands.all())
         .flatMap(List::stream)
         .toList();
   }

@@ -120,7 +120,9 @@ final class LiveSettings {
             KeyspaceOptions.SET_MAX_LISTPACK_ENTRIES,
             KeyspaceOptions.SET_MAX_LISTPACK_VALUE,
             KeyspaceOptions.ZSET_MAX_LISTPACK_ENTRIES,
-            KeyspaceOptions.ZSET_MAX_LISTPACK_VALUE)) {
+            KeyspaceOptions.ZSET_MAX_LISTPACK_VALUE,
+            KeyspaceOptions.STREAM_NODE_MAX_ENTRIES,
+            KeyspaceOptions.STREAM_NODE_MAX_BYTES)) {
       follow(option, () -> storage.keyspace().limits(Settings.encodingLimits(config)));
     }
     follow(

@@ -257,7 +257,9 @@ final class Settings {
         toInt(config, KeyspaceOptions.SET_MAX_LISTPACK_VALUE),
         toInt(config, KeyspaceOptions.ZSET_MAX_LISTPACK_ENTRIES),
         toInt(config, KeyspaceOptions.ZSET_MAX_LISTPACK_VALUE),
-        toInt(config, KeyspaceOptions.HLL_SPARSE_MAX_BYTES));
+        toInt(config, KeyspaceOptions.HLL_SPARSE_MAX_BYTES),
+        toInt(config, KeyspaceOptions.STREAM_NODE_MAX_ENTRIES),
+        toInt(config, KeyspaceOptions.STREAM_NODE_MAX_BYTES));
   }
 
   private static int toInt(Config config, Option<Long> option) {

@@ -14,10 +14,13 @@ final class RdbType {
   static final int ZSET_ZIPLIST = 12;
   static final int HASH_ZIPLIST = 13;
   static final int LIST_OF_ZIPLISTS = 14;
+  static final int STREAM = 15;
   static final int HASH_LISTPACK = 16;
   static final int ZSET_LISTPACK = 17;
   static final int LIST_OF_LISTPACKS = 18;
+  static final int STREAM_COUNTED = 19;
   static final int SET_LISTPACK = 20;
+  static final int STREAM_WITH_ACTIVITY = 21;
   static final int HASH_WITH_TIMES = 24;
   static final int HASH_LISTPACK_WITH_TIMES = 25;
 

@@ -74,6 +74,8 @@ public final class ValueReader {
       case RdbType.ZSET_TEXT_SCORES -> zset(strings(input.count()), _ -> input.textDouble());
       case RdbType.ZSET_ZIPLIST -> zset(new Ziplist(input.string()), ValueReader::score);
       case RdbType.ZSET_LISTPACK -> zset(new Listpack(input.string()), ValueReader::score);
+      case RdbType.STREAM, RdbType.STREAM_COUNTED, RdbType.STREAM_WITH_ACTIVITY ->
+          new StreamReader(input, type, txn).read();
       default -> throw Payload.malformed();
     };
   }

@@ -6,6 +6,7 @@ import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.ListValue;
 import io.trivet.storage.value.SetValue;
+import io.trivet.storage.value.StreamValue;
 import io.trivet.storage.value.ZSetValue;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,7 @@ public final class ValueWriter {
         begin(RdbType.LIST, list, out);
         list.forEach(0, list.size(), out::string);
       }
+      case StreamValue stream -> StreamWriter.write(stream, out);
       case SetValue set -> {
         begin(RdbType.SET, set, out);
         set.forEach(out::string);

@@ -239,6 +239,52 @@ public enum ErrorText {
   // Streams
   STREAM_MAXLEN_AND_MINID(
       "ERR syntax error, MAXLEN and MINID options at the same time are not compatible"),
+  STREAM_INVALID_ID("ERR Invalid stream ID specified as stream command argument"),
+  STREAM_START_ID("ERR invalid start ID for the interval"),
+  STREAM_END_ID("ERR invalid end ID for the interval"),
+  STREAM_NEGATIVE("ERR The %s argument must be >= 0."),
+  STREAM_LIMIT_ALONE(
+      "ERR syntax error, LIMIT cannot be used without specifying a trimming strategy"),
+  STREAM_LIMIT_EXACT("ERR syntax error, LIMIT cannot be used without the special ~ option"),
+  STREAM_NO_STRATEGY("ERR syntax error, XTRIM must be called with a trimming strategy"),
+  STREAM_ID_ZERO("ERR The ID specified in XADD must be greater than 0-0"),
+  STREAM_ID_NOT_GREATER(
+      "ERR The ID specified in XADD is equal or smaller than the target stream top item"),
+  STREAM_EXHAUSTED("ERR The stream has exhausted the last possible ID, unable to add more items"),
+  STREAM_ENTRY_TOO_LARGE("ERR Elements are too large to be stored"),
+  STREAM_TOO_MANY("OOM so many entries are too much for this node's heap: ask for fewer at a time"),
+  STREAM_UNBALANCED(
+      "ERR Unbalanced '%s' list of streams: for each stream key an ID or '%s' must be specified."),
+  STREAM_GROUP_OPTION(
+      "ERR The %s option is only supported by XREADGROUP. You called XREAD instead."),
+  STREAM_MISSING_GROUP("ERR Missing GROUP option for XREADGROUP"),
+  STREAM_NEW_WITHOUT_GROUP(
+      "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group>"
+          + " <consumer> option."),
+  STREAM_LAST_IN_GROUP(
+      "ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of"
+          + " this consumer by specifying a proper ID, or use the > ID to get new messages. The $"
+          + " ID would just return an empty result set."),
+  STREAM_NO_GROUP("NOGROUP No such consumer group '%s' for key name '%s'"),
+  STREAM_NO_KEY_OR_GROUP("NOGROUP No such key '%s' or consumer group '%s'"),
+  STREAM_NO_GROUP_TO_READ(
+      "NOGROUP No such key '%s' or consumer group '%s' in XREADGROUP with GROUP option"),
+  STREAM_ARGUMENT("ERR Invalid %s argument for %s"),
+  XCLAIM_OPTION("ERR Unrecognized XCLAIM option '%s'"),
+  XAUTOCLAIM_COUNT("ERR COUNT must be > 0"),
+  XGROUP_EXISTS("BUSYGROUP Consumer Group name already exists"),
+  XGROUP_ENTRIES_READ("ERR value for ENTRIESREAD must be positive or -1"),
+  XGROUP_NO_KEY(
+      "ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to"
+          + " use the MKSTREAM option to create an empty stream automatically."),
+  XSETID_NEGATIVE("ERR entries_added must be positive"),
+  XSETID_BELOW_GIVEN(
+      "ERR The ID specified in XSETID is smaller than the provided max_deleted_entry_id"),
+  XSETID_BELOW_DELETED(
+      "ERR The ID specified in XSETID is smaller than current max_deleted_entry_id"),
+  XSETID_BELOW_TOP("ERR The ID specified in XSETID is smaller than the target stream top item"),
+  XSETID_BELOW_LENGTH(
+      "ERR The entries_added specified in XSETID is smaller than the target stream length"),
 
   // Connections and publishing
   PROTOCOL_NOT_AN_INTEGER("ERR Protocol version is not an integer or out of range"),

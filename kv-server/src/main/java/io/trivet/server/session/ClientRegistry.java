@@ -1,5 +1,8 @@
 package io.trivet.server.session;
 
+import io.trivet.server.command.CommandFlag;
+import io.trivet.server.command.CommandGroup;
+import io.trivet.server.command.CommandSpec;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.MemoryOptions;
 import io.trivet.server.config.NetworkOptions;
@@ -18,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The sessions of all clients, by their numbers.
@@ -114,10 +118,19 @@ public final class ClientRegistry implements ClientDirectory {
         inputPeak.with(largest(ClientFacts.Memory::inputBufferBytes)),
         outputPeak.with(largest(ClientFacts.Memory::outputBytes)),
         waits.stream().filter(wait -> wait.deadlineNs() != BlockedCall.NEVER).count(),
-        waits.stream()
-            .flatMap(wait -> wait.keys().stream().map(key -> Map.entry(wait.databaseIndex(), key)))
-            .distinct()
-            .count());
+        keyCount(waits.stream()),
+        keyCount(waits.stream().filter(wait -> isOfConsumer(wait.call().spec()))));
+  }
+
+  private static long keyCount(Stream<BlockedCall> waits) {
+    return waits
+        .flatMap(wait -> wait.keys().stream().map(key -> Map.entry(wait.databaseIndex(), key)))
+        .distinct()
+        .count();
+  }
+
+  private static boolean isOfConsumer(CommandSpec spec) {
+    return spec.group() == CommandGroup.STREAM && spec.has(CommandFlag.WRITE);
   }
 
   private long largest(ToLongFunction<ClientFacts.Memory> bytes) {

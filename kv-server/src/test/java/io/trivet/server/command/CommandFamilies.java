@@ -7,6 +7,7 @@ import io.trivet.server.command.hash.HashCommands;
 import io.trivet.server.command.hyperloglog.HyperLogLogCommands;
 import io.trivet.server.command.list.ListCommands;
 import io.trivet.server.command.set.SetCommands;
+import io.trivet.server.command.stream.StreamCommands;
 import io.trivet.server.command.string.StringCommands;
 import io.trivet.server.command.zset.ZSetCommands;
 import java.util.List;
@@ -27,7 +28,8 @@ final class CommandFamilies {
             ListCommands.all(),
             SetCommands.all(),
             StringCommands.all(),
-            ZSetCommands.all())
+            ZSetCommands.all(),
+            StreamCommands.all())
         .flatMap(List::stream)
         .toList();
   }

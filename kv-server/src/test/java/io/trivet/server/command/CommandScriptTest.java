@@ -12,7 +12,8 @@ import org.junit.jupiter.api.TestFactory;
 /// which small collections are packed, and with limits that expand them at once. What a client sees
 /// must not depend on it.
 final class CommandScriptTest {
-  private static final EncodingLimits EXPANDED = new EncodingLimits(0, 0, 1, 0, 0, 0, 0, 0, 3000);
+  private static final EncodingLimits EXPANDED =
+      new EncodingLimits(0, 0, 1, 0, 0, 0, 0, 0, 3000, 100, 4096);
 
   @TestFactory
   Stream<DynamicTest> repliesAreThoseOfRedis() throws IOException {

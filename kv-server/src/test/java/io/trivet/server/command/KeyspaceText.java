@@ -8,8 +8,10 @@ import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.ListValue;
 import io.trivet.storage.value.SetValue;
+import io.trivet.storage.value.StreamValue;
 import io.trivet.storage.value.ZSetValue;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -55,6 +57,8 @@ final class KeyspaceText {
       case null -> parts.add(String.valueOf(txn.string(key)));
       case ListValue list -> list.forEach(0, list.size(), add);
       case SetValue set -> set.forEach(add);
+      case StreamValue stream ->
+          stream.allRows((row, value) -> parts.add(Arrays.toString(row) + Arrays.toString(value)));
       case HashValue hash ->
           hash.forEach((field, fieldFrom, fieldTo, value, from, to) ->
               parts.add(

@@ -93,6 +93,20 @@ final class EndOfServiceTest {
   }
 
   @Test
+  void theEndOfAStreamStaysWhatItWasWhenTheWaitBegan() throws IOException {
+    for (int shard = 1; shard <= 2; shard++) {
+      String key = shard == 1 ? here : there;
+      NodeFixture first = members.member(shard, shard).node();
+      assertThat(client.ask("XADD", key, "1", "f", "v")).isEqualTo("1-0");
+      send("XREAD BLOCK 0 STREAMS " + key + " $");
+      await(() -> first.access().clients().blockedCount() == 1);
+      members.member(shard + 1, shard).node().connect().ask("XADD", key, "2", "f", "w");
+      members.move(shard, shard + 1);
+      assertThat(client.next()).isEqualTo("[[" + key + ", [[2-0, [f, w]]]]]");
+    }
+  }
+
+  @Test
   void aWaitForCopiesGoesOnWhereTheShardIsServedNext() throws IOException {
     assertThat(client.ask("INCR", here)).isEqualTo("1");
     send("WAIT 1 0", "PING");

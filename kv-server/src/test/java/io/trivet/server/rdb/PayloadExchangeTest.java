@@ -50,6 +50,7 @@ final class PayloadExchangeTest {
           exchange(ours, "ZADD", size, () -> List.of(score(), words.get()));
         }
       }
+      streamsGoBothWays(ours);
       listpacksAreReadByRedis();
     }
   }
@@ -68,6 +69,30 @@ final class PayloadExchangeTest {
     assertThat(redis.ask(Request.of("DEBUG", "DIGEST-VALUE", "k")))
         .as("%s of %d", command, size)
         .isEqualTo(digest);
+  }
+
+  private void streamsGoBothWays(CommandFixture ours) throws IOException {
+    redis.ask(Request.of("DEL", "k"));
+    for (int i = 1; i <= 300; i++) {
+      redis.ask(Request.of("XADD", "k", i / 3 + "-*", i % 7 == 0 ? word() : "field", number()));
+    }
+    redis.ask(Request.of("XGROUP", "CREATE", "k", "g", "0"));
+    redis.ask(Request.of("XREADGROUP", "GROUP", "g", "a", "COUNT", "5", "STREAMS", "k", ">"));
+    redis.ask(Request.of("XCLAIM", "k", "g", "b", "0", "1-1"));
+    redis.ask(Request.of("XDEL", "k", "0-1", "50"));
+    Request info = Request.of("XINFO", "STREAM", "k", "FULL", "COUNT", "0");
+    List<? extends Reply> before = withoutNodes(redis.ask(info));
+
+    assertThat(ours.run(restore(redis.ask(Request.of("DUMP", "k"))))).isEqualTo(Reply.OK);
+    assertThat(redis.ask(restore(ours.run("DUMP", "k")))).isEqualTo(Reply.OK);
+
+    assertThat(withoutNodes(redis.ask(info))).isEqualTo(before);
+  }
+
+  private static List<? extends Reply> withoutNodes(Reply info) {
+    List<? extends Reply> fields = ((Reply.Aggregate) info).elements();
+    return fields.subList(
+        fields.indexOf(Reply.bulk(Bytes.utf8("last-generated-id"))), fields.size());
   }
 
   private void listpacksAreReadByRedis() throws IOException {

@@ -99,6 +99,7 @@ public final class EffectDecoder {
       case LIST_INSERT -> new EffectRecord.ListInsert(space, key, varLong(), bytes());
       case LIST_REMOVE -> new EffectRecord.ListRemove(space, key, zigzag(), bytes());
       case LIST_TRIM -> new EffectRecord.ListTrim(space, key, varLong(), varLong());
+      case STREAM_CHANGE -> new EffectRecord.OfStream(space, key, StreamChanges.read(this));
       case ASSIGN_SPACE -> new EffectRecord.AssignSpace(space, integer());
       case DIGEST_MARK -> new EffectRecord.DigestMark(digestRange());
       case DIGEST_SUM -> new EffectRecord.DigestSum(varLong(), varLong(), payload.getLong());
@@ -150,7 +151,7 @@ public final class EffectDecoder {
     return payload.get() != 0;
   }
 
-  private int integer() {
+  int integer() {
     long value = varLong();
     if (value < 0 || value > Integer.MAX_VALUE) {
       throw new CorruptEffectException("number " + value + " where 31 bits are expected");
@@ -163,7 +164,7 @@ public final class EffectDecoder {
     return (coded >>> 1) ^ -(coded & 1);
   }
 
-  private long varLong() {
+  long varLong() {
     long value = 0;
     for (int shift = 0; shift < Long.SIZE; shift += 7) {
       byte b = payload.get();
@@ -175,7 +176,7 @@ public final class EffectDecoder {
     throw new CorruptEffectException("number longer than ten bytes");
   }
 
-  private Bytes bytes() {
+  Bytes bytes() {
     int length = length();
     if (length == 0) {
       return Bytes.EMPTY;

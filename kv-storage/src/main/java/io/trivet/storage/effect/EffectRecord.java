@@ -2,6 +2,7 @@ package io.trivet.storage.effect;
 
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.Encoding;
+import io.trivet.storage.value.StreamChange;
 import io.trivet.storage.value.ValueType;
 import java.util.Collection;
 
@@ -77,6 +78,9 @@ public sealed interface EffectRecord {
 
   /// The elements `[from, to)` remain.
   record ListTrim(int space, Bytes key, long from, long to) implements EffectRecord {}
+
+  /// The key holds a stream, changed in this way.
+  record OfStream(int space, Bytes key, StreamChange change) implements EffectRecord {}
 
   /// Changes nothing: marks the place at which a digest of some keys was taken.
   record DigestMark(DigestRange range) implements OfNothing {}

@@ -19,6 +19,7 @@ package io.trivet.storage.effect;
 ///  LIST_PUSH       first u8 | element          LIST_POP      first u8 | count varlong
 ///  LIST_SET        index varlong | element    LIST_INSERT   index varlong | element
 ///  LIST_REMOVE     count zigzag | element     LIST_TRIM     from varlong | to varlong
+///  STREAM_CHANGE   see StreamChanges
 ///  ASSIGN_SPACE    database varlong           (its space is the one of the effect, its key empty)
 ///  DIGEST_MARK     slot varlong | hash seed u64 | from order varlong | to order varlong
 ///  DIGEST_SUM      mark varlong | keys varlong | sum u64
@@ -59,7 +60,8 @@ public enum EffectType {
   DIGEST_MARK(19),
   DIGEST_SUM(20),
   HASH_SET_EXPIRY(21),
-  HASH_EXPIRE(22);
+  HASH_EXPIRE(22),
+  STREAM_CHANGE(23);
 
   /// Is added to the code where the key is one that the frame has named before.
   static final int NAMED_BEFORE = 0x80;

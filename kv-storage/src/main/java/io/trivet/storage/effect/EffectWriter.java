@@ -3,6 +3,7 @@ package io.trivet.storage.effect;
 import io.trivet.storage.frame.FrameWriter;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.Encoding;
+import io.trivet.storage.value.StreamChange;
 import io.trivet.storage.value.ValueType;
 
 /// Writes effects into the payload of a frame, without garbage. [EffectType] has the bytes.
@@ -22,10 +23,12 @@ public final class EffectWriter {
   private static final int DELETION_BYTES = 1 + 5;
 
   private final FrameWriter frame;
+  private final StreamChanges streamChanges;
   private int keys;
 
   public EffectWriter(FrameWriter frame) {
     this.frame = frame;
+    this.streamChanges = new StreamChanges(frame);
   }
 
   /// The frame has been begun: it names no key.
@@ -179,6 +182,11 @@ public final class EffectWriter {
     start(EffectType.LIST_TRIM, key, 0);
     frame.putVarLong(from);
     frame.putVarLong(to);
+  }
+
+  public void streamChange(FrameKey key, StreamChange change) {
+    start(EffectType.STREAM_CHANGE, key, StreamChanges.mostBytes(change));
+    streamChanges.write(change);
   }
 
   public void assignSpace(int space, int database) {

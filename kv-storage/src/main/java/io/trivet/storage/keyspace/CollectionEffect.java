@@ -11,6 +11,7 @@ import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.ListValue;
 import io.trivet.storage.value.RowsDecoder;
 import io.trivet.storage.value.SetValue;
+import io.trivet.storage.value.StreamValue;
 import io.trivet.storage.value.ValueType;
 import io.trivet.storage.value.ZSetValue;
 import java.nio.ByteBuffer;
@@ -23,6 +24,7 @@ import java.util.Objects;
 ///  packed: one row, empty name, the packed bytes      hash: field, value     set: member, empty
 ///  zset:   member, score u64 little-endian            list: empty, element (in order)
 ///  hash with times: its rows, as a checkpoint has them
+///  stream: the rows that a checkpoint stores
 /// ```
 ///
 /// Persistent: never change.
@@ -37,8 +39,7 @@ final class CollectionEffect {
     long mark = effects.mark();
     boolean isWhole = false;
     try {
-      effects.putCollection(
-          entry, value.type(), value.encoding(), expiresAtMs, value.isPacked() ? 1 : value.size());
+      effects.putCollection(entry, value.type(), value.encoding(), expiresAtMs, rowCount(value));
       writeRows(effects, value);
       isWhole = true;
     } finally {
@@ -46,6 +47,13 @@ final class CollectionEffect {
         effects.takeBack(mark, entry);
       }
     }
+  }
+
+  private static int rowCount(CollectionValue value) {
+    if (value instanceof StreamValue stream) {
+      return stream.rowCount();
+    }
+    return value.isPacked() ? 1 : value.size();
   }
 
   private static void writeRows(EffectWriter effects, CollectionValue value) {
@@ -66,6 +74,8 @@ final class CollectionEffect {
               0,
               zset.size(),
               (member, from, to, score) -> effects.row(range(member, from, to), bytes(score)));
+      case StreamValue stream ->
+          stream.allRows((row, content) -> effects.row(row, Objects.requireNonNull(content)));
       case ListValue list ->
           list.forEach(
               0, list.size(), (element, from, to) -> effects.row(EMPTY, range(element, from, to)));
@@ -97,6 +107,7 @@ final class CollectionEffect {
       case HashValue hash -> hash.put(row, content, limits);
       case SetValue set -> set.add(row, limits);
       case ZSetValue zset -> zset.put(row, score(content.array()), limits);
+      case StreamValue stream -> stream.addRow(row.array(), content.array());
       case ListValue list -> list.pushLast(content, limits);
     }
   }

@@ -4,6 +4,7 @@ import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.ListValue;
 import io.trivet.storage.value.SetValue;
+import io.trivet.storage.value.StreamValue;
 import io.trivet.storage.value.ValueType;
 import io.trivet.storage.value.ZSetValue;
 import java.util.function.BiFunction;
@@ -18,6 +19,8 @@ public final class CollectionType<V extends CollectionValue, E> {
       new CollectionType<>(ValueType.SET, SetValue.class, SetEditor::new);
   public static final CollectionType<ZSetValue, ZSetEditor> ZSET =
       new CollectionType<>(ValueType.ZSET, ZSetValue.class, ZSetEditor::new);
+  public static final CollectionType<StreamValue, StreamEditor> STREAM =
+      new CollectionType<>(ValueType.STREAM, StreamValue.class, StreamEditor::new);
 
   private final ValueType type;
   private final Class<V> values;

@@ -240,6 +240,7 @@ public final class EffectApplier {
       case EffectRecord.SetRemove e -> new SetEditor(txn, entry).remove(e.member());
       case EffectRecord.ZSetPut e -> new ZSetEditor(txn, entry).put(e.member(), e.score());
       case EffectRecord.ZSetRemove e -> new ZSetEditor(txn, entry).remove(e.member());
+      case EffectRecord.OfStream e -> new StreamEditor(txn, entry).apply(e.change());
       case EffectRecord.ListPush e -> push(new ListEditor(txn, entry), e.first(), e.element());
       case EffectRecord.ListPop e ->
           new ListEditor(txn, entry).pop(e.first(), Math.toIntExact(e.count()));

@@ -329,7 +329,7 @@ final class Entry implements FrameKey {
     CollectionValue loaded = value;
     if (loaded == null || (loaded.type() != type && loaded.size() == 0 && !isLive())) {
       loaded = isLive() ? load(type) : CollectionValue.create(type);
-      heapBytesSeen = loaded.isPacked() ? 0 : loaded.heapBytes();
+      heapBytesSeen = isExpanded() ? loaded.heapBytes() : 0;
       value = loaded;
     }
     if (loaded.type() != type) {

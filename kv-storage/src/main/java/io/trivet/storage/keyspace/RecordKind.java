@@ -23,7 +23,8 @@ public enum RecordKind {
   HASH_PACKED(11, ValueType.HASH, Encoding.LISTPACK),
   HASH_EXPANDED(12, ValueType.HASH, Encoding.HASHTABLE),
   HASH_PACKED_TIMED(13, ValueType.HASH, Encoding.LISTPACK_EX),
-  HASH_EXPANDED_TIMED(14, ValueType.HASH, Encoding.HASHTABLE_EX);
+  HASH_EXPANDED_TIMED(14, ValueType.HASH, Encoding.HASHTABLE_EX),
+  STREAM(15, ValueType.STREAM, Encoding.STREAM);
 
   private static final RecordKind[] BY_CODE = values();
 
@@ -68,6 +69,7 @@ public enum RecordKind {
     return this == LIST_EXPANDED
         || this == SET_EXPANDED
         || this == ZSET_EXPANDED
+        || this == STREAM
         || this == HASH_EXPANDED
         || this == HASH_EXPANDED_TIMED;
   }

@@ -1,6 +1,6 @@
 package io.trivet.storage.value;
 
-/// A hash, list, set or sorted set, packed or expanded.
+/// A hash, list, set, sorted set or stream, packed or expanded.
 ///
 /// A *packed* value is one array of bytes: the keyspace copies it out of the entry's record, wraps
 /// it here for the length of a command, and writes [#packed] back after a change. A value that
@@ -15,7 +15,8 @@ package io.trivet.storage.value;
 /// else. A value that threw one must not be changed further.
 ///
 /// Threads: confined to the holder of the slot's lock.
-public sealed interface CollectionValue permits HashValue, ListValue, SetValue, ZSetValue {
+public sealed interface CollectionValue
+    permits HashValue, ListValue, SetValue, StreamValue, ZSetValue {
 
   /// The data type.
   ValueType type();
@@ -77,7 +78,7 @@ public sealed interface CollectionValue permits HashValue, ListValue, SetValue, 
   /// Notes that no row is stored any more, because the value now belongs to another key.
   void forgetStoredRows();
 
-  /// An empty packed collection.
+  /// An empty collection, packed if its type can be.
   ///
   /// @throws IllegalArgumentException if the type is no collection
   static CollectionValue create(ValueType type) {
@@ -86,6 +87,7 @@ public sealed interface CollectionValue permits HashValue, ListValue, SetValue, 
       case LIST -> ListValue.create();
       case SET -> SetValue.create();
       case ZSET -> ZSetValue.create();
+      case STREAM -> StreamValue.create();
       case STRING -> throw new IllegalArgumentException("a string is no collection");
     };
   }
@@ -106,7 +108,7 @@ public sealed interface CollectionValue permits HashValue, ListValue, SetValue, 
       case LIST -> ListValue.ofPacked(packed);
       case SET -> SetValue.ofPacked(encoding, packed);
       case ZSET -> ZSetValue.ofPacked(packed);
-      case STRING -> throw new CorruptValueException("packed string");
+      case STRING, STREAM -> throw new CorruptValueException("packed " + type.wireName());
     };
   }
 }

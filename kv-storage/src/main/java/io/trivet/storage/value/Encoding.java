@@ -6,8 +6,9 @@ import org.jspecify.annotations.Nullable;
 /// How a value is represented, under the names that OBJECT ENCODING replies with.
 ///
 /// `INT`, `EMBSTR` and `RAW` are strings. `LISTPACK` and `INTSET` are packed: one array of bytes in
-/// the entry's record. `QUICKLIST`, `HASHTABLE` and `SKIPLIST` are expanded: a heap object. The
-/// names are Redis's; the structures are ours (a zset named `skiplist` is a counted B+tree).
+/// the entry's record. `QUICKLIST`, `HASHTABLE`, `SKIPLIST` and `STREAM` are expanded: a heap
+/// object. The names are Redis's; the structures are ours (a zset named `skiplist` is a counted
+/// B+tree).
 public enum Encoding {
   INT(1, false),
   EMBSTR(2, false),
@@ -20,7 +21,8 @@ public enum Encoding {
   /// A packed hash with fields that expire.
   LISTPACK_EX(9, true, "listpackex"),
   /// An expanded hash whose rows have times; to clients it is one like any other.
-  HASHTABLE_EX(10, false, "hashtable");
+  HASHTABLE_EX(10, false, "hashtable"),
+  STREAM(11, false);
 
   private static final Encoding[] BY_CODE = byCode();
 

@@ -15,6 +15,8 @@ package io.trivet.storage.value;
 /// @param zsetMaxListpackEntries most members of a packed sorted set
 /// @param zsetMaxListpackValue most bytes of a member of a packed sorted set
 /// @param hllSparseMaxBytes most bytes of a string that is a sparse HyperLogLog
+/// @param streamNodeMaxEntries most entries of a block of a stream; 0: any number
+/// @param streamNodeMaxBytes most bytes of such a block, unless it has one entry; 0: no limit here
 public record EncodingLimits(
     int hashMaxListpackEntries,
     int hashMaxListpackValue,
@@ -24,7 +26,9 @@ public record EncodingLimits(
     int setMaxListpackValue,
     int zsetMaxListpackEntries,
     int zsetMaxListpackValue,
-    int hllSparseMaxBytes) {
+    int hllSparseMaxBytes,
+    int streamNodeMaxEntries,
+    int streamNodeMaxBytes) {
 
   /// No packed collection is longer, whatever the options say: it would be copied by each command.
   static final int MAX_PACKED_BYTES = 1 << 26;
@@ -33,7 +37,7 @@ public record EncodingLimits(
   private static final int COUNTED_CHUNK_BYTES = 8192;
 
   private static final EncodingLimits DEFAULTS =
-      new EncodingLimits(128, 64, -2, 512, 128, 64, 128, 64, 3000);
+      new EncodingLimits(128, 64, -2, 512, 128, 64, 128, 64, 3000, 100, 4096);
 
   /// The defaults of Redis 7.2.
   public static EncodingLimits defaults() {

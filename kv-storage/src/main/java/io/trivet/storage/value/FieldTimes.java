@@ -12,7 +12,7 @@ final class FieldTimes {
 
   /// The times of a packed hash stay packed as long as it does.
   private static final EncodingLimits STAY_PACKED =
-      new EncodingLimits(0, 0, 0, 0, 0, 0, Integer.MAX_VALUE, Integer.MAX_VALUE, 0);
+      new EncodingLimits(0, 0, 0, 0, 0, 0, Integer.MAX_VALUE, Integer.MAX_VALUE, 0, 0, 0);
 
   private final ZSetValue times;
 

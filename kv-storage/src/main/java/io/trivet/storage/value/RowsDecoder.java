@@ -11,15 +11,17 @@ import org.jspecify.annotations.Nullable;
 /// set      member                           empty
 /// zset     member                           score: 8 bytes, IEEE 754, little-endian
 /// list     order key: 8 bytes, big-endian   chunk: as a packed list
+/// stream   see StreamRows
 /// ```
 ///
-/// The rows of a list must come in ascending order, those of the others in any. The value built has
-/// no changed row.
+/// The rows of a list or stream must come in ascending order, those of the others in any. The value
+/// built has no changed row.
 public final class RowsDecoder {
   private final ValueType type;
   private final EntryTable table = new EntryTable();
   private final ChunkDeque chunks = new ChunkDeque();
   private final @Nullable FieldTimes times;
+  private final StreamValue stream = StreamValue.create();
   private int elements;
 
   /// A decoder for a collection of this type.
@@ -33,7 +35,7 @@ public final class RowsDecoder {
     this.times = hasTimes ? FieldTimes.create() : null;
   }
 
-  /// Takes the next row. The value of a list's row is taken over, all else is copied.
+  /// Takes the next row. The value of a list's or stream's row is taken over, all else is copied.
   ///
   /// @throws CorruptValueException if that is no such row, or comes twice
   public void add(byte[] row, byte[] value) {
@@ -42,6 +44,7 @@ public final class RowsDecoder {
       case SET -> addEntry(row, value, 0);
       case ZSET -> addScore(row, value);
       case LIST -> addChunk(row, value);
+      case STREAM -> addToStream(row, value);
       case STRING -> throw new CorruptValueException("row of a string");
     }
   }
@@ -84,6 +87,11 @@ public final class RowsDecoder {
     elements += chunk.count();
   }
 
+  private void addToStream(byte[] row, byte[] value) {
+    stream.addRow(row, value);
+    stream.markRowsStored();
+  }
+
   /// The collection of the rows taken. The decoder is used up.
   ///
   /// @throws IllegalStateException if the type is no collection
@@ -93,6 +101,7 @@ public final class RowsDecoder {
       case SET -> SetValue.ofStoredEntries(table);
       case ZSET -> ZSetValue.ofStoredEntries(table);
       case LIST -> ListValue.ofStoredChunks(chunks, elements);
+      case STREAM -> stream;
       case STRING -> throw new IllegalStateException("a string has no rows");
     };
   }

@@ -4,6 +4,7 @@ import io.trivet.storage.Invariant;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Objects;
 
 /// A digest of keys and what they hold, by which two copies are compared.
 ///
@@ -16,6 +17,7 @@ import java.nio.ByteOrder;
 ///  value     string: hash of its bytes        set:  sum of the hashes of its members
 ///            list:   mix of each, in order    hash: sum of mix(field, its time, value)
 ///            zset:   sum of mix(member, score)
+///            stream: sum of mix(row, value), for all copies have the same rows
 /// ```
 ///
 /// 64 bits find accidents: two states that differ by one look alike once in 10^19 times. Who makes
@@ -114,6 +116,14 @@ public final class StateDigest {
         case HashValue hash ->
             hash.forEach((field, fieldFrom, fieldTo, content, from, to) ->
                 elements += hash(content, from, to, field(hash, field, fieldFrom, fieldTo)));
+        case StreamValue stream ->
+            stream.allRows((row, content) ->
+                elements +=
+                    hash(
+                        Objects.requireNonNull(content),
+                        0,
+                        content.length,
+                        hash(row, 0, row.length, SEED)));
         case ZSetValue zset ->
             zset.forEach(
                 0,

@@ -8,7 +8,8 @@ public enum ValueType {
   LIST(2),
   SET(3),
   ZSET(4),
-  HASH(5);
+  HASH(5),
+  STREAM(6);
 
   private static final ValueType[] BY_CODE = byCode();
 
@@ -20,7 +21,7 @@ public enum ValueType {
     this.wireName = name().toLowerCase(Locale.ROOT);
   }
 
-  /// The name that TYPE replies with: `string`, `list`, `set`, `zset`, `hash`.
+  /// The name that TYPE replies with: `string`, `list`, `set`, `zset`, `hash`, `stream`.
   public String wireName() {
     return wireName;
   }

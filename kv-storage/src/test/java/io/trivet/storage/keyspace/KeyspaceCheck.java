@@ -7,6 +7,8 @@ import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.ListValue;
 import io.trivet.storage.value.SetValue;
+import io.trivet.storage.value.StreamModel;
+import io.trivet.storage.value.StreamValue;
 import io.trivet.storage.value.ZSetValue;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -108,6 +110,7 @@ public final class KeyspaceCheck {
         set.forEach((array, from, to) -> plain.add(Bytes.copyOf(array, from, to)));
         yield plain;
       }
+      case StreamValue stream -> StreamModel.of(stream);
       case ZSetValue zset -> {
         Map<Bytes, Double> plain = new Workload.Scores();
         zset.forEach(

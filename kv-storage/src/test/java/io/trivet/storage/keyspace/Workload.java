@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
+import io.trivet.storage.value.StreamChange;
+import io.trivet.storage.value.StreamModel;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class Workload {
 
   /// Limits that collections pass early.
-  public static final EncodingLimits SMALL = new EncodingLimits(3, 24, 3, 3, 3, 24, 3, 24, 3000);
+  public static final EncodingLimits SMALL =
+      new EncodingLimits(3, 24, 3, 3, 3, 24, 3, 24, 3000, 3, 4096);
 
   private static final int ALL_CHANGES = 100;
 
@@ -47,6 +50,7 @@ public final class Workload {
   private final RandomGenerator timeRandom = new SplittableRandom(23);
 
   private boolean flushes = true;
+  private boolean makesStreams = true;
   private boolean leavesDueFields;
   private int refused;
 
@@ -66,6 +70,12 @@ public final class Workload {
   /// them first logs their removal.
   public Workload withDueFields() {
     leavesDueFields = true;
+    return this;
+  }
+
+  /// Leaves out streams, for seeds that were chosen for what they make without.
+  public Workload withoutStreams() {
+    makesStreams = false;
     return this;
   }
 
@@ -248,7 +258,7 @@ public final class Workload {
 
   private void create(KeyspaceTxn txn, KeyspaceModel model, int database, Bytes key) {
     txn.remove(key);
-    switch (random.nextInt(5)) {
+    switch (random.nextInt(makesStreams ? 6 : 5)) {
       case 0 -> {
         Bytes value = value();
         long expiresAtMs = random.nextInt(3) == 0 ? 2_000_000_000_000L + random.nextInt(9) : 0;
@@ -258,6 +268,7 @@ public final class Workload {
       case 1 -> list(txn, model, database, key, new KeyspaceModel.Held(List.of(), 0));
       case 2 -> hash(txn, model, database, key, new KeyspaceModel.Held(Map.of(), 0));
       case 3 -> set(txn, model, database, key, new KeyspaceModel.Held(Set.of(), 0));
+      case 5 -> stream(txn, model, database, key, new KeyspaceModel.Held(StreamModel.empty(), 0));
       default -> zset(txn, model, database, key, new KeyspaceModel.Held(new Scores(), 0));
     }
   }
@@ -281,6 +292,7 @@ public final class Workload {
         }
       }
       case List<?> _ -> list(txn, model, database, key, held);
+      case StreamModel _ -> stream(txn, model, database, key, held);
       case Scores _ -> zset(txn, model, database, key, held);
       case Map<?, ?> _ -> hash(txn, model, database, key, held);
       default -> set(txn, model, database, key, held);
@@ -415,6 +427,18 @@ public final class Workload {
       }
     }
     keep(model, database, key, scores.isEmpty() ? null : scores, held);
+  }
+
+  private void stream(
+      KeyspaceTxn txn, KeyspaceModel model, int database, Bytes key, KeyspaceModel.Held held) {
+    StreamModel stream = (StreamModel) held.value();
+    StreamEditor editor = txn.edit(CollectionType.STREAM, key);
+    for (int i = random.nextInt(10); i >= 0; i--) {
+      StreamChange change = stream.randomChange(random, this::value);
+      editor.apply(change);
+      stream = stream.after(change);
+    }
+    keep(model, database, key, stream, held);
   }
 
   private static void keep(

@@ -141,6 +141,7 @@ final class DamagedBytesTest {
       case HashValue hash -> hash.put(word, Bytes.utf8("v" + number), limits);
       case ListValue list -> list.pushLast(word, limits);
       case SetValue set -> set.add(word, limits);
+      case StreamValue _ -> throw new IllegalArgumentException("StreamValueTest has streams");
       case ZSetValue zset -> zset.put(word, number, limits);
     }
   }
@@ -169,6 +170,7 @@ final class DamagedBytesTest {
       case HashValue hash -> useHash(hash, word, random);
       case ListValue list -> useList(list, word, random);
       case SetValue set -> useSet(set, word, random);
+      case StreamValue _ -> throw new IllegalArgumentException("StreamValueTest has streams");
       case ZSetValue zset -> useZSet(zset, word, random);
     }
     value.copy();

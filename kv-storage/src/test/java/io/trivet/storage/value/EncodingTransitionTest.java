@@ -200,14 +200,24 @@ final class EncodingTransitionTest {
   void namesAndCodesAreThoseOfRedisAndOfTheDisk() {
     assertThat(ValueType.values())
         .extracting(ValueType::wireName)
-        .containsExactly("string", "list", "set", "zset", "hash");
+        .containsExactly("string", "list", "set", "zset", "hash", "stream");
     assertThat(ValueType.values())
         .extracting(ValueType::code)
-        .containsExactly((byte) 1, (byte) 2, (byte) 3, (byte) 4, (byte) 5);
+        .containsExactly((byte) 1, (byte) 2, (byte) 3, (byte) 4, (byte) 5, (byte) 6);
     assertThat(Encoding.values())
         .extracting(Encoding::wireName)
         .containsExactly(
-            "int", "embstr", "raw", "listpack", "intset", "quicklist", "hashtable", "skiplist");
+            "int",
+            "embstr",
+            "raw",
+            "listpack",
+            "intset",
+            "quicklist",
+            "hashtable",
+            "skiplist",
+            "listpackex",
+            "hashtable",
+            "stream");
     for (Encoding encoding : Encoding.values()) {
       assertThat(encoding.code()).isEqualTo((byte) (encoding.ordinal() + 1));
       assertThat(Encoding.ofCode(encoding.code())).isEqualTo(encoding);
@@ -215,10 +225,10 @@ final class EncodingTransitionTest {
     for (ValueType type : ValueType.values()) {
       assertThat(ValueType.ofCode(type.code())).isEqualTo(type);
     }
-    assertThatThrownBy(() -> ValueType.ofCode(6)).isInstanceOf(CorruptValueException.class);
+    assertThatThrownBy(() -> ValueType.ofCode(7)).isInstanceOf(CorruptValueException.class);
     assertThatThrownBy(() -> ValueType.ofCode(0)).isInstanceOf(CorruptValueException.class);
     assertThatThrownBy(() -> Encoding.ofCode(-1)).isInstanceOf(CorruptValueException.class);
-    assertThatThrownBy(() -> Encoding.ofCode(9)).isInstanceOf(CorruptValueException.class);
+    assertThatThrownBy(() -> Encoding.ofCode(12)).isInstanceOf(CorruptValueException.class);
   }
 
   private static Bytes letters(int length) {

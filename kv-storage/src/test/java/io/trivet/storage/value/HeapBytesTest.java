@@ -47,6 +47,7 @@ final class HeapBytesTest {
       case HashValue hash -> hash.put(word, word, LIMITS);
       case ListValue list -> list.pushLast(word, LIMITS);
       case SetValue set -> set.add(word, LIMITS);
+      case StreamValue _ -> throw new IllegalArgumentException("StreamValueTest has streams");
       case ZSetValue zset -> zset.put(word, (number * 7919L) % 100_003, LIMITS);
     }
   }
@@ -94,6 +95,7 @@ final class HeapBytesTest {
         assertThat(picked).isNotNull();
         set.remove(picked);
       }
+      case StreamValue _ -> throw new IllegalArgumentException("StreamValueTest has streams");
       case ZSetValue zset -> {
         int rank = random.nextInt(zset.size());
         zset.removeRanks(rank, rank + 1, (_, _, _, _) -> {});

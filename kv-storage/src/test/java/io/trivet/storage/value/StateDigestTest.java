@@ -148,6 +148,7 @@ final class StateDigestTest {
       switch (value) {
         case ListValue list -> list.pushLast(bytes, limits);
         case SetValue set -> set.add(bytes, limits);
+        case StreamValue _ -> throw new IllegalArgumentException("StreamValueTest has streams");
         case ZSetValue zset -> zset.put(bytes, element.hashCode(), limits);
         case HashValue hash -> hash.put(bytes, Bytes.utf8("of " + element), limits);
       }

@@ -6,11 +6,11 @@ final class TestLimits {
 
   /// Limits of so many entries, or 0 for the defaults, and of 64 bytes.
   static EncodingLimits entries(int most) {
-    return new EncodingLimits(most, 64, -2, most, most, 64, most, 64, 3000);
+    return new EncodingLimits(most, 64, -2, most, most, 64, most, 64, 3000, 100, 4096);
   }
 
   /// The defaults with another limit for lists.
   static EncodingLimits lists(int maxListpackSize) {
-    return new EncodingLimits(128, 64, maxListpackSize, 512, 128, 64, 128, 64, 3000);
+    return new EncodingLimits(128, 64, maxListpackSize, 512, 128, 64, 128, 64, 3000, 100, 4096);
   }
 }

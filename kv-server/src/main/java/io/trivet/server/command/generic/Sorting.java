@@ -13,6 +13,7 @@ import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.ListValue;
 import io.trivet.storage.value.SetValue;
+import io.trivet.storage.value.StreamValue;
 import io.trivet.storage.value.ValueType;
 import io.trivet.storage.value.ZSetValue;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ record Sorting(
   /// @param isStored the result is kept, so that the order of a set must not be left to chance
   List<@Nullable Bytes> run(Bytes key, KeyspaceTxn txn, boolean isStored) {
     ValueType type = txn.exists(key) ? txn.type(key) : null;
-    if (type == ValueType.STRING || type == ValueType.HASH) {
+    if (type == ValueType.STRING || type == ValueType.HASH || type == ValueType.STREAM) {
       throw new CommandError(ErrorText.WRONG_TYPE);
     }
     CollectionValue value = type == null ? null : txn.collection(key);
@@ -117,7 +118,7 @@ record Sorting(
           zset.forEach(from, to, (array, start, stop, _) -> copy.visit(array, start, stop));
         }
       }
-      case HashValue _ -> throw new IllegalStateException("a hash is not sorted");
+      case HashValue _, StreamValue _ -> throw new IllegalStateException("is not sorted");
     }
     return elements;
   }

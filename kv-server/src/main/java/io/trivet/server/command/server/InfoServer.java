@@ -101,7 +101,7 @@ final class InfoServer {
             .count());
     text.field("clients_in_timeout_table", load.timedWaits());
     text.field("total_blocking_keys", load.awaitedKeys());
-    text.zeros("total_blocking_keys_on_nokey");
+    text.field("total_blocking_keys_on_nokey", load.consumedKeys());
   }
 
   static void cpu(InfoText text, ServerAccess server) {

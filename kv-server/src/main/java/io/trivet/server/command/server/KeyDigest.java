@@ -7,6 +7,8 @@ import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.ListValue;
 import io.trivet.storage.value.SetValue;
+import io.trivet.storage.value.StreamId;
+import io.trivet.storage.value.StreamValue;
 import io.trivet.storage.value.ValueType;
 import io.trivet.storage.value.ZSetValue;
 import java.nio.ByteBuffer;
@@ -28,6 +30,7 @@ import java.util.HexFormat;
 ///                     hash: add for each field the digest of (mix field, mix value,
 ///                     and if it expires add "!!hexpire!!");
 ///                     sorted set: the same with member and score; expires: add "!!expire!!"
+///                     stream: mix each id as "ms.sequence", and its fields and values
 /// all                 for each database that is not empty: mix its number, add each key's digest
 /// ```
 ///
@@ -80,6 +83,7 @@ final class KeyDigest {
       case SET -> addSet(key, txn);
       case ZSET -> addSortedSet(key, txn);
       case HASH -> addHash(key, txn);
+      case STREAM -> mixStream(key, txn);
     }
     if (txn.expiresAtMs(key) != KeyspaceTxn.NEVER) {
       add(EXPIRES);
@@ -138,6 +142,22 @@ final class KeyDigest {
     }
   }
 
+  private void mixStream(Bytes key, KeyspaceTxn txn) {
+    StreamValue stream = txn.view(CollectionType.STREAM, key);
+    if (stream != null) {
+      stream
+          .entries()
+          .forEach(
+              StreamId.MIN,
+              StreamId.MAX,
+              entry -> {
+                mix(Bytes.utf8(entry.id().toString().replace('-', '.')).array());
+                entry.words().forEach(word -> mix(word.array()));
+                return true;
+              });
+    }
+  }
+
   private static KeyDigest pair(byte[] first, byte[] second) {
     KeyDigest pair = new KeyDigest();
     pair.mix(first);
@@ -153,6 +173,7 @@ final class KeyDigest {
       case SET -> 2;
       case ZSET -> 3;
       case HASH -> 4;
+      case STREAM -> 6;
     };
   }
 

@@ -1,0 +1,170 @@
+package io.trivet.server.command.stream;
+
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.CollectionType;
+import io.trivet.storage.keyspace.KeyEvent;
+import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.StreamEditor;
+import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.ConsumerGroup;
+import io.trivet.storage.value.PendingEntry;
+import io.trivet.storage.value.StreamChange;
+import io.trivet.storage.value.StreamConsumer;
+import io.trivet.storage.value.StreamEntry;
+import io.trivet.storage.value.StreamId;
+import io.trivet.storage.value.StreamValue;
+import io.trivet.storage.value.ValueType;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// What one command gives to one consumer. It is collected first and [made][#make] as a whole, so
+/// that nothing has changed if the command is refused on the way.
+final class Delivery {
+  private final KeyspaceTxn txn;
+  private final Bytes key;
+  private final StreamEditor stream;
+  private final ConsumerGroup group;
+  private final Bytes consumer;
+  private final EntryReplies replies;
+  private final Map<StreamId, PendingEntry> given = new LinkedHashMap<>();
+  private final List<StreamId> dropped = new ArrayList<>(0);
+  private StreamId lastDeliveredId;
+  private long entriesRead;
+  private boolean isActive;
+
+  /// @param missing what is said, of key and group, if there is no such group
+  /// @throws CommandError if there is none, or the key holds no stream
+  Delivery(
+      KeyspaceTxn txn,
+      Bytes key,
+      Bytes groupName,
+      Bytes consumer,
+      EntryReplies replies,
+      ErrorText missing) {
+    ValueType type = txn.type(key);
+    if (type != null && type != ValueType.STREAM) {
+      throw new CommandError(ErrorText.WRONG_TYPE); // which ends a wait, too
+    }
+    this.txn = txn;
+    this.key = key;
+    this.stream = txn.edit(CollectionType.STREAM, key);
+    ConsumerGroup found = stream.value().groups().get(groupName);
+    if (found == null) {
+      throw new CommandError(missing, key, groupName);
+    }
+    this.group = found;
+    this.consumer = consumer;
+    this.replies = replies;
+    this.lastDeliveredId = found.lastDeliveredId();
+    this.entriesRead = found.entriesRead();
+  }
+
+  StreamValue stream() {
+    return stream.value();
+  }
+
+  ConsumerGroup group() {
+    return group;
+  }
+
+  /// The pending entry with this id, as it will be; null if there is none.
+  @Nullable PendingEntry pending(StreamId id) {
+    PendingEntry entry = given.get(id);
+    return entry == null ? group.pending(id) : entry;
+  }
+
+  /// Gives the entries that are new to the group, at most `count`.
+  List<StreamEntry> giveNew(long count, boolean needsAcknowledgement) {
+    List<StreamEntry> entries = replies.behind(stream(), lastDeliveredId, count);
+    GroupProgress progress = new GroupProgress(stream());
+    for (StreamEntry entry : entries) {
+      entriesRead = progress.readWith(entry.id(), lastDeliveredId, entriesRead);
+      lastDeliveredId = entry.id();
+      if (needsAcknowledgement) {
+        give(new PendingEntry(entry.id(), txn.nowMs(), 1));
+      }
+    }
+    return entries;
+  }
+
+  /// Gives the consumer's own pending entries behind an id once more, at most `count`. One that has
+  /// left the stream is shown without fields.
+  Reply giveAgain(StreamId behind, long count) {
+    StreamConsumer known = group.consumers().get(consumer);
+    if (known == null) {
+      return Reply.emptyArray();
+    }
+    List<Reply> shown = new ArrayList<>();
+    for (PendingEntry pending : known.pending().tailMap(behind, false).values()) {
+      if (shown.size() == count) {
+        break;
+      }
+      replies.countPending(group.name(), consumer);
+      StreamEntry entry = replies.find(stream(), pending.id());
+      if (entry == null) {
+        shown.add(Reply.array(IdText.reply(pending.id()), Reply.absentArray()));
+      } else {
+        shown.add(EntryReplies.of(entry));
+        given.put(entry.id(), new PendingEntry(entry.id(), txn.nowMs(), pending.deliveries() + 1));
+      }
+    }
+    return Reply.array(shown);
+  }
+
+  /// Gives an entry that the stream has, whoever had it; returns it, or its id alone.
+  Reply claim(PendingEntry pending, boolean showsIdOnly) {
+    give(pending);
+    StreamEntry entry = showsIdOnly ? null : replies.find(stream(), pending.id());
+    return entry == null ? IdText.reply(pending.id()) : EntryReplies.of(entry);
+  }
+
+  private void give(PendingEntry entry) {
+    replies.countPending(group.name(), consumer);
+    given.put(entry.id(), entry);
+    isActive = true;
+  }
+
+  /// A pending entry that has left the stream is pending no more.
+  void drop(StreamId id) {
+    dropped.add(id);
+  }
+
+  /// The group has come to this id at least.
+  void reach(StreamId id) {
+    lastDeliveredId = id.isAfter(lastDeliveredId) ? id : lastDeliveredId;
+  }
+
+  /// Changes the stream: the consumer exists and has been seen now, and has what it was given.
+  void make() {
+    txn.expect(replies.bytes());
+    see();
+    if (lastDeliveredId.isAfter(group.lastDeliveredId())) {
+      stream.apply(new StreamChange.PutGroup(group.name(), lastDeliveredId, entriesRead));
+    }
+    if (!dropped.isEmpty()) {
+      stream.apply(new StreamChange.RemovePending(group.name(), dropped));
+    }
+    if (!given.isEmpty()) {
+      stream.apply(
+          new StreamChange.PutPending(group.name(), consumer, List.copyOf(given.values())));
+    }
+  }
+
+  private void see() {
+    long nowMs = txn.nowMs();
+    StreamConsumer known = group.consumers().get(consumer);
+    long wasActiveAtMs = known == null ? StreamConsumer.NEVER_ACTIVE : known.activeAtMs();
+    long activeAtMs = isActive ? nowMs : wasActiveAtMs;
+    if (known == null || known.seenAtMs() != nowMs || activeAtMs != wasActiveAtMs) {
+      stream.apply(new StreamChange.PutConsumer(group.name(), consumer, nowMs, activeAtMs));
+    }
+    if (known == null) {
+      txn.raise(KeyEvent.XGROUP_CREATECONSUMER, key);
+    }
+  }
+}

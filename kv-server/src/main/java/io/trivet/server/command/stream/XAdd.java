@@ -1,0 +1,134 @@
+package io.trivet.server.command.stream;
+
+import static io.trivet.server.command.Arguments.bytes;
+import static io.trivet.server.command.Arguments.key;
+import static io.trivet.server.command.Arguments.repeated;
+import static io.trivet.server.command.Arguments.token;
+import static io.trivet.server.command.CommandFlag.DENY_OOM;
+import static io.trivet.server.command.CommandFlag.FAST;
+import static io.trivet.server.command.CommandFlag.WRITE;
+import static io.trivet.server.command.CommandGroup.STREAM;
+import static io.trivet.server.command.KeyFlag.RW;
+import static io.trivet.server.command.KeyFlag.UPDATE;
+
+import io.trivet.server.command.Call;
+import io.trivet.server.command.CallWords;
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.LongWords;
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.CollectionType;
+import io.trivet.storage.keyspace.KeyEvent;
+import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.StreamEditor;
+import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.StreamEntry;
+import io.trivet.storage.value.StreamId;
+import org.jspecify.annotations.Nullable;
+
+/// XADD: appends an entry to a stream.
+final class XAdd {
+  /// An entry is one element: on the heap several times while it is written and stored.
+  private static final long MAX_ENTRY_BYTES = Math.min(LongWords.MOST_ELEMENT_BYTES, 1 << 29);
+
+  private static final Bytes AUTOMATIC = Bytes.utf8("*");
+
+  static final CommandSpec SPEC =
+      CommandSpec.named("XADD")
+          .since("5.0.0")
+          .group(STREAM)
+          .summary("Appends an entry to a stream, which is made if it is missing.")
+          .complexity("O(log N), and O(M) for M blocks that are trimmed")
+          .flags(WRITE, DENY_OOM, FAST)
+          .hints("nondeterministic_output")
+          .arguments(
+              key("key", RW, UPDATE),
+              token("NOMKSTREAM"),
+              Trimming.SYNTAX.optional(),
+              bytes("id"),
+              repeated("data", bytes("field"), bytes("value")))
+          .freeWords()
+          .history("6.2.0", "Takes NOMKSTREAM, MINID and LIMIT.")
+          .history("7.0.0", "Takes an id of the form ms-*.")
+          .handler(XAdd::add);
+
+  /// What the client says of the id.
+  ///
+  /// @param id null if nothing
+  private record Wish(@Nullable StreamId id, boolean hasSequence) {
+    static Wish of(Bytes word) {
+      if (IdText.is(word, '*')) {
+        return new Wish(null, false);
+      }
+      int length = word.length();
+      if (length < 2 || word.at(length - 1) != '*' || word.at(length - 2) != '-') {
+        return new Wish(IdText.id(word), true);
+      }
+      byte[] withZero = word.array().clone();
+      withZero[length - 1] = '0';
+      return new Wish(IdText.id(Bytes.of(withZero)), false);
+    }
+
+    StreamId behind(StreamId last, long nowMs) {
+      StreamId next = last.next();
+      if (next == null) {
+        throw new CommandError(ErrorText.STREAM_EXHAUSTED);
+      }
+      StreamId wished = id == null ? new StreamId(nowMs, 0) : id;
+      if (wished.isAfter(last)) {
+        return wished;
+      }
+      if (id == null || (!hasSequence && wished.ms() == last.ms() && next.ms() == last.ms())) {
+        return next;
+      }
+      throw new CommandError(ErrorText.STREAM_ID_NOT_GREATER);
+    }
+  }
+
+  private XAdd() {}
+
+  /// Replies with the id; with nothing if the stream is missing and must not be made.
+  private static Reply add(Call call, KeyspaceTxn txn) {
+    CallWords words = call.words();
+    Bytes key = words.take();
+    Trimming trimming = new Trimming();
+    boolean needsStream = takeOptions(words, trimming);
+    Wish wish = Wish.of(words.left() == 0 ? AUTOMATIC : words.take());
+    trimming.check(false);
+    if (words.left() == 0 || words.left() % 2 != 0) {
+      throw new CommandError(ErrorText.WRONG_ARITY, call.spec().name());
+    }
+    if (wish.hasSequence && StreamId.MIN.equals(wish.id)) {
+      throw new CommandError(ErrorText.STREAM_ID_ZERO);
+    }
+    StreamEditor stream = txn.edit(CollectionType.STREAM, key);
+    if (needsStream && !stream.exists()) {
+      return Reply.absent();
+    }
+    int count = call.request().count();
+    StreamEntry entry =
+        new StreamEntry(
+            wish.behind(stream.value().head().lastId(), txn.nowMs()),
+            call.request().words(count - words.left(), count));
+    if (entry.contentBytes() > MAX_ENTRY_BYTES) {
+      throw new CommandError(ErrorText.STREAM_ENTRY_TOO_LARGE);
+    }
+    stream.append(entry);
+    txn.raise(KeyEvent.XADD, key);
+    trimming.apply(stream, key, txn);
+    return IdText.reply(entry.id());
+  }
+
+  /// Returns whether NOMKSTREAM was among them.
+  private static boolean takeOptions(CallWords words, Trimming trimming) {
+    boolean needsStream = false;
+    while (true) {
+      if (words.take("NOMKSTREAM")) {
+        needsStream = true;
+      } else if (!trimming.take(words)) {
+        return needsStream;
+      }
+    }
+  }
+}

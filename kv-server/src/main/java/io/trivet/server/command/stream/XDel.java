@@ -1,0 +1,67 @@
+package io.trivet.server.command.stream;
+
+import static io.trivet.server.command.Arguments.bytes;
+import static io.trivet.server.command.Arguments.key;
+import static io.trivet.server.command.Arguments.repeated;
+import static io.trivet.server.command.CommandFlag.FAST;
+import static io.trivet.server.command.CommandFlag.WRITE;
+import static io.trivet.server.command.CommandGroup.STREAM;
+import static io.trivet.server.command.KeyFlag.DELETE;
+import static io.trivet.server.command.KeyFlag.RW;
+
+import io.trivet.server.command.Call;
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.KeyArg;
+import io.trivet.server.command.Repeated;
+import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.CollectionType;
+import io.trivet.storage.keyspace.KeyEvent;
+import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.StreamEditor;
+import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.StreamChange;
+import io.trivet.storage.value.StreamHead;
+import io.trivet.storage.value.StreamId;
+
+/// XDEL: removes entries of a stream by their ids.
+final class XDel {
+  private static final KeyArg KEY = key("key", RW, DELETE);
+  private static final Repeated IDS = repeated("id", bytes("id"));
+
+  static final CommandSpec SPEC =
+      CommandSpec.named("XDEL")
+          .since("5.0.0")
+          .group(STREAM)
+          .summary("Removes entries of a stream, which stays also without any.")
+          .complexity("O(log N) for each id")
+          .flags(WRITE, FAST)
+          .arguments(KEY, IDS)
+          .handler(XDel::remove);
+
+  private XDel() {}
+
+  /// Replies with the number of entries removed.
+  private static Reply remove(Call call, KeyspaceTxn txn) {
+    Bytes key = call.get(KEY);
+    StreamEditor stream = txn.edit(CollectionType.STREAM, key);
+    if (!stream.exists()) {
+      return Reply.integer(0);
+    }
+    StreamHead head = stream.value().head();
+    StreamId greatest = head.maxDeletedId();
+    int removed = 0;
+    for (StreamId id : IdText.ids(call.all(IDS))) {
+      if (stream.value().entries().contains(id)) {
+        stream.apply(new StreamChange.Remove(id));
+        greatest = id.isAfter(greatest) ? id : greatest;
+        removed++;
+      }
+    }
+    if (removed > 0) {
+      stream.apply(
+          new StreamChange.PutHead(new StreamHead(head.lastId(), greatest, head.entriesAdded())));
+      txn.raise(KeyEvent.XDEL, key);
+    }
+    return Reply.integer(removed);
+  }
+}

@@ -1,0 +1,104 @@
+package io.trivet.server.command.stream;
+
+import static io.trivet.server.command.Arguments.block;
+import static io.trivet.server.command.Arguments.bytes;
+import static io.trivet.server.command.Arguments.token;
+import static io.trivet.server.command.CommandFlag.BLOCKING;
+import static io.trivet.server.command.CommandFlag.WRITE;
+
+import io.trivet.server.command.BytesArg;
+import io.trivet.server.command.Call;
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.Token;
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.StreamEntry;
+import io.trivet.storage.value.StreamId;
+import io.trivet.storage.value.ValueType;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// XREADGROUP: gives a consumer the entries that are new to its group, and may wait for those, or
+/// its pending entries once more.
+final class XReadGroup {
+  private static final BytesArg GROUP = bytes("group");
+  private static final BytesArg CONSUMER = bytes("consumer");
+  private static final Token NO_ACK = token("NOACK");
+
+  static final CommandSpec SPEC =
+      ReadOptions.waiting(
+          CommandSpec.named("XREADGROUP")
+              .summary("Gives a consumer of a group new or pending entries; may wait for new ones.")
+              .flags(WRITE, BLOCKING)
+              .arguments(
+                  block("group-block", GROUP, CONSUMER).after("GROUP"),
+                  ReadOptions.COUNT,
+                  ReadOptions.BLOCK,
+                  NO_ACK,
+                  ReadOptions.STREAMS)
+              .mistake(words -> ReadOptions.mistake(words, true)),
+          XReadGroup::read);
+
+  private XReadGroup() {}
+
+  /// Replies with each stream that has new entries or is asked for pending ones; null if none. The
+  /// consumer exists and has been seen then, too, but a later attempt in vain changes nothing.
+  private static @Nullable Reply read(Call call, KeyspaceTxn txn) {
+    List<Bytes> keys = call.all(ReadOptions.KEYS);
+    List<Bytes> ids = call.all(ReadOptions.IDS);
+    long count = ReadOptions.count(call);
+    EntryReplies replies = new EntryReplies();
+    Map<Bytes, Delivery> deliveries = new LinkedHashMap<>();
+    List<Reply> found = new ArrayList<>();
+    for (int i = 0; i < keys.size(); i++) {
+      Delivery delivery =
+          deliveries.computeIfAbsent(
+              keys.get(i),
+              key ->
+                  new Delivery(
+                      txn,
+                      key,
+                      call.get(GROUP),
+                      call.get(CONSUMER),
+                      replies,
+                      ErrorText.STREAM_NO_GROUP_TO_READ));
+      Reply entries = give(delivery, id(ids.get(i)), count, !call.has(NO_ACK));
+      if (entries != null) {
+        found.add(Reply.bulk(keys.get(i)));
+        found.add(entries);
+      }
+    }
+    boolean isWaiting = call.remembered() != null;
+    if (isWaiting && !txn.hasRoomToMove(replies.bytes())) { // in the frame of whoever fed it
+      throw new CommandError(ErrorText.STREAM_TOO_MANY);
+    }
+    if (!isWaiting || !found.isEmpty()) {
+      deliveries.values().forEach(Delivery::make);
+    }
+    call.remember(ValueType.STREAM);
+    return found.isEmpty() ? null : Reply.mapOrPairs(found);
+  }
+
+  /// The greatest id asks for new entries, as `>` does.
+  private static StreamId id(Bytes word) {
+    if (IdText.is(word, '$')) {
+      throw new CommandError(ErrorText.STREAM_LAST_IN_GROUP);
+    }
+    return IdText.is(word, '>') ? StreamId.MAX : IdText.id(word);
+  }
+
+  private static @Nullable Reply give(
+      Delivery delivery, StreamId id, long count, boolean needsAcknowledgement) {
+    if (!id.equals(StreamId.MAX)) {
+      return delivery.giveAgain(id, count);
+    }
+    List<StreamEntry> entries = delivery.giveNew(count, needsAcknowledgement);
+    return entries.isEmpty() ? null : EntryReplies.of(entries);
+  }
+}

@@ -1,0 +1,148 @@
+package io.trivet.server.rdb;
+
+import io.trivet.server.command.GrowingResult;
+import io.trivet.server.command.LongWords;
+import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.ConsumerGroup;
+import io.trivet.storage.value.PendingEntry;
+import io.trivet.storage.value.StreamChange;
+import io.trivet.storage.value.StreamEntry;
+import io.trivet.storage.value.StreamHead;
+import io.trivet.storage.value.StreamId;
+import io.trivet.storage.value.StreamValue;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Reads what [StreamWriter] describes, and the layouts before and after: the oldest lacks the
+/// counters of stream and groups, the newest has when a consumer was active behind when it was
+/// seen.
+///
+/// Ids that do not ascend, a name twice and a pending entry without exactly one consumer are
+/// malformed.
+final class StreamReader {
+  private final RdbReader input;
+  private final int type;
+  private final KeyspaceTxn txn;
+  private final StreamValue stream = StreamValue.create();
+
+  StreamReader(RdbReader input, int type, KeyspaceTxn txn) {
+    this.input = input;
+    this.type = type;
+    this.txn = txn;
+  }
+
+  StreamValue read() {
+    for (int left = input.count(); left > 0; left--) {
+      node(id(input.string()), new Listpack(input.string()));
+    }
+    long length = input.length();
+    StreamHead head = new StreamHead(id(), StreamId.MIN, length);
+    if (type != RdbType.STREAM) {
+      var _ = id(); // the first, which the entries tell
+      head = new StreamHead(head.lastId(), id(), input.length());
+    }
+    Payload.require(
+        length == stream.entries().length() && !stream.entries().lastId().isAfter(head.lastId()));
+    apply(new StreamChange.PutHead(head));
+    for (int left = input.count(); left > 0; left--) {
+      group(input.string());
+    }
+    return stream;
+  }
+
+  private void node(StreamId base, Listpack node) {
+    long promised = node.nextInteger() + node.nextInteger();
+    List<Bytes> fields = take(node, node.nextInteger());
+    Payload.require(node.nextInteger() == 0);
+    for (; node.hasNext(); promised--) {
+      long flags = node.nextInteger();
+      StreamId id =
+          new StreamId(base.ms() + node.nextInteger(), base.sequence() + node.nextInteger());
+      boolean isAlike = (flags & StreamWriter.SAME_FIELDS) != 0;
+      List<Bytes> words = isAlike ? values(fields, node) : take(node, 2 * node.nextInteger());
+      var _ = node.nextInteger(); // for walking backwards
+      if ((flags & StreamWriter.DELETED) == 0) {
+        append(new StreamEntry(id, words));
+      }
+    }
+    Payload.require(promised == 0);
+  }
+
+  private static List<Bytes> take(Listpack node, long count) {
+    List<Bytes> words = new ArrayList<>();
+    for (long i = 0; i < count; i++) {
+      words.add(node.next());
+    }
+    return words;
+  }
+
+  private static List<Bytes> values(List<Bytes> fields, Listpack node) {
+    List<Bytes> words = new ArrayList<>();
+    for (Bytes field : fields) {
+      words.add(field);
+      words.add(node.next());
+    }
+    return words;
+  }
+
+  private void append(StreamEntry entry) {
+    Payload.require(!entry.words().isEmpty() && entry.id().isAfter(stream.entries().lastId()));
+    LongWords.requireElement(Math.clamp(entry.contentBytes(), 0, Integer.MAX_VALUE));
+    boolean beginsBlock = stream.entries().needsBlockFor(entry, txn.keyspace().limits());
+    apply(new StreamChange.Append(entry, beginsBlock, 0));
+  }
+
+  private void group(Bytes name) {
+    Payload.require(!stream.groups().containsKey(name));
+    apply(
+        new StreamChange.PutGroup(
+            name, id(), type == RdbType.STREAM ? ConsumerGroup.UNKNOWN : input.length()));
+    Map<StreamId, PendingEntry> unowned = new TreeMap<>();
+    for (int left = input.count(); left > 0; left--) {
+      PendingEntry entry = new PendingEntry(rawId(), input.int64(), input.length());
+      Payload.require(unowned.put(entry.id(), entry) == null);
+    }
+    for (int left = input.count(); left > 0; left--) {
+      consumer(name, input.string(), unowned);
+    }
+    Payload.require(unowned.isEmpty());
+  }
+
+  private void consumer(Bytes group, Bytes name, Map<StreamId, PendingEntry> unowned) {
+    long seenAtMs = input.int64();
+    long activeAtMs = type == RdbType.STREAM_WITH_ACTIVITY ? input.int64() : seenAtMs;
+    int before = stream.size();
+    apply(new StreamChange.PutConsumer(group, name, seenAtMs, activeAtMs));
+    Payload.require(stream.size() > before);
+    for (int left = input.count(); left > 0; left--) {
+      PendingEntry entry = unowned.remove(rawId());
+      if (entry == null) {
+        throw Payload.malformed();
+      }
+      apply(new StreamChange.PutPending(group, name, List.of(entry)));
+    }
+  }
+
+  private void apply(StreamChange change) {
+    stream.apply(change);
+    GrowingResult.requireRoom(stream, txn);
+  }
+
+  private StreamId id() {
+    return new StreamId(input.length(), input.length());
+  }
+
+  private StreamId rawId() {
+    return id(input.raw(StreamWriter.ID_BYTES));
+  }
+
+  private static StreamId id(Bytes raw) {
+    Payload.require(raw.length() == StreamWriter.ID_BYTES);
+    ByteBuffer numbers = ByteBuffer.wrap(raw.array());
+    return new StreamId(numbers.getLong(), numbers.getLong());
+  }
+}

@@ -1,0 +1,114 @@
+package io.trivet.server.rdb;
+
+import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.ConsumerGroup;
+import io.trivet.storage.value.PendingEntry;
+import io.trivet.storage.value.StreamConsumer;
+import io.trivet.storage.value.StreamEntry;
+import io.trivet.storage.value.StreamId;
+import io.trivet.storage.value.StreamValue;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/// Writes a stream as Redis 7.0 does, so that it can read it too: without the times at which
+/// consumers were active.
+///
+/// ```
+/// stream    nodes | (base id: 16 bytes as a string | listpack)* | length | last id
+///           | first id | max deleted id | entries added | groups | group*
+/// listpack  entries | deleted | fields | field* | 0 | entry*
+/// entry     flags | ms less the base's | sequence less the base's | body | elements of the entry
+/// body      value* with the fields of the node, or pairs | (field, value)*
+/// group     name | last delivered id | entries read | pending
+///           | (id: 16 bytes | delivered: 8 bytes | deliveries)* | consumers | consumer*
+/// consumer  name | seen: 8 bytes | pending | (id: 16 bytes)*
+/// ```
+final class StreamWriter {
+  /// Flags of an entry.
+  static final int DELETED = 1;
+
+  static final int SAME_FIELDS = 2;
+
+  static final int ID_BYTES = 2 * Long.BYTES;
+
+  private StreamWriter() {}
+
+  static void write(StreamValue stream, RdbWriter out) {
+    out.octet(RdbType.STREAM_COUNTED);
+    out.length(stream.entries().blockCount());
+    stream.entries().forEachBlock(entries -> node(entries, out));
+    out.length(stream.entries().length());
+    numbers(stream.head().lastId(), out);
+    numbers(stream.entries().firstId(), out);
+    numbers(stream.head().maxDeletedId(), out);
+    out.length(stream.head().entriesAdded());
+    out.length(stream.groups().size());
+    stream.groups().values().forEach(group -> group(group, out));
+  }
+
+  private static void node(List<StreamEntry> entries, RdbWriter out) {
+    StreamId base = entries.getFirst().id();
+    List<Bytes> fields = everySecond(entries.getFirst(), 0);
+    ListpackWriter node = new ListpackWriter();
+    node.add(entries.size());
+    node.add(0);
+    node.add(fields.size());
+    fields.forEach(node::add);
+    node.add(0);
+    for (StreamEntry entry : entries) {
+      boolean isAlike = everySecond(entry, 0).equals(fields);
+      List<Bytes> words = isAlike ? everySecond(entry, 1) : entry.words();
+      node.add(isAlike ? SAME_FIELDS : 0);
+      node.add(entry.id().ms() - base.ms());
+      node.add(entry.id().sequence() - base.sequence());
+      if (!isAlike) {
+        node.add(words.size() / 2);
+      }
+      words.forEach(node::add);
+      node.add(words.size() + (isAlike ? 3L : 4L));
+    }
+    out.length(ID_BYTES);
+    raw(base, out);
+    out.string(node.toBytes());
+  }
+
+  private static List<Bytes> everySecond(StreamEntry entry, int first) {
+    List<Bytes> words = new ArrayList<>();
+    for (int i = first; i < entry.words().size(); i += 2) {
+      words.add(entry.words().get(i));
+    }
+    return words;
+  }
+
+  private static void group(ConsumerGroup group, RdbWriter out) {
+    out.string(group.name());
+    numbers(group.lastDeliveredId(), out);
+    out.length(group.entriesRead());
+    out.length(group.owners().size());
+    for (StreamId id : group.owners().keySet()) {
+      PendingEntry entry = Objects.requireNonNull(group.pending(id));
+      raw(id, out);
+      out.int64(entry.deliveredAtMs());
+      out.length(entry.deliveries());
+    }
+    out.length(group.consumers().size());
+    for (StreamConsumer consumer : group.consumers().values()) {
+      out.string(consumer.name());
+      out.int64(consumer.seenAtMs());
+      out.length(consumer.pending().size());
+      consumer.pending().keySet().forEach(id -> raw(id, out));
+    }
+  }
+
+  private static void numbers(StreamId id, RdbWriter out) {
+    out.length(id.ms());
+    out.length(id.sequence());
+  }
+
+  private static void raw(StreamId id, RdbWriter out) {
+    out.raw(
+        ByteBuffer.allocate(ID_BYTES).putLong(id.ms()).putLong(id.sequence()).array(), 0, ID_BYTES);
+  }
+}

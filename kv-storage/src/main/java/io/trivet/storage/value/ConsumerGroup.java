@@ -1,0 +1,132 @@
+package io.trivet.storage.value;
+
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Consumers that share the entries of a stream: how far they have come, and who has which entry.
+/// Each change returns what takes it back.
+///
+/// Threads: confined to the holder of the slot's lock. Invariants: an id is pending in the group if
+/// and only if it is for its owner.
+public final class ConsumerGroup {
+  /// In place of the number of entries read.
+  public static final long UNKNOWN = -1;
+
+  /// The heap that a group, a consumer or a pending entry takes without names, about.
+  public static final int PART_BYTES = 160;
+
+  private final Bytes name;
+  private final StreamLedger ledger;
+  private final NavigableMap<Bytes, StreamConsumer> consumers = new TreeMap<>();
+  private final NavigableMap<StreamId, StreamConsumer> owners = new TreeMap<>();
+  private StreamId lastDeliveredId = StreamId.MIN;
+  private long entriesRead = UNKNOWN;
+
+  ConsumerGroup(Bytes name, StreamLedger ledger) {
+    this.name = name;
+    this.ledger = ledger;
+  }
+
+  public Bytes name() {
+    return name;
+  }
+
+  /// Entries behind it are new to the group.
+  public StreamId lastDeliveredId() {
+    return lastDeliveredId;
+  }
+
+  /// How many entries had been added with the one delivered last, or [#UNKNOWN].
+  public long entriesRead() {
+    return entriesRead;
+  }
+
+  /// The consumers by their names; to be read only.
+  public NavigableMap<Bytes, StreamConsumer> consumers() {
+    return consumers;
+  }
+
+  /// For whom each id is pending; to be read only.
+  public NavigableMap<StreamId, StreamConsumer> owners() {
+    return owners;
+  }
+
+  /// The pending entry with this id, or null.
+  public @Nullable PendingEntry pending(StreamId id) {
+    StreamConsumer owner = owners.get(id);
+    return owner == null ? null : owner.pending().get(id);
+  }
+
+  Runnable moveTo(StreamId id, long read) {
+    StreamId formerId = lastDeliveredId;
+    long formerRead = entriesRead;
+    lastDeliveredId = id;
+    entriesRead = read;
+    ledger.changed(StreamRows.group(name));
+    return () -> moveTo(formerId, formerRead);
+  }
+
+  Runnable putConsumer(Bytes consumerName, long seenAtMs, long activeAtMs) {
+    Bytes row = StreamRows.consumer(name, consumerName);
+    StreamConsumer consumer = consumers.get(consumerName);
+    if (consumer == null) {
+      consumer = new StreamConsumer(consumerName);
+      consumer.times(seenAtMs, activeAtMs);
+      consumers.put(consumerName, consumer);
+      ledger.added(row, 1, partBytes(consumerName));
+      return () -> removeConsumer(consumerName);
+    }
+    long formerSeenMs = consumer.seenAtMs();
+    long formerActiveMs = consumer.activeAtMs();
+    consumer.times(seenAtMs, activeAtMs);
+    ledger.changed(row);
+    return () -> putConsumer(consumerName, formerSeenMs, formerActiveMs);
+  }
+
+  Runnable removeConsumer(Bytes consumerName) {
+    StreamConsumer consumer = consumers.get(consumerName);
+    if (consumer == null) {
+      return Undo.NOTHING;
+    }
+    Runnable pending = Undo.each(List.copyOf(consumer.pending().keySet()), this::removePending);
+    consumers.remove(consumerName);
+    ledger.removed(StreamRows.consumer(name, consumerName), 1, partBytes(consumerName));
+    return () -> {
+      putConsumer(consumerName, consumer.seenAtMs(), consumer.activeAtMs());
+      pending.run();
+    };
+  }
+
+  Runnable putPending(Bytes consumerName, PendingEntry entry) {
+    StreamConsumer consumer = consumers.get(consumerName);
+    if (consumer == null) {
+      return Undo.NOTHING;
+    }
+    Runnable former = removePending(entry.id());
+    owners.put(entry.id(), consumer);
+    consumer.pending().put(entry.id(), entry);
+    ledger.added(StreamRows.pending(name, entry.id()), 1, partBytes(consumerName));
+    return () -> {
+      removePending(entry.id());
+      former.run();
+    };
+  }
+
+  Runnable removePending(StreamId id) {
+    StreamConsumer owner = owners.remove(id);
+    if (owner == null) {
+      return Undo.NOTHING;
+    }
+    PendingEntry entry = Objects.requireNonNull(owner.pending().remove(id));
+    ledger.removed(StreamRows.pending(name, id), 1, partBytes(owner.name()));
+    return () -> putPending(owner.name(), entry);
+  }
+
+  /// Names count for each part, as in its row: a stream's heap is what bounds its rows.
+  long partBytes(Bytes consumerName) {
+    return (long) PART_BYTES + name.length() + consumerName.length();
+  }
+}

@@ -1,0 +1,222 @@
+package io.trivet.storage.value;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The entries of a stream, in blocks ordered by their bases. Whatever is asked or changed costs
+/// the search for a block and the blocks that it touches. Each change returns what takes it back.
+///
+/// Threads: confined to the holder of the slot's lock. Invariants: no block is empty, and each ends
+/// before the base of the next.
+public final class StreamEntries {
+  /// No block grows beyond this, whatever the options say: it is stored and searched as a whole.
+  private static final int MAX_BLOCK_BYTES = 1 << 20;
+
+  private final StreamLedger ledger;
+  private final NavigableMap<StreamId, StreamBlock> blocks = new TreeMap<>();
+  private int length;
+
+  StreamEntries(StreamLedger ledger) {
+    this.ledger = ledger;
+  }
+
+  /// The number of entries.
+  public int length() {
+    return length;
+  }
+
+  public int blockCount() {
+    return blocks.size();
+  }
+
+  /// The id of the first entry; [StreamId#MIN] if there is none.
+  public StreamId firstId() {
+    return length == 0 ? StreamId.MIN : blocks.firstEntry().getValue().idAt(0);
+  }
+
+  /// The id of the last entry; [StreamId#MIN] if there is none.
+  public StreamId lastId() {
+    return length == 0 ? StreamId.MIN : blocks.lastEntry().getValue().lastId();
+  }
+
+  /// Whether an entry has this id.
+  public boolean contains(StreamId id) {
+    StreamBlock block = blockOf(id);
+    return block != null && block.idAt(block.countBefore(id)).equals(id);
+  }
+
+  /// The entry with this id, or null.
+  public @Nullable StreamEntry get(StreamId id) {
+    List<StreamEntry> found = new ArrayList<>(1);
+    forEach(id, id, found::add);
+    return found.isEmpty() ? null : found.getFirst();
+  }
+
+  /// Shows the entries from `first` to `last`, while the visitor returns true.
+  public void forEach(StreamId first, StreamId last, Predicate<StreamEntry> visitor) {
+    for (StreamBlock block : between(first, last).values()) {
+      if (!block.forEach(first, last, visitor)) {
+        return;
+      }
+    }
+  }
+
+  /// Shows the entries from `last` down to `first`, while the visitor returns true.
+  public void forEachReverse(StreamId first, StreamId last, Predicate<StreamEntry> visitor) {
+    for (StreamBlock block : between(first, last).descendingMap().values()) {
+      if (!block.forEachReverse(first, last, visitor)) {
+        return;
+      }
+    }
+  }
+
+  /// Shows all entries, those of a block at a time.
+  public void forEachBlock(Consumer<List<StreamEntry>> visitor) {
+    for (StreamBlock block : blocks.values()) {
+      List<StreamEntry> entries = new ArrayList<>(block.count());
+      block.forEach(StreamId.MIN, StreamId.MAX, entries::add);
+      visitor.accept(entries);
+    }
+  }
+
+  private NavigableMap<StreamId, StreamBlock> between(StreamId first, StreamId last) {
+    if (first.isAfter(last)) {
+      return Collections.emptyNavigableMap();
+    }
+    StreamBlock block = blockOf(first);
+    return blocks.subMap(block == null ? first : block.base(), true, last, true);
+  }
+
+  /// Whether the last block has no room for this entry.
+  public boolean needsBlockFor(StreamEntry entry, EncodingLimits limits) {
+    if (length == 0) {
+      return true;
+    }
+    StreamBlock block = blocks.lastEntry().getValue();
+    int maxBytes = limits.streamNodeMaxBytes() == 0 ? MAX_BLOCK_BYTES : limits.streamNodeMaxBytes();
+    return block.usedBytes() + entry.contentBytes() >= Math.min(maxBytes, MAX_BLOCK_BYTES)
+        || (limits.streamNodeMaxEntries() > 0 && block.appended() >= limits.streamNodeMaxEntries());
+  }
+
+  /// The last entry that must go so that at most `maxLength` are left and none is before `minId`;
+  /// null if none must.
+  ///
+  /// @param isByBlocks only whole blocks go
+  /// @param limit no block is begun with that would bring the number that go above this
+  public @Nullable StreamId lastToTrim(
+      long maxLength, StreamId minId, boolean isByBlocks, long limit) {
+    StreamId last = null;
+    long gone = 0;
+    for (StreamBlock block : blocks.values()) {
+      long surplus = length - gone - maxLength;
+      gone += block.count();
+      if (gone > limit) {
+        break;
+      }
+      if (surplus < block.count() && !minId.isAfter(block.lastId())) {
+        int part = isByBlocks ? 0 : (int) Math.max(surplus, block.countBefore(minId));
+        return part == 0 ? last : block.idAt(part - 1);
+      }
+      last = block.lastId();
+    }
+    return last;
+  }
+
+  NavigableMap<StreamId, StreamBlock> blocks() {
+    return blocks;
+  }
+
+  /// @throws CorruptValueException if the entry does not come behind all others
+  Runnable append(StreamEntry entry, boolean beginsBlock) {
+    if (beginsBlock || length == 0) {
+      return append(StreamBlock.of(entry));
+    }
+    requireLast(entry.id());
+    return change(blocks.lastEntry().getValue(), block -> block.append(entry));
+  }
+
+  /// @throws CorruptValueException if the block does not come behind all others
+  Runnable append(StreamBlock block) {
+    requireLast(block.base());
+    if (length > 0) {
+      StreamBlock full = blocks.lastEntry().getValue();
+      long before = full.heapBytes();
+      full.shrink();
+      ledger.grow(0, full.heapBytes() - before);
+    }
+    return add(block);
+  }
+
+  private void requireLast(StreamId id) {
+    if (!id.isAfter(lastId())) {
+      throw new CorruptValueException("stream entry " + id + " behind " + lastId());
+    }
+  }
+
+  Runnable remove(StreamId id) {
+    StreamBlock block = blockOf(id);
+    if (block == null || !contains(id)) {
+      return Undo.NOTHING;
+    }
+    int index = block.countBefore(id);
+    return remove(block, index, index + 1);
+  }
+
+  Runnable trim(StreamId last) {
+    StreamId kept = last.next();
+    return Undo.each(
+        List.copyOf(blocks.headMap(last, true).values()),
+        block ->
+            kept != null && block.lastId().isAfter(last)
+                ? remove(block, 0, block.countBefore(kept))
+                : drop(block));
+  }
+
+  private Runnable remove(StreamBlock block, int from, int to) {
+    return to - from == block.count() ? drop(block) : change(block, _ -> block.remove(from, to));
+  }
+
+  /// The block in whose range of ids this one is, or null.
+  private @Nullable StreamBlock blockOf(StreamId id) {
+    Map.Entry<StreamId, StreamBlock> floor = blocks.floorEntry(id);
+    return floor == null || id.isAfter(floor.getValue().lastId()) ? null : floor.getValue();
+  }
+
+  private Runnable add(StreamBlock block) {
+    blocks.put(block.base(), block);
+    length += block.count();
+    ledger.added(block.row(), block.count(), block.heapBytes());
+    return () -> drop(block);
+  }
+
+  private Runnable drop(StreamBlock block) {
+    blocks.remove(block.base());
+    length -= block.count();
+    ledger.removed(block.row(), block.count(), block.heapBytes());
+    return () -> add(block);
+  }
+
+  private Runnable change(StreamBlock block, Function<StreamBlock, Runnable> change) {
+    int count = block.count();
+    long bytes = block.heapBytes();
+    Runnable undo = change.apply(block);
+    length += block.count() - count;
+    ledger.grow(block.count() - count, block.heapBytes() - bytes);
+    ledger.changed(block.row());
+    return () ->
+        change(
+            block,
+            _ -> {
+              undo.run();
+              return Undo.NOTHING;
+            });
+  }
+}

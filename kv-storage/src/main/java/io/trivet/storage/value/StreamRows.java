@@ -1,0 +1,173 @@
+package io.trivet.storage.value;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A stream as rows.
+///
+/// ```
+///  row                                value                    Persistent: never change.
+///  0                                  last id | max deleted id | entries added u64
+///  1 | base id                        a block (StreamBlock)
+///  2 | length u32 | group             last delivered id | entries read u64
+///  3 | length u32 | group | consumer  seen u64 | active u64
+///  4 | length u32 | group | id        delivered u64 | deliveries u64 | consumer
+/// ```
+///
+/// An id is two u64; times are milliseconds since 1970. All is big-endian, so blocks lie in the
+/// order of their ids, and a row comes behind those that it speaks of.
+final class StreamRows {
+  private static final byte HEAD = 0;
+  private static final byte BLOCK = 1;
+  private static final byte GROUP = 2;
+  private static final byte CONSUMER = 3;
+  private static final byte PENDING = 4;
+  private static final int TWO_NUMBERS = 2 * Long.BYTES;
+
+  /// The name of the head's row.
+  static final Bytes HEAD_ROW = Bytes.of(new byte[] {HEAD});
+
+  private StreamRows() {}
+
+  static Bytes block(StreamId base) {
+    return Bytes.of(put(ByteBuffer.allocate(1 + TWO_NUMBERS).put(BLOCK), base).array());
+  }
+
+  static Bytes group(Bytes group) {
+    return Bytes.of(inGroup(GROUP, group, 0).array());
+  }
+
+  static Bytes consumer(Bytes group, Bytes consumer) {
+    return Bytes.of(inGroup(CONSUMER, group, consumer.length()).put(consumer.array()).array());
+  }
+
+  static Bytes pending(Bytes group, StreamId id) {
+    return Bytes.of(put(inGroup(PENDING, group, TWO_NUMBERS), id).array());
+  }
+
+  private static ByteBuffer inGroup(byte kind, Bytes group, int moreBytes) {
+    ByteBuffer row = ByteBuffer.allocate(1 + Integer.BYTES + group.length() + moreBytes);
+    return row.put(kind).putInt(group.length()).put(group.array());
+  }
+
+  /// Shows the names of all rows of a stream that exists, each behind those that it speaks of.
+  static void forEachName(StreamValue stream, Consumer<Bytes> visitor) {
+    visitor.accept(HEAD_ROW);
+    stream.entries().blocks().values().forEach(block -> visitor.accept(block.row()));
+    for (ConsumerGroup group : stream.groups().values()) {
+      visitor.accept(group(group.name()));
+      group.consumers().keySet().forEach(name -> visitor.accept(consumer(group.name(), name)));
+      group.owners().keySet().forEach(id -> visitor.accept(pending(group.name(), id)));
+    }
+  }
+
+  /// The value of a row; null if the stream has none of that name.
+  static byte @Nullable [] valueOf(StreamValue stream, Bytes name) {
+    ByteBuffer row = ByteBuffer.wrap(name.array());
+    byte kind = row.get();
+    if (kind == HEAD) {
+      StreamHead head = stream.head();
+      ByteBuffer value = ByteBuffer.allocate(2 * TWO_NUMBERS + Long.BYTES);
+      return put(put(value, head.lastId()), head.maxDeletedId())
+          .putLong(head.entriesAdded())
+          .array();
+    }
+    if (kind == BLOCK) {
+      StreamBlock block = stream.entries().blocks().get(id(row));
+      return block == null ? null : block.rowValue();
+    }
+    ConsumerGroup group = stream.groups().get(bytes(row, row.getInt()));
+    return group == null ? null : valueOf(group, kind, row);
+  }
+
+  private static byte @Nullable [] valueOf(ConsumerGroup group, byte kind, ByteBuffer row) {
+    if (kind == GROUP) {
+      ByteBuffer value = ByteBuffer.allocate(TWO_NUMBERS + Long.BYTES);
+      return put(value, group.lastDeliveredId()).putLong(group.entriesRead()).array();
+    }
+    if (kind == CONSUMER) {
+      StreamConsumer consumer = group.consumers().get(rest(row));
+      return consumer == null
+          ? null
+          : value(consumer.seenAtMs(), consumer.activeAtMs(), Bytes.EMPTY);
+    }
+    StreamId id = id(row);
+    StreamConsumer owner = group.owners().get(id);
+    PendingEntry entry = group.pending(id);
+    return owner == null || entry == null
+        ? null
+        : value(entry.deliveredAtMs(), entry.deliveries(), owner.name());
+  }
+
+  private static byte[] value(long first, long second, Bytes rest) {
+    ByteBuffer value = ByteBuffer.allocate(TWO_NUMBERS + rest.length());
+    return value.putLong(first).putLong(second).put(rest.array()).array();
+  }
+
+  /// Gives a stream the part that a row holds; the value of a block is taken over.
+  ///
+  /// @throws CorruptValueException if that is no such row, or it comes too early or twice
+  static void add(StreamValue stream, byte[] name, byte[] content) {
+    int before = stream.size();
+    ByteBuffer row = ByteBuffer.wrap(name);
+    ByteBuffer value = ByteBuffer.wrap(content);
+    try {
+      byte kind = row.get();
+      if ((kind == HEAD) != (before == 0)) {
+        throw new CorruptValueException("stream row " + kind + " behind " + before + " elements");
+      }
+      if (kind == BLOCK) {
+        stream.entries().append(StreamBlock.ofRow(id(row), content));
+        value.position(content.length);
+      } else {
+        stream.apply(change(kind, row, value));
+      }
+    } catch (BufferUnderflowException _) {
+      throw new CorruptValueException("stream row that ends early");
+    }
+    if (stream.size() == before || row.hasRemaining() || value.hasRemaining()) {
+      throw new CorruptValueException("stream row " + name[0] + " that is no new part");
+    }
+  }
+
+  private static StreamChange change(byte kind, ByteBuffer row, ByteBuffer value) {
+    if (kind == HEAD) {
+      return new StreamChange.PutHead(new StreamHead(id(value), id(value), value.getLong()));
+    }
+    Bytes group = bytes(row, row.getInt());
+    return switch (kind) {
+      case GROUP -> new StreamChange.PutGroup(group, id(value), value.getLong());
+      case CONSUMER ->
+          new StreamChange.PutConsumer(group, rest(row), value.getLong(), value.getLong());
+      case PENDING -> {
+        PendingEntry entry = new PendingEntry(id(row), value.getLong(), value.getLong());
+        yield new StreamChange.PutPending(group, rest(value), List.of(entry));
+      }
+      default -> throw new CorruptValueException("stream row of kind " + kind);
+    };
+  }
+
+  private static ByteBuffer put(ByteBuffer target, StreamId id) {
+    return target.putLong(id.ms()).putLong(id.sequence());
+  }
+
+  private static StreamId id(ByteBuffer source) {
+    return new StreamId(source.getLong(), source.getLong());
+  }
+
+  private static Bytes rest(ByteBuffer source) {
+    return bytes(source, source.remaining());
+  }
+
+  private static Bytes bytes(ByteBuffer source, int length) {
+    if (length < 0 || length > source.remaining()) {
+      throw new BufferUnderflowException();
+    }
+    byte[] bytes = new byte[length];
+    source.get(bytes);
+    return Bytes.of(bytes);
+  }
+}

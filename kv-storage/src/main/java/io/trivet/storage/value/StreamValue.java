@@ -1,0 +1,227 @@
+package io.trivet.storage.value;
+
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// A stream: entries in the order of their ids, and the groups that consume them (ADR 0020).
+///
+/// It is never packed. Its elements are its head, entries, groups, consumers and pending entries,
+/// and it has a head from its first change on: so a stream without entries is no empty collection,
+/// and its key stays.
+///
+/// Threads: confined to the holder of the slot's lock.
+public final class StreamValue implements CollectionValue {
+  private static final int OBJECT_BYTES = 384; // with its head and its empty maps
+
+  private final StreamLedger ledger = new StreamLedger();
+  private final StreamEntries entries = new StreamEntries(ledger);
+  private final NavigableMap<Bytes, ConsumerGroup> groups = new TreeMap<>();
+  private StreamHead head = StreamHead.NEW;
+
+  private StreamValue() {}
+
+  /// A stream that does not exist yet.
+  public static StreamValue create() {
+    return new StreamValue();
+  }
+
+  public StreamHead head() {
+    return head;
+  }
+
+  public StreamEntries entries() {
+    return entries;
+  }
+
+  /// The groups by their names; to be read only.
+  public NavigableMap<Bytes, ConsumerGroup> groups() {
+    return groups;
+  }
+
+  /// Makes a change. Returns what takes it back once all later ones have been; the stream goes on
+  /// to exist.
+  ///
+  /// @throws CorruptValueException if an entry is appended that does not come behind all others
+  public Runnable apply(StreamChange change) {
+    if (size() == 0) {
+      ledger.added(StreamRows.HEAD_ROW, 1, 0);
+    }
+    return switch (change) {
+      case StreamChange.Append append -> append(append);
+      case StreamChange.Remove remove -> entries.remove(remove.id());
+      case StreamChange.Trim trim -> entries.trim(trim.last());
+      case StreamChange.PutHead put -> putHead(put.head());
+      case StreamChange.PutGroup put -> putGroup(put);
+      case StreamChange.RemoveGroup remove -> in(remove.group(), this::removeGroup);
+      case StreamChange.PutConsumer put ->
+          in(
+              put.group(),
+              group -> group.putConsumer(put.consumer(), put.seenAtMs(), put.activeAtMs()));
+      case StreamChange.RemoveConsumer remove ->
+          in(remove.group(), group -> group.removeConsumer(remove.consumer()));
+      case StreamChange.PutPending put ->
+          in(
+              put.group(),
+              group -> Undo.each(put.entries(), entry -> group.putPending(put.consumer(), entry)));
+      case StreamChange.RemovePending remove ->
+          in(remove.group(), group -> Undo.each(remove.ids(), group::removePending));
+    };
+  }
+
+  private Runnable append(StreamChange.Append append) {
+    StreamHead former = head;
+    Runnable entry = entries.append(append.entry(), append.beginsBlock());
+    putHead(new StreamHead(append.entry().id(), former.maxDeletedId(), append.entriesAdded()));
+    return () -> {
+      putHead(former);
+      entry.run();
+    };
+  }
+
+  private Runnable putHead(StreamHead next) {
+    StreamHead former = head;
+    head = next;
+    ledger.changed(StreamRows.HEAD_ROW);
+    return () -> putHead(former);
+  }
+
+  private Runnable putGroup(StreamChange.PutGroup put) {
+    ConsumerGroup known = groups.get(put.group());
+    if (known != null) {
+      return known.moveTo(put.lastDeliveredId(), put.entriesRead());
+    }
+    ConsumerGroup group = new ConsumerGroup(put.group(), ledger);
+    addGroup(group);
+    group.moveTo(put.lastDeliveredId(), put.entriesRead());
+    return () -> removeGroup(group);
+  }
+
+  private void addGroup(ConsumerGroup group) {
+    groups.put(group.name(), group);
+    ledger.added(StreamRows.group(group.name()), 1, group.partBytes(Bytes.EMPTY));
+  }
+
+  private Runnable removeGroup(ConsumerGroup group) {
+    Runnable consumers = Undo.each(List.copyOf(group.consumers().keySet()), group::removeConsumer);
+    groups.remove(group.name());
+    ledger.removed(StreamRows.group(group.name()), 1, group.partBytes(Bytes.EMPTY));
+    return () -> {
+      addGroup(group);
+      consumers.run();
+    };
+  }
+
+  private Runnable in(Bytes name, Function<ConsumerGroup, Runnable> change) {
+    ConsumerGroup group = groups.get(name);
+    return group == null ? Undo.NOTHING : change.apply(group);
+  }
+
+  @Override
+  public ValueType type() {
+    return ValueType.STREAM;
+  }
+
+  @Override
+  public Encoding encoding() {
+    return Encoding.STREAM;
+  }
+
+  @Override
+  public int size() {
+    return ledger.elements();
+  }
+
+  @Override
+  public boolean isPacked() {
+    return false;
+  }
+
+  @Override
+  public byte[] packed() {
+    throw new IllegalStateException("a stream is never packed");
+  }
+
+  @Override
+  public void verify() {}
+
+  @Override
+  public long heapBytes() {
+    return OBJECT_BYTES + ledger.heapBytes();
+  }
+
+  @Override
+  public StreamValue copy() {
+    StreamValue copy = create();
+    forEachRow(row -> copy.addRow(row.array(), valueOf(row)));
+    return copy;
+  }
+
+  @Override
+  public void changedRows(RowVisitor visitor) {
+    ledger.changedRows().forEach(row -> visitor.row(row.array(), StreamRows.valueOf(this, row)));
+  }
+
+  @Override
+  public boolean takeChangedRows(long bytes, RowVisitor visitor) {
+    for (long shown = 0; changedRowCount() > 0; ) {
+      Bytes row = ledger.changedRows().iterator().next();
+      byte[] value = StreamRows.valueOf(this, row);
+      visitor.row(row.array(), value);
+      ledger.stored(row);
+      shown += (long) RowVisitor.ROW_BYTES + row.length() + (value == null ? 0 : value.length);
+      if (shown >= bytes && changedRowCount() > 0) {
+        return false;
+      }
+    }
+    markRowsStored();
+    return true;
+  }
+
+  /// Each row comes behind those that it speaks of, as [#addRow] takes them.
+  @Override
+  public void allRows(RowVisitor visitor) {
+    forEachRow(row -> visitor.row(row.array(), valueOf(row)));
+  }
+
+  /// Takes the part that a row of another stream holds; the value is taken over.
+  ///
+  /// @throws CorruptValueException if that is no such row, or it comes too early or twice
+  public void addRow(byte[] row, byte[] value) {
+    StreamRows.add(this, row, value);
+  }
+
+  /// The number of rows that [#allRows] shows.
+  public int rowCount() {
+    return size() - entries.length() + entries.blockCount();
+  }
+
+  @Override
+  public int changedRowCount() {
+    return ledger.changedRows().size();
+  }
+
+  @Override
+  public void markRowsStored() {
+    ledger.clear();
+  }
+
+  @Override
+  public void forgetStoredRows() {
+    ledger.clear();
+    forEachRow(row -> ledger.added(row, 0, 0));
+  }
+
+  private void forEachRow(Consumer<Bytes> visitor) {
+    if (size() > 0) {
+      StreamRows.forEachName(this, visitor);
+    }
+  }
+
+  private byte[] valueOf(Bytes row) {
+    return Objects.requireNonNull(StreamRows.valueOf(this, row));
+  }
+}
