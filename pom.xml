@@ -35,6 +35,7 @@
 
     <netty.version>4.2.18.Final</netty.version>
     <rocksdb.version>11.8.1</rocksdb.version>
+    <lua.version>4.0.2</lua.version>
     <micrometer.version>1.17.0</micrometer.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.17</slf4j.version>
@@ -387,6 +388,26 @@
               <configuration>
                 <includeArtifactIds>rocksdbjni</includeArtifactIds>
                 <includes>librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so</includes>
+                <outputDirectory>${project.build.directory}/native</outputDirectory>
+              </configuration>
+            </execution>
+            <!-- docs/adr/0018: only the native library, so it is on no class path. -->
+            <execution>
+              <id>native-lua</id>
+              <phase>process-resources</phase>
+              <goals>
+                <goal>unpack</goal>
+              </goals>
+              <configuration>
+                <artifactItems>
+                  <artifactItem>
+                    <groupId>party.iroiro.luajava</groupId>
+                    <artifactId>lua51-platform</artifactId>
+                    <version>${lua.version}</version>
+                    <classifier>natives-desktop</classifier>
+                    <includes>liblua5164.so,liblua51arm64.so</includes>
+                  </artifactItem>
+                </artifactItems>
                 <outputDirectory>${project.build.directory}/native</outputDirectory>
               </configuration>
             </execution>

@@ -68,6 +68,7 @@ final class LayeringTest {
           "server.command",
           "server.rdb",
           "server.failover",
+          "server.lua",
           "server.script",
           "server.command.*",
           "server.session",

@@ -1,0 +1,112 @@
+package io.trivet.server.lua;
+
+/// The memory of one Lua state, counted and limited. Garbage counts until it is collected.
+///
+/// Lua answers a refusal with a `longjmp`, so it is refused only while Lua is in control, inside a
+/// protected call. What Java asks of the C API is always granted, and Java looks at the limit
+/// itself.
+///
+/// Threads: the interpreter's; [#usedBytes] any.
+final class Allocator {
+
+  /// With less, no string's length overflows an `int`, and no table gets to the size at which Lua
+  /// raises "table overflow".
+  private static final long HIGHEST_LIMIT_BYTES = Integer.MAX_VALUE;
+
+  /// Whoever needs a block of this size is about to spend time on it.
+  private static final long LARGE_BYTES = 256 << 10;
+
+  private final long limitBytes;
+  private final long heapLimitBytes;
+  private final Runnable onLargeBlock;
+
+  /// Others read it for statistics only, so a late value will do.
+  private long usedBytes;
+
+  private long heapBytes;
+  private boolean mayRefuse;
+  private boolean isExhausted;
+
+  Allocator(long limitBytes, Runnable onLargeBlock) {
+    this.limitBytes = Math.min(limitBytes, HIGHEST_LIMIT_BYTES);
+    this.heapLimitBytes = Math.min(this.limitBytes, Runtime.getRuntime().maxMemory() / 4);
+    this.onLargeBlock = onLargeBlock;
+  }
+
+  /// Lua's `lua_Alloc`.
+  long reallocate(long block, long oldBytes, long newBytes) {
+    long growth = newBytes - oldBytes;
+    if (mayRefuse && growth > 0) {
+      if (growth > limitBytes - usedBytes || newBytes < 0) {
+        isExhausted = true;
+        return 0;
+      }
+      if (growth >= LARGE_BYTES) {
+        onLargeBlock.run();
+      }
+    }
+    usedBytes += growth;
+    if (newBytes == 0) {
+      return block == 0 ? 0 : free(block);
+    }
+    long moved = CFunction.REALLOC.quick(block, newBytes, 0, 0);
+    if (moved == 0) {
+      // Ends the process, as everywhere when the system has no memory left.
+      throw new OutOfMemoryError("no " + newBytes + " bytes for Lua");
+    }
+    return moved;
+  }
+
+  private static long free(long block) {
+    CFunction.FREE.quick(block, 0, 0, 0);
+    return 0;
+  }
+
+  /// Tells whether control goes to Lua, or comes back to Java.
+  void mayRefuse(boolean isLuaInControl) {
+    mayRefuse = isLuaInControl;
+  }
+
+  /// Stops the run unless Lua can take `bytes` more.
+  void requireRoom(long bytes) {
+    if (bytes > limitBytes - usedBytes) {
+      throw exhausted();
+    }
+  }
+
+  /// Counts `bytes` of Java's heap that a script causes to be used, and stops the run if they are
+  /// too many. One string can stand in a million places of a reply.
+  void takeHeap(long bytes) {
+    heapBytes += bytes;
+    if (heapBytes > heapLimitBytes) {
+      throw exhausted();
+    }
+  }
+
+  private LuaError exhausted() {
+    isExhausted = true;
+    return LuaError.onTop();
+  }
+
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  /// Gives back what was taken since [#heapBytes] was `bytes`.
+  void releaseHeapTo(long bytes) {
+    heapBytes = bytes;
+  }
+
+  /// Whether the limit was ever hit. Such a state is good for nothing but to be closed.
+  boolean isExhausted() {
+    return isExhausted;
+  }
+
+  long usedBytes() {
+    return usedBytes;
+  }
+
+  long limitBytes() {
+    return limitBytes;
+  }
+}

@@ -1,0 +1,146 @@
+package io.trivet.server.lua;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.trivet.storage.value.Bytes;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The sandbox, its limits and the host's side: what no Redis can be asked about.
+final class InterpreterTest {
+  private final Interpreter interpreter = new Interpreter(8 << 20);
+
+  @AfterEach
+  void stillRunsScripts() {
+    assertThat(run("return 1")).isEqualTo(":1");
+    interpreter.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "while true do pcall(function() while true do end end) end",
+        "while true do pcall(redis.call) end",
+        "xpcall(error, function() while true do end end)",
+        "while true do coroutine.resume(coroutine.create(function() while true do end end)) end",
+        "return ('a'):rep(60):find(('a*'):rep(30) .. 'b')",
+        "table.insert({}, -2^31, 1)",
+        "local a = {} a[1] = a a[2] = a return a"
+      })
+  void hostStopsWhatWouldNotEnd(String script) {
+    assertThat(new FakeHost(20).run(interpreter, chunk(script))).startsWith("-ERR stopped");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "local s = 'x' while true do pcall(function() s = s .. s end) end",
+        "local t = {} coroutine.wrap(function() while true do t = {t} end end)()",
+        "return pcall(string.rep, 'xx', 2^31 - 1)",
+        "local s, t = ('x'):rep(1e6), {} for i = 1, 99 do t[i] = s end return t",
+        "local s, t = ('x'):rep(1e6), {} for i = 1, 99 do t[i] = s end return #table.concat(t)",
+        "local s, t = ('x'):rep(1e6), {} for i = 1, 99 do t[i] = s end return #cmsgpack.pack(t)"
+      })
+  void scriptFailsAtTheLimitOfMemory(String script) {
+    assertThat(run(script)).startsWith("-ERR Script needs more memory");
+    assertThat(interpreter.memoryBytes()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "local function f() string.gsub('a', 'a', f) end f()",
+        "local function f() table.sort({1, 2}, f) end f()",
+        "local function f() coroutine.wrap(f)() end f()",
+        "local function f() error(select(2, pcall(f)), 0) end f()",
+        "return cmsgpack.unpack(('\\145'):rep(9999))"
+      })
+  void deepRecursionIsAnError(String script) {
+    assertThat(run(script)).startsWith("-ERR").contains("stack overflow");
+  }
+
+  @Test
+  void deepestJsonFitsBeneathTheDeepestBuiltin() {
+    assertThat(
+            run(
+                "local json, last = ('{\"a\":'):rep(199) .. 1 .. ('}'):rep(199)"
+                    + " local function f() last = cjson.encode(cjson.decode(json))"
+                    + " string.gsub('a', 'a', f) end pcall(f) return last == json"))
+        .isEqualTo(":1");
+  }
+
+  @Test
+  void whatTheHostThrowsPassesEveryCatcher() {
+    FakeHost host = new FakeHost(1000);
+    Chunk script =
+        chunk(
+            "pcall(coroutine.resume, coroutine.create(function() xpcall(function()"
+                + " redis.pcall('cold') end, function() redis.call('get') end) end))"
+                + " redis.call('get')");
+    assertThatThrownBy(() -> host.run(interpreter, script)).isSameAs(FakeHost.COLD);
+    assertThat(host.commands).containsExactly("cold");
+  }
+
+  @Test
+  void knownHolesOfStockLuaAreClosed() {
+    assertThat(run("return unpack({}, -2^31, 2^31 - 1)")).contains("too many results");
+    assertThat(run("return (loadstring(string.dump(function() end)))")).isEqualTo("_");
+    assertThat(run("return type((function(a, b, ...) return arg, ... end)())")).isEqualTo("$table");
+    for (String name : List.of("io", "os", "package", "debug", "java", "newproxy", "dofile")) {
+      assertThat(run("return " + name)).contains("nonexistent global variable");
+    }
+  }
+
+  @Test
+  void runSeesNothingOfTheOneBefore() {
+    Chunk script =
+        chunk(
+            "local seen = {#KEYS, cjson.encode_max_depth(), collectgarbage('setpause', 5),"
+                + " select(2, pcall(table.insert, math, 1)), type(loadstring('return redis')())}"
+                + " KEYS[1] = 1 cjson.encode_max_depth(1) select(2, pairs(math)).pi = seen"
+                + " seen[6] = math.pi setfenv(0, {}) setfenv(1, {}) return seen");
+    for (int i = 0; i < 2; i++) {
+      assertThat(new FakeHost(9).run(interpreter, script))
+          .isEqualTo("*[:0, :1000, :200, $Attempt to modify a readonly table, $table, :3]");
+    }
+  }
+
+  @Test
+  void repliesAreShownInTheScriptsProtocol() {
+    String both = "return cjson.encode({redis.call('scores'), redis.call('fields')})";
+    assertThat(run(both)).isEqualTo("$[[\"a\",\"1.5\"],[\"f\",\"v\"]]");
+    assertThat(run("redis.setresp(3) " + both))
+        .isEqualTo("$[[[\"a\",{\"double\":1.5}]],{\"map\":{\"f\":\"v\"}}]");
+  }
+
+  @Test
+  void libraryRegistersFunctionsAndIsLoadedAgainWhenForgotten() throws ChunkException {
+    FakeHost host = new FakeHost(20);
+    Chunk library =
+        chunk(
+            "redis.register_function{function_name='f', flags={'No-Writes'}, description='d',"
+                + " callback=function(keys, args) return redis.call('echo', args[1]) end}");
+    assertThat(interpreter.load(library, host))
+        .containsExactly(new RegisteredFunction("f", Bytes.utf8("d"), Set.of("no-writes")));
+    interpreter.forgetAll();
+    Outcome outcome = interpreter.call(library, "f", List.of(), List.of(Bytes.utf8("x")), host);
+    assertThat(FakeHost.show(outcome.reply())).isEqualTo("$x");
+    assertThatThrownBy(() -> interpreter.load(chunk("redis.call('get')"), host))
+        .hasMessageEndingWith("nonexistent global variable 'call'");
+    assertThatThrownBy(() -> interpreter.load(chunk("while true do end"), host))
+        .hasMessage("ERR Error registering functions: ERR stopped");
+  }
+
+  private String run(String script) {
+    return new FakeHost(100_000).run(interpreter, chunk(script));
+  }
+
+  private static Chunk chunk(String source) {
+    return new Chunk(Bytes.utf8(source));
+  }
+}
