@@ -38,6 +38,7 @@ public final class ZRandMember {
           .flags(READONLY)
           .arguments(KEY, OPTIONS)
           .hints("nondeterministic_output")
+          .optionsOnce()
           .handler(ZRandMember::execute);
 
   private ZRandMember() {}
