@@ -46,7 +46,7 @@ final class Delivery {
       Bytes consumer,
       EntryReplies replies,
       ErrorText missing) {
-    ValueType type = txn.type(key);
+    ValueType type = txn.exists(key) ? txn.type(key) : null; // a read, which may miss
     if (type != null && type != ValueType.STREAM) {
       throw new CommandError(ErrorText.WRONG_TYPE); // which ends a wait, too
     }

@@ -43,6 +43,9 @@ final class XAck {
 
   /// Replies with the number of entries that were pending.
   private static Reply acknowledge(Call call, KeyspaceTxn txn) {
+    if (!txn.exists(call.get(KEY))) { // a read, which may miss
+      return Reply.integer(0);
+    }
     StreamEditor stream = txn.edit(CollectionType.STREAM, call.get(KEY));
     ConsumerGroup group = stream.value().groups().get(call.get(GROUP));
     if (group == null) {

@@ -57,6 +57,9 @@ final class XRead {
         found.add(EntryReplies.of(entries));
       }
     }
+    if (!isWaiting) {
+      keys.forEach(txn::exists); // Redis counts and tells each hit and miss of XREAD twice
+    }
     if (found.isEmpty() && !isWaiting && call.has(ReadOptions.BLOCK)) {
       List<Bytes> words = new ArrayList<>(request.words(0, firstId));
       ids.forEach(id -> words.add(Bytes.utf8(id.toString())));
