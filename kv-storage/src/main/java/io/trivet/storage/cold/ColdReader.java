@@ -127,6 +127,15 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
     return true;
   }
 
+  @Override
+  public boolean loadHeld(ColdKey key) {
+    try {
+      return loadIfRoom(key);
+    } catch (StoreException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /// {@inheritDoc}
   ///
   /// @throws UncheckedIOException with a [StoreException] if the store cannot be read

@@ -2,7 +2,8 @@ package io.trivet.storage.keyspace;
 
 import io.trivet.storage.value.Bytes;
 
-/// The keys that the checkpoint store has, for walks over a whole database.
+/// The keys that the checkpoint store has, for walks over a whole database and for lasting
+/// transactions.
 ///
 /// Threads: the caller's, which is never an event loop: reads the disk.
 public interface ColdKeys {
@@ -10,6 +11,15 @@ public interface ColdKeys {
   /// Shows the stored keys of a slot whose hash order is in `[fromOrder, toOrder)`, by ascending
   /// order, until the visitor has enough.
   void visit(int space, int slot, long fromOrder, long toOrder, Visitor visitor);
+
+  /// Brings a key into memory for a lasting transaction that holds its slot. It waits for no
+  /// room: who makes room may be waiting for that slot.
+  ///
+  /// @return false if there is none now
+  /// @throws java.io.UncheckedIOException if the store cannot be read
+  default boolean loadHeld(ColdKey key) {
+    return false;
+  }
 
   /// Takes stored keys.
   @FunctionalInterface

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// Threads: the transaction's, under the lock of the key's slot.
 final class EntryLookup {
 
+  private static final int MOST_READS = 16;
+
   private final KeyspaceTxn txn;
   private final Keyspace keyspace;
   private final EntrySet entries;
@@ -100,8 +102,8 @@ final class EntryLookup {
   ///
   /// @throws ColdMissException if it must be read from the checkpoint store
   void requireValue(Entry entry) {
-    if (entry.isValueCold()) {
-      throw miss(entry, true);
+    for (int reads = 0; entry.isValueCold(); reads++) {
+      read(entry, true, reads);
     }
   }
 
@@ -133,11 +135,12 @@ final class EntryLookup {
     }
     entry = entries.add(table, key, keyLength, hash);
     txn.observe(space.assignedSequence());
+    for (int reads = 0; entry.record() == 0 && !table.isComplete(); reads++) {
+      entry.missed();
+      read(entry, withValue, reads);
+      entry.bind(table, key, keyLength, hash);
+    }
     if (entry.record() == 0) {
-      if (!table.isComplete()) {
-        entry.missed();
-        throw miss(entry, withValue);
-      }
       return entry;
     }
     txn.observe(entry.version());
@@ -145,6 +148,18 @@ final class EntryLookup {
       meet(entry);
     }
     return entry;
+  }
+
+  /// Has a key read from the store, which only a lasting transaction can wait for.
+  ///
+  /// @param readsBefore that did not bring it in, because entries left memory meanwhile
+  private void read(Entry entry, boolean withValue, int readsBefore) {
+    ColdMissException miss = miss(entry, withValue);
+    if (!txn.isLasting()
+        || readsBefore == MOST_READS
+        || !keyspace.coldKeys().loadHeld(miss.keys().getFirst())) {
+      throw miss;
+    }
   }
 
   private ColdMissException miss(Entry entry, boolean withValue) {

@@ -1,21 +1,48 @@
 package io.trivet.storage.keyspace;
 
 import java.util.Arrays;
+import java.util.BitSet;
 
 /// The slot locks that one transaction holds. Threads: one.
 final class HeldSlots {
 
   private final SlotLocks locks;
+
+  /// Those that were locked together, ascending.
   private int[] slots = new int[8];
+
   private int count;
+
+  /// Those that came later, in any order.
+  private final BitSet added = new BitSet();
+
   private boolean all;
+  private boolean isImpatient;
+  private boolean isLasting;
 
   HeldSlots(SlotLocks locks) {
     this.locks = locks;
   }
 
+  /// From now on [SlotTakenException] is thrown where a lasting transaction would be waited for.
+  void impatient() {
+    isImpatient = true;
+  }
+
+  /// Until [#unlock] this is the lasting transaction; it holds nothing yet.
+  void lasting() {
+    locks.lastingThread(Thread.currentThread());
+    isLasting = true;
+  }
+
+  boolean isLasting() {
+    return isLasting;
+  }
+
   void lock(int slot) {
-    locks.lock(slot);
+    while (!take(slot)) {
+      giveWay(slot);
+    }
     slots[0] = slot;
     count = 1;
   }
@@ -27,49 +54,72 @@ final class HeldSlots {
     }
     System.arraycopy(unordered, 0, slots, 0, wanted);
     Arrays.sort(slots, 0, wanted);
-    count = 0;
+    int distinct = 0;
     for (int i = 0; i < wanted; i++) {
-      if (count == 0 || slots[count - 1] != slots[i]) {
-        slots[count++] = slots[i];
+      if (distinct == 0 || slots[distinct - 1] != slots[i]) {
+        slots[distinct++] = slots[i];
       }
     }
-    for (int i = 0; i < count; i++) {
-      locks.lock(slots[i]);
+    count = 0;
+    while (count < distinct) {
+      int slot = slots[count];
+      if (take(slot)) {
+        count++;
+      } else {
+        unlock();
+        giveWay(slot);
+      }
     }
   }
 
+  /// Locks all; only the lasting transaction may hold some already.
   void lockAll() {
-    for (int slot = 0; slot < Slot.COUNT; slot++) {
-      locks.lock(slot);
+    int slot = 0;
+    while (slot < Slot.COUNT) {
+      if ((isLasting && holds(slot)) || take(slot)) {
+        slot++;
+      } else {
+        unlockBelow(slot);
+        giveWay(slot);
+        slot = 0;
+      }
     }
     all = true;
   }
 
-  /// Takes one more slot if it is free at once: out of order, so waiting could be for ever.
+  /// Takes one more slot if it is free at once: out of order, so waiting could be for ever. The
+  /// lasting transaction does wait, since whoever waits for it lets go.
   boolean tryLock(int slot) {
     if (holds(slot)) {
       return true;
     }
-    if (!locks.tryLock(slot)) {
+    if (!(isLasting ? take(slot) : locks.tryLock(slot))) {
       return false;
     }
-    if (count == slots.length) {
-      slots = Arrays.copyOf(slots, 2 * count);
-    }
-    slots[count++] = slot;
+    added.set(slot);
     return true;
   }
 
-  boolean holds(int slot) {
-    if (all) {
+  /// Returns false if another transaction, the lasting one, has the slot.
+  private boolean take(int slot) {
+    if (isLasting) {
+      locks.lockLasting(slot);
       return true;
     }
-    for (int i = 0; i < count; i++) {
-      if (slots[i] == slot) {
-        return true;
-      }
+    return locks.lockUnlessLasting(slot);
+  }
+
+  /// Waits, holding nothing, until the lasting transaction has let a slot go.
+  private void giveWay(int slot) {
+    if (isImpatient) {
+      throw new SlotTakenException();
     }
-    return false;
+    locks.lock(slot);
+    locks.unlock(slot);
+  }
+
+  boolean holds(int slot) {
+    return all || Arrays.binarySearch(slots, 0, count, slot) >= 0 || added.get(slot);
   }
 
   boolean holdsAll() {
@@ -77,20 +127,32 @@ final class HeldSlots {
   }
 
   boolean isEmpty() {
-    return !all && count == 0;
+    return !all && count == 0 && added.isEmpty();
   }
 
   void unlock() {
     if (all) {
-      for (int slot = 0; slot < Slot.COUNT; slot++) {
-        locks.unlock(slot);
-      }
-      all = false;
+      unlockBelow(Slot.COUNT);
     } else {
       for (int i = 0; i < count; i++) {
         locks.unlock(slots[i]);
       }
-      count = 0;
+      for (int slot = added.nextSetBit(0); slot >= 0; slot = added.nextSetBit(slot + 1)) {
+        locks.unlock(slot);
+      }
+    }
+    all = false;
+    count = 0;
+    added.clear();
+    if (isLasting) {
+      isLasting = false;
+      locks.lastingThread(null);
+    }
+  }
+
+  private void unlockBelow(int toSlot) {
+    for (int slot = 0; slot < toSlot; slot++) {
+      locks.unlock(slot);
     }
   }
 }

@@ -106,6 +106,10 @@ public final class KeyspaceTxn implements AutoCloseable {
     isReadOnly = true;
   }
 
+  public boolean isReadOnly() {
+    return isReadOnly;
+  }
+
   /// Works in another database from now on (SELECT inside a transaction, MOVE, COPY DB).
   public void useDatabase(int databaseNumber) {
     database = databaseNumber;
@@ -133,6 +137,19 @@ public final class KeyspaceTxn implements AutoCloseable {
     return keyspace;
   }
 
+  /// From now on it never waits for a [#lasting] transaction: locking throws [SlotTakenException]
+  /// then. For the transactions of event loops.
+  public void impatient() {
+    held.impatient();
+  }
+
+  /// From now, when it holds nothing, until [#unlock] it may hold slots for long, gets them in any
+  /// order by [#tryLock] and [#lockAll], and reads cold keys itself as far as memory has room for
+  /// them at once. Never on an event loop, and one transaction of a keyspace at a time.
+  public void lasting() {
+    held.lasting();
+  }
+
   public void lock(int slot) {
     held.lock(slot);
   }
@@ -146,7 +163,7 @@ public final class KeyspaceTxn implements AutoCloseable {
     held.lockAll();
   }
 
-  /// Takes one more slot if it is free at once.
+  /// Takes one more slot if it is free at once, or if the transaction is [#lasting].
   public boolean tryLock(int slot) {
     return held.tryLock(slot);
   }
@@ -216,18 +233,30 @@ public final class KeyspaceTxn implements AutoCloseable {
   /// the changes remain, the log fails, which ends the process: it cannot tell of them (I15, I19).
   public void breakOff(Throwable cause) {
     boolean lacksRoom = cause instanceof FrameTooLargeException || cause instanceof NoRoomException;
-    if (lacksRoom && undoLog.isKept()) {
-      replayedSequence = Long.MAX_VALUE; // so that nothing of it is recorded
-      undoLog.undo(changes);
-      replayedSequence = 0;
-    }
-    if (lacksRoom || cause instanceof ColdMissException) {
+    if (lacksRoom) {
+      takeBack();
+    } else if (cause instanceof ColdMissException) {
       events.forgetMisses();
     }
     if (frame.ownBytes() > 0) {
       frame.fail(cause);
       forget();
     }
+  }
+
+  /// Takes back all that was changed since [#keepUndo]; the commit follows as always.
+  public void takeBack() {
+    if (undoLog.isKept()) {
+      replayedSequence = Long.MAX_VALUE; // so that nothing of it is recorded
+      undoLog.undo(changes);
+      replayedSequence = 0;
+    }
+    events.forgetMisses();
+  }
+
+  /// How many different keys it has met since begin.
+  public int keyCount() {
+    return entries.size();
   }
 
   /// So many bytes of a request or of stored data may go into the frame: if they are many for one,
@@ -665,9 +694,8 @@ public final class KeyspaceTxn implements AutoCloseable {
     return lookup;
   }
 
-  /// Whether nothing may be changed, see [#readOnly].
-  public boolean isReadOnly() {
-    return isReadOnly;
+  boolean isLasting() {
+    return held.isLasting();
   }
 
   boolean isReplay() {

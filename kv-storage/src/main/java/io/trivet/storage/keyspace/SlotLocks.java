@@ -1,5 +1,7 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.Invariant;
+import org.jspecify.annotations.Nullable;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.locks.LockSupport;
@@ -11,39 +13,80 @@ import java.util.concurrent.locks.LockSupport;
 /// (the holder may have lost its processor). Not reentrant. Several slots are locked in ascending
 /// order only.
 ///
+/// The exception is the one *lasting* transaction, which may hold slots for as long as a script
+/// runs. Nobody waits for one of those while holding another, so it takes them in any order.
+///
 /// Threads: any. Invariants: a slot is released by the thread that locked it.
 final class SlotLocks {
 
   private static final VarHandle LOCKED = MethodHandles.arrayElementVarHandle(int[].class);
   private static final int SPINS = 200;
   private static final long SLEEP_NS = 20_000;
+  private static final long LONG_SLEEP_NS = 500_000;
+
+  private static final int FREE = 0;
+  private static final int HELD = 1;
+  private static final int LASTING = 2;
+
+  /// The thread of the lasting transaction has locked it once more, to bring a key in.
+  private static final int ENTERED = 3;
 
   private final int[] locked = new int[Slot.COUNT];
+  private volatile @Nullable Thread lastingThread;
 
   void lock(int slot) {
-    if (!tryLock(slot)) {
-      lockSlowly(slot);
+    while (!lockUnlessLasting(slot)) {
+      if (Thread.currentThread().equals(lastingThread)) {
+        LOCKED.setRelease(locked, slot, ENTERED);
+        return;
+      }
+      LockSupport.parkNanos(LONG_SLEEP_NS);
     }
   }
 
+  /// Returns false, without the lock, if the lasting transaction has it.
+  boolean lockUnlessLasting(int slot) {
+    return tryLock(slot) || lockSlowly(slot);
+  }
+
   boolean tryLock(int slot) {
-    return (int) LOCKED.getOpaque(locked, slot) == 0 && LOCKED.compareAndSet(locked, slot, 0, 1);
+    return state(slot) == FREE && LOCKED.compareAndSet(locked, slot, FREE, HELD);
+  }
+
+  /// Locks a slot for the lasting transaction, which does not have it yet.
+  void lockLasting(int slot) {
+    lock(slot);
+    LOCKED.setVolatile(locked, slot, LASTING);
+  }
+
+  /// Names the thread of the lasting transaction before its first lock, and null after its last.
+  void lastingThread(@Nullable Thread thread) {
+    Thread before = lastingThread;
+    if (thread != null && before != null) {
+      Invariant.check(false, "two threads are lasting", before.threadId(), thread.threadId());
+    }
+    lastingThread = thread;
   }
 
   void unlock(int slot) {
-    LOCKED.setRelease(locked, slot, 0);
+    LOCKED.setRelease(locked, slot, state(slot) == ENTERED ? LASTING : FREE);
   }
 
-  private void lockSlowly(int slot) {
-    for (int round = 0; ; round++) {
+  private boolean lockSlowly(int slot) {
+    for (int round = 0; state(slot) < LASTING; round++) {
       if (round < SPINS) {
         Thread.onSpinWait();
       } else {
         LockSupport.parkNanos(SLEEP_NS);
       }
       if (tryLock(slot)) {
-        return;
+        return true;
       }
     }
+    return false;
+  }
+
+  private int state(int slot) {
+    return (int) LOCKED.getOpaque(locked, slot);
   }
 }
