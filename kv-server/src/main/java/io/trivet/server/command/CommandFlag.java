@@ -47,6 +47,11 @@ public enum CommandFlag {
   MOVABLE_KEYS("movablekeys"),
   /// Allowed while a script has been running too long.
   ALLOW_BUSY("allow_busy"),
+  /// Refused while a script has been running too long, although it needs nothing that the script
+  /// holds: clients find out by it.
+  TELLS_BUSY,
+  /// Needs the function libraries, whose slot is locked with those of its keys.
+  USES_LIBRARIES,
   /// Executed at once inside MULTI, where others are queued.
   NOT_QUEUED,
   /// Allowed to a RESP2 client that listens to channels: its reply can be told from messages.

@@ -13,6 +13,7 @@ public sealed interface CommandHandler
         SessionHandler,
         ServerHandler,
         DeferredHandler,
+        ScriptHandler,
         FlowHandler,
         ContainerHandler {
 

@@ -170,6 +170,12 @@ public final class CommandSpec {
     return flags.contains(flag);
   }
 
+  /// Whether it writes, or runs a script that may.
+  public boolean mayWrite() {
+    return has(CommandFlag.WRITE)
+        || (has(CommandFlag.MAY_REPLICATE) && handler instanceof ScriptHandler);
+  }
+
   /// The access categories.
   public Set<AclCategory> categories() {
     return categories;
@@ -694,6 +700,11 @@ public final class CommandSpec {
     public CommandSpec workingHandler(
         DeferredHandler.Start start, BiFunction<Call, SessionAccess, Reply> atOnce) {
       return build(new DeferredHandler(start, atOnce, true));
+    }
+
+    /// A command that runs Lua, or uses the function libraries.
+    public CommandSpec scriptHandler(ScriptHandler handler) {
+      return build(handler);
     }
 
     /// A step of the way of a request itself.

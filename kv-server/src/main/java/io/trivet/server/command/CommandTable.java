@@ -134,10 +134,6 @@ public final class CommandTable {
           shown(request, 1, NAME_SHOWN),
           container.name().toUpperCase(Locale.ROOT));
     }
-    MissingCommand missing = MissingCommand.named(shown(request, 0, NAME_SHOWN));
-    if (missing != null) {
-      return new CommandError(missing.refusal());
-    }
     StringBuilder arguments = new StringBuilder();
     for (int word = 1; word < request.count() && arguments.length() < NAME_SHOWN; word++) {
       String argument = shown(request, word, NAME_SHOWN - arguments.length());

@@ -128,14 +128,9 @@ public final class KeyspaceOptions {
   static OptionSection sectionWithoutEffect() {
     return OptionSection.withoutEffect(
         "Data types",
-        "They concern what this version does not have: compressed lists,"
-            + " scripts and sorting by locale.",
+        "They concern what this version does not have: compressed lists and sorting by locale.",
         List.of(
             integer("list-compress-depth", 0, Integer.MAX_VALUE).atRunTime().byDefault(0),
-            longInteger("busy-reply-threshold", 0, Long.MAX_VALUE)
-                .alias("lua-time-limit")
-                .atRunTime()
-                .byDefault(5000L),
             OptionDraft.text("locale-collate").atRunTime().byDefault("")));
   }
 }

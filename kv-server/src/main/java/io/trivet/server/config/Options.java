@@ -23,6 +23,7 @@ public final class Options {
           TlsOptions.section(),
           MemoryOptions.section(),
           KeyspaceOptions.section(),
+          ScriptOptions.section(),
           ObservabilityOptions.section(),
           ProcessOptions.section(),
           NetworkOptions.sectionWithoutEffect(),

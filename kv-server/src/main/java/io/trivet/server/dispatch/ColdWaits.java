@@ -19,6 +19,7 @@ final class ColdWaits {
   /// The request of one client.
   private static final class Wait {
     private final ColdReads reads;
+    private int count;
     private boolean isPending;
     private @Nullable IOException failure;
 
@@ -47,9 +48,16 @@ final class ColdWaits {
     return true;
   }
 
+  /// How often the request that the client gives now has waited.
+  int count(Client client) {
+    Wait wait = waits.isEmpty() ? null : waits.get(client);
+    return wait == null ? 0 : wait.count;
+  }
+
   /// Resumes the client when it is called, on any thread.
   ColdLoader.Completion resumption(Client client) {
     Wait wait = waitOf(client);
+    wait.count++;
     wait.isPending = true;
     return failure -> client.onLoop(() -> resume(client, wait, failure));
   }

@@ -13,6 +13,18 @@ public interface CommandObserver {
   void executed(
       CommandSpec spec, Session session, Request request, long durationNs, boolean failed);
 
+  /// A command begins to run a script in a database; [#executed] follows when that has ended.
+  void began(CommandSpec spec, Session session, Request request, int database);
+
+  /// [#executed] of a command that a script has called.
+  void called(
+      CommandSpec spec,
+      Session session,
+      Request request,
+      int database,
+      long durationNs,
+      boolean failed);
+
   /// A command was refused before it ran.
   void rejected(CommandSpec spec);
 }

@@ -85,6 +85,42 @@ public final class CommandRecorder implements CommandObserver {
   @Override
   public void executed(
       CommandSpec spec, Session session, Request request, long durationNs, boolean failed) {
+    record(spec, session, request, durationNs, failed);
+    if (isShown(spec)) {
+      monitors.show(
+          spec, request, session.databaseIndex(), Monitors.origin(session), clock.wallUs());
+    }
+  }
+
+  @Override
+  public void began(CommandSpec spec, Session session, Request request, int database) {
+    if (!monitors.isEmpty()) {
+      monitors.show(spec, request, database, Monitors.origin(session), clock.wallUs());
+    }
+  }
+
+  @Override
+  public void called(
+      CommandSpec spec,
+      Session session,
+      Request request,
+      int database,
+      long durationNs,
+      boolean failed) {
+    record(spec, session, request, durationNs, failed);
+    if (isShown(spec)) {
+      monitors.show(spec, request, database, "lua", clock.wallUs());
+    }
+  }
+
+  private boolean isShown(CommandSpec spec) {
+    return !monitors.isEmpty()
+        && !spec.has(CommandFlag.ADMIN)
+        && !spec.has(CommandFlag.SKIP_MONITOR);
+  }
+
+  private void record(
+      CommandSpec spec, Session session, Request request, long durationNs, boolean failed) {
     OfThread own = mine.get();
     own.stats.record(spec.id(), durationNs, failed);
     own.count();
@@ -94,9 +130,6 @@ public final class CommandRecorder implements CommandObserver {
     if (latencies.isLong(durationNs)) {
       String event = spec.has(CommandFlag.FAST) ? "fast-command" : "command";
       latencies.note(event, durationNs, clock.wallMs());
-    }
-    if (!monitors.isEmpty()) {
-      monitors.show(spec, session, request, clock.wallUs());
     }
   }
 

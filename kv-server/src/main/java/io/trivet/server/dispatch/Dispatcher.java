@@ -14,6 +14,7 @@ import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.KeyspaceHandler;
 import io.trivet.server.command.LongWords;
 import io.trivet.server.command.Permissions;
+import io.trivet.server.command.ScriptHandler;
 import io.trivet.server.command.ServerHandler;
 import io.trivet.server.command.SessionHandler;
 import io.trivet.server.command.WholeKeyspaceHandler;
@@ -21,6 +22,7 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
+import io.trivet.server.script.LongRun;
 import io.trivet.server.session.BlockedCall;
 import io.trivet.server.session.Entrance;
 import io.trivet.server.session.Session;
@@ -34,6 +36,7 @@ import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.keyspace.ReadOnlyException;
 import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.keyspace.SlotTakenException;
 import io.trivet.storage.keyspace.WrongTypeException;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.value.Bytes;
@@ -72,6 +75,7 @@ public final class Dispatcher implements AutoCloseable {
   private final Residence residence;
   private final ColdWaits coldWaits;
   private final Errands errands;
+  private final Scripting scripting;
   private @Nullable Call reusedCall;
   private long nowMs;
   private boolean isClosed;
@@ -97,6 +101,8 @@ public final class Dispatcher implements AutoCloseable {
     this.residence = new Residence(txn.keyspace());
     this.coldWaits = new ColdWaits(shared.coldLoader(), residence);
     this.errands = new Errands(shared);
+    this.scripting = new Scripting(shared, txn, exec, offload, coldWaits);
+    txn.impatient();
   }
 
   /// The clock that requests go by.
@@ -218,7 +224,11 @@ public final class Dispatcher implements AutoCloseable {
       unseenBytes = 0;
       return false;
     }
-    if (!session.needsMemory(spec)) {
+    // A script that only deletes must run when no room will come; its other writes are refused
+    // then.
+    boolean mayNeed =
+        isScript(spec) && spec.mayWrite() && !session.server().storage().isMemoryFull();
+    if (!session.needsMemory(spec) && !mayNeed) {
       return false;
     }
     shared.memoryRoom().await(bytes, isCollection, coldWaits.resumption(client));
@@ -234,6 +244,11 @@ public final class Dispatcher implements AutoCloseable {
 
   private @Nullable CommandError refusalHere(Session session, CommandSpec spec, Request request) {
     CommandError refusal = session.refusalHere(spec, request);
+    if (refusal == null
+        && spec.has(CommandFlag.TELLS_BUSY)
+        && session.entrance() != Entrance.PEER) {
+      return longRun(session).busy();
+    }
     return refusal == null && needsDisk(session, spec) && shared.logRoom().isDiskShort()
         ? new CommandError(ErrorText.DISK_RESERVE)
         : refusal;
@@ -289,6 +304,11 @@ public final class Dispatcher implements AutoCloseable {
       outcome = run(client, spec, request);
     } catch (ColdMissException miss) {
       outcome = load(client, spec, miss);
+    } catch (SlotTakenException _) {
+      outcome = awaitLongRun(client, spec);
+      if (outcome == RequestState.DONE) {
+        return outcome; // refused, not executed
+      }
     } catch (ReadOnlyException _) {
       refuseLate(session, spec);
       outcome = RequestState.DONE;
@@ -320,9 +340,37 @@ public final class Dispatcher implements AutoCloseable {
     return RequestState.DONE;
   }
 
+  /// Parks a client until the long run has ended, or tells it that this has taken too long.
+  private RequestState awaitLongRun(Client client, CommandSpec spec) {
+    LongRun turn = longRun(client.session());
+    CommandError busy = turn.busy();
+    if (busy != null) {
+      refuse(client.session(), spec, busy);
+      return RequestState.DONE;
+    }
+    turn.await(client.loop(), () -> client.onLoop(client::resume));
+    return RequestState.AGAIN;
+  }
+
+  private static LongRun longRun(Session session) {
+    return session.server().scripts().longRun();
+  }
+
+  /// Makes sure that a worker will not be kept waiting for the slots of a long run.
+  private static void requireAllSlots(Session session) {
+    if (longRun(session).isTaken()) {
+      throw new SlotTakenException();
+    }
+  }
+
+  private static boolean isScript(CommandSpec spec) {
+    return spec.handler() instanceof ScriptHandler;
+  }
+
   /// Whether a command that waits is executed elsewhere, from where it is told how long it took.
   private static boolean isOffloaded(CommandSpec spec) {
     return spec.handler() instanceof WholeKeyspaceHandler
+        || isScript(spec)
         || spec.handler() == FlowHandler.EXEC
         || (spec.handler() instanceof DeferredHandler deferred && deferred.works());
   }
@@ -344,7 +392,11 @@ public final class Dispatcher implements AutoCloseable {
         long timeoutMs = handler.timeoutMs().applyAsLong(call);
         yield runBlocking(client, call, handler, timeoutMs, blocking.deadlineNs(timeoutMs));
       }
-      case WholeKeyspaceHandler handler -> offload.run(client, spec, handler, request);
+      case WholeKeyspaceHandler handler -> {
+        requireAllSlots(client.session());
+        yield offload.run(client, spec, handler, request);
+      }
+      case ScriptHandler _ -> runScripts(client, spec, request);
       case DeferredHandler handler -> defer(client, parse(client, spec, request), handler);
       case SessionHandler _ when publishes(spec) && client.session().isAheadOfDelivery() ->
           awaitDelivery(client);
@@ -364,7 +416,18 @@ public final class Dispatcher implements AutoCloseable {
     };
   }
 
-  private static boolean publishes(CommandSpec spec) {
+  /// What scripts write and publish is not known before: the next one waits for what it has come
+  /// to.
+  private RequestState runScripts(Client client, CommandSpec spec, Request request) {
+    if (!spec.has(CommandFlag.READONLY) && client.session().isAheadOfDelivery()) {
+      return awaitDelivery(client);
+    }
+    RequestState outcome = scripting.run(client, spec, request, nowMs);
+    unseenBytes += scripting.takeWrittenBytes();
+    return outcome;
+  }
+
+  static boolean publishes(CommandSpec spec) {
     return spec.has(CommandFlag.PUBSUB) && spec.has(CommandFlag.MAY_REPLICATE);
   }
 
@@ -572,7 +635,7 @@ public final class Dispatcher implements AutoCloseable {
     } catch (ColdMissException miss) {
       loadAndRetry(client, waiting, reads, miss);
       return;
-    } catch (ReadOnlyException _) {
+    } catch (ReadOnlyException | SlotTakenException _) {
       blocking.postpone(client, waiting);
       outcome = RequestState.WAITING;
     } catch (RuntimeException e) {
@@ -647,13 +710,16 @@ public final class Dispatcher implements AutoCloseable {
         && transaction.queued().stream().anyMatch(queued -> publishes(queued.spec()))) {
       return awaitDelivery(client);
     }
-    if (exec.needsWholeKeyspace(transaction)) {
+    if (QueueExecution.queues(transaction, ScriptHandler.class)) {
+      return runScripts(client, call.spec(), call.request());
+    }
+    if (QueueExecution.queues(transaction, WholeKeyspaceHandler.class)) {
+      requireAllSlots(session);
       return offload.exec(client, call.spec(), call.request().copy());
     }
     shared.begin(txn, session.databaseIndex(), nowMs);
     Reply reply;
     try {
-      exec.lock(transaction, txn);
       reply = exec.execute(session, txn);
       blocking.serve(txn);
       transaction.close();
@@ -699,7 +765,9 @@ public final class Dispatcher implements AutoCloseable {
 
   /// Whether a command uses what its keys hold, or only what is known of them.
   static boolean needsValues(CommandSpec spec) {
-    return !(spec.handler() instanceof EntryHandler) && spec.handler() != FlowHandler.WATCH;
+    return !(spec.handler() instanceof EntryHandler)
+        && !isScript(spec)
+        && spec.handler() != FlowHandler.WATCH;
   }
 
   /// About what a request puts into the log, if it puts nothing there that was stored before.

@@ -10,6 +10,7 @@ import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntConsumer;
 
 /// The slots of the keys of one or several requests, collected and then locked together.
 ///
@@ -35,11 +36,21 @@ final class KeyLocks {
   }
 
   void add(int database, Bytes key, boolean withValue) {
+    addSlot(Slot.of(key.array()));
+    keys.add(new Key(database, key, withValue));
+  }
+
+  void addSlot(int slot) {
     if (count == slots.length) {
       slots = Arrays.copyOf(slots, 2 * count);
     }
-    slots[count++] = Slot.of(key.array());
-    keys.add(new Key(database, key, withValue));
+    slots[count++] = slot;
+  }
+
+  void forEachSlot(IntConsumer action) {
+    for (int i = 0; i < count; i++) {
+      action.accept(slots[i]);
+    }
   }
 
   List<Bytes> keys() {

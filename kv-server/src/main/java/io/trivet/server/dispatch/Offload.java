@@ -20,7 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Hands commands over the whole keyspace to a worker; the connection waits meanwhile.
+/// Hands commands over the whole keyspace, and long scripts, to a worker; the connection waits
+/// meanwhile.
 ///
 /// A command that writes holds all slots while it runs; one that reads locks as it walks.
 ///
@@ -41,77 +42,81 @@ final class Offload {
     Request own = request.copy();
     Call call = spec.parse(own);
     call.reuse(spec, own, client.session().databaseIndex());
-    boolean locksAll = spec.has(CommandFlag.WRITE);
     Session session = client.session();
-    submit(
+    return submit(
         client,
         spec,
         own,
-        locksAll,
         txn -> {
+          if (spec.has(CommandFlag.WRITE)) {
+            txn.lockAll();
+          }
           session.executes(spec, txn);
           return handler.executeAtOnce(call, session, txn);
-        });
-    return RequestState.WAITING;
+        },
+        () -> {});
   }
 
   RequestState exec(Client client, CommandSpec spec, Request request) {
-    Session session = client.session();
-    session.transaction().lend();
-    submit(
+    return submit(
         client,
         spec,
         request,
-        true,
         txn -> {
-          exec.lock(session.transaction(), txn);
-          return exec.execute(session, txn);
-        });
-    return RequestState.WAITING;
+          txn.lockAll();
+          return exec.execute(client.session(), txn);
+        },
+        () -> {});
   }
 
-  private void submit(
+  /// Has a worker answer a request.
+  ///
+  /// @param request owns its words
+  /// @param work takes its locks itself, and is done again after a [ColdMissException]
+  /// @param whenUnlocked runs on the worker when the work is over
+  RequestState submit(
       Client client,
       CommandSpec spec,
       Request request,
-      boolean locksAll,
-      Function<KeyspaceTxn, Reply> work) {
+      Function<KeyspaceTxn, Reply> work,
+      Runnable whenUnlocked) {
     int database = client.session().databaseIndex();
+    if (spec.handler() == FlowHandler.EXEC) {
+      client.session().transaction().lend();
+    }
     shared
         .workers()
         .submit(txn -> {
           long startedNs = shared.clock().monotonicNs();
-          Reply reply = execute(txn, spec.name(), database, locksAll, work);
+          Reply reply = execute(txn, spec, database, work);
+          whenUnlocked.run();
           long sequence = txn.observedSequence();
           long durationNs = shared.clock().monotonicNs() - startedNs;
           boolean isFailed = reply == null || reply instanceof Reply.Failure;
           shared.observer().executed(spec, client.session(), request, durationNs, isFailed);
-          client
-              .loop()
-              .execute(() -> {
-                if (spec.handler() == FlowHandler.EXEC) {
-                  client.session().transaction().takeBack();
-                }
-                if (reply == null) {
-                  dispatcher.refuseLate(client.session(), spec);
-                } else {
-                  client.session().reply(reply, sequence);
-                }
-                client.resume();
-              });
+          client.onLoop(() -> answer(client, spec, reply, sequence));
         });
+    return RequestState.WAITING;
+  }
+
+  private void answer(Client client, CommandSpec spec, @Nullable Reply reply, long sequence) {
+    if (spec.handler() == FlowHandler.EXEC) {
+      client.session().transaction().takeBack();
+    }
+    if (reply == null) {
+      dispatcher.refuseLate(client.session(), spec);
+    } else {
+      client.session().reply(reply, sequence);
+    }
+    client.resume();
   }
 
   /// Returns null if it would write, and the node may not any more.
   private @Nullable Reply execute(
-      KeyspaceTxn txn,
-      String command,
-      int database,
-      boolean locksAll,
-      Function<KeyspaceTxn, Reply> work) {
+      KeyspaceTxn txn, CommandSpec spec, int database, Function<KeyspaceTxn, Reply> work) {
     ColdReads reads = new ColdReads(new Residence(txn.keyspace()));
     try {
-      return execute(txn, command, database, locksAll, work, reads);
+      return execute(txn, spec, database, work, reads);
     } finally {
       reads.end();
     }
@@ -119,16 +124,12 @@ final class Offload {
 
   private @Nullable Reply execute(
       KeyspaceTxn txn,
-      String command,
+      CommandSpec spec,
       int database,
-      boolean locksAll,
       Function<KeyspaceTxn, Reply> work,
       ColdReads reads) {
     while (true) {
       shared.begin(txn, database, shared.clock().wallMs());
-      if (locksAll) {
-        txn.lockAll();
-      }
       ColdMissException missed;
       try {
         return work.apply(txn);
@@ -139,14 +140,14 @@ final class Offload {
         return null;
       } catch (RuntimeException e) {
         txn.breakOff(e);
-        return Failure.reply(e, command);
+        return Failure.reply(e, spec.name());
       } catch (Error e) {
         txn.breakOff(e);
         throw e;
       } finally {
         txn.commit();
         txn.unlock();
-        if (locksAll) {
+        if (spec.mayWrite() || spec.handler() == FlowHandler.EXEC) {
           exec.blocking().retryAll();
         }
       }

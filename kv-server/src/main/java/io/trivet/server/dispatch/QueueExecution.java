@@ -1,10 +1,9 @@
 package io.trivet.server.dispatch;
 
-import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
+import io.trivet.server.command.CommandHandler;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyspaceHandler;
-import io.trivet.server.command.Permissions;
 import io.trivet.server.command.WholeKeyspaceHandler;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
@@ -15,6 +14,7 @@ import io.trivet.server.session.Transaction;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.Libraries;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
@@ -38,9 +38,10 @@ final class QueueExecution {
     return blocking;
   }
 
-  boolean needsWholeKeyspace(Transaction transaction) {
+  /// Whether a queued command has a handler of this kind.
+  static boolean queues(Transaction transaction, Class<? extends CommandHandler> kind) {
     for (Transaction.Queued queued : transaction.queued()) {
-      if (queued.spec().handler() instanceof WholeKeyspaceHandler) {
+      if (kind.isInstance(queued.spec().handler())) {
         return true;
       }
     }
@@ -50,25 +51,21 @@ final class QueueExecution {
   /// Locks the slots of all queued and watched keys, unless all are locked.
   ///
   /// @throws ColdMissException if keys must be loaded first
-  void lock(Transaction transaction, KeyspaceTxn txn) {
+  static void lock(
+      List<Transaction.Queued> queue, List<Transaction.Watched> allWatched, KeyspaceTxn txn) {
     KeyLocks locks = new KeyLocks();
     QueuedKeys keys = new QueuedKeys(locks, txn.keyspace().databaseCount(), txn.database());
-    transaction.queued().forEach(keys::add);
-    for (Transaction.Watched watched : transaction.watched()) {
+    for (Transaction.Queued queued : queue) {
+      keys.add(queued);
+      if (queued.spec().has(CommandFlag.USES_LIBRARIES)) {
+        locks.addSlot(Libraries.SLOT);
+      }
+    }
+    for (Transaction.Watched watched : allWatched) {
       locks.add(watched.databaseIndex(), watched.key(), false);
     }
     locks.lock(txn);
     locks.requireResident(txn);
-  }
-
-  /// The same for one command, before it changes anything: only what goes over the whole keyspace
-  /// may have changed where the keys behind it are.
-  private static void requireKeys(Transaction.Queued queued, KeyspaceTxn txn) {
-    if (txn.holdsAll()) {
-      KeyLocks locks = new KeyLocks();
-      new QueuedKeys(locks, txn.keyspace().databaseCount(), txn.database()).add(queued);
-      locks.requireResident(txn);
-    }
   }
 
   /// A key as it is now, for WATCH; its slot is locked and nothing is left to commit.
@@ -91,12 +88,20 @@ final class QueueExecution {
     return txn.encoding(key) == null ? Transaction.Watched.ABSENT : txn.version(key);
   }
 
+  /// Locks and executes a queue without scripts.
+  Reply execute(Session session, KeyspaceTxn txn) {
+    lock(session.transaction().queued(), session.transaction().watched(), txn);
+    return execute(new Attempt(shared, session, txn, Attempt.Mode.DECLARED));
+  }
+
   /// Executes the queue; the slots are locked. If its changes do not fit into a frame, or one of
   /// them not into memory, all of them are taken back, and nothing is published.
   ///
   /// @throws ColdMissException if a command reads keys that its words do not name, and they must be
   ///   loaded first; nothing has happened yet
-  Reply execute(Session session, KeyspaceTxn txn) {
+  Reply execute(Attempt attempt) {
+    Session session = attempt.session();
+    KeyspaceTxn txn = attempt.txn();
     Transaction transaction = session.transaction();
     for (Transaction.Watched watched : transaction.watched()) {
       txn.useDatabase(watched.databaseIndex());
@@ -113,35 +118,36 @@ final class QueueExecution {
     int database = session.databaseIndex();
     txn.keepUndo(); // nobody knows yet how large the frame will be
     try {
-      return Reply.array(executeAll(session, txn, database));
+      return Reply.array(executeAll(attempt, database));
     } catch (FrameTooLargeException | NoRoomException e) {
-      txn.breakOff(e);
-      session.select(database);
-      session.dropPublications();
-      CommandError cause =
-          new CommandError(
-              e instanceof NoRoomException ? ErrorText.OUT_OF_MEMORY : ErrorText.CHANGE_TOO_LARGE);
-      return Reply.error(ErrorText.EXEC_ABORTED_BECAUSE, cause.sentence());
+      attempt.takeBack(database);
+      return aborted(
+          e instanceof NoRoomException ? ErrorText.OUT_OF_MEMORY : ErrorText.CHANGE_TOO_LARGE);
     }
   }
 
-  private List<Reply> executeAll(Session session, KeyspaceTxn txn, int database) {
-    Transaction transaction = session.transaction();
-    List<Reply> replies = new ArrayList<>(transaction.queued().size());
+  /// The answer to an EXEC that was taken back.
+  static Reply aborted(ErrorText reason) {
+    return Reply.error(ErrorText.EXEC_ABORTED_BECAUSE, new CommandError(reason).sentence());
+  }
+
+  private static List<Reply> executeAll(Attempt attempt, int database) {
+    List<Transaction.Queued> queue = attempt.session().transaction().queued();
+    List<Reply> replies = new ArrayList<>(queue.size());
     ReplySize size = new ReplySize();
     boolean mayBeginAnew = true;
-    for (Transaction.Queued queued : transaction.queued()) {
-      txn.useDatabase(session.databaseIndex());
-      mayBeginAnew &= !txn.hasEffects() && readsOnlyKeys(queued.spec());
+    for (Transaction.Queued queued : queue) {
+      mayBeginAnew &= !attempt.txn().hasEffects() && readsOnlyKeys(queued.spec());
       try {
-        replies.add(executeOne(session, txn, queued, size));
+        replies.add(attempt.executeQueued(queued.spec(), queued.request(), size));
       } catch (ColdMissException miss) {
-        if (mayBeginAnew) {
-          session.select(database);
+        if (mayBeginAnew || attempt.mode() != Attempt.Mode.DECLARED) {
+          attempt.session().select(database);
           throw miss;
         }
-        replies.add(failed(session, Reply.error(ErrorText.COLD_KEY_IN_TRANSACTION)));
+        replies.add(Reply.error(ErrorText.COLD_KEY_IN_TRANSACTION));
       }
+      attempt.countError(replies.getLast());
     }
     return replies;
   }
@@ -151,55 +157,5 @@ final class QueueExecution {
     return spec.handler() instanceof KeyspaceHandler
         || spec.handler() instanceof WholeKeyspaceHandler
         || spec.selectsDatabase();
-  }
-
-  private Reply executeOne(
-      Session session, KeyspaceTxn txn, Transaction.Queued queued, ReplySize size) {
-    CommandSpec spec = queued.spec();
-    CommandError denied = Permissions.refusalAtExec(spec, queued.request(), session);
-    if (denied != null) {
-      return failed(session, denied.reply());
-    }
-    long startedNs = shared.clock().monotonicNs();
-    int changedBytes = txn.changedBytes();
-    Reply reply;
-    boolean failed = false;
-    try {
-      size.requireRoom();
-      session.executes(spec, txn);
-      requireKeys(queued, txn);
-      Call call = spec.parse(queued.request());
-      call.reuse(spec, queued.request(), session.databaseIndex());
-      reply = spec.handler().executeAtOnce(call, session, txn);
-      if (spec.has(CommandFlag.READONLY)) {
-        size.add(reply);
-      } else {
-        size.addAnyway(reply); // what has changed something must say so
-      }
-    } catch (ColdMissException | FrameTooLargeException e) {
-      throw e;
-    } catch (RuntimeException e) {
-      if (txn.changedBytes() != changedBytes) {
-        throw e; // half a command: the transaction cannot end well
-      }
-      if (e instanceof NoRoomException && spec.has(CommandFlag.WRITE)) {
-        throw e; // no fault of the command, and those behind it count on it
-      }
-      reply = Failure.reply(e, spec.name());
-    }
-    if (reply instanceof Reply.Failure) {
-      failed(session, reply);
-      failed = true;
-    }
-    long durationNs = shared.clock().monotonicNs() - startedNs;
-    shared.observer().executed(spec, session, queued.request(), durationNs, failed);
-    return reply;
-  }
-
-  private static Reply failed(Session session, Reply reply) {
-    if (reply instanceof Reply.Failure(String text)) {
-      session.countError(text);
-    }
-    return reply;
   }
 }

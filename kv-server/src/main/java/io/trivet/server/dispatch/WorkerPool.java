@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,7 @@ public final class WorkerPool implements AutoCloseable {
   private final LinkedBlockingQueue<Work> queue = new LinkedBlockingQueue<>();
   private final List<Thread> threads = new ArrayList<>();
   private final ThreadFactory factory;
+  private final AtomicInteger awaiting = new AtomicInteger();
 
   public WorkerPool(int count, ThreadFactory factory, Supplier<KeyspaceTxn> transactions) {
     this.factory = factory;
@@ -58,12 +60,18 @@ public final class WorkerPool implements AutoCloseable {
   public synchronized CompletionStage<?> finishSubmitted() {
     CyclicBarrier all = new CyclicBarrier(threads.size());
     CompletableFuture<Boolean> done = new CompletableFuture<>();
+    awaiting.incrementAndGet();
     threads.forEach(_ ->
         submit(_ -> {
           meet(all);
           done.complete(true);
         }));
-    return done;
+    return done.thenRun(awaiting::decrementAndGet);
+  }
+
+  /// Whether somebody waits for all work to end: what could go on for ever should give up.
+  boolean isAwaited() {
+    return awaiting.get() > 0;
   }
 
   private static void meet(CyclicBarrier all) {
@@ -78,6 +86,7 @@ public final class WorkerPool implements AutoCloseable {
   /// that goes after them.
   @Override
   public void close() {
+    awaiting.incrementAndGet();
     threads.forEach(_ -> queue.add(new Work(null)));
     try {
       for (Thread thread : threads) {

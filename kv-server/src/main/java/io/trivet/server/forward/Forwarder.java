@@ -99,7 +99,7 @@ final class Forwarder implements Elsewhere {
     if (shard == null) {
       return null;
     }
-    if (spec.has(CommandFlag.WRITE)) {
+    if (spec.mayWrite()) {
       written.set(shard.number());
     }
     if (isHere(shard)) {
@@ -110,9 +110,7 @@ final class Forwarder implements Elsewhere {
       Lane lane = lanes.lane(shard.number(), session.protocol(), session.id());
       boolean callsOthers = spec.categories().contains(AclCategory.SCRIPTING);
       return pending.forward(
-          lane,
-          callsOthers ? OnBehalf.of(session.user(), request) : request,
-          spec.has(CommandFlag.WRITE));
+          lane, callsOthers ? OnBehalf.of(session.user(), request) : request, spec.mayWrite());
     }
     if (!pending.isEmpty()) {
       return pending.hold();

@@ -99,7 +99,7 @@ final class Gathering {
     try {
       if (bytes <= Integer.MAX_VALUE) {
         out = reply.bytes().alloc().directBuffer((int) bytes);
-        join(all, out);
+        join(merge.chosen(all), out);
       }
     } catch (OutOfMemoryError e) {
       BufferShortage.require(e);

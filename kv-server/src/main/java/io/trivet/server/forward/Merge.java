@@ -3,6 +3,8 @@ package io.trivet.server.forward;
 import io.netty.buffer.ByteBuf;
 import io.trivet.server.command.CommandSpec;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 
 /// How the answers of several shards become one. It follows from the declaration of the command,
@@ -14,6 +16,9 @@ enum Merge {
   LEAST,
   /// What all say, as OK.
   SAME,
+  /// What one says that has not failed.
+  ANY,
+
   /// The elements of all, in any order.
   ELEMENTS,
   /// The elements of all, in the order of the keys.
@@ -23,8 +28,12 @@ enum Merge {
     if (spec.hints().contains("response_policy:agg_sum")) {
       return SUM;
     }
-    if (spec.hints().contains("response_policy:agg_min")) {
+    if (spec.hints().contains("response_policy:agg_min")
+        || spec.hints().contains("response_policy:agg_logical_and")) {
       return LEAST;
+    }
+    if (spec.hints().contains("response_policy:one_succeeded")) {
+      return ANY;
     }
     boolean isForProxies =
         spec.hints().stream().anyMatch(hint -> hint.startsWith("request_policy"));
@@ -32,6 +41,19 @@ enum Merge {
       return SAME;
     }
     return spec.hasKeys() ? ELEMENTS_BY_KEY : ELEMENTS;
+  }
+
+  /// The replies that count. Where one success is enough, that is it; without one, an error that
+  /// says more than that there was nothing to do.
+  List<WholeReply> chosen(List<WholeReply> replies) {
+    if (this != ANY) {
+      return replies;
+    }
+    return List.of(
+        Collections.min(
+            replies,
+            Comparator.comparing(WholeReply::isError)
+                .thenComparing(reply -> reply.startsWith("-NOTBUSY"))));
   }
 
   /// Whether replies, none of which is an error, can be one.
@@ -56,7 +78,7 @@ enum Merge {
           line(':', replies.stream().mapToLong(WholeReply::number).min().orElse(0), out);
         }
       }
-      case SAME -> replies.getFirst().copyRest(out);
+      case SAME, ANY -> replies.getFirst().copyRest(out);
       case ELEMENTS -> {
         line('*', replies.stream().mapToLong(WholeReply::number).sum(), out);
         replies.forEach(reply -> reply.copyRest(out));

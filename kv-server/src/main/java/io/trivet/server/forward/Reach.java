@@ -2,9 +2,11 @@ package io.trivet.server.forward;
 
 import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.CommandFlag;
+import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.ErrandHandler;
 import io.trivet.server.command.FlowHandler;
+import io.trivet.server.command.ScriptHandler;
 
 /// How far a command of a client reaches that knows nothing of shards. It follows from the
 /// declaration, which tells proxies what to do as that of Redis does.
@@ -43,6 +45,12 @@ enum Reach {
     }
     boolean isForProxies =
         spec.hints().stream().anyMatch(hint -> hint.startsWith("request_policy"));
+    if (spec.group() == CommandGroup.SCRIPTING && !spec.hasKeys()) {
+      if (isForProxies && !spec.hints().contains("response_policy:special")) {
+        return EVERYTHING;
+      }
+      return spec.handler() instanceof ScriptHandler ? SHARD : HERE; // all have the same libraries
+    }
     if (!spec.hasKeys()) {
       if (spec.hints().contains("response_policy:agg_min")) {
         return WRITTEN;

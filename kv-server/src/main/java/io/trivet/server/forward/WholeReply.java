@@ -19,6 +19,11 @@ final class WholeReply {
     return type() == '-';
   }
 
+  boolean startsWith(String text) {
+    int length = Math.min(text.length(), bytes.readableBytes());
+    return bytes.toString(bytes.readerIndex(), length, StandardCharsets.ISO_8859_1).equals(text);
+  }
+
   boolean isArray() {
     return type() == '*';
   }

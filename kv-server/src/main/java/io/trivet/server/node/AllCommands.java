@@ -9,6 +9,7 @@ import io.trivet.server.command.hash.HashCommands;
 import io.trivet.server.command.hyperloglog.HyperLogLogCommands;
 import io.trivet.server.command.list.ListCommands;
 import io.trivet.server.command.pubsub.PubSubCommands;
+import io.trivet.server.command.scripting.ScriptingCommands;
 import io.trivet.server.command.sentinel.SentinelCommands;
 import io.trivet.server.command.server.ServerCommands;
 import io.trivet.server.command.set.SetCommands;
@@ -35,6 +36,7 @@ public final class AllCommands {
             HyperLogLogCommands.all(),
             ListCommands.all(),
             PubSubCommands.all(),
+            ScriptingCommands.all(),
             SentinelCommands.all(),
             ServerCommands.all(),
             SetCommands.all(),

@@ -10,6 +10,7 @@ import io.trivet.server.metrics.StatisticsReset;
 import io.trivet.server.pubsub.Channels;
 import io.trivet.server.pubsub.PrimaryAnnouncement;
 import io.trivet.server.resp.RespEncoder;
+import io.trivet.server.script.Scripts;
 import io.trivet.server.session.ClientLink;
 import io.trivet.server.session.ClientMemory;
 import io.trivet.server.session.ClientPause;
@@ -50,6 +51,7 @@ final class Services implements AutoCloseable {
   private final ErrorMetrics errors = new ErrorMetrics();
   private final StatisticsReset reset = new StatisticsReset();
   private final Channels channels;
+  private final Scripts scripts;
   private final ClientPause pause;
   private final CommandRecorder recorder;
   private final Traffic traffic;
@@ -76,6 +78,7 @@ final class Services implements AutoCloseable {
             config.get(ObservabilityOptions.SLOWLOG_LOG_SLOWER_THAN),
             config.get(ObservabilityOptions.SLOWLOG_MAX_LEN));
     this.latencies = new LatencyMonitor(config.get(ObservabilityOptions.LATENCY_MONITOR_THRESHOLD));
+    this.scripts = new Scripts(config, clock);
     this.pause = new ClientPause(clock);
     this.recorder = new CommandRecorder(commands, clock, slowLog, latencies, monitors);
     this.traffic = new Traffic(recorder::executed);
@@ -132,6 +135,7 @@ final class Services implements AutoCloseable {
             clients,
             pause,
             channels,
+            scripts,
             slowLog,
             latencies,
             background,
@@ -166,6 +170,7 @@ final class Services implements AutoCloseable {
   public void close() {
     users.forget(review);
     sweeps.shutdownNow();
+    scripts.close();
   }
 
   private void sweep(ServerAccess access) {

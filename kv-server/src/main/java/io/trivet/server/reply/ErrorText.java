@@ -12,7 +12,6 @@ public enum ErrorText {
   UNKNOWN_SUBCOMMAND("ERR unknown subcommand '%s'. Try %s HELP."),
   UNKNOWN_SUBCOMMAND_OR_ARITY(
       "ERR unknown subcommand or wrong number of arguments for '%s'. Try %s HELP."),
-  NO_SCRIPTS("ERR scripts are not supported"),
   WRONG_TYPE("WRONGTYPE Operation against a key holding the wrong kind of value"),
   NO_SUCH_KEY("ERR no such key"),
   INDEX_OUT_OF_RANGE("ERR index out of range"),
@@ -331,6 +330,63 @@ public enum ErrorText {
   CACHING_NOT_ALLOWED(
       "ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or"
           + " OPTOUT mode enabled"),
+
+  // Scripts and functions
+  NO_SCRIPT("NOSCRIPT No matching script. Please use EVAL."),
+  BUSY("BUSY Redis is busy running a script. You can only call %s KILL or SHUTDOWN NOSAVE."),
+  NOT_BUSY("NOTBUSY No scripts in execution right now."),
+  UNKILLABLE(
+      "UNKILLABLE Sorry the script already executed write commands against the dataset. You can"
+          + " either wait the script termination or kill the server in a hard way using the"
+          + " SHUTDOWN NOSAVE command."),
+  SCRIPT_KILLED("ERR Script killed by user with SCRIPT KILL..."),
+  SCRIPT_IN_THE_WAY(
+      "ERR the script was taken back: it ran too long for a standby, or while the server changed"
+          + " its role or ended"),
+  SCRIPT_TOO_LARGE("ERR the script was taken back: its commands are too many for one transaction"),
+  SCRIPT_KEYS_NEGATIVE("ERR Number of keys can't be negative"),
+  SCRIPT_KEYS_TOO_MANY("ERR Number of keys can't be greater than number of args"),
+  SCRIPT_UNKNOWN_COMMAND("ERR Unknown Redis command called from script"),
+  SCRIPT_WRONG_ARITY("ERR Wrong number of args calling Redis command from script"),
+  SCRIPT_COMMAND_DENIED("ERR This Redis command is not allowed from script"),
+  SCRIPT_READS_ONLY("ERR Write commands are not allowed from read-only scripts."),
+  SCRIPT_WRITES("ERR Can not execute a script with write flag using *_ro command."),
+  SCRIPT_NO_CLUSTER("ERR Can not run script on cluster, 'no-cluster' flag is set."),
+  SCRIPT_NON_LOCAL_KEY("ERR Script attempted to access a non local key in a cluster node"),
+  SCRIPT_CROSS_SLOT("ERR Script attempted to access keys that do not hash to the same slot"),
+  SCRIPT_FLUSH_MODE("ERR SCRIPT FLUSH only support SYNC|ASYNC option"),
+  SCRIPT_DEBUG_MODE("ERR Use SCRIPT DEBUG YES/SYNC/NO"),
+  SCRIPT_NO_DEBUGGER("ERR this server has no Lua debugger"),
+  SHEBANG_INVALID("ERR Invalid script shebang"),
+  SHEBANG_ENGINE("ERR Unexpected engine in script shebang: %s"),
+  SHEBANG_OPTION("ERR Unknown lua shebang option: %s"),
+  SHEBANG_FLAG("ERR Unexpected flag in script shebang: %s"),
+  FUNCTION_NOT_FOUND("ERR Function not found"),
+  FUNCTION_KEY_COUNT("ERR Bad number of keys provided"),
+  FUNCTION_EXISTS("ERR Function %s already exists"),
+  FUNCTION_LOAD_OPTION("ERR Unknown option given: %s"),
+  FUNCTION_LOAD_TIMEOUT("ERR FUNCTION LOAD timeout"),
+  FUNCTION_LIST_OPTION("ERR Unknown argument %s"),
+  FUNCTION_LIST_PATTERN("ERR library name argument was not given"),
+  FUNCTION_FLUSH_MODE("ERR FUNCTION FLUSH only supports SYNC|ASYNC option"),
+  FUNCTION_RESTORE_POLICY(
+      "ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE."),
+  FUNCTION_RESTORE_EXISTS("ERR Library %s already exists"),
+  FUNCTION_RESTORE_TYPE("ERR given type is not a function"),
+  FUNCTION_RESTORE_PRE_GA("ERR Pre-GA function format not supported"),
+  LIBRARY_NOT_FOUND("ERR Library not found"),
+  LIBRARY_EXISTS("ERR Library '%s' already exists"),
+  LIBRARY_EMPTY("ERR No functions registered"),
+  LIBRARY_NO_METADATA("ERR Missing library metadata"),
+  LIBRARY_METADATA("ERR Invalid library metadata"),
+  LIBRARY_METADATA_VALUE("ERR Invalid metadata value given: %s"),
+  LIBRARY_NAMED_TWICE("ERR Invalid metadata value, name argument was given multiple times"),
+  LIBRARY_UNNAMED("ERR Library name was not given"),
+  LIBRARY_NAME(
+      "ERR Library names can only contain letters, numbers, or underscores(_) and must be at least"
+          + " one character long"),
+  LIBRARY_ENGINE("ERR Engine '%s' not found"),
+  LIBRARIES_TOO_LARGE("ERR the code of all libraries may have %s bytes"),
 
   // The server itself
   ACL_UNKNOWN_CATEGORY("ERR Unknown category '%s'"),

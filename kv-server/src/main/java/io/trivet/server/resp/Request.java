@@ -55,6 +55,13 @@ public final class Request {
     return request;
   }
 
+  /// The words of a line, split and unquoted as those of an inline request; null if its quotes are
+  /// not balanced.
+  public static @Nullable Request ofLine(Bytes line) {
+    Request request = new Request();
+    return InlineWords.split(line.array(), 0, line.length(), request) ? request : null;
+  }
+
   /// A request that owns its words, given as UTF-8 text.
   public static Request of(String... words) {
     return of(Arrays.stream(words).map(Bytes::utf8).toList());

@@ -233,9 +233,9 @@ final class ClusterRules {
   }
 
   /// A cluster has one database.
-  private static @Nullable CommandError otherDatabase(CommandSpec spec, Request request) {
+  static @Nullable CommandError otherDatabase(CommandSpec spec, Request request) {
     int word = spec.databaseWord(request);
-    if (word < 0 || request.int64(word) == 0) {
+    if (word < 0 || !request.isInt64(word) || request.int64(word) == 0) {
       return null;
     }
     return new CommandError(ErrorText.NOT_IN_CLUSTER, spec.name().toUpperCase(Locale.ROOT));

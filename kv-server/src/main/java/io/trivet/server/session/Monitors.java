@@ -1,6 +1,5 @@
 package io.trivet.server.session;
 
-import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.resp.Request;
 import io.trivet.server.view.ConnectionType;
@@ -34,25 +33,22 @@ public final class Monitors {
     return sessions.isEmpty();
   }
 
-  /// Shows a command that `session` gave, unless it is administrative.
+  /// Shows a command.
   ///
+  /// @param source the address of the client that gave it, or `lua`
   /// @param nowUs on the wall clock, in microseconds
-  public void show(CommandSpec spec, Session session, Request request, long nowUs) {
-    if (spec.has(CommandFlag.ADMIN) || spec.has(CommandFlag.SKIP_MONITOR)) {
-      return;
-    }
-    byte[] line = line(spec, session, request, nowUs);
+  public void show(CommandSpec spec, Request request, int database, String source, long nowUs) {
+    byte[] line = line(spec, request, database, source, nowUs);
     for (Session each : sessions) {
       each.buffers().show(line);
     }
   }
 
-  private static byte[] line(CommandSpec spec, Session session, Request request, long nowUs) {
+  private static byte[] line(
+      CommandSpec spec, Request request, int database, String source, long nowUs) {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     String head =
-        "+%d.%06d [%d %s]"
-            .formatted(
-                nowUs / 1_000_000, nowUs % 1_000_000, session.databaseIndex(), origin(session));
+        "+%d.%06d [%d %s]".formatted(nowUs / 1_000_000, nowUs % 1_000_000, database, source);
     line.writeBytes(head.getBytes(StandardCharsets.ISO_8859_1));
     for (int word = 0; word < request.count(); word++) {
       line.write(' ');
@@ -91,7 +87,8 @@ public final class Monitors {
     line.write(letter);
   }
 
-  private static String origin(Session session) {
+  /// How a line names a client.
+  public static String origin(Session session) {
     return session.connectionType() == ConnectionType.UNIX
         ? "unix:" + session.host()
         : session.address();

@@ -8,6 +8,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.KeyspaceHandler;
+import io.trivet.server.command.ScriptHandler;
 import io.trivet.server.command.WholeKeyspaceHandler;
 import io.trivet.server.config.GroupOptions;
 import io.trivet.server.reply.CommandError;
@@ -28,10 +29,11 @@ import org.jspecify.annotations.Nullable;
 /// | voter | MOVED | MOVED | MOVED |
 /// | voter that knows no primary, any other node | CLUSTERDOWN | CLUSTERDOWN | CLUSTERDOWN |
 ///
-/// A command reads or writes if it is executed on the keyspace; EXEC does what its queue does.
+/// A command reads or writes if it is executed on the keyspace; EXEC does what its queue does. A
+/// script counts as a read where reads are served, and each write of it is refused by itself.
 ///
 /// Threads: those of the sessions.
-final class RoleRules {
+public final class RoleRules {
   /// Stands for all slots where a command names no key.
   private static final int ANY_SLOT = 0;
 
@@ -54,7 +56,8 @@ final class RoleRules {
       case ServingState.Voter(NodeAddress primary) -> elsewhere(primary, spec, request, session);
       case ServingState.Standby standby when !writes && readsHere(session) ->
           stale(standby, session);
-      case ServingState.Standby standby when writes && standby.primary() != null ->
+      case ServingState.Standby standby
+          when mayWrite(spec, session.transaction()) && standby.primary() != null ->
           new CommandError(ErrorText.READ_ONLY);
       case ServingState.Standby(NodeAddress primary, var _) ->
           elsewhere(primary, spec, request, session);
@@ -88,6 +91,13 @@ final class RoleRules {
         : spec.has(CommandFlag.WRITE);
   }
 
+  /// A client of Sentinel looks for the primary when it hears READONLY, and knows no MOVED.
+  private static boolean mayWrite(CommandSpec spec, Transaction transaction) {
+    return spec.handler() == FlowHandler.EXEC
+        ? transaction.queued().stream().anyMatch(queued -> queued.spec().mayWrite())
+        : spec.mayWrite();
+  }
+
   static boolean reads(CommandSpec spec, Transaction transaction) {
     return spec.handler() == FlowHandler.EXEC
         ? transaction.queued().stream().anyMatch(queued -> usesKeyspace(queued.spec()))
@@ -95,10 +105,11 @@ final class RoleRules {
   }
 
   /// Whether a command is executed on the keyspace, whatever its flags say.
-  static boolean usesKeyspace(CommandSpec spec) {
+  public static boolean usesKeyspace(CommandSpec spec) {
     return spec.handler() instanceof KeyspaceHandler
         || spec.handler() instanceof WholeKeyspaceHandler
         || spec.handler() instanceof BlockingHandler
+        || spec.handler() instanceof ScriptHandler
         || spec.handler() == FlowHandler.WATCH;
   }
 

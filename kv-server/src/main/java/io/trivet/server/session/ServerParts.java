@@ -3,6 +3,7 @@ package io.trivet.server.session;
 import io.trivet.server.acl.AccessControl;
 import io.trivet.server.config.Config;
 import io.trivet.server.pubsub.Channels;
+import io.trivet.server.script.Scripts;
 import io.trivet.server.view.ClientDirectory;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.DebugControl;
@@ -33,6 +34,7 @@ public record ServerParts(
     ClientDirectory clients,
     PauseControl pauses,
     Channels channels,
+    Scripts scripts,
     SlowCommands slowCommands,
     LatencyEvents latencies,
     Executor background,

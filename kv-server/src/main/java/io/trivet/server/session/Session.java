@@ -368,6 +368,12 @@ public final class Session implements SessionAccess, Subscriber, Recipient {
     return SessionRules.refusalHere(spec, request, this);
   }
 
+  /// Why no member of a cluster executes a command, wherever its keys are; or null.
+  public static @Nullable CommandError refusalOfAnyShard(CommandSpec spec, Request request) {
+    CommandError refusal = spec.refusalInCluster(request);
+    return refusal == null ? ClusterRules.otherDatabase(spec, request) : refusal;
+  }
+
   /// Holds back the command that [#refusalHere] has refused if its shard has no primary at the
   /// moment: it comes again when there is one, or after a second.
   ///

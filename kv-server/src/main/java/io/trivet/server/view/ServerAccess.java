@@ -3,6 +3,7 @@ package io.trivet.server.view;
 import io.trivet.server.acl.AccessControl;
 import io.trivet.server.config.Config;
 import io.trivet.server.pubsub.Channels;
+import io.trivet.server.script.Scripts;
 import io.trivet.storage.time.Clock;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,9 @@ public interface ServerAccess {
 
   /// Who listens to what.
   Channels channels();
+
+  /// Scripts and functions.
+  Scripts scripts();
 
   /// The commands that took long.
   SlowCommands slowCommands();

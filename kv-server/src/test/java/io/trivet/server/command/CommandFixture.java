@@ -171,6 +171,7 @@ public final class CommandFixture implements AutoCloseable {
           ServerHandler _,
           DeferredHandler _,
           FlowHandler _,
+          ScriptHandler _,
           ContainerHandler _ ->
           throw new IllegalArgumentException(call.spec() + " needs more than a keyspace");
     };

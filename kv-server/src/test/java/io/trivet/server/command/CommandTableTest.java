@@ -38,12 +38,6 @@ final class CommandTableTest {
   }
 
   @Test
-  void refusesEvalshaInWordsAfterWhichRedissonGivesUp() {
-    assertThat(TABLE.unknown(Request.of("EvalSha", "0a", "0")))
-        .hasMessage("ERR scripts are not supported");
-  }
-
-  @Test
   void findsSubcommandsBehindTheirContainer() {
     CommandSpec encoding = TABLE.find(Request.of("object", "ENCODING", "k"));
     assertThat(Objects.requireNonNull(encoding).name()).isEqualTo("object|encoding");

@@ -105,6 +105,33 @@ final class OneServerTest {
   }
 
   @Test
+  void scriptsAndFunctionsAreKnownToAllShardsAndRunWhereTheirKeysAre() throws IOException {
+    String sha = client.ask("SCRIPT", "LOAD", "return redis.call('incr', ARGV[1])");
+    String library =
+        "#!lua name=l\n"
+            + "redis.register_function('f', function(keys) return redis.call('incr', keys[1]) end)";
+    assertThat(client.ask("FUNCTION", "LOAD", library)).isEqualTo("l");
+    for (String key : List.of(here, there, far)) {
+      assertThat(client.ask("EVALSHA", sha, "1", key, key)).isEqualTo("1");
+      assertThat(client.ask("FCALL", "f", "1", key)).isEqualTo("2");
+    }
+    assertThat(client.ask("EVALSHA", sha, "1", there, members.key(2, 2))).isEqualTo("1");
+    assertThat(client.ask("EVALSHA", sha, "1", there, far)).contains("non local key");
+    assertThat(client.ask("EVALSHA", sha, "2", there, far)).isEqualTo(CROSS_SHARD);
+    assertThat(client.ask("SCRIPT", "EXISTS", sha, "none")).isEqualTo("[1, 0]");
+    assertThat(client.ask("SCRIPT", "KILL")).startsWith("NOTBUSY");
+    assertThat(client.ask("SCRIPT", "FLUSH")).isEqualTo("OK");
+    assertThat(client.ask("EVALSHA", sha, "1", far, far)).startsWith("NOSCRIPT");
+  }
+
+  @Test
+  void aScriptIsNotSentAgainForWhatItAnswers() throws IOException {
+    String script = "redis.call('incr', KEYS[1]) return redis.error_reply('READONLY mine')";
+    assertThat(client.ask("EVAL", script, "1", there)).isEqualTo("ERR READONLY mine");
+    assertThat(client.ask("GET", there)).isEqualTo("1");
+  }
+
+  @Test
   void theKeysOfASlotAreAskedOfItsShard() throws IOException {
     for (String key : List.of(here, there)) {
       client.ask("SET", key, "1");

@@ -13,6 +13,7 @@ import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.keyspace.StoredKeys;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -123,6 +124,19 @@ public final class FakeColdStore implements ColdLoadQueue.Reader, ColdKeys {
       }
     }
     finish(load);
+    return true;
+  }
+
+  @Override
+  public boolean loadHeld(ColdKey key) {
+    finish(
+        new Load(
+            List.of(key),
+            failure -> {
+              if (failure != null) {
+                throw new UncheckedIOException(failure);
+              }
+            }));
     return true;
   }
 

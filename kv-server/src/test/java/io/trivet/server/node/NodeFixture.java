@@ -30,6 +30,7 @@ import io.trivet.server.net.Listener;
 import io.trivet.server.pubsub.Channels;
 import io.trivet.server.resp.RequestLimits;
 import io.trivet.server.resp.RespEncoder;
+import io.trivet.server.script.Scripts;
 import io.trivet.server.session.BlockedCalls;
 import io.trivet.server.session.ClientMemory;
 import io.trivet.server.session.ClientPause;
@@ -154,6 +155,7 @@ public final class NodeFixture implements AutoCloseable {
             clients,
             pause,
             new Channels(),
+            new Scripts(config, clock),
             slowLog,
             latencies,
             loop,
@@ -429,6 +431,7 @@ public final class NodeFixture implements AutoCloseable {
 
   @Override
   public void close() {
+    access.scripts().close();
     workers.close();
     try {
       log.close();

@@ -14,6 +14,7 @@ import io.trivet.server.pubsub.Channels;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RespEncoder;
+import io.trivet.server.script.Scripts;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.GroupAccess;
 import io.trivet.storage.time.Clock;
@@ -48,6 +49,7 @@ public final class Signpost {
             unasked(),
             unasked(),
             new Channels(),
+            new Scripts(CONFIG, clock),
             unasked(),
             unasked(),
             loop,

@@ -31,6 +31,7 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
 
   private static final int KEYS_AT_ONCE = 64;
 
+  private final Keyspace keyspace;
   private final StoredEntries entries;
   private final StoredEntries intoFreeRoom;
   private final CheckpointStore store;
@@ -67,6 +68,7 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
       Clock clock,
       int maxQueuedKeys,
       LongConsumer durations) {
+    this.keyspace = keyspace;
     this.durations = durations;
     this.entries = new StoredEntries(store, new Residence(keyspace), room);
     this.intoFreeRoom =
@@ -115,8 +117,12 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
 
   /// Loads a key on this thread if memory has room for it as it is; returns whether it had.
   public boolean loadIfRoom(ColdKey key) throws StoreException {
+    return loadIfRoom(key, intoFreeRoom);
+  }
+
+  private boolean loadIfRoom(ColdKey key, StoredEntries source) throws StoreException {
     try {
-      intoFreeRoom.load(List.of(key), clock.wallMs());
+      source.load(List.of(key), clock.wallMs());
     } catch (StoreException e) {
       if (e.getCause() instanceof MemoryFullException) {
         return false;
@@ -127,10 +133,12 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
     return true;
   }
 
+  /// With a room of its own: another reader may have its turn there, and wait for this slot.
   @Override
   public boolean loadHeld(ColdKey key) {
     try {
-      return loadIfRoom(key);
+      return loadIfRoom(
+          key, new StoredEntries(store, new Residence(keyspace), new PrefetchRoom(keyspace)));
     } catch (StoreException e) {
       throw new UncheckedIOException(e);
     }

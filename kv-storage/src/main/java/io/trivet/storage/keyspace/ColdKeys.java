@@ -12,8 +12,8 @@ public interface ColdKeys {
   /// order, until the visitor has enough.
   void visit(int space, int slot, long fromOrder, long toOrder, Visitor visitor);
 
-  /// Brings a key into memory for a lasting transaction that holds its slot. It waits for no
-  /// room: who makes room may be waiting for that slot.
+  /// Brings a key into memory for a lasting transaction that holds its slot. It waits for no room:
+  /// who makes room may be waiting for that slot.
   ///
   /// @return false if there is none now
   /// @throws java.io.UncheckedIOException if the store cannot be read

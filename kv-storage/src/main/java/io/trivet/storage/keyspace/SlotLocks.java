@@ -1,10 +1,10 @@
 package io.trivet.storage.keyspace;
 
 import io.trivet.storage.Invariant;
-import org.jspecify.annotations.Nullable;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /// One lock for each slot.
 ///

@@ -7,7 +7,8 @@ public final class SlotTakenException extends RuntimeException {
 
   private static final long serialVersionUID = 1;
 
-  SlotTakenException() {
+  /// Also for those who know that they would meet such a slot.
+  public SlotTakenException() {
     super("a slot is held by a lasting transaction", null, false, false);
   }
 }

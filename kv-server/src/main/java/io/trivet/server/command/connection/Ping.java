@@ -26,6 +26,7 @@ final class Ping {
               CommandFlag.FAST,
               CommandFlag.ANY_SESSION,
               CommandFlag.SENTINEL,
+              CommandFlag.TELLS_BUSY,
               CommandFlag.WHILE_SUBSCRIBED)
           .hints("request_policy:all_shards", "response_policy:all_succeeded")
           .arguments(MESSAGE)

@@ -21,12 +21,13 @@ import org.slf4j.LoggerFactory;
 /// enable-debug-command allows it.
 ///
 /// Redis's test suites give some of them to steer what this server does not have: packed nodes of
-/// lists, sizes of reply buffers, scripts. These are taken and change nothing.
+/// lists, sizes of reply buffers. These are taken and change nothing.
 final class Debug {
   private static final Logger LOG = LoggerFactory.getLogger(Debug.class);
 
   private static final BytesArg EXPIRE_SWITCH = bytes("on");
   private static final BytesArg CRON_SWITCH = bytes("on");
+  private static final BytesArg SCRIPT_SWITCH = bytes("on");
   private static final BytesArg THRESHOLD = bytes("size");
   private static final BytesArg MESSAGE = bytes("message");
   private static final BytesArg ERROR_TEXT = bytes("message");
@@ -57,9 +58,9 @@ final class Debug {
 
   private static final CommandSpec SET_DISABLE_DENY_SCRIPTS =
       subcommand("SET-DISABLE-DENY-SCRIPTS")
-          .summary("Taken, and changes nothing.")
-          .arguments(bytes("on"))
-          .handler((Call call, ServerAccess server) -> Reply.OK);
+          .summary("Says whether scripts may call DEBUG.")
+          .arguments(SCRIPT_SWITCH)
+          .handler(Debug::allowInScripts);
 
   private static final CommandSpec MESSAGE_LOG =
       subcommand("LOG")
@@ -123,6 +124,11 @@ final class Debug {
         .complexity("O(1)")
         .flags(CommandFlag.ADMIN, CommandFlag.NOSCRIPT, CommandFlag.LOADING, CommandFlag.STALE)
         .permittedBy(SecurityOptions.ENABLE_DEBUG_COMMAND);
+  }
+
+  private static Reply allowInScripts(Call call, ServerAccess server) {
+    server.scripts().allowsDebug(isOn(call.get(SCRIPT_SWITCH)));
+    return Reply.OK;
   }
 
   private static Reply expire(Call call, ServerAccess server) {

@@ -1,6 +1,8 @@
 package io.trivet.server.command.server;
 
 import io.trivet.server.config.ConfigAccess;
+import io.trivet.server.script.Catalog;
+import io.trivet.server.script.Scripts;
 import io.trivet.server.view.SaveControl;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.StorageFacts;
@@ -32,12 +34,7 @@ final class InfoMemory {
     text.field("allocator_active", resident);
     text.field("allocator_resident", resident);
     text.bytes("total_system_memory", server.facts().machineBytes());
-    text.bytes("used_memory_lua", 0);
-    text.zeros("used_memory_vm_eval", "used_memory_scripts_eval", "number_of_cached_scripts");
-    text.zeros("number_of_functions", "number_of_libraries", "used_memory_vm_functions");
-    text.bytes("used_memory_vm_total", 0);
-    text.zeros("used_memory_functions");
-    text.bytes("used_memory_scripts", 0);
+    scripts(text, server.scripts());
     text.bytes("maxmemory", storage.keyspaceLimitBytes());
     text.field("maxmemory_policy", shown(server, "maxmemory-policy"));
     double ratio = used == 0 ? 0 : (double) resident / used;
@@ -56,6 +53,22 @@ final class InfoMemory {
     text.field("mem_aof_buffer", unwritten(storage));
     text.field("mem_allocator", "libc");
     text.zeros("active_defrag_running", "lazyfree_pending_objects", "lazyfreed_objects");
+  }
+
+  /// Scripts and functions share their interpreters, which count as those of EVAL.
+  private static void scripts(InfoText text, Scripts scripts) {
+    long interpreterBytes = scripts.interpreters().memoryBytes();
+    Catalog catalog = scripts.functions().lastSeen();
+    text.bytes("used_memory_lua", interpreterBytes);
+    text.field("used_memory_vm_eval", interpreterBytes);
+    text.field("used_memory_scripts_eval", scripts.cache().bytes());
+    text.field("number_of_cached_scripts", scripts.cache().count());
+    text.field("number_of_functions", catalog.functionCount());
+    text.field("number_of_libraries", catalog.libraries().size());
+    text.zeros("used_memory_vm_functions");
+    text.bytes("used_memory_vm_total", interpreterBytes);
+    text.field("used_memory_functions", catalog.bytes());
+    text.bytes("used_memory_scripts", scripts.cache().bytes() + catalog.bytes());
   }
 
   static void persistence(InfoText text, ServerAccess server) {

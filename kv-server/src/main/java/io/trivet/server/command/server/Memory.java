@@ -115,7 +115,7 @@ final class Memory {
     list.bytes("clients.normal", clientBytes(server));
     list.bytes("cluster.links", 0);
     list.bytes("aof.buffer", storage.appendedSequence() - storage.writtenSequence());
-    list.bytes("lua.caches", 0);
+    list.bytes("lua.caches", server.scripts().cache().bytes());
     list.bytes("functions.caches", 0);
     list.bytes("overhead.total", clientBytes(server));
     list.bytes("keys.count", keys);

@@ -1,0 +1,38 @@
+package io.trivet.server.command.scripting;
+
+import static io.trivet.server.command.CommandFlag.NOSCRIPT;
+import static io.trivet.server.command.CommandFlag.WRITE;
+import static io.trivet.server.command.CommandGroup.SCRIPTING;
+
+import io.trivet.server.command.Call;
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.ErrorText;
+
+/// What the declarations of FUNCTION's subcommands have in common.
+final class FunctionSubcommand {
+
+  private FunctionSubcommand() {}
+
+  /// One that reads the libraries.
+  static CommandSpec.Builder reading(String name) {
+    return CommandSpec.named("FUNCTION|" + name)
+        .since("7.0.0")
+        .group(SCRIPTING)
+        .complexity("O(N), N being the size of all libraries")
+        .flags(NOSCRIPT);
+  }
+
+  /// One that changes them, in every shard.
+  static CommandSpec.Builder changing(String name) {
+    return reading(name)
+        .flags(WRITE)
+        .hints("request_policy:all_shards", "response_policy:all_succeeded");
+  }
+
+  /// What is said to too many words.
+  static CommandError surplus(Call call) {
+    return new CommandError(
+        ErrorText.UNKNOWN_SUBCOMMAND_OR_ARITY, call.request().word(1), "FUNCTION");
+  }
+}

@@ -1,0 +1,208 @@
+package io.trivet.server.dispatch;
+
+import io.trivet.server.command.Call;
+import io.trivet.server.command.CommandFlag;
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.Permissions;
+import io.trivet.server.command.ScriptHandler;
+import io.trivet.server.command.WholeKeyspaceHandler;
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.Reply;
+import io.trivet.server.reply.ReplySize;
+import io.trivet.server.resp.Request;
+import io.trivet.server.session.Session;
+import io.trivet.server.session.Transaction;
+import io.trivet.storage.frame.FrameTooLargeException;
+import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.NoRoomException;
+import io.trivet.storage.keyspace.ReadOnlyException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// Commands that are executed one after another in one transaction of the keyspace: what MULTI has
+/// queued, and what scripts call. With scripts it is an attempt, which may be taken back and made
+/// again (ADR 0019).
+///
+/// Threads: whichever thread holds the transaction.
+final class Attempt {
+
+  /// What an attempt may do.
+  enum Mode {
+    /// No scripts: all keys are known and locked from the start.
+    DECLARED,
+    /// On an event loop, for a moment and without any wait. Nobody hears of it unless it ends well.
+    BRIEF,
+    /// On a worker, in the turn of the [LongRun]: it waits for slots and reads the disk.
+    LONG
+  }
+
+  private final Shared shared;
+  private final Session session;
+  private final KeyspaceTxn txn;
+  private final Mode mode;
+  private final KeyLocks locks = new KeyLocks();
+  private final List<Runnable> untold = new ArrayList<>();
+  private final ScriptLimits limits;
+
+  Attempt(Shared shared, Session session, KeyspaceTxn txn, Mode mode) {
+    this.shared = shared;
+    this.session = session;
+    this.txn = txn;
+    this.mode = mode;
+    this.limits = new ScriptLimits(shared, session, txn, mode == Mode.BRIEF);
+  }
+
+  Shared shared() {
+    return shared;
+  }
+
+  Session session() {
+    return session;
+  }
+
+  KeyspaceTxn txn() {
+    return txn;
+  }
+
+  Mode mode() {
+    return mode;
+  }
+
+  ScriptLimits limits() {
+    return limits;
+  }
+
+  /// Does work with scripts, wholly or not at all: if it throws, nothing has happened. The
+  /// transaction is begun and holds nothing yet.
+  Reply allOrNothing(Supplier<Reply> work) {
+    int database = session.databaseIndex();
+    if (mode == Mode.LONG) {
+      txn.lasting();
+    }
+    txn.keepUndo();
+    try {
+      Reply reply = work.get();
+      untold.forEach(Runnable::run);
+      return reply;
+    } catch (RuntimeException e) {
+      takeBack(database);
+      throw e;
+    }
+  }
+
+  /// Takes back all since the transaction has begun to keep an undo, and what was published.
+  void takeBack(int database) {
+    txn.takeBack();
+    session.select(database);
+    session.dropPublications();
+  }
+
+  /// Executes a command that a client has queued. Its error is its reply.
+  ///
+  /// @param size of the replies so far
+  Reply executeQueued(CommandSpec spec, Request request, ReplySize size) {
+    CommandError denied = Permissions.refusalAtExec(spec, request, session);
+    if (denied != null) {
+      return denied.reply();
+    }
+    long startedNs = shared.clock().monotonicNs();
+    Reply reply = errorAsReply(spec, () -> executeWithin(size, spec, request));
+    long durationNs = shared.clock().monotonicNs() - startedNs;
+    boolean isFailed = reply instanceof Reply.Failure;
+    tell(() -> shared.observer().executed(spec, session, request, durationNs, isFailed));
+    return reply;
+  }
+
+  private Reply executeWithin(ReplySize size, CommandSpec spec, Request request) {
+    size.requireRoom();
+    Reply reply = execute(spec, request);
+    if (spec.has(CommandFlag.READONLY)) {
+      size.add(reply);
+    } else {
+      size.addAnyway(reply); // what has changed something must say so
+    }
+    return reply;
+  }
+
+  /// Executes a command that a script has called. Its error is its reply.
+  Reply executeCalled(CommandSpec spec, Request request) {
+    long startedNs = shared.clock().monotonicNs();
+    Reply reply = errorAsReply(spec, () -> execute(spec, request));
+    long durationNs = shared.clock().monotonicNs() - startedNs;
+    boolean isFailed = reply instanceof Reply.Failure;
+    int database = session.databaseIndex();
+    tell(() -> shared.observer().called(spec, session, request, database, durationNs, isFailed));
+    return reply;
+  }
+
+  private Reply errorAsReply(CommandSpec spec, Supplier<Reply> command) {
+    int changedBytes = txn.changedBytes();
+    try {
+      return command.get();
+    } catch (ColdMissException | FrameTooLargeException | ReadOnlyException | TakeBackException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      if (txn.changedBytes() != changedBytes) {
+        throw e; // half a command: the transaction cannot end well
+      }
+      if (e instanceof NoRoomException && spec.mayWrite()) {
+        throw e; // no fault of the command, and those behind it count on it
+      }
+      return Failure.reply(e, spec.name());
+    }
+  }
+
+  /// Executes a command in the session's database; its error is thrown.
+  Reply execute(CommandSpec spec, Request request) {
+    txn.useDatabase(session.databaseIndex());
+    session.executes(spec, txn);
+    if (mode != Mode.DECLARED || txn.holdsAll()) {
+      requireKeys(spec, request); // what came before may have changed which they are, and where
+    }
+    Call call = spec.parse(request);
+    call.reuse(spec, request, session.databaseIndex());
+    return spec.handler() instanceof ScriptHandler handler
+        ? handler.execute(call, new ScriptCall(this, call))
+        : spec.handler().executeAtOnce(call, session, txn);
+  }
+
+  /// Has the keys of a command locked and in memory, before it changes anything.
+  private void requireKeys(CommandSpec spec, Request request) {
+    if (spec.handler() instanceof WholeKeyspaceHandler && !txn.holdsAll()) {
+      if (mode == Mode.BRIEF) {
+        throw TakeBackException.forWorker();
+      }
+      txn.lockAll();
+    }
+    locks.clear();
+    new QueuedKeys(locks, txn.keyspace().databaseCount(), txn.database())
+        .add(new Transaction.Queued(spec, request));
+    locks.forEachSlot(this::requireSlot);
+    locks.requireResident(txn);
+  }
+
+  /// Has one more slot locked.
+  void requireSlot(int slot) {
+    if (!txn.tryLock(slot)) {
+      throw TakeBackException.forWorker();
+    }
+  }
+
+  /// Tells statistics or monitors of something, as soon as it is not expected to happen again.
+  void tell(Runnable telling) {
+    if (mode == Mode.BRIEF) {
+      untold.add(telling);
+    } else {
+      telling.run();
+    }
+  }
+
+  /// Counts a reply that is a part of another one, if it is an error.
+  void countError(Reply reply) {
+    if (reply instanceof Reply.Failure(String text)) {
+      tell(() -> session.countError(text));
+    }
+  }
+}

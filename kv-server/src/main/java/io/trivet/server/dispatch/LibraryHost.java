@@ -1,0 +1,52 @@
+package io.trivet.server.dispatch;
+
+import io.trivet.server.lua.ScriptHost;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.reply.Reply;
+import io.trivet.storage.time.Clock;
+import io.trivet.storage.value.Bytes;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The world as the code of a library sees it while it registers its functions: a log and a limit
+/// of time.
+///
+/// Threads: the attempt's.
+final class LibraryHost implements ScriptHost {
+  private final Attempt attempt;
+  private final Clock clock;
+  private final long deadlineNs;
+
+  LibraryHost(Attempt attempt, long mostMs) {
+    this.attempt = attempt;
+    this.clock = attempt.shared().clock();
+    this.deadlineNs = clock.monotonicNs() + TimeUnit.MILLISECONDS.toNanos(mostMs);
+  }
+
+  @Override
+  public Reply execute(List<Bytes> command, int protocol) {
+    return Reply.error(ErrorText.SCRIPT_COMMAND_DENIED);
+  }
+
+  @Override
+  public ScriptHost.Permission permission(List<Bytes> command) {
+    return ScriptHost.Permission.DENIED;
+  }
+
+  @Override
+  public void log(int level, Bytes message) {
+    CommandHost.log(attempt, level, message);
+  }
+
+  @Override
+  public @Nullable String replicate(int targets) {
+    return ErrorText.SCRIPT_COMMAND_DENIED.text();
+  }
+
+  @Override
+  public @Nullable String poll() {
+    attempt.limits().checkTime();
+    return clock.monotonicNs() - deadlineNs > 0 ? ErrorText.FUNCTION_LOAD_TIMEOUT.text() : null;
+  }
+}

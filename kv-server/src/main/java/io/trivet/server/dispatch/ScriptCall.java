@@ -1,0 +1,130 @@
+package io.trivet.server.dispatch;
+
+import io.trivet.server.command.Call;
+import io.trivet.server.command.ScriptScope;
+import io.trivet.server.lua.Chunk;
+import io.trivet.server.lua.ChunkException;
+import io.trivet.server.lua.Interpreter;
+import io.trivet.server.lua.Outcome;
+import io.trivet.server.lua.RegisteredFunction;
+import io.trivet.server.lua.ScriptHost;
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.Reply;
+import io.trivet.server.script.Catalog;
+import io.trivet.server.script.Library;
+import io.trivet.server.script.RunningScript;
+import io.trivet.server.script.Script;
+import io.trivet.server.script.Scripts;
+import io.trivet.server.session.Entrance;
+import io.trivet.server.session.Session;
+import io.trivet.server.view.ServerAccess;
+import io.trivet.storage.keyspace.Libraries;
+import io.trivet.storage.value.Bytes;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// One command of scripts or functions within an attempt.
+///
+/// Threads: the attempt's.
+final class ScriptCall implements ScriptScope {
+
+  /// For which the code of a new library may run, as in Redis.
+  private static final long LOAD_MS = 500;
+
+  /// The same for one that is stored: it has been quick enough once, perhaps on a better day.
+  private static final long RELOAD_MS = 20 * LOAD_MS;
+
+  private final Attempt attempt;
+  private final Call call;
+  private final Session session;
+  private final Scripts scripts;
+
+  ScriptCall(Attempt attempt, Call call) {
+    this.attempt = attempt;
+    this.call = call;
+    this.session = attempt.session();
+    this.scripts = session.server().scripts();
+  }
+
+  @Override
+  public ServerAccess server() {
+    return session.server();
+  }
+
+  @Override
+  public Catalog catalog() {
+    return scripts.functions().current(libraries(), code -> register(code, RELOAD_MS));
+  }
+
+  @Override
+  public void store(Catalog catalog) {
+    scripts.functions().store(libraries(), catalog);
+  }
+
+  private Libraries libraries() {
+    attempt.requireSlot(Libraries.SLOT);
+    return attempt.txn().libraries();
+  }
+
+  @Override
+  public Library load(Bytes text) {
+    return Library.of(text, code -> register(code, LOAD_MS));
+  }
+
+  private List<RegisteredFunction> register(Chunk code, long mostMs) {
+    Interpreter interpreter = scripts.interpreters().borrow();
+    try {
+      return interpreter.load(code, new LibraryHost(attempt, mostMs));
+    } catch (ChunkException e) {
+      throw new CommandError(String.valueOf(e.getMessage()));
+    } finally {
+      scripts.interpreters().giveBack(interpreter);
+    }
+  }
+
+  @Override
+  public Reply run(Script script, List<Bytes> keys, List<Bytes> arguments) {
+    Shared shared = attempt.shared();
+    int database = session.databaseIndex();
+    RunningScript running = new RunningScript(script, call.request(), shared.clock().monotonicNs());
+    ScriptRules rules = new ScriptRules(attempt, running, call.spec(), keys);
+    rules.admit();
+    attempt.tell(() -> shared.observer().began(call.spec(), session, call.request(), database));
+    CommandHost host = new CommandHost(attempt, running, rules);
+    Outcome outcome = interpret(running, keys, arguments, host);
+    session.select(database);
+    host.end(outcome);
+    return disarmed(outcome.reply());
+  }
+
+  private Outcome interpret(
+      RunningScript running, List<Bytes> keys, List<Bytes> arguments, ScriptHost host) {
+    Script script = running.script();
+    Interpreter interpreter = scripts.interpreters().borrow();
+    show(running);
+    try {
+      return running.isFunction()
+          ? interpreter.call(script.chunk(), script.name(), keys, arguments, host)
+          : interpreter.run(script.chunk(), script.name(), keys, arguments, host);
+    } finally {
+      show(null);
+      scripts.interpreters().giveBack(interpreter);
+    }
+  }
+
+  private void show(@Nullable RunningScript running) {
+    if (attempt.mode() == Attempt.Mode.LONG) {
+      scripts.longRun().script(running);
+    }
+  }
+
+  /// Another node takes an error of the role to mean that nothing was executed, and sends the
+  /// command again: a script that has run must not be able to say that (I28).
+  private Reply disarmed(Reply reply) {
+    return session.entrance() == Entrance.PEER
+            && reply instanceof Reply.Failure(String text)
+            && CommandError.isOfRole(text)
+        ? Reply.error("ERR " + text)
+        : reply;
+  }
+}

@@ -1,0 +1,155 @@
+package io.trivet.server.dispatch;
+
+import io.trivet.server.command.CommandFlag;
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.KeyPositions;
+import io.trivet.server.command.LongWords;
+import io.trivet.server.command.Permissions;
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.resp.Request;
+import io.trivet.server.script.RunningScript;
+import io.trivet.server.script.Script;
+import io.trivet.server.script.ScriptFlag;
+import io.trivet.server.session.Entrance;
+import io.trivet.server.session.KeySlot;
+import io.trivet.server.session.Session;
+import io.trivet.server.view.ClusterAccess;
+import io.trivet.server.view.ClusterFacts;
+import io.trivet.server.view.ServingState;
+import io.trivet.server.view.ShardFacts;
+import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.value.Bytes;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Whether one run of a script may begin, and which commands it may call.
+///
+/// What depends on the state of the server is judged before the first write only: a script is not
+/// stopped half-way. One that declares its writes is judged before it begins.
+///
+/// Threads: the attempt's.
+final class ScriptRules {
+  private final Attempt attempt;
+  private final Session session;
+  private final RunningScript running;
+  private final Script script;
+  private final boolean isCalledReadOnly;
+  private final boolean isMemoryFull;
+  private final KeyPositions positions = new KeyPositions();
+  private final KeySlot keySlot = new KeySlot();
+
+  /// The slot of its first key, declared or used.
+  private int homeSlot;
+
+  /// @param caller the command that runs it
+  ScriptRules(Attempt attempt, RunningScript running, CommandSpec caller, List<Bytes> keys) {
+    this.attempt = attempt;
+    this.session = attempt.session();
+    this.running = running;
+    this.script = running.script();
+    this.isCalledReadOnly = caller.has(CommandFlag.READONLY);
+    this.isMemoryFull =
+        !script.has(ScriptFlag.ALLOW_OOM) && session.server().storage().isMemoryFull();
+    this.homeSlot = keys.isEmpty() ? KeySlot.NONE : Slot.of(keys.getFirst().array());
+  }
+
+  /// Lets the script begin.
+  ///
+  /// @throws CommandError if it may not
+  void admit() {
+    if (script.has(ScriptFlag.NO_CLUSTER) && session.server().cluster() != null) {
+      throw new CommandError(ErrorText.SCRIPT_NO_CLUSTER);
+    }
+    if (script.declaresWrites()) {
+      CommandError refusal =
+          isCalledReadOnly ? new CommandError(ErrorText.SCRIPT_WRITES) : firstWriteRefusal(true);
+      if (refusal != null) {
+        throw refusal;
+      }
+    }
+  }
+
+  /// Why the script may not call a command, or null.
+  @Nullable CommandError refusal(CommandSpec spec, Request request) {
+    if (!spec.acceptsCount(request.count())) {
+      return new CommandError(ErrorText.SCRIPT_WRONG_ARITY);
+    }
+    if (spec.has(CommandFlag.NOSCRIPT) && !isAllowedDebug(spec, request)) {
+      return new CommandError(ErrorText.SCRIPT_COMMAND_DENIED);
+    }
+    CommandError refusal = Permissions.refusalInScript(spec, request, session);
+    if (refusal == null) {
+      refusal = writeRefusal(spec);
+    }
+    if (refusal == null) {
+      refusal = LongWords.refusal(spec, request, Dispatcher.frameBytes(request), positions);
+    }
+    ClusterAccess cluster = session.server().cluster();
+    return refusal == null && cluster != null ? refusalInCluster(spec, request, cluster) : refusal;
+  }
+
+  private boolean isAllowedDebug(CommandSpec spec, Request request) {
+    return spec.has(CommandFlag.PROTECTED)
+        && session.server().scripts().allowsDebug()
+        && session.entrance() != Entrance.PEER
+        && session.refusal(spec, request) == null;
+  }
+
+  private @Nullable CommandError writeRefusal(CommandSpec spec) {
+    boolean writes = spec.has(CommandFlag.WRITE);
+    if ((isCalledReadOnly || script.has(ScriptFlag.NO_WRITES))
+        && (writes || spec.has(CommandFlag.MAY_REPLICATE))) {
+      return new CommandError(ErrorText.SCRIPT_READS_ONLY);
+    }
+    return writes && !running.hasWritten()
+        ? firstWriteRefusal(spec.has(CommandFlag.DENY_OOM))
+        : null;
+  }
+
+  /// @throws ReadOnlyException if the member was taken for a primary, and is none any more
+  private @Nullable CommandError firstWriteRefusal(boolean needsMemory) {
+    if (attempt.txn().isReadOnly()) {
+      ServingState state = session.server().group().serving();
+      if (state instanceof ServingState.TooFewCopies) {
+        return new CommandError(ErrorText.NO_REPLICAS);
+      }
+      if (state instanceof ServingState.Standby && session.entrance() == Entrance.MEMBER) {
+        return new CommandError(ErrorText.READ_ONLY);
+      }
+      attempt.txn().requireWritable();
+    }
+    if (attempt.shared().logRoom().isDiskShort()) {
+      return new CommandError(ErrorText.DISK_RESERVE);
+    }
+    return needsMemory && isMemoryFull ? new CommandError(ErrorText.OUT_OF_MEMORY) : null;
+  }
+
+  /// Its keys must be of this shard. On a shard's port, as in Redis, those of a command must be of
+  /// one slot, and so must all of a script that has flags and not the one which allows more.
+  private @Nullable CommandError refusalInCluster(
+      CommandSpec spec, Request request, ClusterAccess cluster) {
+    CommandError beyondCluster = Session.refusalOfAnyShard(spec, request);
+    if (beyondCluster != null) {
+      return beyondCluster;
+    }
+    ClusterFacts facts = cluster.facts();
+    boolean joinsSlots = session.entrance().joinsSlots();
+    int slot = keySlot.of(spec, request, session.transaction(), joinsSlots ? facts : null);
+    if (slot == KeySlot.NONE) {
+      return null;
+    }
+    ShardFacts shard = slot == KeySlot.SEVERAL ? null : facts.ofSlot(slot);
+    if (shard == null || shard.number() != cluster.shard()) {
+      return new CommandError(ErrorText.SCRIPT_NON_LOCAL_KEY);
+    }
+    if (homeSlot == KeySlot.NONE) {
+      homeSlot = slot;
+    }
+    boolean mayCross =
+        joinsSlots
+            || script.kind() == Script.Kind.PLAIN
+            || script.has(ScriptFlag.ALLOW_CROSS_SLOT_KEYS);
+    return slot == homeSlot || mayCross ? null : new CommandError(ErrorText.SCRIPT_CROSS_SLOT);
+  }
+}

@@ -1,0 +1,158 @@
+package io.trivet.server.dispatch;
+
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.FlowHandler;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.reply.Reply;
+import io.trivet.server.resp.Request;
+import io.trivet.server.script.LongRun;
+import io.trivet.server.session.RoleRules;
+import io.trivet.server.session.Session;
+import io.trivet.server.session.Transaction;
+import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.SlotTakenException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// Finds the place for a transaction with scripts: it is attempted on the event loop, and where it
+/// cannot end there it is taken back and done on a worker (ADR 0019).
+///
+/// Threads: the event loop's; a long attempt is made on a worker.
+final class Scripting {
+
+  /// So often it begins anew after it has waited for keys or for memory; then a worker takes it.
+  private static final int MOST_WAITS = 3;
+
+  /// So often a worker begins anew because memory had no room for a key at once.
+  private static final int MOST_LONG_ATTEMPTS = 16;
+
+  private final Shared shared;
+  private final KeyspaceTxn txn;
+  private final QueueExecution exec;
+  private final Offload offload;
+  private final ColdWaits coldWaits;
+  private long writtenBytes;
+
+  Scripting(
+      Shared shared, KeyspaceTxn txn, QueueExecution exec, Offload offload, ColdWaits coldWaits) {
+    this.shared = shared;
+    this.txn = txn;
+    this.exec = exec;
+    this.offload = offload;
+    this.coldWaits = coldWaits;
+  }
+
+  /// Executes a command of scripts, or an EXEC with one in its queue.
+  ///
+  /// @throws SlotTakenException if it needs the slots or the turn that a long run has
+  RequestState run(Client client, CommandSpec spec, Request request, long nowMs) {
+    Session session = client.session();
+    boolean isRepeatable =
+        spec.handler() != FlowHandler.EXEC || isRepeatable(session.transaction());
+    if (isRepeatable
+        && coldWaits.count(client) <= MOST_WAITS
+        && isDoneHere(session, spec, request, nowMs)) {
+      return RequestState.DONE;
+    }
+    Request own = request.copy();
+    LongRun turn = session.server().scripts().longRun();
+    if (!turn.tryBegin()) {
+      throw new SlotTakenException();
+    }
+    writtenBytes += Integer.MAX_VALUE; // nobody knows
+    AtomicInteger attemptsLeft = new AtomicInteger(isRepeatable ? MOST_LONG_ATTEMPTS : 1);
+    return offload.submit(
+        client,
+        spec,
+        own,
+        worker -> attemptLong(session, spec, own, worker, attemptsLeft),
+        turn::end);
+  }
+
+  /// How much scripts have written since this was last asked, at most.
+  long takeWrittenBytes() {
+    long bytes = writtenBytes;
+    writtenBytes = 0;
+    return bytes;
+  }
+
+  /// Whether nobody can tell that the queue was begun and taken back.
+  private static boolean isRepeatable(Transaction transaction) {
+    return transaction.queued().stream()
+        .map(Transaction.Queued::spec)
+        .allMatch(spec ->
+            RoleRules.usesKeyspace(spec) || spec.selectsDatabase() || Dispatcher.publishes(spec));
+  }
+
+  private boolean isDoneHere(Session session, CommandSpec spec, Request request, long nowMs) {
+    shared.begin(txn, session.databaseIndex(), nowMs);
+    Reply reply;
+    try {
+      reply = attempt(new Attempt(shared, session, txn, Attempt.Mode.BRIEF), spec, request);
+      exec.blocking().serve(txn);
+      writtenBytes += txn.changedBytes();
+    } catch (TakeBackException _) {
+      return false;
+    } catch (RuntimeException | Error e) {
+      txn.breakOff(e);
+      throw e;
+    } finally {
+      exec.blocking().answer(txn.commit());
+      txn.unlock();
+    }
+    if (spec.handler() == FlowHandler.EXEC) {
+      session.transaction().close();
+    }
+    session.reply(reply, txn.observedSequence());
+    return true;
+  }
+
+  private Reply attemptLong(
+      Session session,
+      CommandSpec spec,
+      Request request,
+      KeyspaceTxn worker,
+      AtomicInteger attemptsLeft) {
+    try {
+      return attempt(new Attempt(shared, session, worker, Attempt.Mode.LONG), spec, request);
+    } catch (ColdMissException miss) {
+      if (attemptsLeft.decrementAndGet() > 0) {
+        throw miss;
+      }
+      return givenUp(spec, ErrorText.OUT_OF_MEMORY);
+    }
+  }
+
+  /// @throws TakeBackException if a worker is needed
+  private Reply attempt(Attempt attempt, CommandSpec spec, Request request) {
+    if (attempt.session().traits().leavesAccessClock()) {
+      attempt.txn().keepAccessClock();
+    }
+    try {
+      return attempt.allOrNothing(() -> execute(attempt, spec, request));
+    } catch (TakeBackException e) {
+      ErrorText answer = e.answer();
+      if (answer == null) {
+        throw e;
+      }
+      return givenUp(spec, answer);
+    }
+  }
+
+  private Reply execute(Attempt attempt, CommandSpec spec, Request request) {
+    Transaction transaction = attempt.session().transaction();
+    if (spec.handler() == FlowHandler.EXEC) {
+      QueueExecution.lock(transaction.queued(), transaction.watched(), attempt.txn());
+      return exec.execute(attempt);
+    }
+    QueueExecution.lock(List.of(new Transaction.Queued(spec, request)), List.of(), attempt.txn());
+    return attempt.execute(spec, request);
+  }
+
+  private static Reply givenUp(CommandSpec spec, ErrorText reason) {
+    return spec.handler() == FlowHandler.EXEC
+        ? QueueExecution.aborted(reason)
+        : Reply.error(reason);
+  }
+}

@@ -1,0 +1,32 @@
+package io.trivet.server.dispatch;
+
+import io.trivet.server.reply.ErrorText;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction with scripts cannot go on. It passes every command and every `pcall`, and all that
+/// the transaction has done is taken back.
+final class TakeBackException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  private final @Nullable ErrorText answer;
+
+  private TakeBackException(@Nullable ErrorText answer) {
+    super("the transaction is taken back", null, false, false);
+    this.answer = answer;
+  }
+
+  /// It is to begin anew on a worker.
+  static TakeBackException forWorker() {
+    return new TakeBackException(null);
+  }
+
+  /// It is given up, and its client is told so.
+  static TakeBackException forGood(ErrorText answer) {
+    return new TakeBackException(answer);
+  }
+
+  /// What the client is told; null if the transaction begins anew.
+  @Nullable ErrorText answer() {
+    return answer;
+  }
+}

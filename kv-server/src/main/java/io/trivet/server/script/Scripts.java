@@ -1,0 +1,61 @@
+package io.trivet.server.script;
+
+import io.trivet.server.config.Config;
+import io.trivet.server.config.ScriptOptions;
+import io.trivet.storage.time.Clock;
+
+/// All that a member has for scripts and functions.
+///
+/// Threads: any.
+public final class Scripts implements AutoCloseable {
+  private static final long CACHE_BYTES =
+      Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 32);
+
+  private final Interpreters interpreters;
+  private final ScriptCache cache;
+  private final Functions functions = new Functions();
+  private final LongRun longRun;
+  private volatile boolean allowsDebug;
+
+  /// Nothing of Lua is loaded before the first script.
+  public Scripts(Config config, Clock clock) {
+    interpreters = new Interpreters(() -> config.get(ScriptOptions.SCRIPT_MAX_MEMORY));
+    cache = new ScriptCache(interpreters, CACHE_BYTES);
+    longRun = new LongRun(clock, () -> config.get(ScriptOptions.BUSY_REPLY_THRESHOLD));
+  }
+
+  /// What runs them.
+  public Interpreters interpreters() {
+    return interpreters;
+  }
+
+  /// The scripts of EVALSHA.
+  public ScriptCache cache() {
+    return cache;
+  }
+
+  /// The functions of FCALL.
+  public Functions functions() {
+    return functions;
+  }
+
+  /// What runs for long.
+  public LongRun longRun() {
+    return longRun;
+  }
+
+  /// Whether scripts may call DEBUG where their clients may; for tests.
+  public boolean allowsDebug() {
+    return allowsDebug;
+  }
+
+  /// Sets [#allowsDebug()].
+  public void allowsDebug(boolean isTrue) {
+    allowsDebug = isTrue;
+  }
+
+  @Override
+  public void close() {
+    interpreters.close();
+  }
+}
