@@ -1,5 +1,7 @@
 package io.trivet.server.session;
 
+import io.trivet.server.command.CommandGroup;
+import io.trivet.server.command.CommandSpec;
 import io.trivet.server.pubsub.Publication;
 import io.trivet.server.view.ServerAccess;
 import java.util.ArrayList;
@@ -24,12 +26,18 @@ final class Publisher {
   private final List<Publication> publications = new ArrayList<>(0);
   private long uncommittedBytes;
   private boolean hasPublishedInTurn;
+  private boolean runsScript;
 
   Publisher(ServerAccess server, ClientLink link, Outbox outbox, Transaction transaction) {
     this.server = server;
     this.link = link;
     this.outbox = outbox;
     this.transaction = transaction;
+  }
+
+  /// A request has come.
+  void began(CommandSpec spec) {
+    runsScript = spec.group() == CommandGroup.SCRIPTING;
   }
 
   /// Whether its next message has to wait until less is under way (I36).
@@ -39,9 +47,10 @@ final class Publisher {
         || server.channels().pendingBytes(!isRelaying()) > mostBytes;
   }
 
-  /// Whether what it publishes was published on another node.
+  /// Whether what it publishes was published on another node. The messages of a transaction or a
+  /// script that a node has passed on begin here.
   private boolean isRelaying() {
-    return link.entrance() == Entrance.PEER && !transaction.isOpen();
+    return link.entrance() == Entrance.PEER && !transaction.isOpen() && !runsScript;
   }
 
   void publish(Publication publication) {

@@ -338,6 +338,7 @@ public final class Session implements SessionAccess, Subscriber, Recipient {
   public void began(CommandSpec spec) {
     inbox.deliver();
     activity.came(spec.name());
+    publisher.began(spec);
     isErrorAnswered = false;
     if (isHeld) {
       isHeld = false;

@@ -115,12 +115,15 @@ final class LiveMembers implements AutoCloseable {
     hear(2, 1, 2);
     hear(3, 1, 3);
     port = listen();
-    member(1, 1)
-        .node()
-        .access()
-        .channels()
-        .relayTo(
-            new MessageRelay(loops.next(), transports.getFirst(), view(1, 1), new SystemClock()));
+    relayFrom(1, 1);
+  }
+
+  /// What is published at a member goes to the other nodes from now on.
+  void relayFrom(int node, int shard) {
+    MessageRelay relay =
+        new MessageRelay(
+            loops.next(), transports.get(node - 1), view(node, shard), new SystemClock());
+    member(node, shard).node().access().channels().relayTo(relay);
   }
 
   private static int freePort() throws IOException {

@@ -96,6 +96,12 @@ final class OneServerTest {
     assertThat(client.ask("GET", far)).isEqualTo("NOPERM No permissions to access a key");
     assertThat(client.ask("SORT", there, "GET", "#")).contains("denied due to insufficient ACL");
 
+    String script = "return redis.call('EXISTS', ARGV[1])";
+    String beside = "{" + there + "}beside";
+    assertThat(client.ask("EVAL", script, "1", there, there)).isEqualTo("0");
+    assertThat(client.ask("EVAL", script, "1", there, beside)).contains("ACL failure in script");
+    assertThat(other.ask("EVAL", script, "1", there, beside)).isEqualTo("0");
+
     client.askAll(List.of("MULTI", "INCR " + there, "DECR " + there, "SORT " + there + " GET #"));
     other.ask("ACL", "SETUSER", "u", "-incr");
     assertThat(client.ask("EXEC"))
@@ -538,6 +544,36 @@ final class OneServerTest {
     members.move(2, 3);
     assertThat(client.next()).isEqualTo("OK");
     assertThat(client.next()).isEqualTo("1");
+  }
+
+  @Test
+  void aMessageOfAScriptReachesOtherNodesWhereverItRuns() throws IOException {
+    members.relayFrom(2, 2);
+    other.ask("SUBSCRIBE", "news");
+
+    client.ask("EVAL", "redis.call('publish', 'news', 'one')", "1", there);
+
+    assertThat(other.next()).isEqualTo("[message, news, one]");
+  }
+
+  /// KEYS has the script taken back, and begun anew on a worker.
+  @Test
+  void aMessageOfAScriptForAnotherNodeLeavesOnceAndAfterItsCommit() throws IOException {
+    NodeFixture node = members.member(2, 2).node();
+    NodeClient listener = node.connect();
+    listener.ask("SUBSCRIBE", "news");
+    String script =
+        "redis.call('incr', KEYS[1]) redis.call('publish', 'news', 'one') redis.call('keys', '*')";
+    node.holdLog();
+    long before = node.access().saves().appendedSequence();
+
+    send("EVAL \"" + script + "\" 1 " + there);
+    await(() -> node.access().saves().appendedSequence() > before);
+
+    assertThat(listener.take()).isEmpty();
+    node.releaseLog();
+    assertThat(client.next()).isEqualTo("(nil)");
+    assertThat(listener.take()).containsOnlyOnce("one");
   }
 
   @Test
