@@ -54,6 +54,7 @@
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <redisson.version>4.8.0</redisson.version>
+    <spring-session.version>4.2.0</spring-session.version>
     <jmh.version>1.37</jmh.version>
     <testcontainers.version>2.0.5</testcontainers.version>
 
@@ -245,6 +246,11 @@
         <groupId>org.redisson</groupId>
         <artifactId>redisson</artifactId>
         <version>${redisson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.session</groupId>
+        <artifactId>spring-session-data-redis</artifactId>
+        <version>${spring-session.version}</version>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jmh</groupId>

@@ -1,7 +1,7 @@
 // node calls.js LIBRARY MODE PORT: makes the calls that ClientProcess asks for, by ioredis or
 // node-redis, set up as docs/clients.md advises.
 'use strict';
-const readline = require('node:readline');
+const {answerAll} = require('./answers');
 
 const host = '127.0.0.1';
 
@@ -32,21 +32,8 @@ const libraries = {
   },
 };
 
-async function answer(client, line) {
-  const [id, method, ...words] = line.split('\t');
-  try {
-    const value = await client[method](...words);
-    console.log(value === null ? `${id}\tabsent` : `${id}\tvalue\t${value}`);
-  } catch (error) {
-    console.log(`${id}\terror\t${error.constructor.name}: ${error.message.replace(/\s+/g, ' ')}`);
-  }
-}
-
 async function main(library, mode, port) {
-  const client = await libraries[library](mode, Number(port));
-  readline.createInterface({input: process.stdin})
-    .on('line', line => answer(client, line))
-    .on('close', () => process.exit());
+  answerAll(await libraries[library](mode, Number(port)));
 }
 
 main(...process.argv.slice(2));

@@ -1,0 +1,91 @@
+package io.trivet.it.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.it.process.FreePort;
+import io.trivet.it.process.NodeProcess;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Job queues, locks, sessions, caches and limiters that know nothing but one address. What each
+/// was given before a kill -9 it has after it, and it goes on.
+@Tag("clients")
+@Timeout(300)
+final class FrameworksIT {
+  private static final int PROMISE_MS = 3_000;
+
+  private final Map<String, Framework> frameworks = new LinkedHashMap<>();
+
+  @TempDir Path folder;
+
+  @AfterEach
+  void close() {
+    frameworks.values().forEach(Framework::close);
+  }
+
+  @Test
+  void workThroughARestartOfASingleNode() throws Exception {
+    try (NodeProcess node = NodeProcess.start(folder)) {
+      connect(node.port());
+      frameworks.put("RQ", Framework.python("rq", node.port()));
+      fetchAll(leaveAll("first"), "first");
+      Map<String, String> tickets = leaveAll("before");
+      node.kill();
+      node.restart();
+      fetchAll(tickets, "before");
+      fetchAll(leaveAll("after"), "after");
+    }
+  }
+
+  /// RQ is left out: its transactions name keys that no tag can keep in one shard.
+  @Test
+  void workThroughAFailoverOnTheOwnPortOfANode() throws Exception {
+    int killedPort = FreePort.any() - 10_000; // as in ClientLibrariesIT
+    KvCluster cluster = new KvCluster(folder);
+    try {
+      cluster.start(killedPort, PROMISE_MS);
+      connect(killedPort + 100);
+      cluster.awaitWhole();
+      fetchAll(leaveAll("first"), "first");
+      Map<String, String> tickets = leaveAll("before");
+      KvCluster.kill(killedPort);
+      fetchAll(tickets, "before");
+      fetchAll(leaveAll("after"), "after");
+    } finally {
+      close();
+      frameworks.clear();
+      cluster.stop();
+    }
+  }
+
+  private void connect(int port) {
+    ClientProcess.install();
+    frameworks.put("Celery", Framework.python("celery", port));
+    frameworks.put("redis-py's lock", Framework.python("lock", port));
+    frameworks.put("BullMQ", Framework.node("bullmq", port));
+    frameworks.put("rate-limiter-flexible", Framework.node("limiter", port));
+    frameworks.put("connect-redis", Framework.node("sessions", port));
+    frameworks.put("Redisson", new RedissonObjects(port));
+    frameworks.put("Spring", new SpringStores(port));
+  }
+
+  private Map<String, String> leaveAll(String text) throws Exception {
+    Map<String, String> tickets = new LinkedHashMap<>();
+    for (String name : frameworks.keySet()) {
+      tickets.put(name, frameworks.get(name).leave(text));
+    }
+    return tickets;
+  }
+
+  private void fetchAll(Map<String, String> tickets, String text) throws Exception {
+    for (String name : frameworks.keySet()) {
+      assertThat(frameworks.get(name).fetch(tickets.get(name))).as(name).isEqualTo(text);
+    }
+  }
+}
