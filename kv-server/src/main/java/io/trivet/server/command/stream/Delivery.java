@@ -46,7 +46,9 @@ final class Delivery {
       Bytes consumer,
       EntryReplies replies,
       ErrorText missing) {
-    ValueType type = txn.exists(key) ? txn.type(key) : null; // a read, which may miss
+    txn.raiseMisses(true);
+    ValueType type = txn.exists(key) ? txn.type(key) : null;
+    txn.raiseMisses(false);
     if (type != null && type != ValueType.STREAM) {
       throw new CommandError(ErrorText.WRONG_TYPE); // which ends a wait, too
     }

@@ -43,7 +43,8 @@ final class XAck {
 
   /// Replies with the number of entries that were pending.
   private static Reply acknowledge(Call call, KeyspaceTxn txn) {
-    if (!txn.exists(call.get(KEY))) { // a read, which may miss
+    txn.raiseMisses(true);
+    if (!txn.exists(call.get(KEY))) {
       return Reply.integer(0);
     }
     StreamEditor stream = txn.edit(CollectionType.STREAM, call.get(KEY));
