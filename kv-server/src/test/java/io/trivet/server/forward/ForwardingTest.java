@@ -250,6 +250,16 @@ final class ForwardingTest {
     }
   }
 
+  /// Celery's worker, for one, ends at an error and goes on after a broken connection.
+  @Test
+  void aClientWhoseWaitIsInDoubtIsClosed() throws Exception {
+    DyingHost silent = members.replaceOnce(2, 2, "", "never said");
+    client.send(("BRPOP " + members.key(2, 1) + " 0\r\n").getBytes(StandardCharsets.US_ASCII));
+    silent.awaitRequests();
+    members.hear(3, 2, 2, 3);
+    assertThat(client.rest(30_000)).isEqualTo("<closed>");
+  }
+
   /// As a machine that loses its power, with nobody to take its place.
   @Test
   void nobodyWaitsForeverForAMemberThatIsGone() throws Exception {
