@@ -98,13 +98,18 @@ final class EntryLookup {
     }
   }
 
-  /// Makes sure that a collection is in memory if the key holds one.
+  /// Makes sure that a collection is in memory if the key holds one. If a hash comes in only now,
+  /// this is the first look at its fields.
   ///
   /// @throws ColdMissException if it must be read from the checkpoint store
   void requireValue(Entry entry) {
+    if (!entry.isValueCold()) {
+      return;
+    }
     for (int reads = 0; entry.isValueCold(); reads++) {
       read(entry, true, reads);
     }
+    meet(entry);
   }
 
   private Entry entry(Space space, long key, int keyLength) {
@@ -197,6 +202,7 @@ final class EntryLookup {
       entry.hideDueFields(txn.nowMs());
     } else {
       changes.expireFields(entry, mostDueFields);
+      txn.reads().shareAuthorship();
       txn.events().raise(KeyEvent.HEXPIRED, entry);
     }
   }

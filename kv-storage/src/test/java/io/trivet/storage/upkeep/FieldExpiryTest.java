@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.checkpoint.SimCheckpoint;
 import io.trivet.storage.frame.FrameTooLargeException;
+import io.trivet.storage.keyspace.ChangeListener;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.HashEditor;
+import io.trivet.storage.keyspace.KeyReader;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.Slot;
@@ -78,6 +80,64 @@ class FieldExpiryTest {
       keyspace(node).room((_, _) -> true);
       expire(node);
       assertThat(keyspace(node).size(0)).isZero();
+    }
+  }
+
+  /// A long script reads the hash itself, after its first look at the key.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLastingTransactionSeesNoDueFieldOfAHashThatItReadsLate(boolean isReadOnly)
+      throws IOException {
+    try (SimCheckpoint node = filled(1200);
+        KeyspaceTxn txn = keyspace(node).transaction(node.log().appender())) {
+      cool(node);
+      node.clock.advanceMs(SOON_MS);
+      txn.begin(0, node.clock.wallMs());
+      if (isReadOnly) {
+        txn.readOnly();
+      }
+      txn.lasting();
+      txn.keepUndo();
+      txn.lock(Slot.of(KEY.array()));
+      try {
+        assertThat(txn.exists(KEY)).isTrue();
+        HashValue hash = txn.view(CollectionType.HASH, KEY);
+        assertThat(hash.get(field(0))).isNull();
+        assertThat(hash.size()).isEqualTo(600);
+      } finally {
+        txn.commit();
+        txn.unlock();
+      }
+      assertThat(sizeBeforeAnyTime(node)).isEqualTo(isReadOnly ? 1200 : 600);
+      TableAudit.check(keyspace(node));
+    }
+  }
+
+  /// Else a client that tracks with NOLOOP would keep them for ever.
+  @Test
+  void fieldsThatExpireAreNoChangeOfTheReaderWhoMeetsThem() throws IOException {
+    try (SimCheckpoint node = filled(4)) {
+      List<KeyReader> authors = new ArrayList<>();
+      keyspace(node)
+          .changeListener(
+              new ChangeListener() {
+                @Override
+                public void changed(List<Bytes> keys, KeyReader author, long sequence) {
+                  authors.add(author);
+                }
+
+                @Override
+                public void flushed(long sequence) {}
+              });
+      node.clock.advanceMs(SOON_MS);
+      run(
+          node,
+          node.clock.wallMs(),
+          txn -> {
+            txn.readFor(_ -> {}, true);
+            txn.requireKnown(KEY);
+          });
+      assertThat(authors).singleElement().isNull();
     }
   }
 
