@@ -75,9 +75,11 @@ final class LuaState implements AutoCloseable {
     lua.switchTo(main);
     CFunction.PUSHCCLOSURE.call(main, stub("onError", function), 0, 0);
     errorHandler = lua.keep();
-    // Lua makes this string outside of any protection; one that exists needs no memory.
-    lua.push("error in error handling");
-    lua.keep();
+    // Lua makes these strings outside of any protection; one that exists needs no memory.
+    for (String message : List.of("error in error handling", "C stack overflow")) {
+      lua.push(message);
+      lua.keep();
+    }
   }
 
   private long stub(String method, FunctionDescriptor signature) {

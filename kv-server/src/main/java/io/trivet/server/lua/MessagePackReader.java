@@ -25,7 +25,7 @@ final class MessagePackReader {
 
   /// Pushes the next value, which lies in `depth` tables.
   void push(int depth) {
-    state.run().spend(10);
+    state.run().spend(Run.STEPS_PER_ELEMENT);
     if (depth > DEEPEST || !lua.hasRoom(1)) {
       throw LuaError.of(
           "stack overflow (too many return values at once; use unpack_one or unpack_limit"

@@ -22,7 +22,7 @@ final class RedisLibrary {
   RedisLibrary(LuaState state) {
     this.state = state;
     this.lua = state.stack();
-    this.replies = new ReplyToLua(lua);
+    this.replies = new ReplyToLua(state);
   }
 
   /// Pushes a table with what a library has while it is loaded, but for `register_function`.

@@ -15,10 +15,12 @@ final class ReplyToLua {
   /// The field that marks an error table as a command's own answer.
   static final String OF_COMMAND = "ignore_error_stats_update";
 
+  private final LuaState state;
   private final LuaStack lua;
 
-  ReplyToLua(LuaStack lua) {
-    this.lua = lua;
+  ReplyToLua(LuaState state) {
+    this.state = state;
+    this.lua = state.stack();
   }
 
   /// Pushes `reply` as a client of RESP2, or of RESP3, would understand it.
@@ -116,6 +118,7 @@ final class ReplyToLua {
   private void pushFields(String kind, int count, IntConsumer key, IntConsumer value) {
     lua.pushTable(0);
     for (int i = 0; i < count; i++) {
+      state.run().spend(2L * Run.STEPS_PER_ELEMENT);
       key.accept(i);
       value.accept(i);
       lua.set(-3);
@@ -126,6 +129,7 @@ final class ReplyToLua {
   private void pushArray(int count, IntConsumer element) {
     lua.pushTable(count);
     for (int i = 0; i < count; i++) {
+      state.run().spend(Run.STEPS_PER_ELEMENT);
       element.accept(i);
       lua.set(-2, i + 1);
     }

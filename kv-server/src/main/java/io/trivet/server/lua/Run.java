@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: the interpreter's.
 final class Run {
+  /// For each of many values that are handed to Lua. It hashes at most 31 bytes of a string, and
+  /// compares a new one with all of the same hash: with thousands of them, that takes milliseconds.
+  static final int STEPS_PER_ELEMENT = 100;
 
   /// Steps of builtins, about as long as an instruction each, between two polls.
   private static final int STEPS_PER_POLL = 20_000;

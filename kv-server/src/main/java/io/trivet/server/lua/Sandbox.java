@@ -190,6 +190,7 @@ final class Sandbox {
   private void pushList(List<Bytes> elements) {
     lua.pushTable(elements.size());
     for (int i = 0; i < elements.size(); i++) {
+      state.run().spend(Run.STEPS_PER_ELEMENT);
       lua.push(elements.get(i));
       lua.set(-2, i + 1);
     }

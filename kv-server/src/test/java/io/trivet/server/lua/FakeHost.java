@@ -3,6 +3,7 @@ package io.trivet.server.lua;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,8 @@ final class FakeHost implements ScriptHost {
       case "get" -> Reply.absent();
       case "scores" -> Reply.pairs(List.of(Reply.bulk("a"), Reply.number(1.5)));
       case "fields" -> Reply.bulkMap(List.of(Bytes.utf8("f"), Bytes.utf8("v")));
+      case "many" -> Reply.array(Collections.nCopies(20_000, Reply.bulk("a")));
+      case "manyfields" -> Reply.bulkMap(Collections.nCopies(40_000, Bytes.utf8("f")));
       case "cold" -> throw COLD;
       default -> Reply.error("ERR Wrong number of args calling Redis command from script");
     };

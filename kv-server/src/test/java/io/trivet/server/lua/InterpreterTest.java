@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.storage.value.Bytes;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -34,6 +35,39 @@ final class InterpreterTest {
       })
   void hostStopsWhatWouldNotEnd(String script) {
     assertThat(new FakeHost(20).run(interpreter, chunk(script))).startsWith("-ERR stopped");
+  }
+
+  /// Long strings that are alike have one hash in Lua, and each takes longer than the last.
+  @Test
+  void hostIsAskedWhileManyStringsAreHandedToLua() {
+    for (String script :
+        List.of("redis.call('many')", "redis.setresp(3) redis.call('manyfields')")) {
+      assertThat(new FakeHost(20).run(interpreter, chunk(script))).startsWith("-ERR stopped");
+    }
+    List<Bytes> many = Collections.nCopies(20_000, Bytes.utf8("a"));
+    Outcome outcome = interpreter.run(chunk("return 1"), "SHA", List.of(), many, new FakeHost(20));
+    assertThat(FakeHost.show(outcome.reply())).startsWith("-ERR stopped");
+  }
+
+  /// The arguments take the last memory, and Lua words its refusal outside of any protection.
+  @Test
+  void coroutineThatIsTooDeepIsRefusedWithoutMemory() {
+    String script =
+        """
+        local function resume()
+          collectgarbage('stop')
+          local last, filling = coroutine.create(function() end), unpack({}, 1, 7000)
+          while collectgarbage('count') < 8192 - 50 do filling = {filling, unpack({}, 1, 500)} end
+          coroutine.resume(last, unpack({}, 1, 7000))
+        end
+        local function descend(_, depth)
+          if depth == 198 then return coroutine.wrap(resume)() end
+          return setmetatable({}, {__index = descend})[depth + 1]
+        end
+        descend(nil, 0)
+        return {1}
+        """;
+    assertThat(run(script)).startsWith("-ERR Script needs more memory");
   }
 
   @ParameterizedTest
