@@ -100,8 +100,12 @@ public record GroupSettings(
     return List.of(login, failover);
   }
 
-  /// What a member says after AUTH to another one's client port; empty if it has no password.
+  /// What a member says after AUTH to another one's client port; empty if it has no password, or if
+  /// that port is for TLS: it is said in plain text.
   static List<String> credentials(Config config) {
+    if (isKnownByTlsPort(config)) {
+      return List.of();
+    }
     String name = config.get(GroupOptions.MASTERUSER);
     String password = config.get(GroupOptions.MASTERAUTH);
     if (password.isEmpty()) {
@@ -112,6 +116,14 @@ public record GroupSettings(
       return isShared && !own.isEmpty() ? List.of(own) : List.of();
     }
     return name.isEmpty() ? List.of(password) : List.of(name, password);
+  }
+
+  private static boolean isKnownByTlsPort(Config config) {
+    int tlsPort = config.get(TlsOptions.TLS_PORT);
+    String self = config.get(GroupOptions.NODE_ID);
+    return config.get(NetworkOptions.PORT) == 0
+        || config.get(GroupOptions.GROUP_MEMBER).stream()
+            .anyMatch(each -> each.id().text().equals(self) && each.client().port() == tlsPort);
   }
 
   /// The same group, whose members are reached elsewhere now.

@@ -404,6 +404,27 @@ final class ConfigLoaderTest {
         .containsExactly(List.of("AUTH", "ops", "x"), List.of("turn"));
   }
 
+  /// The request is in plain text: the port would refuse it, after the network has seen it.
+  @Test
+  void noPasswordIsSentToAPortForTls() throws Exception {
+    String tls = "node-id n1\nmasterauth x\ntls-port 7501\ntls-cert-file c\ntls-key-file k\n";
+    String cluster = tls + "cluster-enabled yes\n";
+    String group =
+        tls
+            + """
+            port 7001
+            group-member n2 data 127.0.0.1:7502 127.0.0.1:17002
+            group-member n3 voter 127.0.0.1:7503 127.0.0.1:17003
+            group-member n1 data 127.0.0.1:%d 127.0.0.1:17001
+            """;
+    for (String overTls : List.of(cluster + "port 0\n", group.formatted(7501))) {
+      assertThat(GroupSettings.credentials(load(overTls))).isEmpty();
+    }
+    for (String plain : List.of(cluster, group.formatted(7001))) {
+      assertThat(GroupSettings.credentials(load(plain))).containsExactly("x");
+    }
+  }
+
   /// Else a forwarded transaction is executed piecemeal, and messages stay on their node.
   @Test
   void whatNodesSayToEachOtherKeepsItsNameInACluster() throws Exception {
