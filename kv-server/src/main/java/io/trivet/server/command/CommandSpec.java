@@ -76,6 +76,7 @@ public final class CommandSpec {
     this.categories = declaration.derivedCategories(isContainer());
     this.readsKeys =
         hasKeys()
+            && !(handler instanceof ScriptHandler)
             && (flags.contains(CommandFlag.READONLY)
                 || keySpecs().stream().anyMatch(spec -> spec.flags().contains(KeyFlag.RO)));
   }
@@ -276,7 +277,7 @@ public final class CommandSpec {
         : declaration.variableFlags.applyAsInt(request);
   }
 
-  /// Whether it has keys that it only reads.
+  /// Whether it has keys that it only reads. Those of a script are read by the commands it calls.
   public boolean readsKeys() {
     return readsKeys;
   }

@@ -42,15 +42,18 @@ final class Attempt {
   private final Session session;
   private final KeyspaceTxn txn;
   private final Mode mode;
+  private final boolean foundNoRoom;
   private final KeyLocks locks = new KeyLocks();
   private final List<Runnable> untold = new ArrayList<>();
   private final ScriptLimits limits;
 
-  Attempt(Shared shared, Session session, KeyspaceTxn txn, Mode mode) {
+  /// @param foundNoRoom whether its request has waited for memory in vain
+  Attempt(Shared shared, Session session, KeyspaceTxn txn, Mode mode, boolean foundNoRoom) {
     this.shared = shared;
     this.session = session;
     this.txn = txn;
     this.mode = mode;
+    this.foundNoRoom = foundNoRoom;
     this.limits = new ScriptLimits(shared, session, txn, mode == Mode.BRIEF);
   }
 
@@ -68,6 +71,11 @@ final class Attempt {
 
   Mode mode() {
     return mode;
+  }
+
+  /// Whether its scripts may not begin to write what needs memory.
+  boolean isMemoryFull() {
+    return foundNoRoom || session.server().storage().isMemoryFull();
   }
 
   ScriptLimits limits() {

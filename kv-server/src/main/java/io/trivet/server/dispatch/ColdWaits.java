@@ -21,6 +21,7 @@ final class ColdWaits {
     private final ColdReads reads;
     private int count;
     private boolean isPending;
+    private boolean foundNoRoom;
     private @Nullable IOException failure;
 
     Wait(ColdReads reads) {
@@ -60,6 +61,24 @@ final class ColdWaits {
     wait.count++;
     wait.isPending = true;
     return failure -> client.onLoop(() -> resume(client, wait, failure));
+  }
+
+  /// The same for a wait for memory whose failure does not refuse the request.
+  ColdLoader.Completion resumptionEvenWithoutRoom(Client client) {
+    Wait wait = waitOf(client);
+    wait.count++;
+    wait.isPending = true;
+    return failure ->
+        client.onLoop(() -> {
+          wait.foundNoRoom = failure != null;
+          resume(client, wait, null);
+        });
+  }
+
+  /// Whether the request that the client gives now has waited for memory in vain.
+  boolean foundNoRoom(Client client) {
+    Wait wait = waits.isEmpty() ? null : waits.get(client);
+    return wait != null && wait.foundNoRoom;
   }
 
   private Wait waitOf(Client client) {

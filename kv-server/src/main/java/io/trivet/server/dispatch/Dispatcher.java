@@ -224,15 +224,26 @@ public final class Dispatcher implements AutoCloseable {
       unseenBytes = 0;
       return false;
     }
+    if (session.needsMemory(spec)) {
+      shared.memoryRoom().await(bytes, isCollection, coldWaits.resumption(client));
+      return true;
+    }
     // A script that only deletes must run when no room will come; its other writes are refused
     // then.
-    boolean mayNeed =
-        isScript(spec) && spec.mayWrite() && !session.server().storage().isMemoryFull();
-    if (!session.needsMemory(spec) && !mayNeed) {
+    if (!runsWritingScript(session, spec)
+        || session.server().storage().isMemoryFull()
+        || coldWaits.foundNoRoom(client)) {
       return false;
     }
-    shared.memoryRoom().await(bytes, isCollection, coldWaits.resumption(client));
+    shared.memoryRoom().await(bytes, isCollection, coldWaits.resumptionEvenWithoutRoom(client));
     return true;
+  }
+
+  private static boolean runsWritingScript(Session session, CommandSpec spec) {
+    return spec.handler() == FlowHandler.EXEC
+        ? session.transaction().queued().stream()
+            .anyMatch(queued -> runsWritingScript(session, queued.spec()))
+        : isScript(spec) && spec.mayWrite();
   }
 
   private static @Nullable CommandError refusal(

@@ -49,8 +49,7 @@ final class ScriptRules {
     this.running = running;
     this.script = running.script();
     this.isCalledReadOnly = caller.has(CommandFlag.READONLY);
-    this.isMemoryFull =
-        !script.has(ScriptFlag.ALLOW_OOM) && session.server().storage().isMemoryFull();
+    this.isMemoryFull = !script.has(ScriptFlag.ALLOW_OOM) && attempt.isMemoryFull();
     this.homeSlot = keys.isEmpty() ? KeySlot.NONE : Slot.of(keys.getFirst().array());
   }
 

@@ -50,9 +50,10 @@ final class Scripting {
     Session session = client.session();
     boolean isRepeatable =
         spec.handler() != FlowHandler.EXEC || isRepeatable(session.transaction());
+    boolean foundNoRoom = coldWaits.foundNoRoom(client);
     if (isRepeatable
         && coldWaits.count(client) <= MOST_WAITS
-        && isDoneHere(session, spec, request, nowMs)) {
+        && isDoneHere(session, spec, request, nowMs, foundNoRoom)) {
       return RequestState.DONE;
     }
     Request own = request.copy();
@@ -66,7 +67,12 @@ final class Scripting {
         client,
         spec,
         own,
-        worker -> attemptLong(session, spec, own, worker, attemptsLeft),
+        worker ->
+            attemptLong(
+                new Attempt(shared, session, worker, Attempt.Mode.LONG, foundNoRoom),
+                spec,
+                own,
+                attemptsLeft),
         turn::end);
   }
 
@@ -85,11 +91,13 @@ final class Scripting {
             RoleRules.usesKeyspace(spec) || spec.selectsDatabase() || Dispatcher.publishes(spec));
   }
 
-  private boolean isDoneHere(Session session, CommandSpec spec, Request request, long nowMs) {
+  private boolean isDoneHere(
+      Session session, CommandSpec spec, Request request, long nowMs, boolean foundNoRoom) {
     shared.begin(txn, session.databaseIndex(), nowMs);
     Reply reply;
     try {
-      reply = attempt(new Attempt(shared, session, txn, Attempt.Mode.BRIEF), spec, request);
+      Attempt brief = new Attempt(shared, session, txn, Attempt.Mode.BRIEF, foundNoRoom);
+      reply = attempt(brief, spec, request);
       exec.blocking().serve(txn);
       writtenBytes += txn.changedBytes();
     } catch (TakeBackException _) {
@@ -109,13 +117,9 @@ final class Scripting {
   }
 
   private Reply attemptLong(
-      Session session,
-      CommandSpec spec,
-      Request request,
-      KeyspaceTxn worker,
-      AtomicInteger attemptsLeft) {
+      Attempt attempt, CommandSpec spec, Request request, AtomicInteger attemptsLeft) {
     try {
-      return attempt(new Attempt(shared, session, worker, Attempt.Mode.LONG), spec, request);
+      return attempt(attempt, spec, request);
     } catch (ColdMissException miss) {
       if (attemptsLeft.decrementAndGet() > 0) {
         throw miss;

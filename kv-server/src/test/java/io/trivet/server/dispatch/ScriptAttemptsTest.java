@@ -110,6 +110,42 @@ final class ScriptAttemptsTest {
     assertThat(client.ask("EVAL", "#!lua flags=allow-oom\n" + set, "0")).isEqualTo("+OK\r\n");
   }
 
+  /// A lock must be released, and a key read, also by the script that has waited for room in vain.
+  @Test
+  void whereNoRoomComesOnlyWhatNeedsSomeIsRefused() {
+    client.ask("SET", "lock", "mine");
+    useUpRoom();
+    assertThat(client.ask("EVAL", "return redis.call('del','lock')", "0")).isEqualTo(":1\r\n");
+    assertThat(client.ask("EVAL", "return redis.call('dbsize')", "0")).isEqualTo(":0\r\n");
+    assertThat(client.ask("EVAL", "return redis.call('set','k',1)", "0")).startsWith("-OOM");
+    assertThat(client.ask("EVAL", "redis.call('dbsize') redis.call('set','k',1)", "0"))
+        .startsWith("-OOM");
+  }
+
+  @Test
+  void aQueuedScriptWaitsForRoomToo() {
+    useUpRoom();
+    client.ask("MULTI");
+    client.ask("EVAL", "return redis.call('set','k',1)", "0");
+    assertThat(client.ask("EXEC")).startsWith("*1\r\n-OOM");
+    assertThat(client.ask("EXISTS", "k")).isEqualTo(":0\r\n");
+  }
+
+  /// With a request so large that memory is looked at.
+  private void useUpRoom() {
+    node.memoryRoom(0);
+    assertThat(client.ask("SET", "large", "x".repeat(300_000))).startsWith("-OOM");
+  }
+
+  @Test
+  void onlyTheKeysThatItReadsAreTracked() {
+    client.ask("HELLO", "3");
+    client.ask("CLIENT", "TRACKING", "ON");
+    client.ask("EVAL_RO", "return redis.call('get',KEYS[1])", "2", "read", "declared");
+    other.ask("MSET", "read", "1", "declared", "1");
+    assertThat(client.take()).contains("invalidate", "read").doesNotContain("declared");
+  }
+
   @Test
   void whatMemoryHasNoRoomForIsTakenBackWholly() {
     node.memoryRoom(1 << 20);
