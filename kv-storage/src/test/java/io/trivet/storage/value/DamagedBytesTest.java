@@ -23,7 +23,7 @@ final class DamagedBytesTest {
   @ParameterizedTest
   @EnumSource(
       value = ValueType.class,
-      names = {"STRING"},
+      names = {"STRING", "STREAM"}, // StreamValueTest damages the rows of streams
       mode = EnumSource.Mode.EXCLUDE)
   void damagedPackedBytesAreRefusedOrRead(ValueType type) {
     Random random = new Random(type.code());
@@ -42,7 +42,7 @@ final class DamagedBytesTest {
   @ParameterizedTest
   @EnumSource(
       value = ValueType.class,
-      names = {"STRING"},
+      names = {"STRING", "STREAM"}, // StreamValueTest damages the rows of streams
       mode = EnumSource.Mode.EXCLUDE)
   void damagedRowsAreRefusedOrRead(ValueType type) {
     Random random = new Random(type.code());
