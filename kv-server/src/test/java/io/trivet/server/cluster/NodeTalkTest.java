@@ -183,11 +183,13 @@ final class NodeTalkTest {
   void nodeLearnsFromAThirdOneOfAPrimaryThatItDoesNotHear() throws IOException {
     TalkingNode first = start(1);
     TalkingNode second = start(2);
-    second.table.adopt(map(1, 3));
-    start(3).table.adopt(map(1, 3));
+    TalkingNode third = start(3);
+    ClusterMap right = map(1, 3);
     MapNode missed = second.place;
     places.set(1, new MapNode(missed.id(), "", missed.client(), places.get(3).peer()));
     first.table.adopt(map(1, 3)); // it looks for the second where nobody listens
+    second.table.adopt(right); // only now, or the first might hear of this map before its own
+    third.table.adopt(right);
     first.serve(1, 4);
     Await.until("reported", () -> second.shard(1).isReported());
     assertThat(second.shard(1).primary().isOn(first.place.id())).isTrue();
