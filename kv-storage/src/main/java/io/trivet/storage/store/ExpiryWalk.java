@@ -27,7 +27,8 @@ public final class ExpiryWalk {
   /// A row on the list.
   ///
   /// @param isStale the store's entry does not expire at that time, nor its first field
-  /// @param isOfField it is a field that expires, which takes the whole hash to remove
+  /// @param isOfField it is a field that expires and not the key too, which takes the whole hash to
+  ///   remove
   public record Due(Bytes row, StoreKey.Expiry expiry, boolean isStale, boolean isOfField) {}
 
   /// True if the next step begins a new round.
@@ -50,10 +51,11 @@ public final class ExpiryWalk {
       }
     }
     next = rows.size() < limit ? START : after(rows.getLast());
-    return judge(rows, expiries);
+    return judge(rows, expiries, untilMs);
   }
 
-  private List<Due> judge(List<byte[]> rows, List<StoreKey.Expiry> expiries) throws StoreException {
+  private List<Due> judge(List<byte[]> rows, List<StoreKey.Expiry> expiries, long untilMs)
+      throws StoreException {
     List<byte[]> entryRows = new ArrayList<>(rows.size());
     for (StoreKey.Expiry expiry : expiries) {
       long order = residence.order(expiry.key());
@@ -69,7 +71,10 @@ public final class ExpiryWalk {
         throw new CorruptStoreException(store.describe(), "an entry row that is none", null);
       }
       boolean isStale = entry == null || entry.dueMs() != expiries.get(i).expiresAtMs();
-      boolean isOfField = entry != null && entry.dueMs() != entry.expiresAtMs();
+      boolean isOfField =
+          entry != null
+              && entry.kind().hasFieldTimes()
+              && (entry.expiresAtMs() == 0 || entry.expiresAtMs() > untilMs);
       due.add(new Due(Bytes.of(rows.get(i)), expiries.get(i), isStale, isOfField));
     }
     return due;

@@ -70,6 +70,20 @@ class FieldExpiryTest {
   }
 
   @Test
+  void aHashWhoseOwnTimeHasPassedGoesWithoutRoomForItsFields() throws IOException {
+    try (SimCheckpoint node = filled(1200)) {
+      node.change("h", txn -> txn.expireAt(KEY, txn.nowMs() + SOON_MS + 1));
+      cool(node);
+      node.clock.advanceMs(SOON_MS + 1);
+      keyspace(node).room((_, _) -> false);
+      expire(node);
+      assertThat(keyspace(node).size(0)).isZero();
+      node.checkpoint();
+      assertThat(node.rows(StoreKey.EXPIRY) + node.rows(StoreKey.ROW)).isZero();
+    }
+  }
+
+  @Test
   void aHashStaysInTheStoreUntilMemoryHasRoomForIt() throws IOException {
     try (SimCheckpoint node = filled(1200)) {
       cool(node);
