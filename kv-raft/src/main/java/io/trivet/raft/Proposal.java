@@ -79,7 +79,7 @@ public sealed interface Proposal {
       ConfigVersion expected, NodeId proposer, CommitPolicy policy, LogPosition floor)
       implements Proposal {}
 
-  /// Changes how long the lease of a primary may be. Only a primary that serves proposes it: before
+  /// Changes how long the lease of a primary may be. Only a primary that serves shortens it: before
   /// that, leases of older epochs may be left, and its successor would wait for the new one alone
   /// (I22).
   record ChangeLease(ConfigVersion expected, NodeId proposer, int leaseMs, LogPosition floor)

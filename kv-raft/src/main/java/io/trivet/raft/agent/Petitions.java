@@ -240,8 +240,7 @@ final class Petitions {
   /// The lease in force is that of the primary.
   private boolean changeLease(boolean isServing) {
     int leaseMs = world.times().leaseMs();
-    return isServing
-        && config.leaseMs() != leaseMs
+    return config.leaseMs() != leaseMs
         && world.quorum().mayChangeLease()
         && propose(new ChangeLease(config.at(), world.self().node(), leaseMs, floor()), isServing);
   }

@@ -121,13 +121,16 @@ public record PrimaryTenure(
     return Math.min(ownMs, config.leaseMs());
   }
 
-  /// Whether this may be proposed now. A release, and another lease, are for a primary that serves:
-  /// before that, leases older than its own may be left, and its successor would not wait for them.
+  /// Whether this may be proposed now. A release, and a shorter lease, are for a primary that
+  /// serves: before that, leases older than its own may be left, and its successor would not wait
+  /// for them. A longer lease is for any: the one in force may be too short to ever serve with.
   ///
   /// @param serves what [#serves] says
   public boolean mayPropose(
       Proposal proposal, boolean serves, long committedSequence, Progress progress) {
-    boolean endsWaits = proposal instanceof Release || proposal instanceof ChangeLease;
+    boolean endsWaits =
+        proposal instanceof Release
+            || (proposal instanceof ChangeLease change && change.leaseMs() < config.leaseMs());
     if (isStopped || proposal.beginsEpoch() || (endsWaits && !serves)) {
       return false;
     }

@@ -8,9 +8,10 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.Consumer;
 
-/// A quorum that is only read, and answers when a test says so, in order.
+/// A quorum that answers reads when a test says so, in order, and keeps what is proposed.
 final class HeldReads implements ConfigQuorum {
   final Queue<Consumer<Reading>> open = new ArrayDeque<>();
+  final Queue<Proposal> proposals = new ArrayDeque<>();
 
   void confirm(GroupConfig config) {
     open.remove().accept(new Reading.Confirmed(config));
@@ -23,7 +24,7 @@ final class HeldReads implements ConfigQuorum {
 
   @Override
   public void propose(Proposal proposal, Consumer<Outcome> decided) {
-    throw new AssertionError("it proposes nothing");
+    proposals.add(proposal);
   }
 
   @Override

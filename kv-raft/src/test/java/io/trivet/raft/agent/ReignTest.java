@@ -9,7 +9,9 @@ import io.trivet.raft.AckLevel;
 import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.Configs;
 import io.trivet.raft.GroupConfig;
+import io.trivet.raft.Outcome;
 import io.trivet.raft.WritePolicy;
+import io.trivet.raft.group.GroupConfigMachine;
 import io.trivet.raft.group.Lineage;
 import io.trivet.raft.group.Lineage.EpochStart;
 import java.util.ArrayList;
@@ -17,7 +19,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/// The end of a tenure.
+/// The beginning and the end of a tenure.
 final class ReignTest {
   private static final long TAIL = 100;
   private static final GroupConfig PAIR = Configs.pair(AckLevel.WRITTEN);
@@ -63,6 +65,49 @@ final class ReignTest {
 
     assertThat(outcomes).containsExactly(HandOver.REFUSED);
     assertThat(reign.isServing()).isTrue();
+    assertThat(quorum.proposals).isEmpty();
+  }
+
+  /// Each lease of the length in force is over before the read that gives it is back.
+  @Test
+  void primaryWhoseReadsTakeLongerThanTheLeaseInForceGetsItsOwnAndServes() {
+    GroupConfig config = loneWithLease(50);
+    Reign reign = reign(config);
+    reign.start();
+
+    for (int i = 0; i < 10 && !reign.isServing(); i++) {
+      clock.nowNs += AgentTimes.ns(100);
+      quorum.confirm(config);
+      reign.tick(clock.nowNs);
+      if (!quorum.proposals.isEmpty()) {
+        Outcome outcome = GroupConfigMachine.apply(config, quorum.proposals.remove());
+        config = ((Outcome.Committed) outcome).config();
+        reign.observed(config);
+      }
+    }
+
+    assertThat(reign.isServing()).isTrue();
+    assertThat(config.leaseMs()).isEqualTo(AgentTimes.DEFAULT.leaseMs());
+  }
+
+  /// A successor would not wait for what is left of an older one (I22).
+  @Test
+  void shorterLeaseIsProposedOnlyByAPrimaryThatServes() {
+    GroupConfig config = loneWithLease(1_000);
+    Reign reign = reign(config);
+    reign.start();
+    assertThat(quorum.proposals).isEmpty();
+
+    quorum.confirm(config);
+    reign.tick(clock.nowNs);
+
+    assertThat(quorum.proposals).hasSize(1);
+  }
+
+  private static GroupConfig loneWithLease(int leaseMs) {
+    GroupConfig lone = Configs.lone(AckLevel.WRITTEN);
+    return new GroupConfig(
+        lone.at(), A, false, lone.inSync(), lone.policy(), lone.floor(), 0, leaseMs);
   }
 
   /// One that follows an epoch which was given up.
