@@ -1,5 +1,6 @@
 package io.trivet.server.tls;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -27,16 +28,24 @@ import javax.crypto.spec.PBEKeySpec;
 final class Pem {
   private static final Pattern KEY =
       Pattern.compile(
-          "-----BEGIN (ENCRYPTED |)PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END \\1PRIVATE KEY-----");
+          "-----BEGIN (ENCRYPTED |)PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END \\1PRIVATE"
+              + " KEY-----");
   private static final Pattern OLD_KEY =
       Pattern.compile("-----BEGIN (RSA|EC|DSA) PRIVATE KEY-----");
 
+  /// What a key brings into a file of certificates, where the JDK would take it for one of them.
+  private static final Pattern OF_A_KEY =
+      Pattern.compile(
+          "(?s)-----BEGIN ([A-Z ]*(?:PRIVATE KEY|PARAMETERS))-----.*?-----END \\1-----");
+
   private Pem() {}
 
-  /// The certificates of a file, in its order; at least one.
+  /// The certificates of a file, in its order; at least one. It may hold a key, too.
   static List<X509Certificate> certificates(Path file) throws IOException {
+    String text =
+        OF_A_KEY.matcher(Files.readString(file, StandardCharsets.ISO_8859_1)).replaceAll("");
     List<X509Certificate> found;
-    try (InputStream in = Files.newInputStream(file)) {
+    try (InputStream in = new ByteArrayInputStream(text.getBytes(StandardCharsets.ISO_8859_1))) {
       found =
           CertificateFactory.getInstance("X.509").generateCertificates(in).stream()
               .map(X509Certificate.class::cast)

@@ -230,6 +230,21 @@ final class GroupTlsTest {
     assertThat(nodes.connect(renewed).ask("new")).isEqualTo("new");
   }
 
+  /// As OpenSSL takes it, and so Redis.
+  @Test
+  void oneFileMayHoldBothKeyAndCertificate() throws Exception {
+    Path own = Path.of(n1.config().fileName()).getParent();
+    String key = Files.readString(own.resolve("node.key"));
+    String certificate = Files.readString(own.resolve("node.crt"));
+    Node n2 = nodes.member("n2", authority, authority.issue("n2", HOST));
+    for (String both : List.of(key + certificate, certificate + key)) {
+      String name = Files.writeString(own.resolve("both.pem"), both).toString();
+      n1.set("tls-key-file", name);
+      n1.set("tls-cert-file", name);
+      assertThat(nodes.connect(n2).ask("hello")).isEqualTo("hello");
+    }
+  }
+
   /// Those of the tests are good for a day.
   @Test
   void theEndOfACertificateIsSpokenOfBefore() throws Exception {
