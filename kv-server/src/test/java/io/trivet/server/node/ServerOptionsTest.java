@@ -155,17 +155,15 @@ final class ServerOptionsTest {
     }
   }
 
-  /// Once it is clear that not enough can leave memory.
+  /// As people try out how their programs deal with it.
   @Test
-  void writesAreRefusedWhileMemoryIsFull() throws IOException {
+  void writesAreRefusedAtOnceUnderALimitThatNothingFitsInto() throws IOException {
     try (RunningServer node = RunningServer.start(folder);
         RedisTalk client = node.talk()) {
+      assertThat(client.ask("SET", "key", "value")).isEqualTo("OK");
       assertThat(client.ask("CONFIG", "SET", "maxmemory", "1")).isEqualTo("OK");
-      String answer = "OK";
-      while (answer.equals("OK")) {
-        answer = client.ask("SET", "key", "value");
-      }
-      assertThat(answer).isEqualTo(OOM);
+      assertThat(client.ask("SET", "key", "other")).isEqualTo(OOM);
+      assertThat(client.ask("GETDEL", "key")).isEqualTo("value");
       assertThat(client.ask("CONFIG", "SET", "maxmemory", "0")).isEqualTo("OK");
       assertThat(client.ask("SET", "key", "more")).isEqualTo("OK");
     }

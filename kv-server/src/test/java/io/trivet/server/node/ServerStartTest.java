@@ -156,8 +156,8 @@ final class ServerStartTest {
     try (RunningServer node = RunningServer.start(folder);
         RedisTalk client = node.talk()) {
       assertThat(client.ask("SET", "key", "value")).isEqualTo("OK");
-      assertThat(client.ask("CONFIG", "SET", "maxmemory", "1")).isEqualTo("OK");
-      assertThat(client.ask("SET", "key", "value")).isEqualTo("OK");
+      assertThat(client.ask("CONFIG", "SET", "maxmemory", "8kb")).isEqualTo("OK");
+      assertThat(client.ask("SET", "key", "value".repeat(4_000))).isEqualTo("OK");
     }
   }
 

@@ -42,6 +42,10 @@ public final class Evictor implements ReadRoom {
   /// A single command may bring half of what there may be: more would drive out all the rest.
   private static final int COMMAND_SHIFT = 1;
 
+  /// Below this limit no command has room, whatever leaves memory: each counts with 4 KiB beside its
+  /// words, and may bring half.
+  private static final long SMALLEST_LIMIT_BYTES = 8 << 10;
+
   /// If nothing could go for so long, and no checkpoint is writing, nothing will.
   private static final long PATIENCE_MS = 2_000;
 
@@ -189,9 +193,10 @@ public final class Evictor implements ReadRoom {
     return waits.first() != null;
   }
 
-  /// True if commands that need memory must be refused. One volatile read: meant for each command.
+  /// True if commands that need memory must be refused. Two volatile reads: meant for each command.
   public boolean isFull() {
-    return isFull;
+    long allowedBytes = maxBytes;
+    return isFull || (allowedBytes != 0 && allowedBytes < SMALLEST_LIMIT_BYTES);
   }
 
   /// Whether a command may bring so many bytes now. Looks at memory itself, which costs more than
