@@ -60,6 +60,7 @@ final class ReplyToLua {
           pushAll(form, all.size(), i -> push(all.get(i), isResp3), isResp3);
       case Reply.Bulks(Reply.Form form, List<? extends @Nullable Bytes> all) ->
           pushAll(form, all.size(), i -> pushBulk(all.get(i), isResp3), isResp3);
+      case Reply.Attributed(_, Reply plain) -> push(plain, isResp3);
       case Reply.Several(List<? extends Reply> all) ->
           push(all.isEmpty() ? Reply.absent() : all.getFirst(), isResp3);
     }

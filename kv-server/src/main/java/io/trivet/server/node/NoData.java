@@ -30,11 +30,13 @@ final class NoData implements NodeData, StorageFacts, SaveControl, DebugControl 
   private final CommitWatermark watermark = new CommitWatermark(0, ReleasePermit.ALWAYS);
   private final LogRoom logRoom = new LogRoom(_ -> true, () -> false);
   private final WorkerPool workers;
+  private final Clock clock;
   private final long startedAtMs;
 
   NoData(Config config, Clock clock, ThreadFactory threads) {
     keyspace = new Keyspace(config.get(KeyspaceOptions.DATABASES), 0);
     workers = new WorkerPool(1, threads, keyspace::replay);
+    this.clock = clock;
     startedAtMs = clock.wallMs();
   }
 
@@ -251,6 +253,11 @@ final class NoData implements NodeData, StorageFacts, SaveControl, DebugControl 
 
   @Override
   public void backgroundWork(boolean isOn) {}
+
+  @Override
+  public void sleep(long durationMs) {
+    NodeDebug.sleep(clock, durationMs);
+  }
 
   @Override
   public CompletionStage<?> populate(int databaseIndex, long count, Bytes prefix, int bytes) {

@@ -19,12 +19,13 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /// Switches for tests, over storage and its background work.
 ///
-/// Threads: any; what takes long runs on a worker.
+/// Threads: any; what takes long runs on a worker, but for [#sleep].
 final class NodeDebug implements DebugControl {
   private static final int KEYS_A_FRAME = 500;
   private static final int FRAME_SLACK_BYTES = 128;
@@ -51,6 +52,22 @@ final class NodeDebug implements DebugControl {
   @Override
   public void backgroundWork(boolean isOn) {
     switches.backgroundWork(isOn);
+  }
+
+  @Override
+  public void sleep(long durationMs) {
+    sleep(clock, durationMs);
+  }
+
+  /// Parks the calling thread until so much time has passed, or it is interrupted.
+  static void sleep(Clock clock, long durationMs) {
+    long startNs = clock.monotonicNs();
+    long durationNs = TimeUnit.MILLISECONDS.toNanos(durationMs);
+    long leftNs = durationNs;
+    while (leftNs > 0 && !Thread.currentThread().isInterrupted()) {
+      LockSupport.parkNanos(leftNs);
+      leftNs = durationNs - (clock.monotonicNs() - startNs);
+    }
   }
 
   @Override

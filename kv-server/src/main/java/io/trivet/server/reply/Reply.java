@@ -57,6 +57,10 @@ public sealed interface Reply {
   /// [Aggregate] of [Bulk]s without an object an element.
   record Bulks(Form form, List<? extends @Nullable Bytes> elements) implements Reply {}
 
+  /// A reply with attributes, whose keys and values alternate. RESP3: `|pairs` before the reply;
+  /// RESP2: the reply alone.
+  record Attributed(List<? extends Reply> attributes, Reply reply) implements Reply {}
+
   /// Several replies in a row to one request, as SUBSCRIBE gives them.
   record Several(List<? extends Reply> replies) implements Reply {}
 

@@ -119,6 +119,8 @@ public final class ReplySize {
         yield sum;
       }
       case Reply.Aggregate(_, List<? extends Reply> elements) -> bytes(elements);
+      case Reply.Attributed(List<? extends Reply> attributes, Reply plain) ->
+          bytes(attributes) + bytes(plain);
       case Reply.Several(List<? extends Reply> replies) -> bytes(replies);
       case Reply.Int64 _, Reply.Absent _, Reply.Float64 _, Reply.Truth _ -> 0;
     };

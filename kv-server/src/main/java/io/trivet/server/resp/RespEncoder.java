@@ -78,6 +78,13 @@ public final class RespEncoder {
           aggregate(form, elements, out, protocol);
       case Reply.Bulks(Reply.Form form, List<? extends @Nullable Bytes> elements) ->
           bulks(form, elements, out, protocol);
+      case Reply.Attributed(List<? extends Reply> attributes, Reply plain) -> {
+        if (protocol == RESP3) {
+          header('|', attributes.size() / 2, out);
+          all(attributes, out, protocol);
+        }
+        put(plain, out, protocol);
+      }
       case Reply.Several(List<? extends Reply> replies) -> all(replies, out, protocol);
     }
   }

@@ -13,6 +13,9 @@ public interface DebugControl {
   /// Whether background work goes on.
   void backgroundWork(boolean isOn);
 
+  /// Holds up the calling thread, with all the locks that it has.
+  void sleep(long durationMs);
+
   /// Makes keys `PREFIX:0` up to `count`, as far as they are not there, each a string that begins
   /// with `value:` and its number; the stage ends when that is done, on any thread.
   ///

@@ -62,6 +62,7 @@ final class ReplyNotation {
         }
         yield branch(r.form(), nodes);
       }
+      case Reply.Attributed r -> node(r.reply());
       case Reply.Several r -> new Branch("", r.replies().stream().map(this::node).toList());
     };
   }

@@ -112,8 +112,24 @@ final class DeferredTest {
     client.ask("MULTI");
     client.ask("WAIT", "1", "0");
     client.ask("WAITAOF", "1", "0", "0");
-    client.ask("DEBUG", "SLEEP", "100");
-    assertThat(client.ask("EXEC")).isEqualTo("*3\r\n:0\r\n*2\r\n:0\r\n:0\r\n+OK\r\n");
+    assertThat(client.ask("EXEC")).isEqualTo("*2\r\n:0\r\n*2\r\n:0\r\n:0\r\n");
+  }
+
+  @Test
+  void aSleepInsideMultiTakesItsTime() {
+    client.ask("MULTI");
+    client.ask("DEBUG", "SLEEP", "0.2");
+    assertThat(client.ask("EXEC")).isEqualTo("*1\r\n+OK\r\n");
+    assertThat(client.ask("SLOWLOG", "GET")).startsWith("*1").contains(":200000", "SLEEP");
+  }
+
+  @Test
+  void onlyResp3HasAttributes() {
+    String plain = "$39\r\nSome real reply following the attribute\r\n";
+    assertThat(client.ask("DEBUG", "PROTOCOL", "attrib")).isEqualTo(plain);
+    client.ask("HELLO", "3");
+    assertThat(client.ask("DEBUG", "PROTOCOL", "attrib"))
+        .isEqualTo("|1\r\n$14\r\nkey-popularity\r\n*2\r\n$7\r\nkey:123\r\n:90\r\n" + plain);
   }
 
   @Test

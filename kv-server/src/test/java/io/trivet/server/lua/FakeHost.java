@@ -70,7 +70,7 @@ final class FakeHost implements ScriptHost {
       case Reply.Aggregate(Reply.Form form, List<? extends Reply> elements) ->
           (form == Reply.Form.MAP ? "%" : form == Reply.Form.SET ? "~" : "*")
               + elements.stream().map(FakeHost::show).toList();
-      case Reply.BulkText _, Reply.Decimal _, Reply.Bulks _, Reply.Several _ ->
+      case Reply.BulkText _, Reply.Decimal _, Reply.Bulks _, Reply.Attributed _, Reply.Several _ ->
           throw new AssertionError(reply);
     };
   }

@@ -163,7 +163,7 @@ public final class NodeFixture implements AutoCloseable {
             withCheckpoint -> {},
             group,
             cluster,
-            new FakeDebug());
+            new FakeDebug(clock));
     shared =
         new Shared(
             table,

@@ -42,8 +42,8 @@ public final class Evictor implements ReadRoom {
   /// A single command may bring half of what there may be: more would drive out all the rest.
   private static final int COMMAND_SHIFT = 1;
 
-  /// Below this limit no command has room, whatever leaves memory: each counts with 4 KiB beside its
-  /// words, and may bring half.
+  /// Below this limit no command has room, whatever leaves memory: each counts with 4 KiB beside
+  /// its words, and may bring half.
   private static final long SMALLEST_LIMIT_BYTES = 8 << 10;
 
   /// If nothing could go for so long, and no checkpoint is writing, nothing will.

@@ -89,9 +89,9 @@ final class DebugKeys {
 
   static final CommandSpec SLEEP =
       Debug.subcommand("SLEEP")
-          .summary("Answers after some time; other clients do not wait.")
+          .summary("Answers after some time; only in MULTI and scripts does it hold up others.")
           .arguments(SECONDS)
-          .workingHandler(DebugKeys::sleep, (call, session) -> Reply.OK);
+          .workingHandler(DebugKeys::sleep, DebugKeys::sleepInPlace);
 
   private DebugKeys() {}
 
@@ -175,6 +175,12 @@ final class DebugKeys {
     }
     answer.giveAfter(delayMs, () -> Reply.OK);
     return null;
+  }
+
+  /// Inside a transaction nobody can be parked, and to make it slow is what the client is after.
+  private static Reply sleepInPlace(Call call, SessionAccess session) {
+    session.server().debugging().sleep(delayMs(call.get(SECONDS).toString()));
+    return Reply.OK;
   }
 
   /// What is no number is 0, as in C.

@@ -12,8 +12,7 @@ import io.trivet.server.view.SessionAccess;
 import java.util.List;
 import java.util.Locale;
 
-/// DEBUG PROTOCOL: a reply of each kind, for those who write clients. Attributes are not sent by
-/// this server; `attrib` answers what would follow one.
+/// DEBUG PROTOCOL: a reply of each kind, for those who write clients.
 final class DebugProtocol {
   private static final int RESP2 = 2;
   private static final double PI_ABOUT = 3.141;
@@ -36,7 +35,7 @@ final class DebugProtocol {
       case "array" -> Reply.array(numbers());
       case "set" -> Reply.set(numbers());
       case "map" -> map();
-      case "attrib" -> Reply.bulk("Some real reply following the attribute");
+      case "attrib" -> attributed();
       case "push" -> push(session);
       case "true" -> Reply.truth(true);
       case "false" -> Reply.truth(false);
@@ -58,6 +57,13 @@ final class DebugProtocol {
         Reply.truth(true),
         Reply.integer(2),
         Reply.truth(false));
+  }
+
+  private static Reply attributed() {
+    return new Reply.Attributed(
+        List.of(
+            Reply.bulk("key-popularity"), Reply.array(Reply.bulk("key:123"), Reply.integer(90))),
+        Reply.bulk("Some real reply following the attribute"));
   }
 
   private static Reply push(SessionAccess session) {
