@@ -8,6 +8,7 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.BlockedCall;
+import io.trivet.server.session.Session;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.Slot;
@@ -15,6 +16,7 @@ import io.trivet.storage.keyspace.WrongTypeException;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -34,11 +36,13 @@ final class Blocking {
 
   private final Shared shared;
   private final Dispatcher dispatcher;
+  private final UnfinishedWaits unfinished;
   private final List<Answer> answers = new ArrayList<>();
 
   Blocking(Shared shared, Dispatcher dispatcher) {
     this.shared = shared;
     this.dispatcher = dispatcher;
+    this.unfinished = new UnfinishedWaits(shared.observer());
   }
 
   /// Registers a call whose attempt found nothing; its slots are still locked.
@@ -69,6 +73,24 @@ final class Blocking {
       blocked.timeout(
           client.loop().schedule(() -> wait.timeOut(blocked), delayNs, TimeUnit.NANOSECONDS));
     }
+  }
+
+  /// The client's command has run for `durationNs` and has been registered by [#wait].
+  void began(Client client, long durationNs) {
+    Session session = client.session();
+    unfinished.begin(session, Objects.requireNonNull(session.blockedCall()), durationNs);
+  }
+
+  /// The client's wait has been answered: its command counts, and its next one may run.
+  void finish(Client client) {
+    unfinished.end(client.session());
+    client.resume();
+  }
+
+  /// The client's call is refused after all, and counts as that alone.
+  void rejected(Client client, Call call) {
+    unfinished.forget(client.session());
+    shared.observer().rejected(call.spec());
   }
 
   /// A call that is between two attempts and waits for no key; it can be cancelled like any.
@@ -125,6 +147,7 @@ final class Blocking {
       return false;
     }
     shared.blockedCalls().remove(blocked);
+    unfinished.forget(client.session());
     return true;
   }
 
@@ -241,7 +264,7 @@ final class Blocking {
       } else if (take(client, blocked)) {
         Reply reply = blocked.handler().atTimeout().apply(blocked.call());
         client.session().reply(reply, observedSequence);
-        client.resume();
+        finish(client);
       }
     }
 
@@ -252,7 +275,7 @@ final class Blocking {
           .execute(() -> {
             client.session().blockedCall(null);
             client.session().reply(reply, sequence);
-            client.resume();
+            finish(client);
           });
     }
 

@@ -13,8 +13,12 @@ public interface CommandObserver {
   void executed(
       CommandSpec spec, Session session, Request request, long durationNs, boolean failed);
 
-  /// A command begins to run a script in a database; [#executed] follows when that has ended.
+  /// A command begins to run a script in a database, and [#executed] follows; or it begins to wait
+  /// for keys, and [#ended] follows if it is answered.
   void began(CommandSpec spec, Session session, Request request, int database);
+
+  /// [#executed] of a command that monitors have seen already.
+  void ended(CommandSpec spec, Session session, Request request, long durationNs, boolean failed);
 
   /// [#executed] of a command that a script has called.
   void called(

@@ -85,7 +85,7 @@ public final class CommandRecorder implements CommandObserver {
   @Override
   public void executed(
       CommandSpec spec, Session session, Request request, long durationNs, boolean failed) {
-    record(spec, session, request, durationNs, failed);
+    ended(spec, session, request, durationNs, failed);
     if (isShown(spec)) {
       monitors.show(
           spec, request, session.databaseIndex(), Monitors.origin(session), clock.wallUs());
@@ -107,19 +107,14 @@ public final class CommandRecorder implements CommandObserver {
       int database,
       long durationNs,
       boolean failed) {
-    record(spec, session, request, durationNs, failed);
+    ended(spec, session, request, durationNs, failed);
     if (isShown(spec)) {
       monitors.show(spec, request, database, "lua", clock.wallUs());
     }
   }
 
-  private boolean isShown(CommandSpec spec) {
-    return !monitors.isEmpty()
-        && !spec.has(CommandFlag.ADMIN)
-        && !spec.has(CommandFlag.SKIP_MONITOR);
-  }
-
-  private void record(
+  @Override
+  public void ended(
       CommandSpec spec, Session session, Request request, long durationNs, boolean failed) {
     OfThread own = mine.get();
     own.stats.record(spec.id(), durationNs, failed);
@@ -136,6 +131,12 @@ public final class CommandRecorder implements CommandObserver {
   @Override
   public void rejected(CommandSpec spec) {
     mine.get().stats.reject(spec.id());
+  }
+
+  private boolean isShown(CommandSpec spec) {
+    return !monitors.isEmpty()
+        && !spec.has(CommandFlag.ADMIN)
+        && !spec.has(CommandFlag.SKIP_MONITOR);
   }
 
   private OfThread newThread() {

@@ -337,7 +337,10 @@ public final class Dispatcher implements AutoCloseable {
     long endedNs = shared.clock().monotonicNs();
     long durationNs = endedNs - startedNs;
     startAt(endedNs);
-    if (outcome == RequestState.DONE || (outcome == RequestState.WAITING && !isOffloaded(spec))) {
+    boolean isWaiting = outcome == RequestState.WAITING;
+    if (isWaiting && spec.handler() instanceof BlockingHandler) {
+      blocking.began(client, durationNs);
+    } else if (outcome == RequestState.DONE || (isWaiting && !isOffloaded(spec))) {
       shared.observer().executed(spec, session, request, durationNs, session.isErrorAnswered());
     }
     return outcome;
@@ -607,10 +610,10 @@ public final class Dispatcher implements AutoCloseable {
     }
   }
 
-  private static void fail(Client client, ColdReads reads, CommandError reason) {
+  private void fail(Client client, ColdReads reads, CommandError reason) {
     reads.end();
     client.session().reply(reason.reply(), 0);
-    client.resume();
+    blocking.finish(client);
   }
 
   /// Attempts a call anew that was waiting and may be ready; the wait has been ended for that.
@@ -632,7 +635,7 @@ public final class Dispatcher implements AutoCloseable {
     Call call = waiting.call();
     CommandError denied = Permissions.refusal(call.spec(), call.request(), client.session());
     if (denied != null) {
-      shared.observer().rejected(call.spec());
+      blocking.rejected(client, call);
       fail(client, reads, denied);
       return;
     }
@@ -655,7 +658,7 @@ public final class Dispatcher implements AutoCloseable {
     }
     reads.end();
     if (outcome == RequestState.DONE) {
-      client.resume();
+      blocking.finish(client);
     }
   }
 

@@ -79,6 +79,24 @@ final class InfoTest {
     assertThat(client.ask("INFO", "errorstats").lines()).noneMatch(line -> line.contains("count"));
   }
 
+  @Test
+  void aCommandThatWaitsCountsWhenItIsAnswered() {
+    NodeClient waiter = node.connect();
+    waiter.send("BLPOP", "k", "0");
+    assertThat(client.ask("INFO", "commandstats")).doesNotContain("blpop");
+    client.ask("RPUSH", "k", "v");
+    assertThat(waiter.take()).endsWith("v\r\n");
+    waiter.send("BLPOP", "k", "1");
+    node.pass(1000);
+    String id = waiter.ask("CLIENT", "ID").replaceAll("(?s).*:|\\s", "");
+    waiter.send("BLPOP", "k", "0");
+    client.ask("CLIENT", "UNBLOCK", id, "ERROR");
+    assertThat(waiter.take()).startsWith("-UNBLOCKED");
+    assertThat(client.ask("INFO", "commandstats").lines())
+        .contains(
+            "cmdstat_blpop:calls=3,usec=0,usec_per_call=0.00,rejected_calls=0,failed_calls=1");
+  }
+
   /// The resource holds the names of the fields of redis-server 7.0.15 after its start.
   @Test
   void everyFieldOfRedisIsThere() throws IOException {
