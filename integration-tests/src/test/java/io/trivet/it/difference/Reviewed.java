@@ -19,8 +19,7 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
   private static final Set<String> EXPIRES = Set.of("expire", "pexpire");
   private static final Set<String> WAITS = Set.of("blmove", "brpoplpush");
   private static final Set<String> EMPTY = Set.of("0", "-1", "-2");
-  private static final Set<String> LAST_COUNTS =
-      Set.of("DB", "RANK", "WEIGHTS", "WITHVALUES", "FROMLONLAT", "FROMMEMBER");
+  private static final Set<String> LAST_COUNTS = Set.of("WEIGHTS", "FROMLONLAT", "FROMMEMBER");
   private static final String END_OF_RANGE = "ERR min or max is not a float";
 
   private static final String WORDS_FIRST =

@@ -72,7 +72,7 @@ public final class CommandSpec {
             !declaration.subcommands.isEmpty());
     this.arity = declaration.hasFreeWords ? -Math.abs(least) : least;
     this.keys = DeclaredKeys.of(scope, declaration.nameWords());
-    this.flags = declaration.derivedFlags(keys.areMovable());
+    this.flags = declaration.derivedFlags(keys.areMovable() || declaration.unnamedKeys != null);
     this.categories = declaration.derivedCategories(isContainer());
     this.readsKeys =
         hasKeys()

@@ -28,7 +28,7 @@ final class CommandReferenceTest {
   private static final Set<String> ABSENT = Set.of("psync", "replconf", "sync");
 
   /// Those that have another flag, for the reason that [FamilyFactsTest] gives.
-  private static final Set<String> DIFFERENT = Set.of("config|rewrite", "sort_ro");
+  private static final Set<String> DIFFERENT = Set.of("config|rewrite");
 
   private final CommandTable table = CommandTable.of(AllCommands.declared());
 

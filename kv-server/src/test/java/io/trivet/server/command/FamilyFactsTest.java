@@ -38,7 +38,7 @@ final class FamilyFactsTest {
           Map.entry("lcs", "one specification for each of its two keys, not one for both"),
           Map.entry(
               "sort", "the pattern of BY and GET names no key of the request: no specification"),
-          Map.entry("sort_ro", "the same, and so no key of it is movable"),
+          Map.entry("sort_ro", "the same"),
           Map.entry("zrank", HAS_WITHSCORE),
           Map.entry("zrevrank", HAS_WITHSCORE));
 

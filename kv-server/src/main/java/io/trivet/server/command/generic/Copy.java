@@ -12,6 +12,7 @@ import static io.trivet.server.command.KeyFlag.RO;
 import static io.trivet.server.command.KeyFlag.UPDATE;
 
 import io.trivet.server.command.Call;
+import io.trivet.server.command.CallWords;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
@@ -51,7 +52,7 @@ public final class Copy {
     Bytes source = call.get(SOURCE);
     Bytes target = call.get(TARGET);
     int home = txn.database();
-    int database = DatabaseIndex.check(call.get(DATABASE, home), txn, ErrorText.DB_INDEX);
+    int database = targetDatabase(call, txn);
     if (database == home && source.equals(target)) {
       throw new CommandError(ErrorText.SAME_OBJECT);
     }
@@ -68,5 +69,21 @@ public final class Copy {
     DatabaseIndex.raise(KeyEvent.NEW, target, database, txn);
     DatabaseIndex.raise(KeyEvent.COPY_TO, target, database, txn);
     return Reply.integer(1);
+  }
+
+  /// The last DB counts, but each must exist.
+  private static int targetDatabase(Call call, KeyspaceTxn txn) {
+    int database = txn.database();
+    CallWords words = call.words();
+    words.take(); // the source
+    words.take(); // the target
+    while (words.left() > 0) {
+      if (words.take("DB")) {
+        database = DatabaseIndex.check(words.takeInt64(), txn, ErrorText.DB_INDEX);
+      } else {
+        words.take();
+      }
+    }
+    return database;
   }
 }

@@ -42,6 +42,7 @@ public final class HRandField {
           .complexity("O(N), N being the number of fields shown")
           .flags(READONLY)
           .arguments(KEY, OPTIONS)
+          .optionsOnce()
           .hints("nondeterministic_output")
           .handler(HRandField::execute);
 

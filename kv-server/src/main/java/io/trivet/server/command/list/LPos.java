@@ -3,16 +3,20 @@ package io.trivet.server.command.list;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.key;
+import static io.trivet.server.command.Arguments.parsed;
 import static io.trivet.server.command.CommandFlag.READONLY;
 import static io.trivet.server.command.CommandGroup.LIST;
 import static io.trivet.server.command.KeyFlag.ACCESS;
 import static io.trivet.server.command.KeyFlag.RO;
 
+import io.trivet.server.bytes.Int64Text;
+import io.trivet.server.command.ArgumentType;
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
+import io.trivet.server.command.ParsedArg;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -28,11 +32,8 @@ import java.util.List;
 public final class LPos {
   private static final KeyArg KEY = key("key", RO, ACCESS);
   private static final BytesArg ELEMENT = bytes("element");
-  private static final Int64Arg RANK =
-      int64("rank")
-          .after("RANK")
-          .between(-Long.MAX_VALUE, Long.MAX_VALUE, ErrorText.LPOS_RANK_RANGE)
-          .optional();
+  private static final ParsedArg<Long> RANK =
+      parsed("rank", ArgumentType.INTEGER, LPos::rank).after("RANK").optional();
   private static final Int64Arg COUNT =
       int64("num-matches")
           .after("COUNT")
@@ -58,12 +59,23 @@ public final class LPos {
 
   private LPos() {}
 
-  /// Replies with an index, or null if there is none; with an array if the client gave a count.
-  private static Reply execute(Call call, KeyspaceTxn txn) {
-    long rank = call.get(RANK, 1);
+  private static long rank(Bytes word) {
+    if (!Int64Text.isInt64(word)) {
+      throw new CommandError(ErrorText.NOT_AN_INTEGER);
+    }
+    long rank = Int64Text.parse(word);
+    if (rank == Long.MIN_VALUE) {
+      throw new CommandError(ErrorText.LPOS_RANK_RANGE, -Long.MAX_VALUE, Long.MAX_VALUE);
+    }
     if (rank == 0) {
       throw new CommandError(ErrorText.LPOS_RANK);
     }
+    return rank;
+  }
+
+  /// Replies with an index, or null if there is none; with an array if the client gave a count.
+  private static Reply execute(Call call, KeyspaceTxn txn) {
+    long rank = call.has(RANK) ? call.get(RANK) : 1;
     List<Reply> positions = new ArrayList<>();
     ListValue list = txn.view(CollectionType.LIST, call.get(KEY));
     if (list != null) {
