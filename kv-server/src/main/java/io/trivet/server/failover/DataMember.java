@@ -146,6 +146,7 @@ final class DataMember implements LogListener {
         new MemberFacts(log, data.watermark(), agent, sessions, following, failover, clockNs),
         failover,
         verification,
+        sessions.joins(),
         new ForcedFailover(log, agent, following, clockNs),
         agent::changePolicy);
   }

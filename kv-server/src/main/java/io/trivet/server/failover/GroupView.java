@@ -8,6 +8,7 @@ import io.trivet.raft.agent.PolicyOutcome;
 import io.trivet.server.commit.StandbyCopies;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
+import io.trivet.server.replication.JoinCounts;
 import io.trivet.server.view.FailoverControl;
 import io.trivet.server.view.ForceControl;
 import io.trivet.server.view.GroupAccess;
@@ -55,6 +56,7 @@ final class GroupView implements GroupAccess {
   private volatile @Nullable PrimaryChange lastChange;
   private volatile DataFacts facts;
   private volatile VerifyControl verifications = VerifyControl.ABSENT;
+  private volatile JoinCounts joins = new JoinCounts();
   private final AskedFailover failovers;
   private volatile @Nullable ForceControl forces;
   private volatile PolicyControl policies =
@@ -80,10 +82,12 @@ final class GroupView implements GroupAccess {
       DataFacts known,
       FailoverControl control,
       VerifyControl verified,
+      JoinCounts joined,
       ForceControl force,
       BiConsumer<CommitPolicy, Consumer<PolicyOutcome>> policy) {
     facts = known;
     verifications = verified;
+    joins = joined;
     policies = new PolicyWishes(policy);
     forces = force;
     failovers.own(control);
@@ -191,6 +195,11 @@ final class GroupView implements GroupAccess {
   @Override
   public StandbyCopies copies() {
     return copies;
+  }
+
+  @Override
+  public JoinCounts joins() {
+    return joins;
   }
 
   @Override

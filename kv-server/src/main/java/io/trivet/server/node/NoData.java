@@ -130,6 +130,16 @@ final class NoData implements NodeData, StorageFacts, SaveControl, DebugControl 
   }
 
   @Override
+  public long averageTtlMs(int database, long nowMs) {
+    return 0;
+  }
+
+  @Override
+  public long timedHashes(int database) {
+    return 0;
+  }
+
+  @Override
   public long hits() {
     return 0;
   }
@@ -141,6 +151,11 @@ final class NoData implements NodeData, StorageFacts, SaveControl, DebugControl 
 
   @Override
   public long expiredKeys() {
+    return 0;
+  }
+
+  @Override
+  public long expiredFields() {
     return 0;
   }
 

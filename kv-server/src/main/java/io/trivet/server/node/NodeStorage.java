@@ -2,6 +2,7 @@ package io.trivet.server.node;
 
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.view.StorageFacts;
+import io.trivet.storage.keyspace.TtlSample;
 import io.trivet.storage.member.Storage;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -38,6 +39,16 @@ final class NodeStorage implements StorageFacts {
   }
 
   @Override
+  public long averageTtlMs(int database, long nowMs) {
+    return TtlSample.averageMs(storage.keyspace(), database, nowMs);
+  }
+
+  @Override
+  public long timedHashes(int database) {
+    return storage.keyspace().timedHashes(database);
+  }
+
+  @Override
   public long hits() {
     return storage.keyspace().hits();
   }
@@ -50,6 +61,11 @@ final class NodeStorage implements StorageFacts {
   @Override
   public long expiredKeys() {
     return storage.keyspace().expiredKeys();
+  }
+
+  @Override
+  public long expiredFields() {
+    return storage.keyspace().expiredFields();
   }
 
   @Override

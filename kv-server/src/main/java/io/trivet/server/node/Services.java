@@ -123,6 +123,7 @@ final class Services implements AutoCloseable {
     reset.add(errors::reset);
     reset.add(traffic::reset);
     reset.add(data::resetCounters);
+    reset.add(() -> group.joins().reset());
     ServerAccess made =
         new ServerParts(
             config,

@@ -329,6 +329,9 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
             this::close);
     state = State.FOLLOWING;
     feed = fed;
+    if (image == null) {
+      sessions.joins().countResumption();
+    }
     closeImage();
     levelNs = link.clock().monotonicNs();
     sessions.feeds(this);
@@ -346,6 +349,7 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
     Greeted known = known();
     closeImage();
     state = State.IMAGE;
+    sessions.joins().countImage();
     ImageSender sender =
         new ImageSender(
             link,

@@ -37,6 +37,7 @@ public final class StandbySessions {
   private final @Nullable PeerTls tls;
   private final AtomicLong lastSession = new AtomicLong();
   private final Map<NodeId, StandbySession> sessions = new ConcurrentHashMap<>();
+  private final JoinCounts joins = new JoinCounts();
   private volatile StandbySession[] fed = {};
   private volatile @Nullable Tenure tenure;
   private volatile KnownPrimary known = new KnownPrimary(0, null);
@@ -114,6 +115,11 @@ public final class StandbySessions {
   /// How the sessions stand, for people.
   public List<SessionProgress> progress() {
     return sessions.values().stream().map(StandbySession::progress).toList();
+  }
+
+  /// How standbys have joined.
+  public JoinCounts joins() {
+    return joins;
   }
 
   LinkSettings settings() {

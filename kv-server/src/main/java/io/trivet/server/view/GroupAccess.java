@@ -1,6 +1,7 @@
 package io.trivet.server.view;
 
 import io.trivet.server.commit.StandbyCopies;
+import io.trivet.server.replication.JoinCounts;
 import org.jspecify.annotations.Nullable;
 
 /// What commands may see and ask of the node's replication group.
@@ -22,6 +23,11 @@ public interface GroupAccess {
 
   /// What the standbys have acknowledged, for those who wait for it.
   StandbyCopies copies();
+
+  /// How standbys have joined this node; none joins a single node or a voter.
+  default JoinCounts joins() {
+    return new JoinCounts();
+  }
 
   /// Compares the copies.
   default VerifyControl verifications() {

@@ -10,8 +10,14 @@ public interface StorageFacts {
   /// Keys of a database, in memory or on disk only.
   long keys(int database);
 
-  /// Keys of a database in memory that will expire.
+  /// Keys of a database that will expire.
   long expiringKeys(int database);
+
+  /// The mean time that they have left, from a sample of those in memory; 0 if there is none.
+  long averageTtlMs(int database, long nowMs);
+
+  /// Hashes of a database in memory with fields that will expire.
+  long timedHashes(int database);
 
   /// Reads that found their key.
   long hits();
@@ -21,6 +27,9 @@ public interface StorageFacts {
 
   /// Keys removed because their time had come.
   long expiredKeys();
+
+  /// Fields of hashes removed because their time had come.
+  long expiredFields();
 
   /// Keys deleted for memory.
   long evictedKeys();

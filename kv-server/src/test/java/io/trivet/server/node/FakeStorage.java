@@ -3,6 +3,7 @@ package io.trivet.server.node;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.view.StorageFacts;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.TtlSample;
 import io.trivet.storage.log.GroupLog;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -26,6 +27,16 @@ record FakeStorage(Keyspace keyspace, GroupLog log, CommitWatermark watermark, A
   }
 
   @Override
+  public long averageTtlMs(int database, long nowMs) {
+    return TtlSample.averageMs(keyspace, database, nowMs);
+  }
+
+  @Override
+  public long timedHashes(int database) {
+    return keyspace.timedHashes(database);
+  }
+
+  @Override
   public long hits() {
     return keyspace.hits();
   }
@@ -38,6 +49,11 @@ record FakeStorage(Keyspace keyspace, GroupLog log, CommitWatermark watermark, A
   @Override
   public long expiredKeys() {
     return keyspace.expiredKeys();
+  }
+
+  @Override
+  public long expiredFields() {
+    return keyspace.expiredFields();
   }
 
   @Override

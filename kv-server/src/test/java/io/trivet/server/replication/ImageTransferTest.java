@@ -73,6 +73,8 @@ final class ImageTransferTest {
     assertThat(target.isCopyOf(image)).isTrue();
     assertThat(log.wantedImage).isEqualTo(PARTIAL);
     assertThat(copy.meetings).as("before the image, and with it").hasValue(2);
+    assertThat(sessions.joins().images()).isOne();
+    assertThat(sessions.joins().resumptions()).isZero();
     assertThat(standbys.lines).containsExactly("joined 1 n2 1");
     Await.until("closed", () -> image.closed.get() == 1 && target.closed.get() == 1);
   }

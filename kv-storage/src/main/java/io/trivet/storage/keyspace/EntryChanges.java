@@ -229,7 +229,9 @@ final class EntryChanges {
       keepEdited(entry);
     }
     HashEditor hash = new HashEditor(txn, entry);
-    hash.expire(Math.min(most, hash.value().dueCount(txn.nowMs())));
+    int fields = Math.min(most, hash.value().dueCount(txn.nowMs()));
+    hash.expire(fields);
+    txn.keyspace().countExpiredFields(fields);
     writeBack(entry);
     frame.disownSince(before);
   }

@@ -35,6 +35,7 @@ public final class Keyspace {
   private final long hashSeed;
   private final LongAdder heapBytes = new LongAdder();
   private final LongAdder expiredKeys = new LongAdder();
+  private final LongAdder expiredFields = new LongAdder();
   private final LongAdder evictedKeys = new LongAdder();
   private final LongAdder cooledKeys = new LongAdder();
   private final List<KeyspaceTxn> transactions = new CopyOnWriteArrayList<>();
@@ -192,6 +193,11 @@ public final class Keyspace {
     return space.expiringKeys() + space.coldExpiringKeys();
   }
 
+  /// Hashes of a numbered database that are in memory and have fields with an expiry.
+  public long timedHashes(int database) {
+    return databases.space(database).timedHashes();
+  }
+
   /// Native memory of all entries and their tables.
   public long nativeBytes() {
     return databases.nativeBytes();
@@ -204,6 +210,11 @@ public final class Keyspace {
 
   public long expiredKeys() {
     return expiredKeys.sum();
+  }
+
+  /// Fields of hashes that were removed because their time had come.
+  public long expiredFields() {
+    return expiredFields.sum();
   }
 
   public long evictedKeys() {
@@ -235,6 +246,7 @@ public final class Keyspace {
 
   public void resetCounters() {
     expiredKeys.reset();
+    expiredFields.reset();
     evictedKeys.reset();
     transactions.forEach(KeyspaceTxn::resetCounters);
   }
@@ -266,6 +278,10 @@ public final class Keyspace {
 
   void countExpired() {
     expiredKeys.increment();
+  }
+
+  void countExpiredFields(int fields) {
+    expiredFields.add(fields);
   }
 
   /// Counts keys that were deleted for memory.

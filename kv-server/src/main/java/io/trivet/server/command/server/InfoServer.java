@@ -129,10 +129,18 @@ final class InfoServer {
     for (int database = 0; database < storage.databases(); database++) {
       long keys = storage.keys(database);
       if (keys > 0) {
-        text.field(
-            "db" + database,
-            "keys=%d,expires=%d,avg_ttl=0".formatted(keys, storage.expiringKeys(database)));
+        text.field("db" + database, "keys=" + keys + expiries(server, database));
       }
     }
+  }
+
+  /// Parsers that were written for Redis 7.2 count the parts: only who uses the expiry of fields,
+  /// which came with 7.4, gets the part that came with it.
+  private static String expiries(ServerAccess server, int database) {
+    StorageFacts storage = server.storage();
+    long averageMs = storage.averageTtlMs(database, server.clock().wallMs());
+    long hashes = storage.timedHashes(database);
+    return ",expires=%d,avg_ttl=%d".formatted(storage.expiringKeys(database), averageMs)
+        + (hashes == 0 ? "" : ",subexpiry=" + hashes);
   }
 }

@@ -72,7 +72,7 @@ final class InfoTest {
     assertThat(client.ask("INFO", "errorstats").lines())
         .contains("errorstat_ERR:count=1", "errorstat_WRONGTYPE:count=1");
     assertThat(client.ask("INFO", "keyspace").lines())
-        .contains("db0:keys=1,expires=0,avg_ttl=0", "db1:keys=1,expires=1,avg_ttl=0");
+        .contains("db0:keys=1,expires=0,avg_ttl=0", "db1:keys=1,expires=1,avg_ttl=100000");
     client.ask("CONFIG", "RESETSTAT");
     assertThat(client.ask("INFO", "stats").lines())
         .contains("total_commands_processed:1", "keyspace_hits:0", "total_error_replies:0");
@@ -95,6 +95,21 @@ final class InfoTest {
     assertThat(client.ask("INFO", "commandstats").lines())
         .contains(
             "cmdstat_blpop:calls=3,usec=0,usec_per_call=0.00,rejected_calls=0,failed_calls=1");
+  }
+
+  @Test
+  void tellsWhatWillExpireAndWhatHas() {
+    client.ask("SET", "lasting", "v");
+    client.ask("SET", "a", "v", "EX", "10");
+    client.ask("SET", "b", "v", "EX", "30");
+    client.ask("HSET", "h", "f", "v", "g", "v", "lasting", "v");
+    client.ask("HEXPIRE", "h", "1", "FIELDS", "2", "f", "g");
+    assertThat(client.ask("INFO", "keyspace").lines())
+        .contains("db0:keys=4,expires=2,avg_ttl=20000,subexpiry=1");
+    node.pass(2000);
+    client.ask("HLEN", "h");
+    assertThat(client.ask("INFO", "stats", "keyspace").lines())
+        .contains("expired_subkeys:2", "db0:keys=4,expires=2,avg_ttl=18000");
   }
 
   /// The resource holds the names of the fields of redis-server 7.0.15 after its start.
