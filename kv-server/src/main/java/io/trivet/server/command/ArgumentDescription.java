@@ -48,7 +48,7 @@ final class ArgumentDescription {
   private Reply word(WordArgument<?> word, boolean isOptional, String token, List<String> flags) {
     List<Reply> map = new ArrayList<>();
     head(map, word.name(), word.type());
-    add(map, "display_text", Reply.bulk(word.name()));
+    add(map, "display_text", Reply.bulk(word.displayText()));
     if (word instanceof KeyArg) {
       add(map, "key_spec_index", Reply.integer(keySpecs++));
     }
@@ -75,6 +75,7 @@ final class ArgumentDescription {
     return Reply.map(map);
   }
 
+  /// A token that is an alternative, or that a block is known by, cannot be left out of that.
   private Reply branch(
       Argument argument,
       ArgumentType type,
@@ -84,7 +85,15 @@ final class ArgumentDescription {
     List<Reply> map = new ArrayList<>();
     head(map, argument.name(), type);
     tail(map, token, argument.isOptional(), flags);
-    add(map, "arguments", list(children));
+    List<Reply> described = new ArrayList<>();
+    for (Argument child : children) {
+      boolean isDecisive = type == ArgumentType.ONE_OF || (described.isEmpty() && token.isEmpty());
+      described.add(
+          isDecisive && child instanceof Token word
+              ? leaf(word.name(), ArgumentType.PURE_TOKEN, word.tokenText(), false)
+              : one(child, List.of()));
+    }
+    add(map, "arguments", Reply.array(described));
     return Reply.map(map);
   }
 

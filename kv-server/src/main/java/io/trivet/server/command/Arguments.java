@@ -77,7 +77,7 @@ public final class Arguments {
   /// A word with a grammar of its own, which throws a CommandError at what it does not accept.
   public static <T> ParsedArg<T> parsed(
       String name, ArgumentType type, Function<Bytes, T> grammar) {
-    return new ParsedArg<>(name, null, false, type, grammar);
+    return new ParsedArg<>(name, null, false, type, grammar, name);
   }
 
   /// An optional word that says something by being there.

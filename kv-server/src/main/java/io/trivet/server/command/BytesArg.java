@@ -17,10 +17,27 @@ public final class BytesArg extends WordArgument<BytesArg> {
   }
 
   private final Meaning meaning;
+  private final String displayText;
 
   BytesArg(String name, @Nullable Keyword token, boolean isOptional, Meaning meaning) {
+    this(name, token, isOptional, meaning, name);
+  }
+
+  private BytesArg(
+      String name,
+      @Nullable Keyword token,
+      boolean isOptional,
+      Meaning meaning,
+      String displayText) {
     super(name, token, isOptional);
     this.meaning = meaning;
+    this.displayText = displayText;
+  }
+
+  /// The same argument, which hints and HELP show as `text`: the words that it may be. Its name
+  /// stays, programs go by that.
+  public BytesArg shownAs(String text) {
+    return new BytesArg(name(), token(), isOptional(), meaning, text);
   }
 
   /// Whether it names a channel or a pattern of channels.
@@ -35,7 +52,12 @@ public final class BytesArg extends WordArgument<BytesArg> {
 
   @Override
   BytesArg with(@Nullable Keyword token, boolean isOptional) {
-    return new BytesArg(name(), token, isOptional, meaning);
+    return new BytesArg(name(), token, isOptional, meaning, displayText);
+  }
+
+  @Override
+  String displayText() {
+    return displayText;
   }
 
   @Override

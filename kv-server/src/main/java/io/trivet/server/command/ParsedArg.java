@@ -10,16 +10,25 @@ import org.jspecify.annotations.Nullable;
 public final class ParsedArg<T> extends WordArgument<ParsedArg<T>> {
   private final ArgumentType type;
   private final Function<Bytes, T> grammar;
+  private final String displayText;
 
   ParsedArg(
       String name,
       @Nullable Keyword token,
       boolean isOptional,
       ArgumentType type,
-      Function<Bytes, T> grammar) {
+      Function<Bytes, T> grammar,
+      String displayText) {
     super(name, token, isOptional);
     this.type = type;
     this.grammar = grammar;
+    this.displayText = displayText;
+  }
+
+  /// The same argument, which hints and HELP show as `text`: the words that it may be. Its name
+  /// stays, programs go by that.
+  public ParsedArg<T> shownAs(String text) {
+    return new ParsedArg<>(name(), token(), isOptional(), type, grammar, text);
   }
 
   T parse(Request request, int word) {
@@ -28,7 +37,12 @@ public final class ParsedArg<T> extends WordArgument<ParsedArg<T>> {
 
   @Override
   ParsedArg<T> with(@Nullable Keyword token, boolean isOptional) {
-    return new ParsedArg<>(name(), token, isOptional, type, grammar);
+    return new ParsedArg<>(name(), token, isOptional, type, grammar, displayText);
+  }
+
+  @Override
+  String displayText() {
+    return displayText;
   }
 
   @Override

@@ -38,7 +38,7 @@ public final class Syntax {
   private static String plain(Argument argument) {
     return switch (argument) {
       case Token token -> token.tokenText();
-      case WordArgument<?> word -> afterToken(word, word.name());
+      case WordArgument<?> word -> afterToken(word, word.displayText());
       case Choice<?> choice -> words(choice.words());
       case RequiredChoice<?> choice -> "<" + words(choice.words()) + ">";
       case Block block -> afterToken(block, of(block.arguments(), " "));

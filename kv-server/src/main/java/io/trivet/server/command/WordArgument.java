@@ -21,6 +21,11 @@ public abstract sealed class WordArgument<A extends WordArgument<A>> extends Arg
     return with(token(), true);
   }
 
+  /// What hints and HELP show in its place.
+  String displayText() {
+    return name();
+  }
+
   abstract A with(@Nullable Keyword token, boolean isOptional);
 
   /// Whether some words are refused by [#check].

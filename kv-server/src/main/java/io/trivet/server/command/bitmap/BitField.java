@@ -52,7 +52,7 @@ public final class BitField {
   private static final Block INCRBY =
       block("incrby-block", INCRBY_TYPE, INCRBY_OFFSET, INCREMENT).after("INCRBY");
   private static final ParsedArg<Overflow> OVERFLOW =
-      parsed("overflow-block", STRING, Overflow::parse).after("OVERFLOW");
+      parsed("overflow-block", STRING, Overflow::parse).shownAs("WRAP|SAT|FAIL").after("OVERFLOW");
   private static final Repeated STEPS =
       repeated("operation", either("step", GET, OVERFLOW, SET, INCRBY)).optional();
 

@@ -47,10 +47,12 @@ final class ClientKill {
                       either(
                           "filter",
                           int64("client-id").after("ID"),
-                          bytes("client-type").after("TYPE"),
+                          bytes("client-type")
+                              .shownAs("NORMAL|MASTER|REPLICA|PUBSUB")
+                              .after("TYPE"),
                           bytes("username").after("USER"),
-                          bytes("addr").after("ADDR"),
-                          bytes("laddr").after("LADDR"),
+                          bytes("addr").shownAs("ip:port").after("ADDR"),
+                          bytes("laddr").shownAs("ip:port").after("LADDR"),
                           block("skipme", oneOf("skipme", Answer.class).required())
                               .after("SKIPME")))))
           .freeWords()

@@ -27,7 +27,9 @@ import java.util.stream.Collectors;
 /// CLIENT LIST: a line for each client, or for those that a filter lets through.
 final class ClientList {
   private static final ParsedArg<ClientKind> TYPE =
-      parsed("client-type", ArgumentType.STRING, ClientKinds::parse).after("TYPE");
+      parsed("client-type", ArgumentType.STRING, ClientKinds::parse)
+          .shownAs("NORMAL|MASTER|REPLICA|PUBSUB")
+          .after("TYPE");
   private static final Int64Arg ID = int64("client-id").orError(ErrorText.INVALID_CLIENT_ID);
   private static final Repeated IDS = repeated("client-id", ID).after("ID");
   private static final Alternatives FILTER = either("filter", TYPE, IDS).optional();

@@ -16,7 +16,7 @@ import java.util.Locale;
 /// CLIENT SETNAME, GETNAME and SETINFO: what a client calls itself.
 final class ClientNaming {
   private static final BytesArg NAME = bytes("connection-name");
-  private static final BytesArg ATTRIBUTE = bytes("attr");
+  private static final BytesArg ATTRIBUTE = bytes("attr").shownAs("LIB-NAME|LIB-VER");
   private static final BytesArg VALUE = bytes("value");
 
   static final CommandSpec GETNAME =

@@ -47,7 +47,7 @@ final class ClientTracking {
   private static final Token OPTIN = token("OPTIN");
   private static final Token OPTOUT = token("OPTOUT");
   private static final Token NOLOOP = token("NOLOOP");
-  private static final BytesArg MODE = bytes("mode");
+  private static final BytesArg MODE = bytes("mode").shownAs("YES|NO");
 
   static final CommandSpec TRACKING =
       Client.subcommand("TRACKING", "6.0.0")

@@ -52,7 +52,7 @@ final class Migrate {
   private static final Int64Arg TIMEOUT = int64("timeout");
   private static final Token COPY = token("COPY");
   private static final Token REPLACE = token("REPLACE");
-  private static final BytesArg AUTH = bytes("auth").after("AUTH").optional();
+  private static final BytesArg AUTH = bytes("auth").shownAs("password").after("AUTH").optional();
   private static final BytesArg USERNAME = bytes("username");
   private static final BytesArg PASSWORD = bytes("password");
   private static final Block AUTH2 = block("auth2", USERNAME, PASSWORD).after("AUTH2").optional();

@@ -28,7 +28,7 @@ enum Unit {
 
   /// A word that names one.
   static ParsedArg<Unit> argument() {
-    return parsed("unit", ArgumentType.STRING, Unit::named);
+    return parsed("unit", ArgumentType.STRING, Unit::named).shownAs("M|KM|FT|MI");
   }
 
   private static Unit named(Bytes word) {

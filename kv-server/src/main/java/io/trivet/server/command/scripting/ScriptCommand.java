@@ -21,7 +21,7 @@ import io.trivet.server.view.ServerAccess;
 
 /// SCRIPT: the scripts that EVALSHA finds.
 final class ScriptCommand {
-  private static final BytesArg MODE = bytes("mode");
+  private static final BytesArg MODE = bytes("mode").shownAs("YES|SYNC|NO");
   private static final BytesArg TEXT = bytes("script");
   private static final Repeated SHAS = repeated("sha1", bytes("sha1"));
 

@@ -20,7 +20,7 @@ final class Acl {
   private static final int ENTRIES_SHOWN = 10;
   private static final double MS_PER_SECOND = 1_000;
 
-  private static final BytesArg OPERATION = bytes("operation").optional();
+  private static final BytesArg OPERATION = bytes("operation").shownAs("count|RESET").optional();
 
   private static final CommandSpec LOG =
       administrative("LOG", "6.0.0")

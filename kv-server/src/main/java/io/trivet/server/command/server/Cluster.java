@@ -37,7 +37,8 @@ final class Cluster {
   private static final BytesArg NODE_ID = bytes("node-id");
 
   /// FORCE or TAKEOVER; a name that released versions show.
-  private static final Repeated FORCE = repeated("more", bytes("more")).optional();
+  private static final Repeated FORCE =
+      repeated("more", bytes("more").shownAs("FORCE|TAKEOVER")).optional();
 
   static final CommandSpec SPEC =
       CommandSpec.named("CLUSTER")

@@ -1,5 +1,10 @@
 package io.trivet.server.command.server;
 
+import static io.trivet.server.command.Arguments.block;
+import static io.trivet.server.command.Arguments.bytes;
+import static io.trivet.server.command.Arguments.int64;
+import static io.trivet.server.command.Arguments.token;
+
 import io.trivet.raft.NodeId;
 import io.trivet.server.command.Answer;
 import io.trivet.server.command.CommandFlag;
@@ -40,9 +45,16 @@ final class Failover {
           .since("6.2.0")
           .group(CommandGroup.SERVER)
           .summary(
-              "Hands the role of the primary over to a standby, without loss unless that is forced.")
+              "Hands the role of the primary over to a standby, without loss unless that is"
+                  + " forced.")
           .complexity("O(1)")
           .flags(CommandFlag.ADMIN, CommandFlag.NOSCRIPT, CommandFlag.STALE)
+          .arguments(
+              block("target", bytes("host"), int64("port")).after("TO").optional(),
+              token("FORCE"),
+              token("ABORT"),
+              int64("milliseconds").after("TIMEOUT").optional(),
+              block("loss", int64("epoch"), int64("sequence")).after("ACCEPT-LOSS").optional())
           .freeWords()
           .deferredHandler(
               (call, session, answer) ->

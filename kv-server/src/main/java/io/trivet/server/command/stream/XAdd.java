@@ -46,7 +46,7 @@ final class XAdd {
               key("key", RW, UPDATE),
               token("NOMKSTREAM"),
               Trimming.SYNTAX.optional(),
-              bytes("id"),
+              bytes("id").shownAs("*|id"),
               repeated("data", bytes("field"), bytes("value")))
           .freeWords()
           .history("6.2.0", "Takes NOMKSTREAM, MINID and LIMIT.")

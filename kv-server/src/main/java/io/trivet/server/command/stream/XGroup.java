@@ -48,7 +48,7 @@ final class XGroup {
   private static final CommandSpec CREATE =
       named("CREATE", "5.0.0", "Makes a group that reads behind an id, or behind $, the last one.")
           .flags(WRITE, DENY_OOM)
-          .arguments(GROWING, GROUP, bytes("id"), token("MKSTREAM"), ENTRIES_READ)
+          .arguments(GROWING, GROUP, bytes("id").shownAs("id|$"), token("MKSTREAM"), ENTRIES_READ)
           .freeWords()
           .history("7.0.0", "Takes ENTRIESREAD.")
           .handler(XGroup::create);
@@ -56,7 +56,7 @@ final class XGroup {
   private static final CommandSpec SETID =
       named("SETID", "5.0.0", "Sets the id behind which a group reads.")
           .flags(WRITE)
-          .arguments(key("key", RW, UPDATE), GROUP, bytes("id"), ENTRIES_READ)
+          .arguments(key("key", RW, UPDATE), GROUP, bytes("id").shownAs("id|$"), ENTRIES_READ)
           .freeWords()
           .history("7.0.0", "Takes ENTRIESREAD.")
           .handler(XGroup::setId);
