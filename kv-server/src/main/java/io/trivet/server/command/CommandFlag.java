@@ -52,6 +52,12 @@ public enum CommandFlag {
   TELLS_BUSY,
   /// Needs the function libraries, whose slot is locked with those of its keys.
   USES_LIBRARIES,
+  /// Its first argument is the text of a script, which is known from then on.
+  BRINGS_SCRIPT,
+  /// Names scripts by their SHA-1: in its first argument, a subcommand in all.
+  NAMES_SCRIPTS,
+  /// Empties the cache of scripts.
+  FORGETS_SCRIPTS,
   /// Executed at once inside MULTI, where others are queued.
   NOT_QUEUED,
   /// Allowed to a RESP2 client that listens to channels: its reply can be told from messages.

@@ -43,6 +43,7 @@ final class Forwarder implements Elsewhere {
   private final KeySlot keySlot = new KeySlot();
   private final KeyPositions positions = new KeyPositions();
   private final CopyWait copyWait;
+  private final KnownScripts scripts;
 
   /// The numbers of the shards that the client has written to, or has had a transaction on.
   private final BitSet written = new BitSet();
@@ -56,6 +57,8 @@ final class Forwarder implements Elsewhere {
     this.pending = new PendingRequests(client, lanes);
     this.ownLane = new OwnLane(client, lanes, pending);
     this.copyWait = new CopyWait(client, lanes, pending);
+    this.scripts =
+        new KnownScripts(client.session().server().scripts().cache(), lanes.scriptLoads());
   }
 
   @Override
@@ -103,14 +106,15 @@ final class Forwarder implements Elsewhere {
       written.set(shard.number());
     }
     if (isHere(shard)) {
+      scripts.stays(spec, request);
       return isBehindOthers() ? pending.hold() : null;
     }
     isHomeAway |= shard.number() == cluster.shard();
     if (reach == Reach.SHARD || reach == Reach.PARTS) {
       Lane lane = lanes.lane(shard.number(), session.protocol(), session.id());
       boolean callsOthers = spec.categories().contains(AclCategory.SCRIPTING);
-      return pending.forward(
-          lane, callsOthers ? OnBehalf.of(session.user(), request) : request, spec.mayWrite());
+      Request sent = callsOthers ? OnBehalf.of(session.user(), request) : request;
+      return pending.forward(lane, sent, spec.mayWrite(), scripts.leaves(spec, request));
     }
     if (!pending.isEmpty()) {
       return pending.hold();
@@ -157,7 +161,7 @@ final class Forwarder implements Elsewhere {
     if (spec.has(CommandFlag.WRITE)) {
       facts.shards().forEach(shard -> written.set(shard.number()));
     }
-    Asker asker = pending.slowly();
+    Asker asker = pending.slowly(scripts.leaves(spec, request));
     if (!spec.hints().contains("response_policy:special")) {
       Gathering.of(asker, spec, request, facts.shards());
     } else if (spec.hints().contains("request_policy:special")) {
@@ -212,10 +216,11 @@ final class Forwarder implements Elsewhere {
     if (transaction.isWatchLost()) {
       return changed(transaction);
     }
-    if (facts.shards().size() > 1 && queues(transaction, Reach.EVERYTHING)) {
+    if (facts.shards().size() > 1 && needsAllShards(transaction)) {
       return drop(transaction, new CommandError(ErrorText.CROSS_SHARD));
     }
-    if (!pending.isEmpty() && queues(transaction, Reach.LISTENERS)) {
+    if (!pending.isEmpty()
+        && (queues(transaction, Reach.LISTENERS) || queues(transaction, Reach.EVERYTHING))) {
       return pending.hold();
     }
     if (slot == KeySlot.NONE && watched == 0 && !needsData(transaction)) {
@@ -231,6 +236,7 @@ final class Forwarder implements Elsewhere {
       written.set(shard.number());
     }
     if (shard != null && watched == 0 && isHere(shard)) {
+      scripts.stays(transaction);
       return isBehindOthers() ? pending.hold() : null;
     }
     boolean isWatchedHere = !transaction.watched().isEmpty();
@@ -251,11 +257,13 @@ final class Forwarder implements Elsewhere {
       return drop(transaction, new CommandError(ErrorText.EXEC_ABORTED_BECAUSE, cause));
     }
     if (watched != 0) {
-      return pending.isEmpty() ? ownLane.execute(transaction) : pending.hold();
+      return pending.isEmpty()
+          ? ownLane.execute(transaction, scripts.leaves(transaction))
+          : pending.hold();
     }
     isHomeAway |= shard.number() == cluster.shard();
     Lane lane = lanes.lane(shard.number(), session.protocol(), session.id());
-    return pending.forward(lane, transaction);
+    return pending.forward(lane, transaction, scripts.leaves(transaction));
   }
 
   /// Watched keys are not what they were, or nobody can tell.
@@ -276,6 +284,15 @@ final class Forwarder implements Elsewhere {
         .map(queued -> lanes.reach(queued.spec()))
         .anyMatch(
             reach -> reach != Reach.HERE && reach != Reach.LISTENERS && reach != Reach.WRITTEN);
+  }
+
+  /// SCRIPT LOAD and EXISTS do with one shard: the others get a script when they need it.
+  private boolean needsAllShards(Transaction transaction) {
+    return transaction.queued().stream()
+        .map(Transaction.Queued::spec)
+        .filter(spec -> !spec.has(CommandFlag.BRINGS_SCRIPT))
+        .filter(spec -> !spec.has(CommandFlag.NAMES_SCRIPTS))
+        .anyMatch(spec -> lanes.reach(spec) == Reach.EVERYTHING);
   }
 
   /// Whether a queued command reaches so far.

@@ -10,11 +10,13 @@ import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.peer.PeerLink;
 import io.trivet.server.reply.CommandError;
+import io.trivet.server.script.Script;
 import io.trivet.server.thread.BufferShortage;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -141,6 +143,20 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
   ///
   /// @param bytes that this owns from now on
   void send(ByteBuf bytes, Queue<Parcel> parcels) {
+    for (Parcel parcel : parcels) {
+      for (Script script : parcel.scripts()) {
+        loop.scriptLoads().require(script, this);
+      }
+    }
+    write(bytes, parcels);
+  }
+
+  /// The same for one that has not waited in the lane.
+  void sendAhead(ByteBuf bytes, Parcel parcel) {
+    write(bytes, new ArrayDeque<>(List.of(parcel)));
+  }
+
+  private void write(ByteBuf bytes, Queue<Parcel> parcels) {
     long nowNs = loop.nowNs();
     for (Parcel parcel = parcels.poll(); parcel != null; parcel = parcels.poll()) {
       parcel.leave(nowNs);

@@ -32,6 +32,7 @@ final class LaneLoop {
   private final ByteBufAllocator allocator;
   private final Map<Way, Lane> lanes = new HashMap<>();
   private final SpareLanes spares = new SpareLanes(this);
+  private final ScriptLoads scriptLoads = new ScriptLoads(this);
 
   /// By the number of the command; empty before the first one.
   private Reach[] reaches = {};
@@ -70,6 +71,11 @@ final class LaneLoop {
   /// The lanes for one client at a time.
   SpareLanes spares() {
     return spares;
+  }
+
+  /// Which scripts have gone over which connections.
+  ScriptLoads scriptLoads() {
+    return scriptLoads;
   }
 
   void close() {

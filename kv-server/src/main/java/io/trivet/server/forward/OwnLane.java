@@ -10,12 +10,14 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RespEncoder;
+import io.trivet.server.script.Script;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.SessionUser;
 import io.trivet.server.session.ShardError;
 import io.trivet.server.session.Transaction;
 import io.trivet.server.thread.BufferShortage;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A lane that only one client uses: while it waits for others, which would hold up everybody
@@ -212,14 +214,14 @@ final class OwnLane {
   }
 
   /// Has a transaction executed whose keys are watched.
-  RequestState execute(Transaction transaction) {
+  RequestState execute(Transaction transaction, List<Script> scripts) {
     Lane own = watching;
     if (own == null || own.protocol() != client.session().protocol()) {
       transaction.close();
       client.session().reply(Reply.absentArray(), 0);
       return RequestState.DONE;
     }
-    pending.ask(own, transaction, reply -> executed(own, reply));
+    pending.ask(own, transaction, scripts, reply -> executed(own, reply));
     watching = null; // it is left with the answer
     transaction.close();
     return RequestState.WAITING;

@@ -7,8 +7,11 @@ import io.trivet.server.acl.User;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestEncoder;
+import io.trivet.server.script.Script;
 import io.trivet.server.session.Transaction;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +60,7 @@ final class Parcel {
   private int answered;
   private long writes;
   private @Nullable Supplier<Request> renewal;
+  private List<Script> scripts = List.of();
 
   /// @param deadlineNs until when it may look for somebody who executes them
   Parcel(Receiver receiver, long deadlineNs) {
@@ -132,6 +136,18 @@ final class Parcel {
           queued.spec().has(CommandFlag.WRITE) || queued.spec().has(CommandFlag.MAY_REPLICATE);
     }
     add(exec, RequestEncoder.mostBytes(exec), isWrite);
+  }
+
+  /// Whoever executes its commands must know these scripts, too.
+  void need(List<Script> more) {
+    if (!more.isEmpty()) {
+      scripts = scripts.isEmpty() ? new ArrayList<>() : scripts;
+      scripts.addAll(more);
+    }
+  }
+
+  List<Script> scripts() {
+    return scripts;
   }
 
   /// The end of a transaction, for a member that checks anew what a user has queued.

@@ -8,10 +8,12 @@ import io.trivet.server.dispatch.Client;
 import io.trivet.server.dispatch.RequestState;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestEncoder;
+import io.trivet.server.script.Script;
 import io.trivet.server.session.Outbox;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.server.view.ReplyMode;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
@@ -67,7 +69,9 @@ final class PendingRequests implements Asker {
   }
 
   /// Sends a request whose reply the client gets as it is.
-  RequestState forward(Lane lane, Request request, boolean isWrite) {
+  ///
+  /// @param scripts that it needs there
+  RequestState forward(Lane lane, Request request, boolean isWrite, List<Script> scripts) {
     int mostBytes = RequestEncoder.mostBytes(request);
     if (bytes > 0 && bytes + mostBytes + replyBytes > MOST_BYTES) {
       return hold();
@@ -79,18 +83,20 @@ final class PendingRequests implements Asker {
       last = run;
     }
     run.parcel.add(request, mostBytes, isWrite);
+    run.parcel.need(scripts);
     run.count(mostBytes);
     return RequestState.DONE;
   }
 
   /// Sends a transaction as a whole.
-  RequestState forward(Lane lane, Transaction transaction) {
+  RequestState forward(Lane lane, Transaction transaction, List<Script> scripts) {
     if (bytes > 0 && bytes + transaction.queuedBytes() > MOST_BYTES) {
       return hold();
     }
     Request exec = Parcel.exec(client.session().user());
     Run run = begin(lane, takesReply(), Parcel.mostBytes(transaction, exec));
     run.parcel.add(transaction, exec);
+    run.parcel.need(scripts);
     run.count(run.parcel.bytes());
     transaction.close();
     return RequestState.DONE;
@@ -119,12 +125,15 @@ final class PendingRequests implements Asker {
 
   /// The same over lanes that nobody uses who is in a hurry, for a client that has nothing under
   /// way.
-  Asker slowly() {
+  ///
+  /// @param scripts that each shard needs before
+  Asker slowly(List<Script> scripts) {
     return new Asker() {
       @Override
       public void ask(int shard, Request request, boolean isWrite, Consumer<WholeReply> answered) {
         Lane lane = lanes.slowLane(shard, client.session().protocol());
-        PendingRequests.this.ask(lane, request, isWrite, answered);
+        send(lane, request, isWrite, answered).need(scripts);
+        isAwaited = true;
       }
 
       @Override
@@ -140,9 +149,12 @@ final class PendingRequests implements Asker {
   }
 
   /// The same for a transaction.
-  void ask(Lane lane, Transaction transaction, Consumer<WholeReply> answered) {
+  void ask(
+      Lane lane, Transaction transaction, List<Script> scripts, Consumer<WholeReply> answered) {
     Request exec = Parcel.exec(client.session().user());
-    begin(lane, Parcel.mostBytes(transaction, exec), true, answered).add(transaction, exec);
+    Parcel parcel = begin(lane, Parcel.mostBytes(transaction, exec), true, answered);
+    parcel.add(transaction, exec);
+    parcel.need(scripts);
     isAwaited = true;
   }
 

@@ -84,6 +84,7 @@ public record Library(Bytes name, Bytes text, List<Member> functions) {
     Set<ScriptFlag> flags = EnumSet.allOf(ScriptFlag.class);
     flags.removeIf(flag -> !function.flags().contains(flag.word()));
     return new Member(
-        new Script(Script.Kind.FUNCTION, code, function.name(), flags), function.description());
+        new Script(Script.Kind.FUNCTION, code, function.name(), flags, Bytes.EMPTY),
+        function.description());
   }
 }

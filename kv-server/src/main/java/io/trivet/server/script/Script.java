@@ -11,7 +11,8 @@ import java.util.Set;
 ///
 /// @param chunk its code; of a function, that of its library
 /// @param name the SHA-1 of a script, or the name of a function as it was registered
-public record Script(Kind kind, Chunk chunk, String name, Set<ScriptFlag> flags) {
+/// @param text as its client sent it, with the `#!` line; empty for a function
+public record Script(Kind kind, Chunk chunk, String name, Set<ScriptFlag> flags, Bytes text) {
 
   /// Where it comes from.
   public enum Kind {
@@ -28,7 +29,7 @@ public record Script(Kind kind, Chunk chunk, String name, Set<ScriptFlag> flags)
   /// @throws CommandError if its first line is a `#!` line that makes no sense
   static Script of(String sha, Bytes text) {
     if (!Shebang.begins(text)) {
-      return new Script(Kind.PLAIN, new Chunk(text), sha, Set.of());
+      return new Script(Kind.PLAIN, new Chunk(text), sha, Set.of(), text);
     }
     Shebang shebang = Shebang.of(text, ErrorText.SHEBANG_INVALID);
     if (!shebang.engine().equals("lua")) {
@@ -36,7 +37,7 @@ public record Script(Kind kind, Chunk chunk, String name, Set<ScriptFlag> flags)
     }
     Set<ScriptFlag> flags = EnumSet.noneOf(ScriptFlag.class);
     shebang.options().forEach(option -> addFlags(option, flags));
-    return new Script(Kind.DECLARED, shebang.code(), sha, flags);
+    return new Script(Kind.DECLARED, shebang.code(), sha, flags, text);
   }
 
   private static void addFlags(String option, Set<ScriptFlag> flags) {

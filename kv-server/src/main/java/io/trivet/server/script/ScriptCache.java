@@ -105,6 +105,7 @@ public final class ScriptCache {
   }
 
   private static long bytes(Script script) {
-    return SCRIPT_BYTES + (long) script.chunk().source().length();
+    long copies = script.kind() == Script.Kind.PLAIN ? 1 : 2; // with its first line, and without
+    return SCRIPT_BYTES + copies * script.text().length();
   }
 }

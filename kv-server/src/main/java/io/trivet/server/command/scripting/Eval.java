@@ -69,9 +69,12 @@ final class Eval {
             .optional();
     Repeated arguments = repeated("arg", bytes("arg")).optional();
     CommandSpec.Builder builder = CommandSpec.named(name);
-    if (naming == Naming.FUNCTION) {
-      builder.flags(CommandFlag.USES_LIBRARIES);
-    }
+    builder.flags(
+        switch (naming) {
+          case TEXT -> CommandFlag.BRINGS_SCRIPT;
+          case SHA -> CommandFlag.NAMES_SCRIPTS;
+          case FUNCTION -> CommandFlag.USES_LIBRARIES;
+        });
     return builder
         .since(since)
         .group(SCRIPTING)

@@ -3,6 +3,9 @@ package io.trivet.server.command.scripting;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.oneOf;
 import static io.trivet.server.command.Arguments.repeated;
+import static io.trivet.server.command.CommandFlag.BRINGS_SCRIPT;
+import static io.trivet.server.command.CommandFlag.FORGETS_SCRIPTS;
+import static io.trivet.server.command.CommandFlag.NAMES_SCRIPTS;
 import static io.trivet.server.command.CommandFlag.NOSCRIPT;
 import static io.trivet.server.command.CommandFlag.STALE;
 import static io.trivet.server.command.CommandGroup.SCRIPTING;
@@ -36,6 +39,7 @@ final class ScriptCommand {
       subcommand("EXISTS", "2.6.0")
           .summary("Tells for each SHA-1 whether its script is known.")
           .complexity("O(N), N being the number of scripts asked for")
+          .flags(NAMES_SCRIPTS)
           .hints("request_policy:all_shards", "response_policy:agg_logical_and")
           .arguments(SHAS)
           .handler(ScriptCommand::exists);
@@ -44,6 +48,7 @@ final class ScriptCommand {
       subcommand("FLUSH", "2.6.0")
           .summary("Forgets all scripts.")
           .complexity("O(N), N being the number of scripts")
+          .flags(FORGETS_SCRIPTS)
           .hints("request_policy:all_nodes", "response_policy:all_succeeded")
           .history("6.2.0", "The options `ASYNC` and `SYNC`.")
           .arguments(oneOf("flush-type", FlushMode.class))
@@ -54,7 +59,7 @@ final class ScriptCommand {
       subcommand("LOAD", "2.6.0")
           .summary("Compiles a script for EVALSHA, and replies with its SHA-1.")
           .complexity("O(N), N being the length of the script")
-          .flags(STALE)
+          .flags(STALE, BRINGS_SCRIPT)
           .hints("request_policy:all_nodes", "response_policy:all_succeeded")
           .arguments(TEXT)
           .handler(ScriptCommand::load);

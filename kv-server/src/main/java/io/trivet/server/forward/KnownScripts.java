@@ -1,0 +1,83 @@
+package io.trivet.server.forward;
+
+import io.trivet.server.command.CommandFlag;
+import io.trivet.server.command.CommandGroup;
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.resp.Request;
+import io.trivet.server.script.Script;
+import io.trivet.server.script.ScriptCache;
+import io.trivet.server.session.Transaction;
+import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/// The scripts that a client of the node's own port may call by their SHA-1, as on one server.
+///
+/// Its connection outlasts failovers and reaches all shards, so no primary can be counted on to
+/// have what it has sent. The cache of the port's member keeps all that passes, and [ScriptLoads]
+/// takes it from there to whoever is to run it.
+///
+/// Threads: the client's event loop.
+final class KnownScripts {
+  private final ScriptCache cache;
+  private final ScriptLoads loads;
+
+  KnownScripts(ScriptCache cache, ScriptLoads loads) {
+    this.cache = cache;
+    this.loads = loads;
+  }
+
+  /// A command is about to be executed here.
+  void stays(CommandSpec spec, Request request) {
+    if (spec.has(CommandFlag.BRINGS_SCRIPT)) {
+      keep(spec, request);
+    }
+  }
+
+  /// The same for all that is queued.
+  void stays(Transaction transaction) {
+    transaction.queued().forEach(queued -> stays(queued.spec(), queued.request()));
+  }
+
+  /// A command is about to go to other members: the cache here becomes as theirs will.
+  ///
+  /// @return the scripts that they must have before it
+  List<Script> leaves(CommandSpec spec, Request request) {
+    if (spec.group() != CommandGroup.SCRIPTING) {
+      return List.of();
+    }
+    if (spec.has(CommandFlag.BRINGS_SCRIPT)) {
+      keep(spec, request);
+    } else if (spec.has(CommandFlag.FORGETS_SCRIPTS)) {
+      cache.flush();
+    } else if (spec.has(CommandFlag.NAMES_SCRIPTS)) {
+      return words(spec, request).stream().map(cache::find).filter(Objects::nonNull).toList();
+    }
+    return List.of();
+  }
+
+  /// The same for all that is queued.
+  List<Script> leaves(Transaction transaction) {
+    List<Script> needed = new ArrayList<>(0);
+    for (Transaction.Queued queued : transaction.queued()) {
+      needed.addAll(leaves(queued.spec(), queued.request()));
+    }
+    return needed;
+  }
+
+  private void keep(CommandSpec spec, Request request) {
+    Bytes text = words(spec, request).getFirst();
+    try {
+      loads.renew(spec.hasKeys() ? cache.evaluated(text) : cache.load(text));
+    } catch (CommandError _) {
+      // It does not compile, and who executes the command says so.
+    }
+  }
+
+  /// The first argument of a command that runs a script, or all of a subcommand.
+  private static List<Bytes> words(CommandSpec spec, Request request) {
+    return spec.hasKeys() ? request.words(1, 2) : request.words(2, request.count());
+  }
+}
