@@ -4,7 +4,6 @@ import io.trivet.server.command.GrowingResult;
 import io.trivet.server.command.LongWords;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
-import io.trivet.storage.value.ConsumerGroup;
 import io.trivet.storage.value.PendingEntry;
 import io.trivet.storage.value.StreamChange;
 import io.trivet.storage.value.StreamEntry;
@@ -98,9 +97,12 @@ final class StreamReader {
 
   private void group(Bytes name) {
     Payload.require(!stream.groups().containsKey(name));
-    apply(
-        new StreamChange.PutGroup(
-            name, id(), type == RdbType.STREAM ? ConsumerGroup.UNKNOWN : input.length()));
+    StreamId lastId = id();
+    long entriesRead =
+        type == RdbType.STREAM // of Redis 6, which did not count them
+            ? stream.head().addedUpTo(lastId, stream.entries().firstId(), stream.entries().length())
+            : input.length();
+    apply(new StreamChange.PutGroup(name, lastId, entriesRead));
     Map<StreamId, PendingEntry> unowned = new TreeMap<>();
     for (int left = input.count(); left > 0; left--) {
       PendingEntry entry = new PendingEntry(rawId(), input.int64(), input.length());

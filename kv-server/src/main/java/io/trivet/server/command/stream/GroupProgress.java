@@ -61,18 +61,7 @@ final class GroupProgress {
     return !firstId.isAfter(head.maxDeletedId());
   }
 
-  /// How many entries were added up to an id and with it, if that follows from the ends of a stream
-  /// that has entries.
   private long addedUpTo(StreamId id) {
-    if (id.isAfter(head.lastId())) {
-      return ConsumerGroup.UNKNOWN;
-    }
-    if (id.equals(head.lastId())) {
-      return head.entriesAdded();
-    }
-    if (hasGap() || id.isAfter(firstId)) {
-      return ConsumerGroup.UNKNOWN;
-    }
-    return head.entriesAdded() - length + (id.equals(firstId) ? 1 : 0);
+    return head.addedUpTo(id, firstId, length);
   }
 }
