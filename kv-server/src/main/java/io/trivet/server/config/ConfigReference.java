@@ -77,7 +77,9 @@ final class ConfigReference {
       page.append("| ").append(option.name()).append(" | ").append(option.type());
       page.append(" | ").append(defaultOf(option)).append(" | ");
       page.append(hasOneReason ? "" : option.meaning());
-      page.append(option.refusal().isEmpty() ? "" : "otherwise refused: " + option.refusal());
+      if (!option.refusal().isEmpty()) {
+        page.append(hasOneReason ? "" : " · ").append("otherwise refused: " + option.refusal());
+      }
       page.append(aliases(option)).append(" |\n");
     }
   }

@@ -86,8 +86,8 @@ public final class DurabilityOptions {
           .byDefault(64 * MIB)
           .means(
               "Memory for what RocksDB has read from disk, its indexes and filters included. It"
-                  + " helps when the data is larger than maxmemory. The default is at most a sixteenth of"
-                  + " the machine's memory.");
+                  + " helps when the data is larger than maxmemory. The default is at most a"
+                  + " sixteenth of the machine's memory.");
   public static final Option<Long> ROCKSDB_WRITE_BUFFER_SIZE =
       memory("rocksdb-write-buffer-size", MIB, Long.MAX_VALUE)
           .byDefault(32 * MIB)
@@ -132,7 +132,8 @@ public final class DurabilityOptions {
   static OptionSection rdbSectionWithoutEffect() {
     return OptionSection.withoutEffect(
         "RDB files",
-        "There is no RDB file: the data is kept by the log and by a continuous checkpoint in dir.",
+        "There is no RDB file: the data is kept by the log and by a continuous checkpoint in dir."
+            + " RESTORE always checks all of a payload.",
         List.of(
             OptionDraft.of("save", new SavePointsKind()).atRunTime().byDefault(List.of()),
             text("dbfilename").isProtected().byDefault("dump.rdb"),

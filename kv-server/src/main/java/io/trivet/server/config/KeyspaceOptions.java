@@ -128,7 +128,7 @@ public final class KeyspaceOptions {
   static OptionSection sectionWithoutEffect() {
     return OptionSection.withoutEffect(
         "Data types",
-        "They concern what this version does not have: compressed lists and sorting by locale.",
+        "Lists are never compressed in memory, and SORT ALPHA compares bytes, whatever the locale.",
         List.of(
             integer("list-compress-depth", 0, Integer.MAX_VALUE).atRunTime().byDefault(0),
             OptionDraft.text("locale-collate").atRunTime().byDefault("")));

@@ -35,6 +35,7 @@ public final class Options {
           ObservabilityOptions.sectionWithoutEffect(),
           ProcessOptions.sectionWithoutEffect(),
           ReplicationOptions.sectionWithoutEffect(),
+          ReplicationOptions.replicaSectionWithoutEffect(),
           RedisClusterOptions.sectionWithoutEffect(),
           TlsOptions.sectionWithoutEffect());
 

@@ -7,21 +7,23 @@ import static io.trivet.server.config.OptionDraft.text;
 import static io.trivet.server.config.OptionDraft.words;
 import static io.trivet.server.config.OptionDraft.yesNo;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /// Redis's options for replication, in whose place the group has its own.
 final class ReplicationOptions {
+  private static final String ADDRESS =
+      "A member is announced as group-member or cluster-announce-ip name it.";
+  private static final String COPIES =
+      "How many copies a write needs is said by write-policy and min-in-sync.";
+
   private ReplicationOptions() {}
 
   static OptionSection sectionWithoutEffect() {
-    List<OptionReadyDraft<?>> drafts = new ArrayList<>(links());
-    drafts.addAll(replicas());
     return OptionSection.withoutEffect(
         "Replication",
-        "Standbys belong to a group (group-member) and are fed in a protocol of their own; the server"
-            + " never speaks Redis's.",
-        drafts);
+        "Standbys belong to a group (group-member) and are fed in a protocol of their own, from as"
+            + " much log as wal-keep-size keeps; the server never speaks Redis's.",
+        links());
   }
 
   private static List<OptionReadyDraft<?>> links() {
@@ -55,38 +57,67 @@ final class ReplicationOptions {
             .byDefault("ignore"));
   }
 
-  private static List<OptionReadyDraft<?>> replicas() {
-    return List.of(
-        text("replica-announce-ip").alias("slave-announce-ip").atRunTime().byDefault(""),
-        integer("replica-announce-port", 0, 65_535)
-            .alias("slave-announce-port")
-            .atRunTime()
-            .byDefault(0),
-        yesNo("replica-announced").atRunTime().byDefault(true),
-        yesNo("replica-ignore-maxmemory")
-            .alias("slave-ignore-maxmemory")
-            .atRunTime()
-            .byDefault(true),
-        yesNo("replica-ignore-disk-write-errors").atRunTime().byDefault(false),
-        yesNo("replica-lazy-flush").alias("slave-lazy-flush").atRunTime().byDefault(false),
-        integer("replica-priority", 0, Integer.MAX_VALUE)
-            .alias("slave-priority")
-            .atRunTime()
-            .byDefault(100),
-        yesNo("replica-read-only").alias("slave-read-only").atRunTime().byDefault(true),
-        yesNo("replica-serve-stale-data")
-            .alias("slave-serve-stale-data")
-            .atRunTime()
-            .byDefault(true),
-        integer("min-replicas-to-write", 0, Integer.MAX_VALUE)
-            .alias("min-slaves-to-write")
-            .atRunTime()
-            .refusing(
-                count -> count > 0, "use min-in-sync, which also holds while the standby fails")
-            .byDefault(0),
-        integer("min-replicas-max-lag", 0, Integer.MAX_VALUE)
-            .alias("min-slaves-max-lag")
-            .atRunTime()
-            .byDefault(10));
+  /// Each with what holds instead: who sets these counts on them.
+  static OptionSection replicaSectionWithoutEffect() {
+    return new OptionSection(
+        "Replicas",
+        List.of(
+            text("replica-announce-ip")
+                .alias("slave-announce-ip")
+                .atRunTime()
+                .byDefault("")
+                .hasNoEffect(ADDRESS),
+            integer("replica-announce-port", 0, 65_535)
+                .alias("slave-announce-port")
+                .atRunTime()
+                .byDefault(0)
+                .hasNoEffect(ADDRESS),
+            yesNo("replica-announced")
+                .atRunTime()
+                .byDefault(true)
+                .hasNoEffect("Every standby is announced."),
+            yesNo("replica-ignore-maxmemory")
+                .alias("slave-ignore-maxmemory")
+                .atRunTime()
+                .byDefault(true)
+                .hasNoEffect("A standby keeps to maxmemory and deletes no key for it."),
+            yesNo("replica-ignore-disk-write-errors")
+                .atRunTime()
+                .byDefault(false)
+                .hasNoEffect("A standby acknowledges only what it has written."),
+            yesNo("replica-lazy-flush")
+                .alias("slave-lazy-flush")
+                .atRunTime()
+                .byDefault(false)
+                .hasNoEffect("A full copy replaces the data as a whole."),
+            integer("replica-priority", 0, Integer.MAX_VALUE)
+                .alias("slave-priority")
+                .atRunTime()
+                .byDefault(100)
+                .hasNoEffect(
+                    "A standby in sync takes over, also with 0; in a cluster"
+                        + " cluster-replica-no-failover keeps it from that."),
+            yesNo("replica-read-only")
+                .alias("slave-read-only")
+                .atRunTime()
+                .byDefault(true)
+                .hasNoEffect("A standby never takes writes."),
+            yesNo("replica-serve-stale-data")
+                .alias("slave-serve-stale-data")
+                .atRunTime()
+                .byDefault(true)
+                .hasNoEffect("A standby answers reads within replica-max-staleness-ms."),
+            integer("min-replicas-to-write", 0, Integer.MAX_VALUE)
+                .alias("min-slaves-to-write")
+                .atRunTime()
+                .refusing(
+                    count -> count > 0, "use min-in-sync, which also holds while the standby fails")
+                .byDefault(0)
+                .hasNoEffect(COPIES),
+            integer("min-replicas-max-lag", 0, Integer.MAX_VALUE)
+                .alias("min-slaves-max-lag")
+                .atRunTime()
+                .byDefault(10)
+                .hasNoEffect(COPIES)));
   }
 }
