@@ -3,10 +3,11 @@ package io.trivet.server.lua;
 /// The memory of one Lua state, counted and limited. Garbage counts until it is collected.
 ///
 /// Lua answers a refusal with a `longjmp`, so it is refused only while Lua is in control, inside a
-/// protected call. What Java asks of the C API is always granted, and Java looks at the limit
-/// itself.
+/// protected call: only then does it allocate through [#reallocate]. What Java asks of the C API is
+/// granted by Lua's own allocator, without a call back to Java, and Java looks at the limit itself.
+/// Both take their blocks from the C library, and Lua counts for both.
 ///
-/// Threads: the interpreter's; [#usedBytes] any.
+/// Threads: the interpreter's; [#lastSeenBytes] any.
 final class Allocator {
 
   /// With less, no string's length overflows an `int`, and no table gets to the size at which Lua
@@ -16,36 +17,46 @@ final class Allocator {
   /// Whoever needs a block of this size is about to spend time on it.
   private static final long LARGE_BYTES = 256 << 10;
 
+  private final long global;
+  private final long granting;
+  private final long refusing;
   private final long limitBytes;
   private final long heapLimitBytes;
+  private final Pace pace;
   private final Runnable onLargeBlock;
 
   /// Others read it for statistics only, so a late value will do.
-  private long usedBytes;
+  private long lastSeenBytes;
 
   private long heapBytes;
-  private boolean mayRefuse;
   private boolean isExhausted;
 
-  Allocator(long limitBytes, Runnable onLargeBlock) {
+  /// @param main a new state with Lua's own allocator
+  /// @param refusing a function of C that calls [#reallocate]
+  Allocator(long main, long refusing, long limitBytes, Pace pace, Runnable onLargeBlock) {
+    this.global = Structures.global(main);
+    this.granting = Structures.allocator(global);
+    this.refusing = refusing;
     this.limitBytes = Math.min(limitBytes, HIGHEST_LIMIT_BYTES);
     this.heapLimitBytes = Math.min(this.limitBytes, Runtime.getRuntime().maxMemory() / 4);
+    this.pace = pace;
     this.onLargeBlock = onLargeBlock;
   }
 
   /// Lua's `lua_Alloc`.
   long reallocate(long block, long oldBytes, long newBytes) {
     long growth = newBytes - oldBytes;
-    if (mayRefuse && growth > 0) {
-      if (growth > limitBytes - usedBytes || newBytes < 0) {
-        isExhausted = true;
-        return 0;
-      }
-      if (growth >= LARGE_BYTES) {
-        onLargeBlock.run();
-      }
+    if (newBytes < 0 || (growth > 0 && growth > limitBytes - usedBytes())) {
+      isExhausted = true;
+      return 0;
     }
-    usedBytes += growth;
+    if (newBytes > Pace.SHORT_BYTES) {
+      // A string that is no part of a longer one has been concatenated just now; a table has not.
+      pace.noteString(Math.min(newBytes, Structures.bufferBytes(global)));
+    }
+    if (growth >= LARGE_BYTES) {
+      onLargeBlock.run();
+    }
     if (newBytes == 0) {
       return block == 0 ? 0 : free(block);
     }
@@ -64,12 +75,12 @@ final class Allocator {
 
   /// Tells whether control goes to Lua, or comes back to Java.
   void mayRefuse(boolean isLuaInControl) {
-    mayRefuse = isLuaInControl;
+    Structures.allocator(global, isLuaInControl ? refusing : granting);
   }
 
   /// Stops the run unless Lua can take `bytes` more.
   void requireRoom(long bytes) {
-    if (bytes > limitBytes - usedBytes) {
+    if (bytes > limitBytes - usedBytes()) {
       throw exhausted();
     }
   }
@@ -103,7 +114,13 @@ final class Allocator {
   }
 
   long usedBytes() {
-    return usedBytes;
+    lastSeenBytes = Structures.usedBytes(global);
+    return lastSeenBytes;
+  }
+
+  /// What [#usedBytes] was last; good also after the state is closed.
+  long lastSeenBytes() {
+    return lastSeenBytes;
   }
 
   long limitBytes() {

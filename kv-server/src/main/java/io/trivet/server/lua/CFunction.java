@@ -21,7 +21,7 @@ import java.lang.invoke.MethodHandle;
 ///
 /// Threads: any.
 enum CFunction {
-  NEWSTATE("lua_newstate"),
+  NEWSTATE("luaL_newstate"),
   CLOSE("lua_close"),
   PCALL("lua_pcall"),
   RESUME("lua_resume"),
@@ -35,12 +35,9 @@ enum CFunction {
   SETHOOK("lua_sethook"),
   GETSTACK("lua_getstack"),
   GETINFO("lua_getinfo"),
-  GETTOP("lua_gettop"),
   SETTOP("lua_settop"),
   CHECKSTACK("lua_checkstack"),
   PUSHVALUE("lua_pushvalue"),
-  INSERT("lua_insert"),
-  REMOVE("lua_remove"),
   REPLACE("lua_replace"),
   TYPE("lua_type"),
   ISCFUNCTION("lua_iscfunction"),
@@ -50,14 +47,9 @@ enum CFunction {
   OBJLEN("lua_objlen"),
   TOBOOLEAN("lua_toboolean"),
   TONUMBER("lua_tonumber"),
-  TOINTEGER("lua_tointeger"),
   TOLSTRING("lua_tolstring"),
   TOPOINTER("lua_topointer"),
-  PUSHNIL("lua_pushnil"),
-  PUSHBOOLEAN("lua_pushboolean"),
-  PUSHNUMBER("lua_pushnumber"),
   PUSHLSTRING("lua_pushlstring"),
-  PUSHLIGHTUSERDATA("lua_pushlightuserdata"),
   PUSHCCLOSURE("lua_pushcclosure"),
   NEWUSERDATA("lua_newuserdata"),
   CREATETABLE("lua_createtable"),
@@ -92,8 +84,6 @@ enum CFunction {
   private static final MethodHandle QUICK = handle(WORDS, LEAF);
   private static final MethodHandle TO_DOUBLE =
       handle(FunctionDescriptor.of(JAVA_DOUBLE, JAVA_LONG, JAVA_LONG), LEAF);
-  private static final MethodHandle WITH_DOUBLE =
-      handle(FunctionDescriptor.ofVoid(JAVA_LONG, JAVA_DOUBLE), LEAF);
   private static final MethodHandle PRINT =
       handle(WORDS.appendArgumentLayouts(JAVA_DOUBLE), Linker.Option.firstVariadicArg(3));
 
@@ -140,15 +130,6 @@ enum CFunction {
   double toDouble(long first, long second) {
     try {
       return (double) TO_DOUBLE.invokeExact(symbol, first, second);
-    } catch (Throwable e) {
-      throw failed(e);
-    }
-  }
-
-  /// As [#quick], for a function that takes a double.
-  void withDouble(long first, double second) {
-    try {
-      WITH_DOUBLE.invokeExact(symbol, first, second);
     } catch (Throwable e) {
       throw failed(e);
     }

@@ -63,9 +63,11 @@ final class Collector {
     }
     Allocator allocator = state.allocator();
     long tolerated = Math.min(NEGLIGIBLE_BYTES + liveBytes, allocator.limitBytes() / 4);
-    if (allocator.usedBytes() - liveBytes > tolerated) {
+    long usedBytes = allocator.usedBytes();
+    if (usedBytes - liveBytes > tolerated || state.pace().isWorthCollecting(usedBytes)) {
       ask(COLLECT, 0);
       liveBytes = allocator.usedBytes();
+      state.pace().reset(Structures.longestString(Structures.global(lua.thread())));
     }
   }
 

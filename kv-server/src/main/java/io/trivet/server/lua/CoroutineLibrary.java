@@ -90,7 +90,7 @@ final class CoroutineLibrary {
   }
 
   private static int topOf(long coroutine) {
-    return (int) CFunction.GETTOP.quick(coroutine, 0, 0, 0);
+    return LuaStack.topOf(coroutine);
   }
 
   private static void move(long source, long target, int count) {

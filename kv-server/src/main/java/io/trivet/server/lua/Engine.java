@@ -124,7 +124,9 @@ final class Engine implements AutoCloseable {
     state.begin(run);
     try {
       lua.pushKept(library.reference());
-      if (lua.get(1, name) != LuaType.FUNCTION) {
+      lua.push(name);
+      lua.get(1);
+      if (lua.type(-1) != LuaType.FUNCTION) {
         return new Outcome(Reply.error("ERR Function not found"), false);
       }
       lua.remove(1);
@@ -191,7 +193,7 @@ final class Engine implements AutoCloseable {
   }
 
   long memoryBytes() {
-    return state.allocator().usedBytes();
+    return state.allocator().lastSeenBytes();
   }
 
   @Override

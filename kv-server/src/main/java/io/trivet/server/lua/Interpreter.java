@@ -23,6 +23,10 @@ public final class Interpreter implements AutoCloseable {
   /// Lua's libraries and the sandbox take a part of it.
   private static final long LEAST_LIMIT_BYTES = 1 << 20;
 
+  /// Finding the algorithm takes longer than a short script's digest.
+  private static final ThreadLocal<MessageDigest> SHA_1 =
+      ThreadLocal.withInitial(Interpreter::newSha1);
+
   private final long memoryLimitBytes;
   private final RandomGenerator seeds;
   private volatile @Nullable Engine engine;
@@ -42,8 +46,12 @@ public final class Interpreter implements AutoCloseable {
 
   /// The SHA-1 of `text` in 40 lower-case digits: the name of a script.
   public static String sha1Hex(Bytes text) {
+    return HexFormat.of().formatHex(SHA_1.get().digest(text.array()));
+  }
+
+  private static MessageDigest newSha1() {
     try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(text.array()));
+      return MessageDigest.getInstance("SHA-1");
     } catch (NoSuchAlgorithmException e) {
       throw new AssertionError("every JDK has SHA-1", e);
     }

@@ -1,5 +1,6 @@
 package io.trivet.server.lua;
 
+import static io.trivet.server.lua.Structures.VALUE_BYTES;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
@@ -7,12 +8,16 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.trivet.storage.value.Bytes;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.HashMap;
+import java.util.Map;
 
 /// The stack of the coroutine that runs, as the C API shows it: index 1 is the first argument, -1
 /// the top.
 ///
 /// Nothing here runs a metamethod, so nothing makes Lua raise an error. The caller sees to it that
 /// there is [room][#hasRoom] for what it pushes, and that what it takes for a table is one.
+///
+/// What only reads or moves values of the stack is done in place, by [Structures].
 ///
 /// Threads: the interpreter's.
 final class LuaStack {
@@ -25,10 +30,16 @@ final class LuaStack {
   static final int OBJECT_BYTES = 48;
 
   private final Allocator allocator;
+  private final Pace pace;
   private final MemorySegment scratch;
+
+  /// The references of the strings that name fields. Bounded: only our own code has such names.
+  private final Map<String, Integer> fieldNames = new HashMap<>();
+
   private long thread;
 
-  LuaStack(Allocator allocator, Arena arena) {
+  LuaStack(Allocator allocator, Pace pace, Arena arena) {
+    this.pace = pace;
     this.allocator = allocator;
     this.scratch = Text.MEMORY.asSlice(arena.allocate(SCRATCH_BYTES, 8).address(), SCRATCH_BYTES);
   }
@@ -53,15 +64,24 @@ final class LuaStack {
   }
 
   int top() {
-    return (int) quick(CFunction.GETTOP, 0);
+    return topOf(thread);
+  }
+
+  /// How many values the function that runs in `thread` has.
+  static int topOf(long thread) {
+    return (int) ((Structures.top(thread) - Structures.base(thread)) / VALUE_BYTES);
   }
 
   void setTop(int index) {
-    quick(CFunction.SETTOP, index);
+    long top = index < 0 ? value(index) + VALUE_BYTES : value(index + 1);
+    for (long value = Structures.top(thread); value < top; value += VALUE_BYTES) {
+      Structures.set(value, LuaType.NIL, 0);
+    }
+    Structures.top(thread, top);
   }
 
   void pop(int count) {
-    setTop(-count - 1);
+    Structures.top(thread, Structures.top(thread) - (long) VALUE_BYTES * count);
   }
 
   /// Makes room for `count` more values; false if there would be more than 8000.
@@ -71,11 +91,20 @@ final class LuaStack {
 
   /// Moves the top to `index`, and what is there upwards.
   void insert(int index) {
-    quick(CFunction.INSERT, index);
+    long target = value(index);
+    long spare = Structures.top(thread); // Lua keeps a few beyond the room that it grants
+    for (long value = spare; value > target; value -= VALUE_BYTES) {
+      Structures.copy(value - VALUE_BYTES, value);
+    }
+    Structures.copy(spare, target);
   }
 
   void remove(int index) {
-    quick(CFunction.REMOVE, index);
+    long last = value(-1);
+    for (long value = value(index); value < last; value += VALUE_BYTES) {
+      Structures.copy(value + VALUE_BYTES, value);
+    }
+    Structures.top(thread, last);
   }
 
   /// Moves the top to `index`, over what is there.
@@ -84,7 +113,11 @@ final class LuaStack {
   }
 
   LuaType type(int index) {
-    return LuaType.of((int) quick(CFunction.TYPE, index));
+    if (index <= REGISTRY) {
+      return LuaType.of((int) quick(CFunction.TYPE, index));
+    }
+    long value = value(index);
+    return value < Structures.top(thread) ? Structures.type(value) : LuaType.NONE;
   }
 
   boolean isNil(int index) {
@@ -114,7 +147,9 @@ final class LuaStack {
 
   /// The number, or 0 if it is not [numeric][#isNumeric].
   double number(int index) {
-    return CFunction.TONUMBER.toDouble(thread, index);
+    return index > REGISTRY && type(index) == LuaType.NUMBER
+        ? Double.longBitsToDouble(Structures.content(value(index)))
+        : CFunction.TONUMBER.toDouble(thread, index);
   }
 
   /// The number without its fraction; one that no long holds is the least, as in C on x86-64.
@@ -130,6 +165,9 @@ final class LuaStack {
 
   /// The bytes of a string. A number is replaced by its text first; anything else is empty.
   Text text(int index) {
+    if (index > REGISTRY && type(index) == LuaType.STRING) {
+      return Structures.text(value(index));
+    }
     long address = CFunction.TOLSTRING.call(thread, index, scratch.address(), 0);
     return new Text(address, (int) scratch.get(JAVA_LONG, 0));
   }
@@ -160,23 +198,30 @@ final class LuaStack {
   }
 
   void pushNil() {
-    quick(CFunction.PUSHNIL, 0);
+    push(LuaType.NIL, 0);
   }
 
   void pushBoolean(boolean value) {
-    quick(CFunction.PUSHBOOLEAN, value ? 1 : 0);
+    push(LuaType.BOOLEAN, value ? 1 : 0);
   }
 
   void pushNumber(double value) {
-    CFunction.PUSHNUMBER.withDouble(thread, value);
+    push(LuaType.NUMBER, Double.doubleToRawLongBits(value));
   }
 
   void pushPointer(long address) {
-    quick(CFunction.PUSHLIGHTUSERDATA, address);
+    push(LuaType.POINTER, address);
+  }
+
+  private void push(LuaType type, long content) {
+    long top = Structures.top(thread);
+    Structures.set(top, type, content);
+    Structures.top(thread, top + VALUE_BYTES);
   }
 
   void push(Text text) {
     allocator.requireRoom(text.length());
+    pace.noteString(text.length());
     CFunction.PUSHLSTRING.call(thread, text.address(), text.length(), 0);
   }
 
@@ -222,9 +267,9 @@ final class LuaStack {
     CFunction.RAWGETI.quick(thread, table, key, 0);
   }
 
-  /// Pushes a field of `table` and tells its type.
+  /// Pushes a field of `table` and tells its type. No script may have chosen `key`.
   LuaType get(int table, String key) {
-    push(key);
+    pushFieldName(key);
     get(below(table));
     return type(-1);
   }
@@ -247,11 +292,21 @@ final class LuaStack {
     CFunction.RAWSETI.call(thread, table, key, 0);
   }
 
-  /// Takes the top and makes it a field of `table`.
+  /// Takes the top and makes it a field of `table`. No script may have chosen `key`.
   void set(int table, String key) {
-    push(key);
+    pushFieldName(key);
     insert(-2);
     CFunction.RAWSET.call(thread, below(table), 0, 0);
+  }
+
+  private void pushFieldName(String name) {
+    Integer reference = fieldNames.get(name);
+    if (reference == null) {
+      push(name);
+      reference = keep();
+      fieldNames.put(name, reference);
+    }
+    pushKept(reference);
   }
 
   /// Replaces the key on top, nil at first, by the next one of `table` and its value; after the
@@ -294,6 +349,13 @@ final class LuaStack {
 
   void release(int reference) {
     CFunction.UNREF.call(thread, REGISTRY, reference, 0);
+  }
+
+  /// Where the value at `index` of the stack itself is, or would be.
+  private long value(int index) {
+    return index > 0
+        ? Structures.base(thread) + (index - 1L) * VALUE_BYTES
+        : Structures.top(thread) + (long) index * VALUE_BYTES;
   }
 
   /// What `index` becomes by one push.

@@ -39,7 +39,6 @@ final class LuaState implements AutoCloseable {
 
   private static final int ON_RETURN = 2;
   private static final int ON_COUNT = 8;
-  private static final int INSTRUCTIONS_PER_POLL = 1000;
   private static final int STEPS_PER_CALL = 50;
   private static final int YIELDED = 1;
 
@@ -48,6 +47,7 @@ final class LuaState implements AutoCloseable {
   private static final int DEEPEST_BUILTIN = 50;
 
   private final Arena arena = Arena.ofShared();
+  private final Pace pace = new Pace(this::pollSoon);
   private final Allocator allocator;
   private final LuaStack lua;
   private final Frames frames;
@@ -63,15 +63,19 @@ final class LuaState implements AutoCloseable {
   private int depth;
 
   LuaState(long memoryLimitBytes) {
-    allocator = new Allocator(memoryLimitBytes, this::pollSoon);
-    lua = new LuaStack(allocator, arena);
-    frames = new Frames(lua, arena);
-    arguments = new Arguments(lua, frames);
     var function = FunctionDescriptor.of(JAVA_INT, JAVA_LONG);
     var allocation = FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG);
+    main = CFunction.NEWSTATE.call(0, 0, 0, 0);
+    if (main == 0) {
+      throw new OutOfMemoryError("no memory for Lua");
+    }
+    long refusing = stub("onAllocation", allocation);
+    allocator = new Allocator(main, refusing, memoryLimitBytes, pace, this::pollSoon);
+    lua = new LuaStack(allocator, pace, arena);
+    frames = new Frames(lua, arena);
+    arguments = new Arguments(lua, frames);
     builtinStub = stub("onBuiltin", function);
     hookStub = stub("onHook", FunctionDescriptor.ofVoid(JAVA_LONG));
-    main = CFunction.NEWSTATE.call(stub("onAllocation", allocation), 0, 0, 0);
     lua.switchTo(main);
     CFunction.PUSHCCLOSURE.call(main, stub("onError", function), 0, 0);
     errorHandler = lua.keep();
@@ -107,6 +111,10 @@ final class LuaState implements AutoCloseable {
     return allocator;
   }
 
+  Pace pace() {
+    return pace;
+  }
+
   /// Native memory that lives as long as the state.
   Arena arena() {
     return arena;
@@ -135,7 +143,7 @@ final class LuaState implements AutoCloseable {
   void begin(Run next) {
     run = next;
     placeOfError = null;
-    hook(main, hookStub, ON_COUNT, INSTRUCTIONS_PER_POLL);
+    hook(main, hookStub, ON_COUNT, pace.instructions());
   }
 
   Run run() {
@@ -181,12 +189,9 @@ final class LuaState implements AutoCloseable {
   }
 
   private boolean protect(int count, int results, int handler) {
-    long thread = lua.thread();
-    allocator.mayRefuse(true);
-    int status = (int) CFunction.PCALL.call(thread, count, results, handler);
-    allocator.mayRefuse(false);
+    int status = enter(CFunction.PCALL, count, results, handler);
     if (status != 0) {
-      hook(thread, hookStub, ON_COUNT, INSTRUCTIONS_PER_POLL);
+      pollSoon();
     }
     requireRunning();
     return status == 0;
@@ -197,15 +202,27 @@ final class LuaState implements AutoCloseable {
   /// @throws LuaError if the run was stopped
   boolean resume(long coroutine, int count) {
     long caller = lua.thread();
-    hook(coroutine, hookStub, ON_COUNT, INSTRUCTIONS_PER_POLL);
     CFunction.SETLEVEL.quick(caller, coroutine, 0, 0);
     lua.switchTo(coroutine);
-    allocator.mayRefuse(true);
-    int status = (int) CFunction.RESUME.call(coroutine, count, 0, 0);
-    allocator.mayRefuse(false);
+    pollSoon();
+    int status = enter(CFunction.RESUME, count, 0, 0);
     lua.switchTo(caller);
+    pollSoon();
     requireRunning();
     return status <= YIELDED;
+  }
+
+  /// Gives control to Lua, and tells the status with which it gives it back.
+  private int enter(CFunction protectedCall, int count, int results, int handler) {
+    int outerDepth = depth;
+    allocator.mayRefuse(true);
+    int status = (int) protectedCall.call(lua.thread(), count, results, handler);
+    allocator.mayRefuse(false);
+    if (depth != outerDepth) {
+      // Lua's own allocator has failed beneath a builtin. Ends the process, as everywhere then.
+      throw new OutOfMemoryError("no memory for Lua");
+    }
+    return status;
   }
 
   private void requireRunning() {
@@ -227,7 +244,7 @@ final class LuaState implements AutoCloseable {
         throw LuaError.plain("C stack overflow");
       }
       requireRunning();
-      run().spend(STEPS_PER_CALL);
+      run().spend(STEPS_PER_CALL + pace.stepsOfCall());
       return builtins.get((int) lua.number(LuaStack.upvalue(0))).call();
     } catch (LuaError e) {
       pushError(e);
@@ -270,11 +287,13 @@ final class LuaState implements AutoCloseable {
     if (isStopped()) {
       hook(thread, CFunction.ERROR.address(), ON_COUNT, 1);
     } else {
-      hook(thread, hookStub, ON_COUNT, INSTRUCTIONS_PER_POLL);
+      pace.notePoll();
+      hook(thread, hookStub, ON_COUNT, pace.instructions());
     }
   }
 
-  /// One instruction can copy a gigabyte; a thousand of those are too long to wait for.
+  /// Has the host asked at the next instruction. Setting a hook begins its count anew, so a loop
+  /// that had it set to more could keep it from ever coming.
   private void pollSoon() {
     hook(lua.thread(), hookStub, ON_COUNT, 1);
   }

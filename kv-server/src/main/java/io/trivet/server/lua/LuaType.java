@@ -25,6 +25,11 @@ enum LuaType {
     return ALL[number + 1];
   }
 
+  @SuppressWarnings("EnumOrdinal") // see above
+  int number() {
+    return ordinal() - 1;
+  }
+
   /// What error messages call it.
   @Override
   public String toString() {

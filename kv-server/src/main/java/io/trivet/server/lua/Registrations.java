@@ -69,9 +69,12 @@ final class Registrations {
         "Library names can only contain letters, numbers, or underscores(_) and must be at least"
             + " one character long");
     lua.pushKept(callbacks);
-    require(lua.get(-1, name) == LuaType.NIL, "Function already exists in the library");
+    lua.pushCopy(NAME);
+    lua.get(-2);
+    require(lua.isNil(-1), "Function already exists in the library");
+    lua.pushCopy(NAME);
     lua.pushCopy(CALLBACK);
-    lua.set(-3, name);
+    lua.set(-4);
     Bytes description = lua.isNil(DESCRIPTION) ? null : lua.bytes(DESCRIPTION);
     // What a builtin takes of the heap is given back when it returns, but these stay.
     heapBytes += 4L * LuaStack.OBJECT_BYTES + name.length() + lua.text(DESCRIPTION).length();

@@ -11,7 +11,7 @@ final class Run {
   static final int STEPS_PER_ELEMENT = 100;
 
   /// Steps of builtins, about as long as an instruction each, between two polls.
-  private static final int STEPS_PER_POLL = 20_000;
+  static final int STEPS_PER_POLL = 20_000;
 
   private final ScriptHost host;
   private long stepsLeft = STEPS_PER_POLL;

@@ -49,6 +49,42 @@ final class InterpreterTest {
     assertThat(FakeHost.show(outcome.reply())).startsWith("-ERR stopped");
   }
 
+  /// Comparing allocates nothing. The host lets 40 polls pass: 10,000 turns at the usual pace.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "local s = ('x'):rep(2^20) for i = 1, 1000 do local _ = s < s end",
+        "local s = 'x' for i = 1, 20 do s = s .. s end for i = 1, 1000 do local _ = s < s end",
+        "local s = ('x'):rep(2^20) coroutine.wrap(function() for i = 1, 1000 do local _ = s < s end"
+            + " end)()",
+        "local s = ('x'):rep(2^20) for i = 1, 300 do pcall(error) local _ = s < s end"
+      })
+  void hostIsAskedSoonerWhereStringsAreLong(String script) {
+    assertThat(new FakeHost(40).run(interpreter, chunk(script))).startsWith("-ERR stopped");
+  }
+
+  @Test
+  void paceIsSetByWhatALibraryKeepsForAsLongAsItDoes() {
+    Chunk library =
+        chunk(
+            "local s redis.register_function('keep', function(_, args) s = args[1] end)"
+                + " redis.register_function('loop', function()"
+                + " for i = 1, 1000 do local _ = s < s end return 1 end)");
+    List<Bytes> large = List.of(Bytes.utf8("x".repeat(1 << 20)));
+    interpreter.call(library, "keep", List.of(), large, new FakeHost(40));
+    assertThat(call(library, "loop", 40)).startsWith("-ERR stopped");
+
+    interpreter.call(library, "keep", List.of(), List.of(Bytes.utf8("s")), new FakeHost(40));
+    assertThat(run("for i = 1, 1e6 do end return 1")).isEqualTo(":1");
+    assertThat(call(library, "loop", 40)).isEqualTo(":1");
+  }
+
+  @Test
+  void largeTableLeavesThePaceAsItIs() {
+    String script = "local t = {} for i = 1, 30000 do t[-i] = i end return 1";
+    assertThat(new FakeHost(200).run(interpreter, chunk(script))).isEqualTo(":1");
+  }
+
   /// The arguments take the last memory, and Lua words its refusal outside of any protection.
   @Test
   void coroutineThatIsTooDeepIsRefusedWithoutMemory() {
@@ -172,6 +208,11 @@ final class InterpreterTest {
 
   private String run(String script) {
     return new FakeHost(100_000).run(interpreter, chunk(script));
+  }
+
+  private String call(Chunk library, String name, int polls) {
+    return FakeHost.show(
+        interpreter.call(library, name, List.of(), List.of(), new FakeHost(polls)).reply());
   }
 
   private static Chunk chunk(String source) {
