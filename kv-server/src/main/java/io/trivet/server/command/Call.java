@@ -50,9 +50,9 @@ public final class Call {
   }
 
   /// A call of `spec`, parsed.
-  static Call parse(CommandSpec spec, Request request) {
+  static Call parse(CommandSpec spec, Request request, int databaseIndex) {
     Call call = new Call(spec, request);
-    call.reuse(spec, request, 0);
+    call.reuse(spec, request, databaseIndex);
     return call;
   }
 

@@ -214,7 +214,12 @@ public final class CommandSpec {
   ///
   /// @throws io.trivet.server.reply.CommandError if it does not follow the syntax
   public Call parse(Request request) {
-    return Call.parse(this, request);
+    return parse(request, 0);
+  }
+
+  /// The same for a session that has selected a database.
+  public Call parse(Request request, int databaseIndex) {
+    return Call.parse(this, request, databaseIndex);
   }
 
   /// Where a request names a database with the argument declared for it, or -1: that of its last

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// A key. Reading it by [Call#get(KeyArg)] gives its bytes.
 public final class KeyArg extends WordArgument<KeyArg> {
   private final EnumSet<KeyFlag> flags;
+  private final int flagBits;
   private final boolean isSearchable;
   private final @Nullable Argument replacement;
 
@@ -20,6 +21,7 @@ public final class KeyArg extends WordArgument<KeyArg> {
       @Nullable Argument replacement) {
     super(name, token, isOptional);
     this.flags = flags;
+    this.flagBits = flags.stream().mapToInt(KeyFlag::bit).reduce(0, (a, b) -> a | b);
     this.isSearchable = isSearchable;
     this.replacement = replacement;
   }
@@ -43,7 +45,7 @@ public final class KeyArg extends WordArgument<KeyArg> {
   }
 
   int flagBits() {
-    return flags.stream().mapToInt(KeyFlag::bit).reduce(0, (a, b) -> a | b);
+    return flagBits;
   }
 
   boolean isSearchable() {

@@ -25,11 +25,15 @@ public final class Repeated extends Argument {
 
   private final Scope item;
   private final Count count;
+  private final boolean hasKeys;
 
   Repeated(String name, @Nullable Keyword token, boolean isOptional, Scope item, Count count) {
     super(name, token, isOptional);
     this.item = item;
     this.count = count;
+    this.hasKeys =
+        item.members().stream()
+            .anyMatch(m -> m instanceof KeyArg || (m instanceof Repeated r && r.hasKeys()));
   }
 
   /// The same repetition, once after the word `token`.
@@ -96,8 +100,7 @@ public final class Repeated extends Argument {
   }
 
   boolean hasKeys() {
-    return item.members().stream()
-        .anyMatch(m -> m instanceof KeyArg || (m instanceof Repeated r && r.hasKeys()));
+    return hasKeys;
   }
 
   @Override

@@ -11,10 +11,10 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.Session;
-import io.trivet.server.session.Transaction;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.Libraries;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.keyspace.ReadOnlyException;
 import java.util.ArrayList;
@@ -125,7 +125,7 @@ final class Attempt {
 
   private Reply executeWithin(ReplySize size, CommandSpec spec, Request request) {
     size.requireRoom();
-    Reply reply = execute(spec, request);
+    Reply reply = execute(parse(spec, request));
     if (spec.has(CommandFlag.READONLY)) {
       size.add(reply);
     } else {
@@ -135,9 +135,10 @@ final class Attempt {
   }
 
   /// Executes a command that a script has called. Its error is its reply.
-  Reply executeCalled(CommandSpec spec, Request request) {
-    long startedNs = shared.clock().monotonicNs();
-    Reply reply = errorAsReply(spec, () -> execute(spec, request));
+  ///
+  /// @param startedNs now
+  Reply executeCalled(CommandSpec spec, Request request, long startedNs) {
+    Reply reply = errorAsReply(spec, () -> execute(parse(spec, request)));
     long durationNs = shared.clock().monotonicNs() - startedNs;
     boolean isFailed = reply instanceof Reply.Failure;
     int database = session.databaseIndex();
@@ -162,33 +163,58 @@ final class Attempt {
     }
   }
 
-  /// Executes a command in the session's database; its error is thrown.
-  Reply execute(CommandSpec spec, Request request) {
-    txn.useDatabase(session.databaseIndex());
-    session.executes(spec, txn);
-    if (mode != Mode.DECLARED || txn.holdsAll()) {
-      requireKeys(spec, request); // what came before may have changed which they are, and where
+  /// Locks and executes a command of scripts that is all there is to do; its error is thrown.
+  Reply executeAlone(CommandSpec spec, Request request) {
+    Call call = parse(spec, request);
+    findKeys(call);
+    if (spec.has(CommandFlag.USES_LIBRARIES)) {
+      locks.addSlot(Libraries.SLOT);
     }
-    Call call = spec.parse(request);
-    call.reuse(spec, request, session.databaseIndex());
-    return spec.handler() instanceof ScriptHandler handler
-        ? handler.execute(call, new ScriptCall(this, call))
-        : spec.handler().executeAtOnce(call, session, txn);
+    locks.lock(txn);
+    locks.requireResident(txn);
+    session.executes(spec, txn);
+    return handle(call);
   }
 
-  /// Has the keys of a command locked and in memory, before it changes anything.
-  private void requireKeys(CommandSpec spec, Request request) {
-    if (spec.handler() instanceof WholeKeyspaceHandler && !txn.holdsAll()) {
+  private Call parse(CommandSpec spec, Request request) {
+    return spec.parse(request, session.databaseIndex());
+  }
+
+  /// Executes a command in the session's database; its error is thrown.
+  private Reply execute(Call call) {
+    txn.useDatabase(session.databaseIndex());
+    session.executes(call.spec(), txn);
+    if (mode != Mode.DECLARED || txn.holdsAll()) {
+      requireKeys(call); // what came before may have changed which they are, and where
+    }
+    return handle(call);
+  }
+
+  private Reply handle(Call call) {
+    return call.spec().handler() instanceof ScriptHandler handler
+        ? handler.execute(call, new ScriptCall(this, call))
+        : call.spec().handler().executeAtOnce(call, session, txn);
+  }
+
+  /// Has the keys of a command locked and in memory, before it changes anything. A single key is
+  /// met first of all anyway.
+  private void requireKeys(Call call) {
+    if (call.spec().handler() instanceof WholeKeyspaceHandler && !txn.holdsAll()) {
       if (mode == Mode.BRIEF) {
         throw TakeBackException.forWorker();
       }
       txn.lockAll();
     }
-    locks.clear();
-    new QueuedKeys(locks, txn.keyspace().databaseCount(), txn.database())
-        .add(new Transaction.Queued(spec, request));
+    findKeys(call);
     locks.forEachSlot(this::requireSlot);
-    locks.requireResident(txn);
+    if (locks.keyCount() > 1) {
+      locks.requireResident(txn);
+    }
+  }
+
+  private void findKeys(Call call) {
+    locks.clear();
+    new QueuedKeys(locks, txn.keyspace().databaseCount(), txn.database()).add(call);
   }
 
   /// Has one more slot locked.

@@ -46,8 +46,8 @@ final class CommandHost implements ScriptHost {
 
   @Override
   public Reply execute(List<Bytes> command, int protocol) {
-    attempt.limits().checkTime();
-    Reply reply = execute(Request.of(command));
+    long nowNs = attempt.limits().checkTime();
+    Reply reply = execute(Request.of(command), nowNs);
     if (reply instanceof Reply.Failure) {
       attempt.countError(uncounted);
       uncounted = reply;
@@ -55,7 +55,7 @@ final class CommandHost implements ScriptHost {
     return reply;
   }
 
-  private Reply execute(Request request) {
+  private Reply execute(Request request, long nowNs) {
     CommandSpec spec = attempt.shared().commands().find(request);
     if (spec == null) {
       return Reply.error(ErrorText.SCRIPT_UNKNOWN_COMMAND);
@@ -69,7 +69,7 @@ final class CommandHost implements ScriptHost {
       return Reply.error(ErrorText.SCRIPT_KILLED);
     }
     attempt.limits().count(spec, request);
-    return attempt.executeCalled(spec, request);
+    return attempt.executeCalled(spec, request, nowNs);
   }
 
   @Override

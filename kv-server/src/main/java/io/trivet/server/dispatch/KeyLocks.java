@@ -47,6 +47,10 @@ final class KeyLocks {
     slots[count++] = slot;
   }
 
+  int keyCount() {
+    return keys.size();
+  }
+
   void forEachSlot(IntConsumer action) {
     for (int i = 0; i < count; i++) {
       action.accept(slots[i]);

@@ -3,7 +3,6 @@ package io.trivet.server.dispatch;
 import io.trivet.server.lua.ScriptHost;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.time.Clock;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -15,13 +14,12 @@ import org.jspecify.annotations.Nullable;
 /// Threads: the attempt's.
 final class LibraryHost implements ScriptHost {
   private final Attempt attempt;
-  private final Clock clock;
   private final long deadlineNs;
 
   LibraryHost(Attempt attempt, long mostMs) {
     this.attempt = attempt;
-    this.clock = attempt.shared().clock();
-    this.deadlineNs = clock.monotonicNs() + TimeUnit.MILLISECONDS.toNanos(mostMs);
+    this.deadlineNs =
+        attempt.shared().clock().monotonicNs() + TimeUnit.MILLISECONDS.toNanos(mostMs);
   }
 
   @Override
@@ -46,7 +44,7 @@ final class LibraryHost implements ScriptHost {
 
   @Override
   public @Nullable String poll() {
-    attempt.limits().checkTime();
-    return clock.monotonicNs() - deadlineNs > 0 ? ErrorText.FUNCTION_LOAD_TIMEOUT.text() : null;
+    long nowNs = attempt.limits().checkTime();
+    return nowNs - deadlineNs > 0 ? ErrorText.FUNCTION_LOAD_TIMEOUT.text() : null;
   }
 }

@@ -48,8 +48,9 @@ final class ScriptLimits {
 
   /// Looks at the time, which counts from the first look.
   ///
+  /// @return now, on the monotonic clock
   /// @throws TakeBackException if it is up
-  void checkTime() {
+  long checkTime() {
     long nowNs = shared.clock().monotonicNs();
     if (looks++ == 0) {
       startedNs = nowNs;
@@ -60,6 +61,7 @@ final class ScriptLimits {
     if (nowNs - startedNs > GRACE_NS && isInTheWay()) {
       throw TakeBackException.forGood(ErrorText.SCRIPT_IN_THE_WAY);
     }
+    return nowNs;
   }
 
   private boolean isInTheWay() {

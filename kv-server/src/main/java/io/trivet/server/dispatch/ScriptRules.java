@@ -50,7 +50,8 @@ final class ScriptRules {
     this.script = running.script();
     this.isCalledReadOnly = caller.has(CommandFlag.READONLY);
     this.isMemoryFull = !script.has(ScriptFlag.ALLOW_OOM) && attempt.isMemoryFull();
-    this.homeSlot = keys.isEmpty() ? KeySlot.NONE : Slot.of(keys.getFirst().array());
+    boolean hasHome = !keys.isEmpty() && session.server().cluster() != null;
+    this.homeSlot = hasHome ? Slot.of(keys.getFirst().array()) : KeySlot.NONE;
   }
 
   /// Lets the script begin.

@@ -12,7 +12,6 @@ import io.trivet.server.session.Transaction;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.SlotTakenException;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Finds the place for a transaction with scripts: it is attempted on the event loop, and where it
@@ -150,8 +149,7 @@ final class Scripting {
       QueueExecution.lock(transaction.queued(), transaction.watched(), attempt.txn());
       return exec.execute(attempt);
     }
-    QueueExecution.lock(List.of(new Transaction.Queued(spec, request)), List.of(), attempt.txn());
-    return attempt.execute(spec, request);
+    return attempt.executeAlone(spec, request);
   }
 
   private static Reply givenUp(CommandSpec spec, ErrorText reason) {
