@@ -40,6 +40,7 @@ public final class Call {
 
   private int databaseIndex;
   private @Nullable Object memory;
+  private @Nullable CallingScript script;
   private @Nullable ErrorText conflict;
 
   private Call(CommandSpec spec, Request request) {
@@ -72,6 +73,7 @@ public final class Call {
     this.request = request;
     this.databaseIndex = databaseIndex;
     this.memory = null;
+    this.script = null;
     this.conflict = null;
     this.scope = spec.scope();
     this.base = 0;
@@ -92,6 +94,16 @@ public final class Call {
   /// The database that the session had selected.
   public int databaseIndex() {
     return databaseIndex;
+  }
+
+  /// The script that has made this call; null if a client has.
+  public @Nullable CallingScript script() {
+    return script;
+  }
+
+  /// Sets [#script()].
+  public void script(CallingScript caller) {
+    script = caller;
   }
 
   /// A key.

@@ -1,6 +1,7 @@
 package io.trivet.server.dispatch;
 
 import io.trivet.server.command.Call;
+import io.trivet.server.command.CallingScript;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Permissions;
@@ -137,8 +138,15 @@ final class Attempt {
   /// Executes a command that a script has called. Its error is its reply.
   ///
   /// @param startedNs now
-  Reply executeCalled(CommandSpec spec, Request request, long startedNs) {
-    Reply reply = errorAsReply(spec, () -> execute(parse(spec, request)));
+  Reply executeCalled(CommandSpec spec, Request request, CallingScript script, long startedNs) {
+    Reply reply =
+        errorAsReply(
+            spec,
+            () -> {
+              Call call = parse(spec, request);
+              call.script(script);
+              return execute(call);
+            });
     long durationNs = shared.clock().monotonicNs() - startedNs;
     boolean isFailed = reply instanceof Reply.Failure;
     int database = session.databaseIndex();
@@ -164,16 +172,30 @@ final class Attempt {
   }
 
   /// Locks and executes a command of scripts that is all there is to do; its error is thrown.
-  Reply executeAlone(CommandSpec spec, Request request) {
+  Reply executeAlone(CommandSpec spec, ScriptHandler handler, Request request) {
     Call call = parse(spec, request);
+    ScriptCall scope = new ScriptCall(this, call);
     findKeys(call);
     if (spec.has(CommandFlag.USES_LIBRARIES)) {
-      locks.addSlot(Libraries.SLOT);
+      if (mode == Mode.LONG && !txn.isReadOnly()) {
+        scope.pinCatalog();
+        letSlotsGo();
+      } else {
+        locks.addSlot(Libraries.SLOT);
+      }
     }
     locks.lock(txn);
     locks.requireResident(txn);
     session.executes(spec, txn);
-    return handle(call);
+    return handler.execute(call, scope);
+  }
+
+  /// For a long attempt that has only read. Its answer still waits for the commit of that (I21).
+  private void letSlotsGo() {
+    txn.commit();
+    txn.unlock();
+    txn.lasting();
+    txn.keepUndo();
   }
 
   private Call parse(CommandSpec spec, Request request) {
@@ -187,10 +209,6 @@ final class Attempt {
     if (mode != Mode.DECLARED || txn.holdsAll()) {
       requireKeys(call); // what came before may have changed which they are, and where
     }
-    return handle(call);
-  }
-
-  private Reply handle(Call call) {
     return call.spec().handler() instanceof ScriptHandler handler
         ? handler.execute(call, new ScriptCall(this, call))
         : call.spec().handler().executeAtOnce(call, session, txn);

@@ -1,5 +1,6 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.server.command.CallingScript;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Permissions;
@@ -22,7 +23,7 @@ import org.slf4j.event.Level;
 /// session that has called it.
 ///
 /// Threads: the attempt's.
-final class CommandHost implements ScriptHost {
+final class CommandHost implements ScriptHost, CallingScript {
   private static final Logger LOG = LoggerFactory.getLogger("io.trivet.script");
 
   /// By the levels of `redis.log`.
@@ -30,6 +31,7 @@ final class CommandHost implements ScriptHost {
       List.of(Level.TRACE, Level.DEBUG, Level.INFO, Level.WARN);
 
   private static final int MOST_LOGGED_BYTES = 1024;
+  private static final long NOT_ASKED = Long.MIN_VALUE;
 
   private final Attempt attempt;
   private final RunningScript running;
@@ -37,6 +39,8 @@ final class CommandHost implements ScriptHost {
 
   /// The last error of a command. If the script ends with it, it counts as the reply, and once.
   private Reply uncounted = Reply.NONE;
+
+  private long wallUs = NOT_ASKED;
 
   CommandHost(Attempt attempt, RunningScript running, ScriptRules rules) {
     this.attempt = attempt;
@@ -69,7 +73,15 @@ final class CommandHost implements ScriptHost {
       return Reply.error(ErrorText.SCRIPT_KILLED);
     }
     attempt.limits().count(spec, request);
-    return attempt.executeCalled(spec, request, nowNs);
+    return attempt.executeCalled(spec, request, this, nowNs);
+  }
+
+  @Override
+  public long wallUs() {
+    if (wallUs == NOT_ASKED) {
+      wallUs = attempt.shared().clock().wallUs();
+    }
+    return wallUs;
   }
 
   @Override

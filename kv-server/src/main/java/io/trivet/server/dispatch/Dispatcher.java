@@ -176,7 +176,8 @@ public final class Dispatcher implements AutoCloseable {
       refuse(session, spec, refusal);
       return RequestState.DONE;
     }
-    if (shared.clientPause().holds(spec, session.transaction())) {
+    if (shared.clientPause().holds(spec, session.transaction())
+        && !scripting.passesPause(session, spec, request, nowMs)) {
       session.held();
       shared.clientPause().hold(spec, session.transaction(), client.loop(), client::resume);
       return RequestState.AGAIN;

@@ -38,6 +38,7 @@ final class ScriptCall implements ScriptScope {
   private final Call call;
   private final Session session;
   private final Scripts scripts;
+  private @Nullable Catalog pinned;
 
   ScriptCall(Attempt attempt, Call call) {
     this.attempt = attempt;
@@ -53,12 +54,24 @@ final class ScriptCall implements ScriptScope {
 
   @Override
   public Catalog catalog() {
-    return scripts.functions().current(libraries(), code -> register(code, RELOAD_MS));
+    return pinned != null
+        ? pinned
+        : scripts.functions().current(libraries(), code -> register(code, RELOAD_MS));
+  }
+
+  /// Reads the libraries once and for all, so that a long run need not keep others from their slot.
+  /// They stay as they are without it: [#store] waits for the turn. A standby's replay would not.
+  void pinCatalog() {
+    pinned = catalog();
   }
 
   @Override
   public void store(Catalog catalog) {
-    scripts.functions().store(libraries(), catalog);
+    Libraries stored = libraries(); // first: a turn that is taken later reads what is stored here
+    if (attempt.mode() == Attempt.Mode.BRIEF && scripts.longRun().isTaken()) {
+      throw TakeBackException.forWorker();
+    }
+    scripts.functions().store(stored, catalog);
   }
 
   private Libraries libraries() {

@@ -13,6 +13,7 @@ import io.trivet.server.script.Script;
 import io.trivet.server.script.ScriptFlag;
 import io.trivet.server.session.Entrance;
 import io.trivet.server.session.KeySlot;
+import io.trivet.server.session.RoleRules;
 import io.trivet.server.session.Session;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
@@ -36,6 +37,10 @@ final class ScriptRules {
   private final Script script;
   private final boolean isCalledReadOnly;
   private final boolean isMemoryFull;
+
+  /// What a read would be answered, if the data are too old for one.
+  private final @Nullable CommandError staleness;
+
   private final KeyPositions positions = new KeyPositions();
   private final KeySlot keySlot = new KeySlot();
 
@@ -50,6 +55,7 @@ final class ScriptRules {
     this.script = running.script();
     this.isCalledReadOnly = caller.has(CommandFlag.READONLY);
     this.isMemoryFull = !script.has(ScriptFlag.ALLOW_OOM) && attempt.isMemoryFull();
+    this.staleness = attempt.txn().isReadOnly() ? RoleRules.staleForScript(session) : null;
     boolean hasHome = !keys.isEmpty() && session.server().cluster() != null;
     this.homeSlot = hasHome ? Slot.of(keys.getFirst().array()) : KeySlot.NONE;
   }
@@ -60,6 +66,9 @@ final class ScriptRules {
   void admit() {
     if (script.has(ScriptFlag.NO_CLUSTER) && session.server().cluster() != null) {
       throw new CommandError(ErrorText.SCRIPT_NO_CLUSTER);
+    }
+    if (staleness != null && !script.has(ScriptFlag.ALLOW_STALE)) {
+      throw staleness;
     }
     if (script.declaresWrites()) {
       CommandError refusal =
@@ -77,6 +86,9 @@ final class ScriptRules {
     }
     if (spec.has(CommandFlag.NOSCRIPT) && !isAllowedDebug(spec, request)) {
       return new CommandError(ErrorText.SCRIPT_COMMAND_DENIED);
+    }
+    if (staleness != null && !spec.has(CommandFlag.STALE)) {
+      return new CommandError(ErrorText.SCRIPT_ON_STALE_DATA);
     }
     CommandError refusal = Permissions.refusalInScript(spec, request, session);
     if (refusal == null) {

@@ -1,16 +1,23 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.server.command.Call;
+import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
+import io.trivet.server.command.ScriptHandler;
+import io.trivet.server.command.ScriptRunner;
+import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.script.LongRun;
+import io.trivet.server.script.ScriptFlag;
 import io.trivet.server.session.RoleRules;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.Libraries;
 import io.trivet.storage.keyspace.SlotTakenException;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -73,6 +80,40 @@ final class Scripting {
                 own,
                 attemptsLeft),
         turn::end);
+  }
+
+  /// Whether a request that a pause holds by the flags of its command may run all the same.
+  boolean passesPause(Session session, CommandSpec spec, Request request, long nowMs) {
+    return shared.clientPause().letsReadsPass() && onlyReads(session, spec, request, nowMs);
+  }
+
+  /// Whether a request neither writes nor publishes, going by the flags of the scripts that it
+  /// runs. One whose flags cannot be had at once may do both.
+  private boolean onlyReads(Session session, CommandSpec spec, Request request, long nowMs) {
+    if (spec.handler() == FlowHandler.EXEC) {
+      return session.transaction().queued().stream()
+          .allMatch(queued -> onlyReads(session, queued.spec(), queued.request(), nowMs));
+    }
+    if (!spec.has(CommandFlag.WRITE) && !spec.has(CommandFlag.MAY_REPLICATE)) {
+      return true;
+    }
+    if (!(spec.handler() instanceof ScriptRunner runner)) {
+      return false;
+    }
+    shared.begin(txn, session.databaseIndex(), nowMs);
+    try {
+      if (spec.has(CommandFlag.USES_LIBRARIES)) {
+        txn.lock(Libraries.SLOT);
+      }
+      Call call = spec.parse(request);
+      Attempt look = new Attempt(shared, session, txn, Attempt.Mode.BRIEF, false);
+      return runner.script(call, new ScriptCall(look, call)).has(ScriptFlag.NO_WRITES);
+    } catch (CommandError | ColdMissException | SlotTakenException | TakeBackException _) {
+      return false;
+    } finally {
+      txn.commit();
+      txn.unlock();
+    }
   }
 
   /// How much scripts have written since this was last asked, at most.
@@ -144,12 +185,12 @@ final class Scripting {
   }
 
   private Reply execute(Attempt attempt, CommandSpec spec, Request request) {
-    Transaction transaction = attempt.session().transaction();
-    if (spec.handler() == FlowHandler.EXEC) {
-      QueueExecution.lock(transaction.queued(), transaction.watched(), attempt.txn());
-      return exec.execute(attempt);
+    if (spec.handler() instanceof ScriptHandler handler) {
+      return attempt.executeAlone(spec, handler, request);
     }
-    return attempt.executeAlone(spec, request);
+    Transaction transaction = attempt.session().transaction();
+    QueueExecution.lock(transaction.queued(), transaction.watched(), attempt.txn());
+    return exec.execute(attempt);
   }
 
   private static Reply givenUp(CommandSpec spec, ErrorText reason) {

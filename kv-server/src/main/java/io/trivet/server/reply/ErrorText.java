@@ -349,6 +349,8 @@ public enum ErrorText {
   SCRIPT_UNKNOWN_COMMAND("ERR Unknown Redis command called from script"),
   SCRIPT_WRONG_ARITY("ERR Wrong number of args calling Redis command from script"),
   SCRIPT_COMMAND_DENIED("ERR This Redis command is not allowed from script"),
+  SCRIPT_BLOCKS("ERR %s command is not allowed with BLOCK option from scripts"),
+  SCRIPT_ON_STALE_DATA("ERR Can not execute the command on a stale replica"),
   SCRIPT_READS_ONLY("ERR Write commands are not allowed from read-only scripts."),
   SCRIPT_WRITES("ERR Can not execute a script with write flag using *_ro command."),
   SCRIPT_NO_CLUSTER("ERR Can not run script on cluster, 'no-cluster' flag is set."),

@@ -96,6 +96,13 @@ public final class ClientPause implements PauseControl {
     return state.scope() != Scope.WRITE && state.leftNs(clock.monotonicNs()) > 0;
   }
 
+  /// Whether what only reads goes on.
+  public boolean letsReadsPass() {
+    State state = ofOperator;
+    boolean holdsReads = state.scope() != Scope.WRITE && state.leftNs(clock.monotonicNs()) > 0;
+    return !holdsReads && !holdsAnswers();
+  }
+
   /// Whether a command must wait now. Costs one read while nothing is paused.
   public boolean holds(CommandSpec spec, Transaction transaction) {
     if (!mayBeOn) {

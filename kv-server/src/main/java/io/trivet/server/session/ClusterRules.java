@@ -144,7 +144,7 @@ final class ClusterRules {
     boolean joinsSlots = session.entrance().joinsSlots();
     int slot = keySlot.of(spec, request, session.transaction(), joinsSlots ? facts : null);
     if (slot == KeySlot.NONE) {
-      return usesData ? withoutKeys(writes) : null;
+      return usesData ? withoutKeys(spec, writes) : null;
     }
     if (slot == KeySlot.SEVERAL) {
       return new CommandError(isEarly() ? ErrorText.SLOT_NOT_SERVED : ErrorText.CROSS_SLOT);
@@ -166,7 +166,7 @@ final class ClusterRules {
       case ServingState.TooFewCopies _ -> writes ? new CommandError(ErrorText.NO_REPLICAS) : null;
       case ServingState.Standby standby
           when !writes && !wantsPrimary() && RoleRules.readsHere(session) ->
-          RoleRules.stale(standby, session);
+          RoleRules.stale(standby, spec, session);
       case ServingState.Standby _, ServingState.Voter _, ServingState.Unsettled _ ->
           elsewhere(shard, slot, facts);
     };
@@ -179,7 +179,7 @@ final class ClusterRules {
   }
 
   /// Commands on no key, or on all that the member has.
-  private @Nullable CommandError withoutKeys(boolean writes) {
+  private @Nullable CommandError withoutKeys(CommandSpec spec, boolean writes) {
     if (cluster.shard() == ClusterAccess.NO_SHARD) {
       return new CommandError(ErrorText.CLUSTER_DOWN); // the node waits for its map or its members
     }
@@ -187,7 +187,7 @@ final class ClusterRules {
       case ServingState.Serving _ -> null;
       case ServingState.TooFewCopies _ -> writes ? new CommandError(ErrorText.NO_REPLICAS) : null;
       case ServingState.Standby standby when !wantsPrimary() ->
-          writes ? new CommandError(ErrorText.READ_ONLY) : RoleRules.stale(standby, session);
+          writes ? new CommandError(ErrorText.READ_ONLY) : RoleRules.stale(standby, spec, session);
       case ServingState.Voter _ when session.entrance() == Entrance.MEMBER -> ownPrimary();
       case ServingState.Standby _, ServingState.Voter _, ServingState.Unsettled _ -> ownDown();
     };

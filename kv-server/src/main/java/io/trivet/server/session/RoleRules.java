@@ -9,6 +9,7 @@ import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.KeyspaceHandler;
 import io.trivet.server.command.ScriptHandler;
+import io.trivet.server.command.ScriptRunner;
 import io.trivet.server.command.WholeKeyspaceHandler;
 import io.trivet.server.config.GroupOptions;
 import io.trivet.server.reply.CommandError;
@@ -55,7 +56,7 @@ public final class RoleRules {
       case ServingState.Unsettled _ -> new CommandError(ErrorText.CLUSTER_DOWN);
       case ServingState.Voter(NodeAddress primary) -> elsewhere(primary, spec, request, session);
       case ServingState.Standby standby when !writes && readsHere(session) ->
-          stale(standby, session);
+          stale(standby, spec, session);
       case ServingState.Standby standby
           when mayWrite(spec, session.transaction()) && standby.primary() != null ->
           new CommandError(ErrorText.READ_ONLY);
@@ -74,6 +75,26 @@ public final class RoleRules {
 
   static boolean readsHere(Session session) {
     return session.isReadOnly() || session.server().config().get(GroupOptions.STANDBY_READS);
+  }
+
+  /// Why a command gets no old answer, or null. A script is let through to where its flags are
+  /// known, and [#staleForScript] is asked.
+  static @Nullable CommandError stale(
+      ServingState.Standby standby, CommandSpec spec, Session session) {
+    boolean isJudgedLater =
+        spec.handler() instanceof ScriptRunner
+            && session.entrance() == Entrance.MEMBER
+            && !session.inTransaction()
+            && !standby.isLoading();
+    return isJudgedLater ? null : stale(standby, session);
+  }
+
+  /// Why a script that is about to begin may not read, or null.
+  public static @Nullable CommandError staleForScript(Session session) {
+    return session.entrance() == Entrance.MEMBER
+            && session.server().group().serving() instanceof ServingState.Standby standby
+        ? stale(standby, session)
+        : null;
   }
 
   /// Why a reader that takes old answers gets none from this standby, or null.

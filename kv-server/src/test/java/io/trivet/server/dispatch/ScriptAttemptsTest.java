@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.server.node.GroupMembers;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;
+import io.trivet.server.view.ServingState;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -163,6 +164,46 @@ final class ScriptAttemptsTest {
     assertThat(client.ask("EVAL", "return redis.call('exists','k')", "0")).isEqualTo(":0\r\n");
     assertThat(client.ask("EVAL", "return redis.call('del','k')", "0")).startsWith("-READONLY");
     assertThat(client.ask("EVAL", "#!lua\nreturn 1", "0")).startsWith("-READONLY");
+  }
+
+  @Test
+  void aStaleStandbyRunsOnlyWhatAllowsItAndShowsItNoData() {
+    node.group().becomeStandby("n2");
+    node.mayWrite(false);
+    client.ask("READONLY");
+    node.group().staleness(5_001);
+    String stale = "#!lua flags=no-writes,allow-stale\n";
+
+    assertThat(client.ask("EVAL", "return 1", "0")).startsWith("-MASTERDOWN");
+    assertThat(client.ask("EVAL", "#!lua flags=no-writes\nreturn 1", "0"))
+        .startsWith("-MASTERDOWN");
+    assertThat(client.ask("EVAL", stale + "return #redis.call('time')", "0")).isEqualTo(":2\r\n");
+    assertThat(client.ask("EVAL", stale + "return redis.call('get','k')", "1", "k"))
+        .startsWith("-ERR Can not execute the command on a stale replica");
+    node.group().staleness(ServingState.Standby.NO_STATE);
+    assertThat(client.ask("EVAL", stale + "return 1", "0")).startsWith("-LOADING");
+  }
+
+  @Test
+  void aPauseOfWritesHoldsOnlyScriptsThatMayWrite() {
+    String reader = "#!lua flags=no-writes\nreturn 1";
+    client.ask(
+        "FUNCTION",
+        "LOAD",
+        "#!lua name=l\nlocal function f() return 1 end redis.register_function('w', f)"
+            + " redis.register_function{function_name='r', callback=f, flags={'no-writes'}}");
+    other.ask("CLIENT", "PAUSE", "60000", "WRITE");
+
+    assertThat(client.ask("EVAL", reader, "0")).isEqualTo(":1\r\n");
+    assertThat(client.ask("FCALL", "r", "0")).isEqualTo(":1\r\n");
+    client.ask("MULTI");
+    client.ask("EVAL", reader, "0");
+    assertThat(client.ask("EXEC")).isEqualTo("*1\r\n:1\r\n");
+    assertThat(node.connect().ask("EVAL", "return 1", "0")).isEmpty();
+    assertThat(node.connect().ask("FCALL", "w", "0")).isEmpty();
+
+    other.ask("CLIENT", "PAUSE", "60000", "ALL");
+    assertThat(client.ask("EVAL", reader, "0")).isEmpty();
   }
 
   @Test

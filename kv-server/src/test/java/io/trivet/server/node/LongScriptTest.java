@@ -38,6 +38,25 @@ final class LongScriptTest {
   }
 
   @Test
+  void anEndlessFunctionHoldsUpChangesOfLibrariesAndNoOtherFunction() throws IOException {
+    try (RunningServer node = RunningServer.start(folder, "busy-reply-threshold 50");
+        RedisTalk runner = node.talk();
+        RedisTalk other = node.talk()) {
+      String endless = " redis.register_function('g', function() while true do end end)";
+      assertThat(other.ask("FUNCTION", "LOAD", LIBRARY + endless)).isEqualTo("l");
+      runner.send("FCALL g 1 held\r\n".getBytes(StandardCharsets.US_ASCII));
+      RunningServer.await(() -> other.ask("GET", "held").startsWith("BUSY"));
+
+      assertThat(other.ask("FCALL", "f", "1", "free")).isEqualTo("1");
+      assertThat(other.ask("FUNCTION", "DELETE", "l")).startsWith("BUSY");
+
+      RunningServer.await(() -> other.ask("FUNCTION", "KILL").equals("OK"));
+      assertThat(runner.next()).startsWith("ERR Script killed by user");
+      assertThat(other.ask("FUNCTION", "DELETE", "l")).isEqualTo("OK");
+    }
+  }
+
+  @Test
   void theEndOfTheNodeTakesAnEndlessWriterBackAndKeepsTheFunctions() throws IOException {
     try (RunningServer node = RunningServer.start(folder, "busy-reply-threshold 50");
         RedisTalk runner = node.talk();
@@ -66,6 +85,19 @@ final class LongScriptTest {
       assertThat(client.ask("EVAL", count, "0")).isEqualTo("4000");
       assertThat(client.ask("DEBUG", "RELOAD")).isEqualTo("OK");
       assertThat(client.ask("EVAL", count, "0")).isEqualTo("3980");
+    }
+  }
+
+  @Test
+  void timeStandsStillForEachScript() throws IOException {
+    try (RunningServer node = RunningServer.start(folder);
+        RedisTalk client = node.talk()) {
+      String script =
+          "local function now() return table.concat(redis.call('time'), '.') end local first ="
+              + " now() for i=1,1e5 do end return now() == first and first or 'moved'";
+      String first = client.ask("EVAL", script, "0");
+      assertThat(first).matches("[0-9.]+");
+      assertThat(client.ask("EVAL", script, "0")).isNotEqualTo(first);
     }
   }
 

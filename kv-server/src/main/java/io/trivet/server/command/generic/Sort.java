@@ -125,7 +125,7 @@ public final class Sort {
     lock(txn, key, target, sorting.leadsToKeys());
     txn.requireResident(key);
     if (target == null) {
-      return Reply.bulks(sorting.run(key, txn, false));
+      return Reply.bulks(sorting.run(key, txn, call.script() != null));
     }
     txn.requireResident(target);
     return Reply.integer(Sorting.store(sorting.run(key, txn, true), target, txn));

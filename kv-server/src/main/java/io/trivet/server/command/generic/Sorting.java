@@ -44,8 +44,9 @@ record Sorting(
 
   /// The result, absent values included.
   ///
-  /// @param isStored the result is kept, so that the order of a set must not be left to chance
-  List<@Nullable Bytes> run(Bytes key, KeyspaceTxn txn, boolean isStored) {
+  /// @param ordersSets the result is stored or goes to a script, so that the order of a set must
+  ///   not be left to chance
+  List<@Nullable Bytes> run(Bytes key, KeyspaceTxn txn, boolean ordersSets) {
     ValueType type = txn.exists(key) ? txn.type(key) : null;
     if (type == ValueType.STRING || type == ValueType.HASH || type == ValueType.STREAM) {
       throw new CommandError(ErrorText.WRONG_TYPE);
@@ -57,7 +58,7 @@ record Sorting(
     ReplySize size = new ReplySize();
     IndexRange window = window(value.size());
     boolean isUnsorted = by != null && !by.leadsToKeys();
-    if (isUnsorted && !(isStored && type == ValueType.SET)) {
+    if (isUnsorted && !(ordersSets && type == ValueType.SET)) {
       return shown(elements(value, window, size), txn, size);
     }
     List<Bytes> elements = elements(value, new IndexRange(0, value.size()), size);

@@ -17,13 +17,16 @@ import static io.trivet.server.command.KeyFlag.RW;
 import static io.trivet.server.command.KeyFlag.UPDATE;
 
 import io.trivet.server.command.BytesArg;
+import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.Repeated;
+import io.trivet.server.command.ScriptRunner;
 import io.trivet.server.command.ScriptScope;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
+import io.trivet.server.reply.Reply;
 import io.trivet.server.script.Script;
 import io.trivet.server.script.ScriptCache;
 import io.trivet.storage.value.Bytes;
@@ -83,8 +86,20 @@ final class Eval {
         .flags(
             NOSCRIPT, SKIP_MONITOR, NO_MANDATORY_KEYS, STALE, mayWrite ? MAY_REPLICATE : READONLY)
         .arguments(script, count, keys, arguments)
-        .scriptHandler((call, scope) ->
-            scope.run(find(naming, call.get(script), scope), call.all(keys), call.all(arguments)));
+        .scriptHandler(new Runner(naming, script, keys, arguments));
+  }
+
+  private record Runner(Naming naming, BytesArg name, Repeated keys, Repeated arguments)
+      implements ScriptRunner {
+    @Override
+    public Script script(Call call, ScriptScope scope) {
+      return find(naming, call.get(name), scope);
+    }
+
+    @Override
+    public Reply execute(Call call, ScriptScope scope) {
+      return scope.run(script(call, scope), call.all(keys), call.all(arguments));
+    }
   }
 
   private static Script find(Naming naming, Bytes word, ScriptScope scope) {

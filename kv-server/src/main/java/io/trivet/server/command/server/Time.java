@@ -1,6 +1,7 @@
 package io.trivet.server.command.server;
 
 import io.trivet.server.command.Call;
+import io.trivet.server.command.CallingScript;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
@@ -25,7 +26,8 @@ final class Time {
 
   /// Replies with seconds since 1970, and the microseconds of the second that runs.
   private static Reply execute(Call call, ServerAccess server) {
-    long nowUs = server.clock().wallUs();
+    CallingScript script = call.script();
+    long nowUs = script == null ? server.clock().wallUs() : script.wallUs();
     return Reply.array(
         Reply.bulk(Long.toString(nowUs / US_PER_SECOND)),
         Reply.bulk(Long.toString(nowUs % US_PER_SECOND)));
