@@ -49,6 +49,10 @@ final class HeldSlots {
 
   /// Locks the first `wanted` of `unordered`, each once, in ascending order.
   void lock(int[] unordered, int wanted) {
+    if (wanted == 1) {
+      lock(unordered[0]);
+      return;
+    }
     if (slots.length < wanted) {
       slots = new int[Math.max(wanted, 2 * slots.length)];
     }
@@ -137,17 +141,23 @@ final class HeldSlots {
       for (int i = 0; i < count; i++) {
         locks.unlock(slots[i]);
       }
-      for (int slot = added.nextSetBit(0); slot >= 0; slot = added.nextSetBit(slot + 1)) {
-        locks.unlock(slot);
-      }
+    }
+    if (!added.isEmpty()) {
+      unlockAdded();
     }
     all = false;
     count = 0;
-    added.clear();
     if (isLasting) {
       isLasting = false;
       locks.lastingThread(null);
     }
+  }
+
+  private void unlockAdded() {
+    for (int slot = added.nextSetBit(0); slot >= 0 && !all; slot = added.nextSetBit(slot + 1)) {
+      locks.unlock(slot);
+    }
+    added.clear();
   }
 
   private void unlockBelow(int toSlot) {

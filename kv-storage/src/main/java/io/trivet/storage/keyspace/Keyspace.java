@@ -312,6 +312,12 @@ public final class Keyspace {
     return null;
   }
 
+  /// Reads the first table of a slot, for [Prefetcher]. That needs no lock: any number will do.
+  long touchTable(int slot) {
+    SlotTable first = firstTables[slot];
+    return first == null ? 0 : first.touch();
+  }
+
   /// The table of a slot and space, made on first use; under the slot's lock.
   SlotTable table(int slot, Space space) {
     SlotTable table = tableIfAny(slot, space);

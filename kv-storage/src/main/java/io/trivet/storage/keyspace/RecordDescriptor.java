@@ -57,6 +57,7 @@ final class RecordDescriptor {
   private static final long VERSION_MASK = (1L << 56) - 1;
   private static final int ACCESS_MASK = 0xFFFFFF;
   private static final long EXACT_BYTES = 1024;
+  private static final long CACHE_LINE_BYTES = 64;
 
   private RecordDescriptor() {}
 
@@ -112,6 +113,14 @@ final class RecordDescriptor {
     } else {
       Native.free(record, allocationBytes(record));
     }
+  }
+
+  /// Reads the first two or three cache lines of a record, as far as it has them.
+  static int touch(long record) {
+    long last = HEADER_BYTES - 1L + keyLength(record) + valueLength(record);
+    return Native.getByte(record)
+        + Native.getByte(record + Math.min(last, CACHE_LINE_BYTES))
+        + Native.getByte(record + Math.min(last, 2 * CACHE_LINE_BYTES));
   }
 
   static long version(long record) {

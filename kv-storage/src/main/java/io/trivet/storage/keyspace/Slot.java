@@ -1,6 +1,9 @@
 package io.trivet.storage.keyspace;
 
 import io.trivet.storage.memory.Native;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 
 /// The hash slot of a key: CRC-16 of the key, or of its hash tag, modulo 16384 (Redis Cluster
 /// specification, "Hash tags"; CRC-16/XMODEM: polynomial 0x1021, initial value 0).
@@ -10,6 +13,9 @@ public final class Slot {
   public static final int COUNT = 16384;
 
   private static final long EACH_BYTE = 0x0101010101010101L;
+
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   /// At `256 * n + b` the sum of the byte b and n zeros behind it.
   private static final char[] CRC = crcTable();
@@ -46,14 +52,27 @@ public final class Slot {
 
   /// The slot of a key on the heap.
   public static int of(byte[] key) {
-    int open = indexOf('{', key, 0);
-    if (open >= 0) {
-      int close = indexOf('}', key, open + 1);
-      if (close > open + 1) {
-        return crc(key, open + 1, close) & (COUNT - 1);
+    int crc = 0;
+    int i = 0;
+    for (; i <= key.length - Long.BYTES; i += Long.BYTES) {
+      long word = (long) LONGS.get(key, i);
+      if (hasBrace(word)) {
+        break;
       }
+      crc = nextEight(crc, word);
     }
-    return crc(key, 0, key.length) & (COUNT - 1);
+    for (; i < key.length; i++) {
+      if (key[i] == '{') {
+        return ofTagged(key, i);
+      }
+      crc = next(crc, key[i]);
+    }
+    return crc & (COUNT - 1);
+  }
+
+  private static int ofTagged(byte[] key, int open) {
+    int close = indexOf('}', key, open + 1);
+    return (close > open + 1 ? crc(key, open + 1, close) : crc(key, 0, key.length)) & (COUNT - 1);
   }
 
   private static int crc(long address, int length) {

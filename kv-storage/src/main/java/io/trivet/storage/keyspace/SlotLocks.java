@@ -53,6 +53,11 @@ final class SlotLocks {
     return state(slot) == FREE && LOCKED.compareAndSet(locked, slot, FREE, HELD);
   }
 
+  /// Reads the lock, for [Prefetcher].
+  int touch(int slot) {
+    return locked[slot];
+  }
+
   /// Locks a slot for the lasting transaction, which does not have it yet.
   void lockLasting(int slot) {
     lock(slot);

@@ -247,6 +247,29 @@ final class SlotTable {
     }
   }
 
+  /// Reads fields from all over this object, for [Prefetcher].
+  long touch() {
+    return cells + lastSequence + capacity + space.id();
+  }
+
+  /// Reads the cell at which the search for a hash begins.
+  long touchCell(long hash) {
+    return Native.getLong(address(bucket(hash)));
+  }
+
+  /// Reads the record that the search for a hash looks at first.
+  long touchRecord(long hash) {
+    for (long at = address(bucket(hash)); ; at += Long.BYTES) {
+      long word = Native.getLong(at);
+      if (word == 0) {
+        return 0;
+      }
+      if (((word >>> TAG_SHIFT) & TAG_MASK) == (hash & TAG_MASK)) {
+        return RecordDescriptor.touch(word & ADDRESS_MASK);
+      }
+    }
+  }
+
   /// Whether the store must be asked for a key, or for the collection that it holds.
   boolean lacks(long keyAddress, int keyLength, long hash, boolean withValue) {
     int cell = find(keyAddress, keyLength, hash);

@@ -1,0 +1,68 @@
+package io.trivet.storage.keyspace;
+
+import org.jspecify.annotations.Nullable;
+
+/// Brings the entries of keys that are about to be used into the processor's cache.
+///
+/// A look-up waits for memory three times in a row: for table, cell and record. Here each of these
+/// steps is taken for all keys before the next, so that their waits overlap. Java has no hint for
+/// that, so the memory is really read, which needs the slots: one that is not free is passed over.
+/// Nothing is changed and nothing is found out; whatever is not a key costs only the time.
+///
+/// Threads: one, which holds no slot.
+public final class Prefetcher {
+
+  /// About as many reads as a processor has under way at once.
+  public static final int MOST_KEYS = 16;
+
+  private final Keyspace keyspace;
+  private final int[] slots = new int[MOST_KEYS];
+  private final long[] hashes = new long[MOST_KEYS];
+  private final boolean[] isLocked = new boolean[MOST_KEYS];
+  private int count;
+
+  /// Of all that was read, so that the compiler cannot leave the reads out.
+  @SuppressWarnings("UnusedVariable")
+  private long sum;
+
+  public Prefetcher(Keyspace keyspace) {
+    this.keyspace = keyspace;
+  }
+
+  /// Notes a key in native memory; at most [#MOST_KEYS] for one [#fetch].
+  public void add(long key, int keyLength) {
+    slots[count] = Slot.of(key, keyLength);
+    hashes[count++] = KeyHash.of(key, keyLength, keyspace.hashSeed());
+  }
+
+  /// Reads what a numbered database has of the noted keys, and forgets them.
+  public void fetch(int database) {
+    SlotLocks locks = keyspace.locks();
+    long read = 0;
+    for (int i = 0; i < count; i++) {
+      read += locks.touch(slots[i]) + keyspace.touchTable(slots[i]);
+    }
+    for (int i = 0; i < count; i++) {
+      isLocked[i] = locks.tryLock(slots[i]);
+    }
+    for (int i = 0; i < count; i++) {
+      SlotTable table = table(i, database);
+      read += table == null ? 0 : table.touchCell(hashes[i]);
+    }
+    for (int i = 0; i < count; i++) {
+      SlotTable table = table(i, database);
+      read += table == null ? 0 : table.touchRecord(hashes[i]);
+    }
+    for (int i = 0; i < count; i++) {
+      if (isLocked[i]) {
+        locks.unlock(slots[i]);
+      }
+    }
+    sum = read;
+    count = 0;
+  }
+
+  private @Nullable SlotTable table(int i, int database) {
+    return isLocked[i] ? keyspace.tableIfAny(slots[i], keyspace.databases().space(database)) : null;
+  }
+}

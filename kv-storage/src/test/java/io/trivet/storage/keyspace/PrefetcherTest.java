@@ -1,0 +1,36 @@
+package io.trivet.storage.keyspace;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.storage.checkpoint.SimCheckpoint;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class PrefetcherTest {
+
+  @Test
+  void leavesLocksAndCountersAsTheyWere() throws IOException {
+    try (SimCheckpoint node = new SimCheckpoint();
+        KeyArena arena = new KeyArena()) {
+      node.set("a", "");
+      node.set("{a}long", "v".repeat(500));
+      node.set("held", "v");
+      Keyspace keyspace = node.recovery.keyspace();
+      int held = Slot.of("held".getBytes(StandardCharsets.UTF_8));
+      keyspace.locks().lock(held);
+      Prefetcher prefetcher = new Prefetcher(keyspace);
+      for (int database = 0; database < 2; database++) {
+        for (String key : new String[] {"{a}long", "a", "a", "held", "absent", ""}) {
+          prefetcher.add(arena.copy(key.getBytes(StandardCharsets.UTF_8)), key.length());
+        }
+        prefetcher.fetch(database);
+      }
+      assertThat(IntStream.range(0, Slot.COUNT).filter(slot -> keyspace.locks().touch(slot) != 0))
+          .containsExactly(held);
+      assertThat(keyspace.hits() + keyspace.misses()).isZero();
+      keyspace.locks().unlock(held);
+    }
+  }
+}
