@@ -39,9 +39,11 @@ public final class RespEncoder {
   private static final byte[] NULL = ascii("_\r\n");
   private static final byte[] TRUE = ascii("#t\r\n");
   private static final byte[] FALSE = ascii("#f\r\n");
-  private static final byte[] EMPTY_BULK = ascii("$0\r\n\r\n");
   private static final int LINE_END = '\r' << 8 | '\n';
   private static final int FORMAT_LENGTH = 4;
+
+  /// The line of a number up to this has eight bytes at most.
+  private static final int MOST_IN_ONE_WORD = 99_999;
 
   /// Type byte, number, CR LF.
   private static final int HEADER_BYTES = Int64Text.MAX_LENGTH + 3;
@@ -120,14 +122,12 @@ public final class RespEncoder {
 
   /// Writes a byte string.
   public void bulk(Bytes value, ByteBuf out) {
-    if (value.isEmpty()) {
-      out.writeBytes(EMPTY_BULK);
-      return;
-    }
-    out.ensureWritable(HEADER_BYTES + value.length() + 2);
-    header('$', value.length(), out);
-    out.writeBytes(value.array());
-    out.writeShort(LINE_END);
+    int length = value.length();
+    out.ensureWritable(HEADER_BYTES + length + 2);
+    int at = header('$', length, out, out.writerIndex());
+    out.setBytes(at, value.array(), 0, length);
+    out.setShort(at + length, LINE_END);
+    out.writerIndex(at + length + 2);
   }
 
   /// Writes a double.
@@ -138,7 +138,8 @@ public final class RespEncoder {
         header(',', integer, out);
       } else {
         header('$', Int64Text.length(integer), out);
-        digits(integer, out);
+        out.ensureWritable(HEADER_BYTES);
+        out.writerIndex(digits(integer, out, out.writerIndex()));
       }
       return;
     }
@@ -248,14 +249,31 @@ public final class RespEncoder {
   }
 
   private static void header(char type, long number, ByteBuf out) {
-    out.writeByte(type);
-    digits(number, out);
+    out.ensureWritable(HEADER_BYTES);
+    out.writerIndex(header(type, number, out, out.writerIndex()));
   }
 
-  /// Writes a number and ends the line, from its last digit to its first.
-  private static void digits(long number, ByteBuf out) {
-    out.ensureWritable(HEADER_BYTES);
-    int end = out.writerIndex() + Int64Text.length(number);
+  /// Puts the line of a number at an index behind which there is room; returns where it ends.
+  private static int header(char type, long number, ByteBuf out, int from) {
+    if (number < 0 || number > MOST_IN_ONE_WORD) {
+      out.setByte(from, type);
+      return digits(number, out, from + 1);
+    }
+    long line = '\r' | '\n' << 8; // the buffer checks each access, so the line is made here
+    int bytes = 3;
+    int rest = (int) number;
+    do {
+      line = line << 8 | ('0' + rest % 10);
+      rest /= 10;
+      bytes++;
+    } while (rest != 0);
+    out.setLongLE(from, line << 8 | type);
+    return from + bytes;
+  }
+
+  /// Puts a number, from its last digit to its first, and ends the line; returns where.
+  private static int digits(long number, ByteBuf out, int from) {
+    int end = from + Int64Text.length(number);
     int at = end;
     long rest = number;
     do {
@@ -266,7 +284,7 @@ public final class RespEncoder {
       out.setByte(--at, '-');
     }
     out.setShort(end, LINE_END);
-    out.writerIndex(end + 2);
+    return end + 2;
   }
 
   /// Writes a text as a byte string.

@@ -21,6 +21,8 @@ final class RespEncoderTest {
     both(Reply.OK, "+OK\r\n");
     both(Reply.simple("QUEUED"), "+QUEUED\r\n");
     both(Reply.integer(0), ":0\r\n");
+    both(Reply.integer(99_999), ":99999\r\n");
+    both(Reply.integer(100_000), ":100000\r\n");
     both(Reply.integer(-1), ":-1\r\n");
     both(Reply.integer(Long.MIN_VALUE), ":-9223372036854775808\r\n");
     both(Reply.bulk(Bytes.utf8("a\r\nb")), "$4\r\na\r\nb\r\n");
