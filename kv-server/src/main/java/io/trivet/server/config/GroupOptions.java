@@ -76,8 +76,8 @@ public final class GroupOptions {
           .byDefault(5_000)
           .means(
               "How old the answers of a standby may be, in milliseconds: one that has not shown for"
-                  + " longer what the primary had refuses reads, also of clients that sent READONLY;"
-                  + " 0 is no limit.");
+                  + " longer what the primary had refuses reads, also of clients that sent"
+                  + " READONLY; 0 is no limit.");
   public static final Option<Boolean> CONFIRMED_READS =
       yesNo("confirmed-reads")
           .atRunTime()
@@ -96,7 +96,8 @@ public final class GroupOptions {
                   + " about four times as often. A successor waits as long before it serves, so"
                   + " longer is a longer failover, and shorter stops answers at smaller pauses. It"
                   + " is changed in the file, one member after the other: the group decides on the"
-                  + " primary's value when that serves, and goes by the old one until then.");
+                  + " primary's value, on a longer one at once and on a shorter one when that"
+                  + " serves.");
   public static final Option<Integer> GROUP_PROMISE_MS =
       integer("group-promise-ms", 100, MINUTE_MS)
           .byDefault(500)
@@ -104,9 +105,9 @@ public final class GroupOptions {
               "Milliseconds of silence after which a standby wants to be primary, and after which"
                   + " the primary goes on without a standby that does not acknowledge. At least"
                   + " group-lease-ms. Shorter finds a hanging node sooner and takes a busy one for"
-                  + " dead more easily. In a cluster they wait longer for a member whose node is there:"
-                  + " 10 s for a primary, or this time if it is longer, and three times this time for a"
-                  + " standby. The same on all members.");
+                  + " dead more easily. In a cluster they wait longer for a member whose node is"
+                  + " there: 10 s for a primary, or this time if it is longer, and three times this"
+                  + " time for a standby. The same on all members.");
   public static final Option<Integer> GROUP_ELECTION_TIMEOUT_MS =
       integer("group-election-timeout-ms", 100, MINUTE_MS)
           .byDefault(300)
@@ -131,8 +132,8 @@ public final class GroupOptions {
           .means(
               "Password for masteruser, on the primary. Needed where requirepass or an ACL asks for"
                   + " one; without it such a failover can be asked for on the primary alone. It"
-                  + " passes in plain text. A node of a cluster without tls-replication takes its own"
-                  + " requirepass if this is empty.");
+                  + " passes in plain text. A node of a cluster without tls-replication takes its"
+                  + " own requirepass if this is empty.");
 
   public static final Option<String> SENTINEL_REQUIREPASS =
       text("sentinel-requirepass")
