@@ -30,12 +30,12 @@ final class Offload {
 
   private final Shared shared;
   private final QueueExecution exec;
-  private final Dispatcher dispatcher;
+  private final Refusals refusals;
 
-  Offload(Shared shared, QueueExecution exec, Dispatcher dispatcher) {
+  Offload(Shared shared, QueueExecution exec, Refusals refusals) {
     this.shared = shared;
     this.exec = exec;
-    this.dispatcher = dispatcher;
+    this.refusals = refusals;
   }
 
   RequestState run(Client client, CommandSpec spec, WholeKeyspaceHandler handler, Request request) {
@@ -104,7 +104,7 @@ final class Offload {
       client.session().transaction().takeBack();
     }
     if (reply == null) {
-      dispatcher.refuseLate(client.session(), spec);
+      refusals.refuseLate(client.session(), spec);
     } else {
       client.session().reply(reply, sequence);
     }

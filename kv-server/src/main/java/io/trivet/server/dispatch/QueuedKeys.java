@@ -35,7 +35,7 @@ final class QueuedKeys {
     Request request = queued.request();
     CommandSpec spec = queued.spec();
     if (spec.hasKeys() && spec.keys(request, positions)) {
-      locks.add(request, positions, numberNow(database), Dispatcher.needsValues(spec));
+      locks.add(request, positions, numberNow(database), KeyedExecution.needsValues(spec));
     }
     addDatabases(spec, request);
   }
@@ -45,7 +45,7 @@ final class QueuedKeys {
     CommandSpec spec = call.spec();
     if (spec.hasKeys()) {
       spec.keys(call, positions);
-      locks.add(call.request(), positions, numberNow(database), Dispatcher.needsValues(spec));
+      locks.add(call.request(), positions, numberNow(database), KeyedExecution.needsValues(spec));
     }
     addDatabases(spec, call.request());
   }

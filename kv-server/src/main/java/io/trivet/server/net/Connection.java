@@ -71,6 +71,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   private ByteBuf input = Unpooled.EMPTY_BUFFER;
   private @Nullable LargeInput largeInput; // the memory of the input, if it is large
   private @Nullable Future<?> lastAnswerTimeout;
+  private int prefetched; // requests at the front of the input
   private boolean isParked;
   private boolean isExecuting; // elsewhere, or when others have done something
   private boolean isSated;
@@ -548,7 +549,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   private boolean processOne() {
     long address = input.isReadable() ? input.memoryAddress() + input.readerIndex() : 0;
     switch (decoder.decode(address, input.readableBytes())) {
-      case REQUEST -> execute();
+      case REQUEST -> {
+        prefetch(address);
+        execute();
+      }
       case INCOMPLETE -> {
         input.skipBytes(decoder.consumedBytes());
         return false;
@@ -560,6 +564,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
       case FOREIGN_PROTOCOL -> abort();
     }
     return true;
+  }
+
+  /// Where more requests wait behind the one that was just decoded, has their keys looked up early.
+  private void prefetch(long address) {
+    if (prefetched == 0 && input.readableBytes() > decoder.consumedBytes()) {
+      prefetched = loop.dispatcher().prefetch(this, address, input.readableBytes());
+    }
+    prefetched = Math.max(0, prefetched - 1);
   }
 
   private void execute() {

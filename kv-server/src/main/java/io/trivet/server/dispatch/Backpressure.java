@@ -1,0 +1,92 @@
+package io.trivet.server.dispatch;
+
+import io.trivet.server.command.CommandGroup;
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.FlowHandler;
+import io.trivet.server.command.ScriptHandler;
+import io.trivet.server.session.Session;
+import io.trivet.server.thread.RootTask;
+import java.util.concurrent.TimeUnit;
+
+/// Holds requests of one event loop back while log, memory or the way to subscribers has no room
+/// (I36). A client that is held is resumed, and gives its request again.
+///
+/// Threads: the event loop's.
+final class Backpressure {
+
+  /// After so many bytes of requests memory is looked at: a look for each would cost too much.
+  private static final int UNSEEN_BYTES = 256 << 10;
+
+  /// After which a publisher that is ahead of its messages tries again.
+  private static final int DELIVERY_MS = 1;
+
+  private final Shared shared;
+  private final ColdWaits coldWaits;
+
+  /// Bytes of requests since memory was found to have room.
+  private long unseenBytes;
+
+  Backpressure(Shared shared, ColdWaits coldWaits) {
+    this.shared = shared;
+    this.coldWaits = coldWaits;
+  }
+
+  /// Whether a request has to wait that may put so many bytes into the log.
+  boolean holds(Client client, CommandSpec spec, int frameBytes) {
+    if (!shared.logRoom().isDiskShort() && !shared.logRoom().claim(frameBytes, client)) {
+      return true;
+    }
+    unseenBytes += frameBytes;
+    if (unseenBytes < UNSEEN_BYTES) {
+      return false;
+    }
+    if (client.session().isAheadOfEvents(spec)) {
+      var _ = awaitDelivery(client);
+      return true;
+    }
+    return awaitsMemory(client, spec, frameBytes);
+  }
+
+  /// So many bytes were written that no request has shown.
+  void count(long bytes) {
+    unseenBytes += bytes;
+  }
+
+  /// Holds a client for a moment whose messages have yet to be delivered.
+  static RequestState awaitDelivery(Client client) {
+    var _ = client.loop().schedule(RootTask.of(client::resume), DELIVERY_MS, TimeUnit.MILLISECONDS);
+    return RequestState.AGAIN;
+  }
+
+  /// Looks at memory; if it is short, a client whose command needs some waits until others have
+  /// made room.
+  private boolean awaitsMemory(Client client, CommandSpec spec, int frameBytes) {
+    Session session = client.session();
+    long bytes = session.inTransaction() ? session.transaction().queuedBytes() : frameBytes;
+    boolean isCollection = spec.group() != CommandGroup.STRING;
+    if (shared.memoryRoom().isFor(bytes, isCollection)) {
+      unseenBytes = 0;
+      return false;
+    }
+    if (session.needsMemory(spec)) {
+      shared.memoryRoom().await(bytes, isCollection, coldWaits.resumption(client));
+      return true;
+    }
+    // A script that only deletes must run when no room will come; its other writes are refused
+    // then.
+    if (!runsWritingScript(session, spec)
+        || session.server().storage().isMemoryFull()
+        || coldWaits.foundNoRoom(client)) {
+      return false;
+    }
+    shared.memoryRoom().await(bytes, isCollection, coldWaits.resumptionEvenWithoutRoom(client));
+    return true;
+  }
+
+  private static boolean runsWritingScript(Session session, CommandSpec spec) {
+    return spec.handler() == FlowHandler.EXEC
+        ? session.transaction().queued().stream()
+            .anyMatch(queued -> runsWritingScript(session, queued.spec()))
+        : spec.handler() instanceof ScriptHandler && spec.mayWrite();
+  }
+}

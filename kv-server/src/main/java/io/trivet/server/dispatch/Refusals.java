@@ -1,0 +1,89 @@
+package io.trivet.server.dispatch;
+
+import io.trivet.server.command.CommandFlag;
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.FlowHandler;
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.reply.Reply;
+import io.trivet.server.resp.Request;
+import io.trivet.server.session.Entrance;
+import io.trivet.server.session.Session;
+import io.trivet.server.view.ServingState;
+import org.jspecify.annotations.Nullable;
+
+/// Why a request is not executed, and how its client is told.
+///
+/// Threads: the client's event loop.
+final class Refusals {
+
+  private final Shared shared;
+
+  Refusals(Shared shared) {
+    this.shared = shared;
+  }
+
+  /// Why no member would execute a request of this session, or null.
+  static @Nullable CommandError refusal(Session session, CommandSpec spec, Request request) {
+    return spec.acceptsCount(request.count())
+        ? session.refusal(spec, request)
+        : new CommandError(ErrorText.WRONG_ARITY, spec.name());
+  }
+
+  /// Why this member does not execute it now, or null.
+  @Nullable CommandError refusalHere(Session session, CommandSpec spec, Request request) {
+    CommandError refusal = session.refusalHere(spec, request);
+    if (refusal == null
+        && spec.has(CommandFlag.TELLS_BUSY)
+        && session.entrance() != Entrance.PEER) {
+      return session.server().scripts().longRun().busy();
+    }
+    return refusal == null && needsDisk(session, spec) && shared.logRoom().isDiskShort()
+        ? new CommandError(ErrorText.DISK_RESERVE)
+        : refusal;
+  }
+
+  /// On a node's own port only EXEC tells whose disk the queued writes are for.
+  private static boolean needsDisk(Session session, CommandSpec spec) {
+    return session.writes(spec)
+        && !(session.entrance() == Entrance.NODE && isQueued(session, spec));
+  }
+
+  /// Whether a command is kept for EXEC.
+  static boolean isQueued(Session session, CommandSpec spec) {
+    return session.inTransaction() && !spec.has(CommandFlag.NOT_QUEUED);
+  }
+
+  /// A command that may not be queued breaks the transaction; an EXEC that may not run ends it.
+  /// Another node that hears that this member does not serve takes all to the one that does, what
+  /// it has sent behind this command too: so nothing of that may be executed here (I28, I29).
+  void refuse(Session session, CommandSpec spec, CommandError reason) {
+    shared.observer().rejected(spec);
+    if (session.entrance() == Entrance.PEER && reason.isOfRole()) {
+      session.reply(reason.reply(), 0);
+      session.closeAfterReply();
+      return;
+    }
+    CommandError refusal = session.worded(reason);
+    if (spec.handler() == FlowHandler.EXEC) {
+      session.transaction().close();
+      session.reply(
+          refusal.isRedirect()
+              ? refusal.reply()
+              : Reply.error(ErrorText.EXEC_ABORTED_BECAUSE, refusal.sentence()),
+          0);
+    } else {
+      session.transaction().breakOff();
+      session.reply(refusal.reply(), 0);
+    }
+  }
+
+  /// Refuses a write that was admitted, and found that the node may write no more.
+  void refuseLate(Session session, CommandSpec spec) {
+    boolean isPrimary = session.server().group().serving() instanceof ServingState.TooFewCopies;
+    refuse(
+        session,
+        spec,
+        new CommandError(isPrimary ? ErrorText.NO_REPLICAS : ErrorText.CLUSTER_DOWN));
+  }
+}

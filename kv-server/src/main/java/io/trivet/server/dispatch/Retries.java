@@ -1,0 +1,130 @@
+package io.trivet.server.dispatch;
+
+import io.trivet.server.command.Call;
+import io.trivet.server.command.CommandFlag;
+import io.trivet.server.command.Permissions;
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.session.BlockedCall;
+import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.ReadOnlyException;
+import io.trivet.storage.keyspace.Residence;
+import io.trivet.storage.keyspace.SlotTakenException;
+import io.trivet.storage.keyspace.WrongTypeException;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/// Further attempts of blocking calls that no transaction could serve on its way: their keys were
+/// on disk or locked, or nothing could be written.
+///
+/// Threads: the event loop's.
+final class Retries {
+
+  /// In place of a timeout: the call has been waiting already.
+  private static final long RETRY = -2;
+
+  private final Shared shared;
+  private final KeyspaceTxn txn;
+  private final BatchClock time;
+  private final Blocking blocking;
+  private final KeyedExecution keyed;
+  private final Residence residence;
+  private boolean isClosed;
+
+  Retries(
+      Shared shared,
+      KeyspaceTxn txn,
+      BatchClock time,
+      Blocking blocking,
+      KeyedExecution keyed,
+      Residence residence) {
+    this.shared = shared;
+    this.txn = txn;
+    this.time = time;
+    this.blocking = blocking;
+    this.keyed = keyed;
+    this.residence = residence;
+  }
+
+  /// Attempts a call anew that was waiting and may be ready; the wait has been ended for that.
+  void retry(Client client, BlockedCall waiting) {
+    retry(client, waiting, new ColdReads(residence));
+  }
+
+  /// @param reads what has been read from disk for this attempt
+  private void retry(Client client, BlockedCall waiting, ColdReads reads) {
+    if (isClosed) {
+      return; // and the client is gone
+    }
+    boolean writes = waiting.call().spec().has(CommandFlag.WRITE);
+    if (writes && (!shared.mayWrite().getAsBoolean() || shared.clientPause().holdsWrites())) {
+      reads.end();
+      blocking.postpone(client, waiting);
+      return;
+    }
+    Call call = waiting.call();
+    CommandError denied = Permissions.refusal(call.spec(), call.request(), client.session());
+    if (denied != null) {
+      blocking.rejected(client, call);
+      fail(client, reads, denied);
+      return;
+    }
+    time.beginBatch();
+    RequestState outcome;
+    try {
+      outcome = keyed.attempt(client, call, waiting.handler(), RETRY, waiting.deadlineNs());
+    } catch (CommandError | WrongTypeException e) {
+      client.session().reply(Failure.reply(e, call.spec().name()), txn.observedSequence());
+      outcome = RequestState.DONE;
+    } catch (ColdMissException miss) {
+      loadAndRetry(client, waiting, reads, miss);
+      return;
+    } catch (ReadOnlyException | SlotTakenException _) {
+      blocking.postpone(client, waiting);
+      outcome = RequestState.WAITING;
+    } catch (RuntimeException e) {
+      client.session().reply(Failure.reply(e, call.spec().name()), shared.endOfLog());
+      outcome = RequestState.DONE;
+    }
+    reads.end();
+    if (outcome == RequestState.DONE) {
+      blocking.finish(client);
+    }
+  }
+
+  private void loadAndRetry(
+      Client client, BlockedCall waiting, ColdReads reads, ColdMissException miss) {
+    if (!reads.add(miss)) {
+      fail(client, reads, new CommandError(ErrorText.COLD_KEYS_DO_NOT_STAY));
+      return;
+    }
+    BlockedCall again =
+        blocking.suspended(client, waiting.call(), waiting.handler(), waiting.deadlineNs());
+    shared
+        .coldLoader()
+        .load(miss.keys(), failure -> client.onLoop(() -> retry(client, again, reads, failure)));
+  }
+
+  private void retry(
+      Client client, BlockedCall again, ColdReads reads, @Nullable IOException failure) {
+    if (!blocking.take(client, again)) {
+      reads.end();
+    } else if (failure == null) {
+      retry(client, again, reads);
+    } else {
+      fail(client, reads, Failure.coldRead(failure));
+    }
+  }
+
+  private void fail(Client client, ColdReads reads, CommandError reason) {
+    reads.end();
+    client.session().reply(reason.reply(), 0);
+    blocking.finish(client);
+  }
+
+  /// All clients are gone.
+  void close() {
+    isClosed = true;
+  }
+}

@@ -1,0 +1,71 @@
+package io.trivet.server.resp;
+
+import io.trivet.storage.memory.Native;
+
+/// A glance at requests that have come and are not decoded yet, for the word behind each name,
+/// which in most commands is a key.
+///
+/// It judges nothing, and stops at whatever is unusual or unfinished: that is for [RequestDecoder].
+///
+/// Threads: the owner's.
+public final class KeysAhead {
+
+  /// Takes a word that lies in native memory.
+  @FunctionalInterface
+  public interface Visitor {
+    void visit(long address, int length);
+  }
+
+  /// Numbers up to 9999: where requests are larger, the time to find their keys does not count.
+  private static final int MOST_DIGITS = 4;
+
+  private static final int NONE = -1;
+
+  private long at;
+  private long end;
+
+  /// Shows the keys of the first requests in `length` bytes at `address`, one of each at most.
+  ///
+  /// @return how many requests it has come through
+  public int show(long address, int length, int mostRequests, Visitor visitor) {
+    at = address;
+    end = address + length;
+    int requests = 0;
+    while (requests < mostRequests && passRequest(visitor)) {
+      requests++;
+    }
+    return requests;
+  }
+
+  private boolean passRequest(Visitor visitor) {
+    int words = number('*');
+    for (int word = 0; word < words; word++) {
+      int bytes = number('$');
+      if (bytes == NONE || bytes > end - at) {
+        return false;
+      }
+      if (word == 1) {
+        visitor.visit(at, bytes);
+      }
+      at += bytes + 2;
+    }
+    return words != NONE;
+  }
+
+  /// The number in a line that begins with `mark`, or [#NONE].
+  private int number(char mark) {
+    if (end - at < MOST_DIGITS + 2 || Native.getByte(at) != mark) {
+      return NONE;
+    }
+    int value = 0;
+    for (int i = 1; i <= MOST_DIGITS + 1; i++) {
+      int digit = Native.getByte(at + i) - '0';
+      if (digit < 0 || digit > 9) {
+        at += i + 2;
+        return value;
+      }
+      value = 10 * value + digit;
+    }
+    return NONE;
+  }
+}
