@@ -76,6 +76,7 @@ record ClusterSurvey(ClusterMap map, List<NodeInfo> nodes, List<ShardView> shard
         text.append("\n%s: %s".formatted(map.nodes().get(i).id(), nodes.get(i).problem()));
       }
     }
+    text.append('\n').append(TlsPorts.difference(map.nodes(), nodes));
     return text.toString().stripTrailing() + "\n";
   }
 

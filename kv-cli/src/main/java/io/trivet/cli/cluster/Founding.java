@@ -1,6 +1,7 @@
 package io.trivet.cli.cluster;
 
 import io.trivet.cli.node.ClientPort;
+import io.trivet.cli.node.NodeInfo;
 import io.trivet.cli.node.Polling;
 import io.trivet.cli.node.SideBySide;
 import io.trivet.raft.NodeId;
@@ -45,6 +46,7 @@ record Founding(List<Founder> founders, ClusterMap map) {
     requireDistinctNames(founders);
     ClusterMap begun = begun(founders);
     if (begun == null) {
+      requireTlsPortsAlike(founders);
       return new Founding(founders, plan(founders, shards));
     }
     if (shards != null && shards != begun.shards().size()) {
@@ -112,6 +114,16 @@ record Founding(List<Founder> founders, ClusterMap map) {
             "%s and %s are both node %s: name each node once, and give each a node-id of its own"
                 .formatted(other.port().address(), founder.port().address(), founder.node().id()));
       }
+    }
+  }
+
+  private static void requireTlsPortsAlike(List<Founder> founders) throws IOException {
+    String difference =
+        TlsPorts.difference(
+            founders.stream().map(Founder::node).toList(),
+            SideBySide.ask(founders, founder -> NodeInfo.ask(founder.port())));
+    if (!difference.isEmpty()) {
+      throw new IOException(difference);
     }
   }
 

@@ -193,6 +193,16 @@ final class ClusterCreateTest {
   }
 
   @Test
+  void portsForTlsMustBeEquallyFarOnAllNodes() throws IOException {
+    three();
+    nodes.get(0).tlsDistance(500);
+    nodes.get(1).tlsDistance(500);
+    refused("n2 has a distance of 500, n3 has no tls-port");
+    nodes.get(2).tlsDistance(500);
+    assertThat(create("", "--yes")).isZero();
+  }
+
+  @Test
   void loopbackIsNoAddressForOthers() throws IOException {
     add("n1 *:7000 *:17000");
     add("n2 10.0.0.2:7000 10.0.0.2:17000");

@@ -63,6 +63,16 @@ final class ClusterSurveyTest {
   }
 
   @Test
+  void portsForTlsThatDifferAreTold() {
+    NodeInfo both = new NodeInfo(Map.of("cluster_tls_port_distance", "500"), "");
+    NodeInfo only = new NodeInfo(Map.of("cluster_tls_port_distance", "0"), "");
+    assertThat(new ClusterSurvey(MAP, List.of(both, only, DOWN), List.of()).picture())
+        .endsWith("on all nodes: n1 has a distance of 500, n2 has only tls-port\n");
+    assertThat(new ClusterSurvey(MAP, List.of(both, both, DOWN), List.of()).picture())
+        .doesNotContain("tls-port");
+  }
+
+  @Test
   void wayOutIsTheLongerOfTwoCopiesThatDoNotServe() {
     List<MemberView> copies = new ArrayList<>();
     for (GroupMember copy : ShardView.copies(MAP, MAP.shards().getFirst(), _ -> Login.NONE)) {

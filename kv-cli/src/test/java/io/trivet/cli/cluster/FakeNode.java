@@ -16,6 +16,7 @@ final class FakeNode implements AutoCloseable {
   private final AtomicInteger adoptions = new AtomicInteger();
   private volatile String map = "";
   private volatile String refusal = "";
+  private volatile String info = "process_id:7\r\n";
 
   /// @param self what it says of itself
   FakeNode(String self) throws IOException {
@@ -38,6 +39,10 @@ final class FakeNode implements AutoCloseable {
     return this;
   }
 
+  void tlsDistance(int distance) {
+    info += "cluster_tls_port_distance:" + distance + "\r\n";
+  }
+
   FakeNode refusing(String reason) {
     refusal = reason;
     return this;
@@ -55,7 +60,7 @@ final class FakeNode implements AutoCloseable {
 
   private String answer(List<String> words) {
     if (!words.getFirst().equals("CLUSTER")) {
-      return bulk("process_id:7\r\n");
+      return bulk(info);
     }
     return switch (words.get(1)) {
       case "SELF" -> bulk(self);

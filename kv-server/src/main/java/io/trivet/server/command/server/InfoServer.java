@@ -1,5 +1,6 @@
 package io.trivet.server.command.server;
 
+import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.MemoryOptions;
 import io.trivet.server.config.NetworkOptions;
@@ -121,6 +122,9 @@ final class InfoServer {
   static void cluster(InfoText text, ServerAccess server) {
     text.section("Cluster");
     text.field("cluster_enabled", server.cluster() == null ? 0 : 1);
+    if (server.cluster() != null && server.config().get(TlsOptions.TLS_PORT) != 0) {
+      text.field("cluster_tls_port_distance", ClusterOptions.tlsDistance(server.config()));
+    }
   }
 
   static void keyspace(InfoText text, ServerAccess server) {
