@@ -10,7 +10,7 @@ import io.trivet.raft.map.MapText;
 import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.GroupOptions;
-import io.trivet.server.tls.SeedTls;
+import io.trivet.server.tls.SocketTls;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -76,7 +76,7 @@ public final class Seeds {
       InetAddress host = InetAddress.getByName(seed.host());
       plain.connect(new InetSocketAddress(host, seed.port()), PATIENCE_MS);
       plain.setSoTimeout(PATIENCE_MS);
-      return switch (answer(SeedTls.secure(config, plain, seed))) {
+      return switch (answer(SocketTls.toSeed(config, plain, seed))) {
         case TalkMessage.Newest(String text) -> own(MapText.decode(text));
         case TalkMessage.Withheld(String reason) -> throw new IOException(reason);
         default -> throw new IOException(NO_NODE);

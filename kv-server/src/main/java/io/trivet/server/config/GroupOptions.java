@@ -132,8 +132,9 @@ public final class GroupOptions {
           .means(
               "Password for masteruser, on the primary. Needed where requirepass or an ACL asks for"
                   + " one; without it such a failover can be asked for on the primary alone. It"
-                  + " passes in plain text. A node of a cluster without tls-replication takes its"
-                  + " own requirepass if this is empty.");
+                  + " passes in plain text unless that port is for TLS. If this is empty a node of"
+                  + " a cluster takes its own requirepass, but with tls-replication only for a port"
+                  + " for TLS.");
 
   public static final Option<String> SENTINEL_REQUIREPASS =
       text("sentinel-requirepass")

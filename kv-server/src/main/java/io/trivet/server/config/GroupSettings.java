@@ -100,25 +100,23 @@ public record GroupSettings(
     return List.of(login, failover);
   }
 
-  /// What a member says after AUTH to another one's client port; empty if it has no password, or if
-  /// that port is for TLS: it is said in plain text.
+  /// What a member says after AUTH to another one's client port; empty if it has no password.
   static List<String> credentials(Config config) {
-    if (isKnownByTlsPort(config)) {
-      return List.of();
-    }
     String name = config.get(GroupOptions.MASTERUSER);
     String password = config.get(GroupOptions.MASTERAUTH);
     if (password.isEmpty()) {
       String own = config.get(SecurityOptions.REQUIREPASS);
       // With TLS between the nodes no password passes in plain text unless the operator says so.
-      boolean isShared =
-          config.get(ClusterOptions.CLUSTER_ENABLED) && !config.get(TlsOptions.TLS_REPLICATION);
+      boolean isSafe = isKnownByTlsPort(config) || !config.get(TlsOptions.TLS_REPLICATION);
+      boolean isShared = config.get(ClusterOptions.CLUSTER_ENABLED) && isSafe;
       return isShared && !own.isEmpty() ? List.of(own) : List.of();
     }
     return name.isEmpty() ? List.of(password) : List.of(name, password);
   }
 
-  private static boolean isKnownByTlsPort(Config config) {
+  /// Whether the address at which clients are told to find this member speaks TLS. Those of the
+  /// others are taken to do the same.
+  public static boolean isKnownByTlsPort(Config config) {
     int tlsPort = config.get(TlsOptions.TLS_PORT);
     String self = config.get(GroupOptions.NODE_ID);
     return config.get(NetworkOptions.PORT) == 0

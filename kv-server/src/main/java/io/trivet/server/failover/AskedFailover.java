@@ -36,19 +36,15 @@ final class AskedFailover implements FailoverControl {
   private static final int PATIENCE_MS = 2_000;
 
   private final Supplier<@Nullable NodeAddress> primary;
-  private final Supplier<List<List<String>>> requests;
+  private final FailoverCall call;
   private final ThreadFactory threads;
   private final AtomicBoolean isAsking = new AtomicBoolean();
   private volatile @Nullable FailoverControl own;
 
   /// @param primary where clients reach the primary; null while none is known
-  /// @param requests what is said there; the answer to the last one counts
-  AskedFailover(
-      Supplier<@Nullable NodeAddress> primary,
-      Supplier<List<List<String>>> requests,
-      ThreadFactory threads) {
+  AskedFailover(Supplier<@Nullable NodeAddress> primary, FailoverCall call, ThreadFactory threads) {
     this.primary = primary;
-    this.requests = requests;
+    this.call = call;
     this.threads = threads;
   }
 
@@ -110,13 +106,14 @@ final class AskedFailover implements FailoverControl {
 
   /// Returns what went wrong, or null.
   private @Nullable String ask(NodeAddress there) {
-    try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(there.host(), there.port()), PATIENCE_MS);
-      socket.setSoTimeout(PATIENCE_MS);
+    try (Socket plain = new Socket()) {
+      plain.connect(new InetSocketAddress(there.host(), there.port()), PATIENCE_MS);
+      plain.setSoTimeout(PATIENCE_MS);
+      Socket socket = call.securing().secure(plain, there);
       OutputStream out = socket.getOutputStream();
       BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
       String answer = null;
-      for (List<String> words : requests.get()) {
+      for (List<String> words : call.requests().get()) {
         out.write(request(words));
         answer = in.readLine(); // a primary without a password refuses one, and serves all the same
       }

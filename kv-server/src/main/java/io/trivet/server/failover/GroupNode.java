@@ -100,7 +100,7 @@ public final class GroupNode implements AutoCloseable {
             new GroupView(
                 settings,
                 node.clients(),
-                node.failoverRequests(),
+                node.failoverCall(),
                 node.policyChanged(),
                 node.clock(),
                 node.threads()),

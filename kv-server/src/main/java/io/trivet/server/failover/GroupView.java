@@ -24,7 +24,6 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,7 +64,7 @@ final class GroupView implements GroupAccess {
   GroupView(
       GroupSettings settings,
       GroupClients clients,
-      Supplier<List<List<String>>> failoverRequests,
+      FailoverCall failoverCall,
       Consumer<CommitPolicy> policyChanged,
       Clock clock,
       ThreadFactory threads) {
@@ -74,7 +73,7 @@ final class GroupView implements GroupAccess {
     this.policyChanged = policyChanged;
     this.clock = clock;
     this.facts = GroupView::voterFacts;
-    this.failovers = new AskedFailover(roles::primaryAddress, failoverRequests, threads);
+    this.failovers = new AskedFailover(roles::primaryAddress, failoverCall, threads);
   }
 
   /// This node keeps data. Before its part begins.

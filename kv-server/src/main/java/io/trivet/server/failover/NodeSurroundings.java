@@ -5,11 +5,9 @@ import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.peer.PeerIo;
 import io.trivet.raft.peer.PeerTls;
 import io.trivet.storage.time.Clock;
-import java.util.List;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param home the event loop that executes commands and writes the log: a standby is fed from
 ///   there without a hand-over
 /// @param clients the node's clients
-/// @param failoverRequests what this node says on the primary's client port to have it hand over
+/// @param failoverCall how this node asks the primary to hand over
 /// @param failsOver whether a standby now replaces a primary that has not handed over
 /// @param policyChanged told of the group's policy when this node learns of another one
 /// @param clock both times
@@ -33,7 +31,7 @@ public record NodeSurroundings(
     @Nullable PeerTls tls,
     EventLoop home,
     GroupClients clients,
-    Supplier<List<List<String>>> failoverRequests,
+    FailoverCall failoverCall,
     BooleanSupplier failsOver,
     Consumer<CommitPolicy> policyChanged,
     Clock clock,

@@ -10,6 +10,7 @@ import io.trivet.server.config.GroupSettings;
 import io.trivet.server.config.Setting;
 import io.trivet.server.dispatch.Dispatcher;
 import io.trivet.server.dispatch.Shared;
+import io.trivet.server.failover.FailoverCall;
 import io.trivet.server.failover.GroupNode;
 import io.trivet.server.failover.MemberData;
 import io.trivet.server.failover.NodeSurroundings;
@@ -21,6 +22,7 @@ import io.trivet.server.process.FatalError;
 import io.trivet.server.process.Supervision;
 import io.trivet.server.resp.RespEncoder;
 import io.trivet.server.session.BlockedCalls;
+import io.trivet.server.tls.SocketTls;
 import io.trivet.server.view.FailoverControl;
 import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.ServingState;
@@ -221,7 +223,9 @@ final class MemberRun {
             services.announcement(config.get(GroupOptions.GROUP_ID)),
             keyListeners::endTenure,
             config.get(GroupOptions.NODE_ID)),
-        () -> GroupSettings.failoverRequests(config),
+        new FailoverCall(
+            () -> GroupSettings.failoverRequests(config),
+            (plain, primary) -> SocketTls.toClientPort(config, plain, primary)),
         () -> ClusterOptions.failsOver(config),
         this::follow,
         node.clock(),

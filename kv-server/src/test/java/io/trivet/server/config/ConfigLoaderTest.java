@@ -404,9 +404,8 @@ final class ConfigLoaderTest {
         .containsExactly(List.of("AUTH", "ops", "x"), List.of("turn"));
   }
 
-  /// The request is in plain text: the port would refuse it, after the network has seen it.
   @Test
-  void noPasswordIsSentToAPortForTls() throws Exception {
+  void aMemberAsksOthersOverTlsIfClientsAreToldItsOwnPortForThat() throws Exception {
     String tls = "node-id n1\nmasterauth x\ntls-port 7501\ntls-cert-file c\ntls-key-file k\n";
     String cluster = tls + "cluster-enabled yes\n";
     String group =
@@ -418,10 +417,10 @@ final class ConfigLoaderTest {
             group-member n1 data 127.0.0.1:%d 127.0.0.1:17001
             """;
     for (String overTls : List.of(cluster + "port 0\n", group.formatted(7501))) {
-      assertThat(GroupSettings.credentials(load(overTls))).isEmpty();
+      assertThat(GroupSettings.isKnownByTlsPort(load(overTls))).isTrue();
     }
     for (String plain : List.of(cluster, group.formatted(7001))) {
-      assertThat(GroupSettings.credentials(load(plain))).containsExactly("x");
+      assertThat(GroupSettings.isKnownByTlsPort(load(plain))).isFalse();
     }
   }
 

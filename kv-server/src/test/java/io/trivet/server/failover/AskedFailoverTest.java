@@ -34,7 +34,8 @@ final class AskedFailoverTest {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       NodeAddress there = new NodeAddress("127.0.0.1", server.getLocalPort());
       AskedFailover failovers =
-          new AskedFailover(() -> there, () -> List.of(List.of("FAILOVER")), Thread::new);
+          new AskedFailover(
+              () -> there, FailoverCall.plain(List.of(List.of("FAILOVER"))), Thread::new);
 
       assertThat(failovers.beginFromAnywhere(failure::complete)).isEqualTo(Answer.PASSED_ON);
       try (Socket asked = server.accept()) {
@@ -57,7 +58,8 @@ final class AskedFailoverTest {
       NodeAddress there = new NodeAddress("127.0.0.1", server.getLocalPort());
       List<List<String>> requests =
           List.of(List.of("AUTH", "operator", "p ä"), List.of("FAILOVER"));
-      AskedFailover failovers = new AskedFailover(() -> there, () -> requests, Thread::new);
+      AskedFailover failovers =
+          new AskedFailover(() -> there, FailoverCall.plain(requests), Thread::new);
 
       assertThat(failovers.beginFromAnywhere(failure::complete)).isEqualTo(Answer.PASSED_ON);
       try (Socket asked = server.accept()) {
@@ -83,14 +85,15 @@ final class AskedFailoverTest {
   @Test
   void nobodyIsAskedWhileNoPrimaryIsKnown() {
     assertThat(
-            new AskedFailover(() -> null, List::of, Thread::new)
+            new AskedFailover(() -> null, FailoverCall.plain(List.of()), Thread::new)
                 .beginFromAnywhere(failure::complete))
         .isEqualTo(Answer.NOT_PRIMARY);
   }
 
   @Test
   void memberThatIsPrimaryHandsOverItself() {
-    AskedFailover failovers = new AskedFailover(() -> null, List::of, Thread::new);
+    AskedFailover failovers =
+        new AskedFailover(() -> null, FailoverCall.plain(List.of()), Thread::new);
     assertThat(failovers.begin(ANY)).isEqualTo(Answer.NOT_PRIMARY);
     assertThat(failovers.abort()).isFalse();
 

@@ -31,7 +31,7 @@ final class GroupViewTest {
       new GroupView(
           new GroupSettings("main", MEMBERS.get(2), MEMBERS, CommitPolicy.DEFAULT, 250, 500, 300),
           new Clients(),
-          List::of,
+          FailoverCall.plain(List.of()),
           _ -> {},
           new SettableClock(1_000),
           Thread::new);

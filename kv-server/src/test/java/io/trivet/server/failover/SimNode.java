@@ -99,7 +99,12 @@ final class SimNode {
     if (group.settings(place).self().id().equals(machine.id)) {
       GroupView view =
           new GroupView(
-              group.settings(place), new Nobody(), List::of, _ -> {}, machine, Thread::new);
+              group.settings(place),
+              new Nobody(),
+              FailoverCall.plain(List.of()),
+              _ -> {},
+              machine,
+              Thread::new);
       group.quorum.port(run::later, place).watch(view::observed);
       votes.put(cluster.shardOf(group), view);
     }

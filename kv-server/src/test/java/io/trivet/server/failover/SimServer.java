@@ -94,7 +94,9 @@ final class SimServer implements StorageListener, AgentScheduler {
             null);
     links.open(sessions);
     group.network.listen(settings.self().peer().port(), loop, links::accept);
-    view = new GroupView(settings, service, List::of, this::follow, machine, Thread::new);
+    view =
+        new GroupView(
+            settings, service, FailoverCall.plain(List.of()), this::follow, machine, Thread::new);
     byte[] boot =
         group.plant == SimPlant.CLEAN_STOP_HOLDS_FOR_EVER && copy.promises.list().contains("boot")
             ? copy.promises.bytes("boot")
@@ -518,7 +520,7 @@ final class SimServer implements StorageListener, AgentScheduler {
         null,
         loop,
         service,
-        List::of,
+        FailoverCall.plain(List.of()),
         () -> true,
         policy -> {},
         machine,

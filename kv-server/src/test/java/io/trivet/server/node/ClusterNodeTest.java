@@ -1,6 +1,7 @@
 package io.trivet.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -16,6 +17,7 @@ import io.trivet.server.cluster.Maps;
 import io.trivet.server.cluster.Seeds;
 import io.trivet.server.config.Config;
 import io.trivet.server.redis.RedisTalk;
+import io.trivet.server.tls.SocketTls;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -136,6 +138,7 @@ final class ClusterNodeTest {
         assertThat(own.ask("CONFIG", "GET", "tls-port"))
             .endsWith(third.port() + TLS_DISTANCE + "]");
         assertThat(own.ask("INFO", "server")).contains("tcp_port:" + third.port());
+        assertThat(own.ask("INFO")).contains("cluster_tls_port_distance:" + TLS_DISTANCE);
         assertThat(shard.ask("INFO", "server")).contains("tcp_port:" + (third.port() + 1));
         assertThat(shard.ask("GET", "key")).isEqualTo("MOVED 12539 " + HOST + ":" + secure);
         assertThat(shard.ask("CLUSTER", "SLOTS")).contains(HOST + ", " + secure + ",");
@@ -143,6 +146,42 @@ final class ClusterNodeTest {
         assertThat(shard.ask("CLUSTER", "SHARDS"))
             .contains("port, %d, tls-port, %d,".formatted(plain, secure));
       }
+    }
+  }
+
+  @Test
+  void aStandbyAsksForAFailoverWhereAllPortsAreForTls() throws Exception {
+    for (int node = 1; node <= nodes.size(); node++) {
+      mapFile(node).write(map);
+    }
+    Config client = config(2, onlyTls(2));
+    NodeAddress standby = nodes.get(1).client().above(1);
+    try (RunningServer _ = start(1, onlyTls(1));
+        RunningServer _ = start(2, onlyTls(2));
+        RunningServer _ = start(3, onlyTls(3))) {
+      RunningServer.await(() -> answerTls(client, standby, "ROLE").startsWith("[slave"));
+      RunningServer.await(() -> answerTls(client, standby, "CLUSTER", "FAILOVER").equals("OK"));
+      RunningServer.await(() -> answerTls(client, standby, "ROLE").startsWith("[master"));
+      NodeAddress otherName = new NodeAddress("localhost", standby.port());
+      try (Socket plain = new Socket(HOST, standby.port())) {
+        assertThatThrownBy(() -> SocketTls.toClientPort(client, plain, otherName))
+            .hasMessageContaining("localhost");
+      }
+    }
+  }
+
+  private String[] onlyTls(int node) throws IOException {
+    String port = "tls-port " + nodes.get(node - 1).client().port();
+    return new String[] {tls(authority, "n" + node), "port 0", port, "requirepass secret"};
+  }
+
+  private static String answerTls(Config config, NodeAddress port, String... words) {
+    try (Socket plain = new Socket(HOST, port.port());
+        RedisTalk client = new RedisTalk(SocketTls.toClientPort(config, plain, port))) {
+      client.ask("AUTH", "secret");
+      return client.ask(words);
+    } catch (IOException closed) {
+      return "";
     }
   }
 

@@ -5,31 +5,32 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.trivet.raft.NodeAddress;
 import io.trivet.server.config.Config;
+import io.trivet.server.config.GroupSettings;
 import io.trivet.server.config.TlsOptions;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
-/// TLS of a node without a map, which knows no other by name. It believes who shows a certificate
-/// of a trusted authority for the host that its configuration names.
-public final class SeedTls {
-  private SeedTls() {}
+/// TLS for one short talk with a node that is known by its address only. Believed is who shows a
+/// certificate of a trusted authority for that host.
+public final class SocketTls {
+  private SocketTls() {}
 
-  /// Secures a connection to a seed, if the configuration wants it, with what the files hold now.
+  /// Secures a connection to the peer port of a seed, if the configuration wants it, with what the
+  /// files hold now.
   ///
   /// @param plain stays the caller's to close
   /// @return over which to speak
   /// @throws IOException if a file cannot be used, or the other end is not believed
-  public static Socket secure(Config config, Socket plain, NodeAddress seed) throws IOException {
+  public static Socket toSeed(Config config, Socket plain, NodeAddress seed) throws IOException {
     if (!config.get(TlsOptions.TLS_REPLICATION)) {
       return plain;
     }
-    TlsFiles files = TlsFiles.read(config);
-    var secure = (SSLSocket) sockets(files).createSocket(plain, seed.host(), seed.port(), true);
-    secure.setEnabledProtocols(files.protocols().toArray(String[]::new));
+    SSLSocket secure = over(plain, seed, TlsFiles.read(config));
     secure.startHandshake();
     try {
       CertificateNames names =
@@ -41,6 +42,27 @@ public final class SeedTls {
     } catch (CertificateParsingException e) {
       throw new IOException("the names of its certificate are ill-formed", e);
     }
+  }
+
+  /// The same for another member's port for clients, whose name is checked as clients do.
+  public static Socket toClientPort(Config config, Socket plain, NodeAddress port)
+      throws IOException {
+    if (!GroupSettings.isKnownByTlsPort(config)) {
+      return plain;
+    }
+    SSLSocket secure = over(plain, port, TlsFiles.read(config));
+    SSLParameters parameters = secure.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    secure.setSSLParameters(parameters);
+    secure.startHandshake();
+    return secure;
+  }
+
+  private static SSLSocket over(Socket plain, NodeAddress other, TlsFiles files)
+      throws IOException {
+    var secure = (SSLSocket) sockets(files).createSocket(plain, other.host(), other.port(), true);
+    secure.setEnabledProtocols(files.protocols().toArray(String[]::new));
+    return secure;
   }
 
   private static SSLSocketFactory sockets(TlsFiles files) throws IOException {
