@@ -25,13 +25,17 @@ final class Sandbox {
   private final RandomLibrary random;
   private final JsonLibrary json;
   private final Registrations registrations;
+  private final GlobalList keysOfScript;
+  private final GlobalList argumentsOfScript;
 
   // References of kept tables.
-  private final int scriptGlobals;
   private final int scriptView;
   private final int functionGlobals;
   private final int loadingGlobals;
   private final int libraryView;
+
+  /// What that view shows.
+  private int shownToLibraries;
 
   Sandbox(LuaState state, RandomGenerator seeds) {
     this.state = state;
@@ -46,7 +50,9 @@ final class Sandbox {
 
     pushSharedGlobals();
     scriptView = keepViewOfCopy(redis::pushForScripts);
-    scriptGlobals = lua.keep();
+    int scriptGlobals = lua.keep();
+    keysOfScript = new GlobalList(state, scriptGlobals, "KEYS");
+    argumentsOfScript = new GlobalList(state, scriptGlobals, "ARGV");
     libraryView = keepViewOfCopy(redis::pushForFunctions);
     functionGlobals = lua.keep();
 
@@ -136,22 +142,14 @@ final class Sandbox {
   void enterScript(List<Bytes> keys, List<Bytes> arguments) {
     enter(scriptView);
     setGlobalsOfTop();
-    lua.pushKept(scriptGlobals);
-    pushList(keys);
-    lua.set(-2, "KEYS");
-    pushList(arguments);
-    lua.set(-2, "ARGV");
-    lua.pop(1);
+    keysOfScript.show(keys);
+    argumentsOfScript.show(arguments);
   }
 
   /// Lets go of what the script has put into `KEYS` and `ARGV`.
   void leaveScript() {
-    lua.pushKept(scriptGlobals);
-    lua.pushBoolean(false);
-    lua.set(-2, "KEYS");
-    lua.pushBoolean(false);
-    lua.set(-2, "ARGV");
-    lua.pop(1);
+    keysOfScript.clear();
+    argumentsOfScript.clear();
   }
 
   /// Gives the code of a library, on top of the stack, its globals.
@@ -169,10 +167,13 @@ final class Sandbox {
 
   private void showToLibraries(int globals) {
     enter(libraryView);
-    lua.pushKept(libraryView);
-    lua.pushKept(globals);
-    readOnly.redirect(lua.top() - 1);
-    lua.pop(1);
+    if (globals != shownToLibraries) {
+      lua.pushKept(libraryView);
+      lua.pushKept(globals);
+      readOnly.redirect(lua.top() - 1);
+      lua.pop(1);
+      shownToLibraries = globals;
+    }
   }
 
   private void enter(int view) {
@@ -189,10 +190,6 @@ final class Sandbox {
 
   private void pushList(List<Bytes> elements) {
     lua.pushTable(elements.size());
-    for (int i = 0; i < elements.size(); i++) {
-      state.run().spend(Run.STEPS_PER_ELEMENT);
-      lua.push(elements.get(i));
-      lua.set(-2, i + 1);
-    }
+    GlobalList.fillTop(state, elements);
   }
 }

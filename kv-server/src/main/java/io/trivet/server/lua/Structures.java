@@ -11,11 +11,12 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
 ///  thread:   16 top | 24 base | 32 global        top and base point to values
 ///  value:     0 number, truth or pointer | 8 type                       16 bytes
 ///  string:    0 next in its bucket | 16 length | 24 bytes
+///  table:    16 metatable | 24 array | 32 nodes | 56 length of the array
 ///  global:    0 buckets of strings | 12 their count | 16 allocator
 ///           104 size of the buffer for concatenation | 120 bytes in use
 /// ```
 ///
-/// Nothing is checked, as little as in the C API. Values are written to stacks only, which the
+/// Nothing is checked, as little as in the C API. Objects are written to stacks only, which the
 /// collector does not have to be told of.
 ///
 /// Threads: the interpreter's.
@@ -28,6 +29,10 @@ final class Structures {
   private static final int TYPE = 8;
   private static final int STRING_LENGTH = 16;
   private static final int STRING_BYTES = 24;
+  private static final int METATABLE = 16;
+  private static final int ARRAY = 24;
+  private static final int NODES = 32;
+  private static final int ARRAY_LENGTH = 56;
   private static final int BUCKET_COUNT = 12;
   private static final int ALLOCATOR = 16;
   private static final int BUFFER_BYTES = 104;
@@ -73,6 +78,28 @@ final class Structures {
   static void copy(long source, long target) {
     word(target, word(source));
     word(target + TYPE, word(source + TYPE));
+  }
+
+  /// Where a table has all but its array. Tables that have never had anything there share one
+  /// place.
+  static long nodes(long table) {
+    return word(table + NODES);
+  }
+
+  /// Sets all elements to nil, if a table is nothing but an array of `length`; else false.
+  ///
+  /// @param noNodes the [#nodes] of a new table
+  static boolean emptyIfPlain(long table, int length, long noNodes) {
+    if (word(table + METATABLE) != 0
+        || nodes(table) != noNodes
+        || Text.MEMORY.get(JAVA_INT_UNALIGNED, table + ARRAY_LENGTH) != length) {
+      return false;
+    }
+    long array = word(table + ARRAY);
+    for (int i = 0; i < length; i++) {
+      set(array + (long) VALUE_BYTES * i, LuaType.NIL, 0);
+    }
+    return true;
   }
 
   /// What all threads of a state share.

@@ -180,6 +180,23 @@ final class InterpreterTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ARGV.field = 1",
+        "ARGV[3] = 1",
+        "ARGV[1] = nil",
+        "setmetatable(ARGV, {__index = function() return 1 end})",
+        "ARGV[1] = nil ARGV[2] = nil ARGV.field = 1 error()"
+      })
+  void argumentsAreAsNewWhateverTheRunBeforeDidToThem(String change) {
+    List<Bytes> two = List.of(Bytes.utf8("a"), Bytes.utf8("b"));
+    interpreter.run(chunk(change), "SHA", List.of(), two, new FakeHost(9));
+    Chunk look = chunk("return cjson.encode(ARGV) .. type(ARGV.field)");
+    Outcome outcome = interpreter.run(look, "SHA", List.of(), two, new FakeHost(9));
+    assertThat(FakeHost.show(outcome.reply())).isEqualTo("$[\"a\",\"b\"]nil");
+  }
+
   @Test
   void repliesAreShownInTheScriptsProtocol() {
     String both = "return cjson.encode({redis.call('scores'), redis.call('fields')})";
