@@ -44,17 +44,24 @@ final class Attempt {
   private final KeyspaceTxn txn;
   private final Mode mode;
   private final boolean foundNoRoom;
-  private final KeyLocks locks = new KeyLocks();
+  private final Scratch scratch;
   private final List<Runnable> untold = new ArrayList<>();
   private final ScriptLimits limits;
 
   /// @param foundNoRoom whether its request has waited for memory in vain
-  Attempt(Shared shared, Session session, KeyspaceTxn txn, Mode mode, boolean foundNoRoom) {
+  Attempt(
+      Shared shared,
+      Session session,
+      KeyspaceTxn txn,
+      Mode mode,
+      boolean foundNoRoom,
+      Scratch scratch) {
     this.shared = shared;
     this.session = session;
     this.txn = txn;
     this.mode = mode;
     this.foundNoRoom = foundNoRoom;
+    this.scratch = scratch;
     this.limits = new ScriptLimits(shared, session, txn, mode == Mode.BRIEF);
   }
 
@@ -77,6 +84,10 @@ final class Attempt {
   /// Whether its scripts may not begin to write what needs memory.
   boolean isMemoryFull() {
     return foundNoRoom || session.server().storage().isMemoryFull();
+  }
+
+  Scratch scratch() {
+    return scratch;
   }
 
   ScriptLimits limits() {
@@ -126,7 +137,7 @@ final class Attempt {
 
   private Reply executeWithin(ReplySize size, CommandSpec spec, Request request) {
     size.requireRoom();
-    Reply reply = execute(parse(spec, request));
+    Reply reply = execute(spec.parse(request, session.databaseIndex()));
     if (spec.has(CommandFlag.READONLY)) {
       size.add(reply);
     } else {
@@ -143,7 +154,7 @@ final class Attempt {
         errorAsReply(
             spec,
             () -> {
-              Call call = parse(spec, request);
+              Call call = scratch.parseCalled(spec, request, session.databaseIndex());
               call.script(script);
               return execute(call);
             });
@@ -173,9 +184,9 @@ final class Attempt {
 
   /// Locks and executes a command of scripts that is all there is to do; its error is thrown.
   Reply executeAlone(CommandSpec spec, ScriptHandler handler, Request request) {
-    Call call = parse(spec, request);
+    Call call = scratch.parseAlone(spec, request, session.databaseIndex());
     ScriptCall scope = new ScriptCall(this, call);
-    findKeys(call);
+    KeyLocks locks = scratch.keys(call, txn);
     if (spec.has(CommandFlag.USES_LIBRARIES)) {
       if (mode == Mode.LONG && !txn.isReadOnly()) {
         scope.pinCatalog();
@@ -196,10 +207,6 @@ final class Attempt {
     txn.unlock();
     txn.lasting();
     txn.keepUndo();
-  }
-
-  private Call parse(CommandSpec spec, Request request) {
-    return spec.parse(request, session.databaseIndex());
   }
 
   /// Executes a command in the session's database; its error is thrown.
@@ -223,16 +230,11 @@ final class Attempt {
       }
       txn.lockAll();
     }
-    findKeys(call);
+    KeyLocks locks = scratch.keys(call, txn);
     locks.forEachSlot(this::requireSlot);
     if (locks.keyCount() > 1) {
       locks.requireResident(txn);
     }
-  }
-
-  private void findKeys(Call call) {
-    locks.clear();
-    new QueuedKeys(locks, txn.keyspace().databaseCount(), txn.database()).add(call);
   }
 
   /// Has one more slot locked.

@@ -91,7 +91,7 @@ final class QueueExecution {
   /// Locks and executes a queue without scripts.
   Reply execute(Session session, KeyspaceTxn txn) {
     lock(session.transaction().queued(), session.transaction().watched(), txn);
-    return execute(new Attempt(shared, session, txn, Attempt.Mode.DECLARED, false));
+    return execute(new Attempt(shared, session, txn, Attempt.Mode.DECLARED, false, new Scratch()));
   }
 
   /// Executes the queue; the slots are locked. If its changes do not fit into a frame, or one of

@@ -1,7 +1,6 @@
 package io.trivet.server.dispatch;
 
 import io.trivet.server.bytes.Int64Text;
-import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.resp.Request;
@@ -37,20 +36,6 @@ final class QueuedKeys {
     if (spec.hasKeys() && spec.keys(request, positions)) {
       locks.add(request, positions, numberNow(database), KeyedExecution.needsValues(spec));
     }
-    addDatabases(spec, request);
-  }
-
-  /// The same for a command that has been parsed.
-  void add(Call call) {
-    CommandSpec spec = call.spec();
-    if (spec.hasKeys()) {
-      spec.keys(call, positions);
-      locks.add(call.request(), positions, numberNow(database), KeyedExecution.needsValues(spec));
-    }
-    addDatabases(spec, call.request());
-  }
-
-  private void addDatabases(CommandSpec spec, Request request) {
     int word = spec.databaseWord(request);
     if (word >= 0 && spec.selectsDatabase()) {
       database = number(request.word(word));

@@ -2,7 +2,6 @@ package io.trivet.server.dispatch;
 
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
-import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.LongWords;
 import io.trivet.server.command.Permissions;
 import io.trivet.server.reply.CommandError;
@@ -40,9 +39,6 @@ final class ScriptRules {
 
   /// What a read would be answered, if the data are too old for one.
   private final @Nullable CommandError staleness;
-
-  private final KeyPositions positions = new KeyPositions();
-  private final KeySlot keySlot = new KeySlot();
 
   /// The slot of its first key, declared or used.
   private int homeSlot;
@@ -95,7 +91,9 @@ final class ScriptRules {
       refusal = writeRefusal(spec);
     }
     if (refusal == null) {
-      refusal = LongWords.refusal(spec, request, Dispatcher.frameBytes(request), positions);
+      refusal =
+          LongWords.refusal(
+              spec, request, Dispatcher.frameBytes(request), attempt.scratch().positions());
     }
     ClusterAccess cluster = session.server().cluster();
     return refusal == null && cluster != null ? refusalInCluster(spec, request, cluster) : refusal;
@@ -147,7 +145,11 @@ final class ScriptRules {
     }
     ClusterFacts facts = cluster.facts();
     boolean joinsSlots = session.entrance().joinsSlots();
-    int slot = keySlot.of(spec, request, session.transaction(), joinsSlots ? facts : null);
+    int slot =
+        attempt
+            .scratch()
+            .keySlot()
+            .of(spec, request, session.transaction(), joinsSlots ? facts : null);
     if (slot == KeySlot.NONE) {
       return null;
     }

@@ -38,6 +38,7 @@ final class Scripting {
   private final QueueExecution exec;
   private final Offload offload;
   private final ColdWaits coldWaits;
+  private final Scratch scratch = new Scratch();
   private long writtenBytes;
 
   Scripting(
@@ -75,7 +76,7 @@ final class Scripting {
         own,
         worker ->
             attemptLong(
-                new Attempt(shared, session, worker, Attempt.Mode.LONG, foundNoRoom),
+                new Attempt(shared, session, worker, Attempt.Mode.LONG, foundNoRoom, new Scratch()),
                 spec,
                 own,
                 attemptsLeft),
@@ -106,7 +107,7 @@ final class Scripting {
         txn.lock(Libraries.SLOT);
       }
       Call call = spec.parse(request);
-      Attempt look = new Attempt(shared, session, txn, Attempt.Mode.BRIEF, false);
+      Attempt look = new Attempt(shared, session, txn, Attempt.Mode.BRIEF, false, scratch);
       return runner.script(call, new ScriptCall(look, call)).has(ScriptFlag.NO_WRITES);
     } catch (CommandError | ColdMissException | SlotTakenException | TakeBackException _) {
       return false;
@@ -136,7 +137,7 @@ final class Scripting {
     shared.begin(txn, session.databaseIndex(), nowMs);
     Reply reply;
     try {
-      Attempt brief = new Attempt(shared, session, txn, Attempt.Mode.BRIEF, foundNoRoom);
+      Attempt brief = new Attempt(shared, session, txn, Attempt.Mode.BRIEF, foundNoRoom, scratch);
       reply = attempt(brief, spec, request);
       exec.blocking().serve(txn);
       writtenBytes += txn.changedBytes();

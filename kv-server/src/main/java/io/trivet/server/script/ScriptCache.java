@@ -37,9 +37,12 @@ public final class ScriptCache {
 
   /// The script with a SHA-1 in either case, or null.
   public @Nullable Script find(Bytes sha) {
-    return sha.length() == SHA_DIGITS
-        ? bySha.get(Shebang.latin1(sha).toLowerCase(Locale.ROOT))
-        : null;
+    if (sha.length() != SHA_DIGITS) {
+      return null;
+    }
+    String name = Shebang.latin1(sha);
+    Script known = bySha.get(name);
+    return known != null ? known : bySha.get(name.toLowerCase(Locale.ROOT));
   }
 
   /// The script of a text that EVAL brings, which is known from now on.

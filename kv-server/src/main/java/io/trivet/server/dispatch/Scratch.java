@@ -1,0 +1,64 @@
+package io.trivet.server.dispatch;
+
+import io.trivet.server.command.Call;
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.KeyPositions;
+import io.trivet.server.resp.Request;
+import io.trivet.server.session.KeySlot;
+import io.trivet.server.session.Transaction;
+import io.trivet.storage.keyspace.KeyspaceTxn;
+import org.jspecify.annotations.Nullable;
+
+/// What is needed to look at one command of an [Attempt], and is used again for the next. An event
+/// loop keeps one for all its scripts.
+///
+/// Threads: the attempt's.
+final class Scratch {
+  private final KeyLocks locks = new KeyLocks();
+  private final KeyPositions positions = new KeyPositions();
+  private final KeySlot keySlot = new KeySlot();
+  private @Nullable Call alone;
+  private @Nullable Call called;
+
+  KeyPositions positions() {
+    return positions;
+  }
+
+  KeySlot keySlot() {
+    return keySlot;
+  }
+
+  /// The call of a client's command; good until the next.
+  Call parseAlone(CommandSpec spec, Request request, int database) {
+    alone = parse(alone, spec, request, database);
+    return alone;
+  }
+
+  /// The call of a script's command; good until the next.
+  Call parseCalled(CommandSpec spec, Request request, int database) {
+    called = parse(called, spec, request, database);
+    return called;
+  }
+
+  private static Call parse(@Nullable Call used, CommandSpec spec, Request request, int database) {
+    if (used == null) {
+      return spec.parse(request, database);
+    }
+    used.reuse(spec, request, database);
+    return used;
+  }
+
+  /// The keys of a call in the transaction's database; good until the next.
+  KeyLocks keys(Call call, KeyspaceTxn txn) {
+    CommandSpec spec = call.spec();
+    locks.clear();
+    if (spec.databaseWord(call.request()) >= 0) {
+      new QueuedKeys(locks, txn.keyspace().databaseCount(), txn.database())
+          .add(new Transaction.Queued(spec, call.request()));
+    } else if (spec.hasKeys()) {
+      spec.keys(call, positions);
+      locks.add(call.request(), positions, txn.database(), KeyedExecution.needsValues(spec));
+    }
+    return locks;
+  }
+}
