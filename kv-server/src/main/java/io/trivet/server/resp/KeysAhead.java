@@ -3,7 +3,7 @@ package io.trivet.server.resp;
 import io.trivet.storage.memory.Native;
 
 /// A glance at requests that have come and are not decoded yet, for the word behind each name,
-/// which in most commands is a key.
+/// which in most commands is a key; in those that run scripts it is the third.
 ///
 /// It judges nothing, and stops at whatever is unusual or unfinished: that is for [RequestDecoder].
 ///
@@ -19,6 +19,8 @@ public final class KeysAhead {
   /// Numbers up to 9999: where requests are larger, the time to find their keys does not count.
   private static final int MOST_DIGITS = 4;
 
+  private static final int KEY_OF_SCRIPT = 3;
+  private static final int LOWER_CASE = 0x20;
   private static final int NONE = -1;
 
   private long at;
@@ -39,17 +41,30 @@ public final class KeysAhead {
 
   private boolean passRequest(Visitor visitor) {
     int words = number('*');
+    int keyWord = 1;
     for (int word = 0; word < words; word++) {
       int bytes = number('$');
       if (bytes == NONE || bytes > end - at) {
         return false;
       }
-      if (word == 1) {
+      if (word == 0 && runsScript(bytes)) {
+        keyWord = KEY_OF_SCRIPT;
+      } else if (word == keyWord) {
         visitor.visit(at, bytes);
       }
       at += bytes + 2;
     }
     return words != NONE;
+  }
+
+  /// Whether the name that comes next begins as those of EVAL and FCALL do, and no others.
+  private boolean runsScript(int bytes) {
+    if (bytes < "eval".length()) {
+      return false;
+    }
+    int first = Native.getByte(at) | LOWER_CASE;
+    int second = Native.getByte(at + 1) | LOWER_CASE;
+    return (first == 'e' && second == 'v') || (first == 'f' && second == 'c');
   }
 
   /// The number in a line that begins with `mark`, or [#NONE].

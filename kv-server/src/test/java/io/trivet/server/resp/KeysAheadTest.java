@@ -36,6 +36,13 @@ final class KeysAheadTest {
   }
 
   @Test
+  void showsTheFirstKeyOfAScript() {
+    String rest = "\r\n$1\r\nf\r\n$1\r\n1\r\n$1\r\nk\r\n";
+    show("*4\r\n$4\r\nEVAL" + rest + "*4\r\n$5\r\nfcall" + rest + THREE, 3);
+    assertThat(keys).containsExactly("k", "k", "a");
+  }
+
+  @Test
   void stopsAtTheLimitAndAtWhatIsUnusual() {
     assertThat(show(THREE, 2)).isEqualTo(2);
     assertThat(show("GET b\r\n" + THREE, 16)).isZero();
