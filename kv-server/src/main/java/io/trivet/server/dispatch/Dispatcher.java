@@ -18,7 +18,6 @@ import io.trivet.server.command.WholeKeyspaceHandler;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
-import io.trivet.server.resp.KeysAhead;
 import io.trivet.server.resp.Request;
 import io.trivet.server.script.LongRun;
 import io.trivet.server.session.BlockedCall;
@@ -60,9 +59,7 @@ public final class Dispatcher implements AutoCloseable {
   private final Retries retries;
   private final Offload offload;
   private final Scripting scripting;
-  private final Prefetcher prefetcher;
-  private final KeysAhead.Visitor toPrefetch;
-  private final KeysAhead keysAhead = new KeysAhead();
+  private final Lookahead lookahead;
   private final KeyPositions positions = new KeyPositions();
   private @Nullable Call reusedCall;
 
@@ -78,12 +75,11 @@ public final class Dispatcher implements AutoCloseable {
     this.errands = new Errands(shared);
     this.blocking = new Blocking(shared, this);
     QueueExecution exec = new QueueExecution(shared, blocking);
-    this.keyed = new KeyedExecution(shared, txn, time, blocking, exec, errands);
+    this.lookahead = new Lookahead(new Prefetcher(txn.keyspace()));
+    this.keyed = new KeyedExecution(shared, txn, time, blocking, exec, errands, lookahead);
     this.retries = new Retries(shared, txn, time, blocking, keyed, residence);
     this.offload = new Offload(shared, exec, refusals);
     this.scripting = new Scripting(shared, txn, exec, offload, coldWaits);
-    this.prefetcher = new Prefetcher(txn.keyspace());
-    this.toPrefetch = prefetcher::add;
     txn.impatient();
   }
 
@@ -106,9 +102,7 @@ public final class Dispatcher implements AutoCloseable {
   ///
   /// @return for how many requests
   public int prefetch(Client client, long address, int length) {
-    int requests = keysAhead.show(address, length, Prefetcher.MOST_KEYS, toPrefetch);
-    prefetcher.fetch(client.session().databaseIndex());
-    return requests;
+    return lookahead.requests(address, length, client.session().databaseIndex());
   }
 
   /// Executes one request. Its words need to be valid only during the call.

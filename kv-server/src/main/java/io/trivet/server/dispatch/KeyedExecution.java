@@ -33,6 +33,7 @@ final class KeyedExecution {
   private final Blocking blocking;
   private final QueueExecution exec;
   private final Errands errands;
+  private final Lookahead lookahead;
   private final KeyPositions positions = new KeyPositions();
   private final KeyLocks locks = new KeyLocks();
 
@@ -42,13 +43,15 @@ final class KeyedExecution {
       BatchClock time,
       Blocking blocking,
       QueueExecution exec,
-      Errands errands) {
+      Errands errands,
+      Lookahead lookahead) {
     this.shared = shared;
     this.txn = txn;
     this.time = time;
     this.blocking = blocking;
     this.exec = exec;
     this.errands = errands;
+    this.lookahead = lookahead;
   }
 
   /// Executes a request where it lies; false if it has to go the plain way.
@@ -190,6 +193,9 @@ final class KeyedExecution {
     locks.clear();
     call.spec().keys(call, positions);
     locks.add(call.request(), positions, call.databaseIndex(), needsValues(call.spec()));
+    if (positions.count() > 2) {
+      lookahead.keys(call.request(), positions, call.databaseIndex());
+    }
     shared.begin(txn, call.databaseIndex(), time.nowMs());
     if (client.session().traits().leavesAccessClock()
         && !call.spec().has(CommandFlag.ALWAYS_TOUCHES)) {
