@@ -58,6 +58,7 @@ final class AotTraining implements Callable<Integer> {
       bench(port, "--populate=20000", "--mix=get=50,set=50", "--pipeline=16");
       bench(port, "--key-prefix=h:", "--mix=hset=50,hget=50");
       bench(port, "--key-prefix=z:", "--mix=zadd=50,zrange=50", "--pipeline=4");
+      bench(port, "--key-prefix=n:", "--command=EVAL return(redis.call('incr',KEYS[1])) 1 {key}");
     }
     try (Closeable _ = start(port, directory)) {
       bench(port, "--populate=200000", "--populate-only", "--keys=200000", "--pipeline=16");
