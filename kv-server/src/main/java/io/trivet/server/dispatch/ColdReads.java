@@ -3,7 +3,6 @@ package io.trivet.server.dispatch;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Residence;
-import io.trivet.storage.value.Bytes;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -18,14 +17,8 @@ final class ColdReads {
   /// A key that was read may be missed once more by chance, but not this often.
   private static final int MOST_RETURNS = 16;
 
-  private record Read(int space, Bytes key, boolean withValue) {
-    Read(ColdKey cold) {
-      this(cold.space(), cold.key(), cold.withValue());
-    }
-  }
-
   private final Residence residence;
-  private final Set<Read> reads = new HashSet<>();
+  private final Set<ColdKey> reads = new HashSet<>();
   private int returns;
 
   ColdReads(Residence residence) {
@@ -36,14 +29,14 @@ final class ColdReads {
   ///
   /// @return false if it is no use: they have been read again and again
   boolean add(ColdMissException miss) {
-    List<Read> missed = miss.keys().stream().map(Read::new).toList();
+    List<ColdKey> missed = miss.keys().stream().map(ColdKey::timeless).toList();
     boolean isNew = Collections.disjoint(reads, missed);
     if (isNew && miss.beginsStep()) {
       end();
     }
-    for (Read read : missed) {
+    for (ColdKey read : missed) {
       if (reads.add(read)) {
-        residence.keep(read.key);
+        residence.keep(read);
       }
     }
     return isNew || ++returns < MOST_RETURNS;
@@ -51,7 +44,7 @@ final class ColdReads {
 
   /// The command has run, or will not: what was read may leave memory.
   void end() {
-    reads.forEach(read -> residence.release(read.key));
+    reads.forEach(residence::release);
     reads.clear();
   }
 }

@@ -3,12 +3,11 @@ package io.trivet.server.dispatch;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandHandler;
 import io.trivet.server.command.CommandSpec;
-import io.trivet.server.command.KeyspaceHandler;
-import io.trivet.server.command.WholeKeyspaceHandler;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
+import io.trivet.server.session.RoleRules;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.storage.frame.FrameTooLargeException;
@@ -97,8 +96,8 @@ final class QueueExecution {
   /// Executes the queue; the slots are locked. If its changes do not fit into a frame, or one of
   /// them not into memory, all of them are taken back, and nothing is published.
   ///
-  /// @throws ColdMissException if a command reads keys that its words do not name, and they must be
-  ///   loaded first; nothing has happened yet
+  /// @throws ColdMissException if a command needs blocks of a stream, or keys that its words do not
+  ///   name, and they must be loaded first; all has been taken back
   Reply execute(Attempt attempt) {
     Session session = attempt.session();
     KeyspaceTxn txn = attempt.txn();
@@ -137,12 +136,12 @@ final class QueueExecution {
     ReplySize size = new ReplySize();
     boolean mayBeginAnew = true;
     for (Transaction.Queued queued : queue) {
-      mayBeginAnew &= !attempt.txn().hasEffects() && readsOnlyKeys(queued.spec());
+      mayBeginAnew &= isRepeatable(queued.spec());
       try {
         replies.add(attempt.executeQueued(queued.spec(), queued.request(), size));
       } catch (ColdMissException miss) {
         if (mayBeginAnew || attempt.mode() != Attempt.Mode.DECLARED) {
-          attempt.session().select(database);
+          attempt.takeBack(database);
           throw miss;
         }
         replies.add(Reply.error(ErrorText.COLD_KEY_IN_TRANSACTION));
@@ -152,10 +151,8 @@ final class QueueExecution {
     return replies;
   }
 
-  /// Whether the command, as long as it writes nothing, may be repeated unnoticed.
-  private static boolean readsOnlyKeys(CommandSpec spec) {
-    return spec.handler() instanceof KeyspaceHandler
-        || spec.handler() instanceof WholeKeyspaceHandler
-        || spec.selectsDatabase();
+  /// Whether the command may be taken back and repeated unnoticed.
+  static boolean isRepeatable(CommandSpec spec) {
+    return RoleRules.usesKeyspace(spec) || spec.selectsDatabase() || Dispatcher.publishes(spec);
   }
 }

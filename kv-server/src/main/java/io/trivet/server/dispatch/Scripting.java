@@ -12,7 +12,6 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.script.LongRun;
 import io.trivet.server.script.ScriptFlag;
-import io.trivet.server.session.RoleRules;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.storage.keyspace.ColdMissException;
@@ -128,8 +127,7 @@ final class Scripting {
   private static boolean isRepeatable(Transaction transaction) {
     return transaction.queued().stream()
         .map(Transaction.Queued::spec)
-        .allMatch(spec ->
-            RoleRules.usesKeyspace(spec) || spec.selectsDatabase() || Dispatcher.publishes(spec));
+        .allMatch(QueueExecution::isRepeatable);
   }
 
   private boolean isDoneHere(

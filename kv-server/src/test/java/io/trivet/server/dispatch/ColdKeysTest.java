@@ -248,15 +248,28 @@ final class ColdKeysTest {
   }
 
   @Test
-  void whatComesTooLateInATransactionIsSaid() {
+  void aTransactionThatHasWrittenIsTakenBackForThem() {
     node.disk().put(0, "w_1", "2");
     client.ask("MULTI");
     client.ask("RPUSH", "list", "1");
     client.ask("SORT", "list", "BY", "w_*");
+    assertThat(client.ask("EXEC")).isEqualTo("*2\r\n:1\r\n*1\r\n$1\r\n1\r\n");
+  }
+
+  @Test
+  void whatComesTooLateInATransactionIsSaid() {
+    node.disk().put(0, "w_1", "2");
+    client.ask("MULTI");
+    client.ask("RPUSH", "list", "1");
+    client.ask("CLIENT", "SETNAME", "once");
+    client.ask("SORT", "list", "BY", "w_*");
     assertThat(client.ask("EXEC"))
         .isEqualTo(
-            "*2\r\n:1\r\n-ERR the transaction came to need a key that is on disk: this command was"
-                + " not executed\r\n");
+            "*3\r\n"
+                + ":1\r\n"
+                + "+OK\r\n"
+                + "-ERR the transaction came to need a key that is on disk: this command was not"
+                + " executed\r\n");
   }
 
   /// As nothing should, but if it did: a command is not executed by half.
@@ -278,11 +291,12 @@ final class ColdKeysTest {
       NodeClient its = turning.connect();
       turning.disk().put(1, "b", "2");
       its.ask("MULTI");
+      its.ask("CLIENT", "SETNAME", "once");
       its.ask("TURN");
       its.ask("MSET", "a", "x", "b", "y");
       its.ask("MGET", "a");
       assertThat(its.ask("EXEC"))
-          .startsWith("*3\r\n+OK\r\n-ERR the transaction came to need a key")
+          .startsWith("*4\r\n+OK\r\n+OK\r\n-ERR the transaction came to need a key")
           .endsWith("*1\r\n$-1\r\n");
     }
   }

@@ -80,13 +80,13 @@ public final class BulkLoad {
             makeRoom.run();
             awaitRoom();
           }
-          e.keys().forEach(each -> residence.keep(each.key()));
+          e.keys().forEach(residence::keep);
           kept.addAll(e.keys());
           load(e.keys(), entries);
         }
       }
     } finally {
-      kept.forEach(each -> residence.release(each.key()));
+      kept.forEach(residence::release);
     }
   }
 

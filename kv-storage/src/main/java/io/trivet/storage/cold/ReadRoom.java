@@ -36,6 +36,11 @@ public interface ReadRoom {
   /// @throws StoreException if it is not to be, with a cause that says so
   default void beginKey() throws StoreException {}
 
+  /// Blocks of a stream, of so many bytes, are needed together.
+  ///
+  /// @throws StoreException if they can never be, with a cause that says so
+  default void expect(long bytes) throws StoreException {}
+
   /// Keys that are needed together have come to much, and more of them follow. May wait until
   /// others have left memory.
   ///

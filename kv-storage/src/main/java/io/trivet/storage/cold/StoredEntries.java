@@ -32,11 +32,13 @@ final class StoredEntries {
   private final CheckpointStore store;
   private final Residence residence;
   private final ReadRoom room;
+  private final StoredBlocks blocks;
 
   StoredEntries(CheckpointStore store, Residence residence, ReadRoom room) {
     this.store = store;
     this.residence = residence;
     this.room = room;
+    this.blocks = new StoredBlocks(store, residence.blocks(), room);
   }
 
   /// Brings keys into memory, or the knowledge that there are none.
@@ -70,11 +72,22 @@ final class StoredEntries {
   /// waited, the likelier some entry has left memory that it cannot be told from: it is named anew.
   private long load(ColdKey key, byte[] row, byte @Nullable [] value, long nowMs)
       throws StoreException {
+    if (!key.blocks().isEmpty()) {
+      return loadBlocks(key);
+    }
     if (residence.lacks(key)) {
       return install(key, row, value, nowMs);
     }
     ColdKey anew = namedAnew(key);
     return residence.lacks(anew) ? install(anew, row, store.get(row), nowMs) : 0;
+  }
+
+  private long loadBlocks(ColdKey key) throws StoreException {
+    try {
+      return blocks.load(key);
+    } catch (CorruptValueException e) {
+      throw damaged(key, String.valueOf(e.getMessage()), e);
+    }
   }
 
   /// Rows that somebody else has read and changed meanwhile may look damaged while they are
@@ -211,12 +224,12 @@ final class StoredEntries {
         byte[] value = cursor.value();
         part.add(row.length - prefix.length + value.length);
         decoder.add(Arrays.copyOfRange(row, prefix.length, row.length), value);
-        isRow = cursor.next();
+        isRow = cursor.next(prefix, decoder.skipsTo());
       }
+      return decoder.build();
     } catch (CorruptValueException e) {
       throw damaged(key, String.valueOf(e.getMessage()), e);
     }
-    return decoder.build();
   }
 
   private ColdEntry inOneRow(ColdKey key, EntryRow entry) throws CorruptStoreException {

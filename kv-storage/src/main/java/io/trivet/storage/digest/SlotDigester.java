@@ -218,7 +218,7 @@ final class SlotDigester implements AutoCloseable {
       while (isRow && Arrays.compareUnsigned(rows.key(), behind) < 0) {
         byte[] row = rows.key();
         decoder.add(Arrays.copyOfRange(row, prefix.length, row.length), rows.value());
-        isRow = rows.next();
+        isRow = rows.next(prefix, decoder.skipsTo());
       }
       CollectionValue value = decoder.build();
       if (value.size() != each.entry.elements()) {

@@ -1,6 +1,8 @@
 package io.trivet.storage.keyspace;
 
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.IndexedBlock;
+import java.util.List;
 
 /// A key to look for in the checkpoint store.
 ///
@@ -8,4 +10,22 @@ import io.trivet.storage.value.Bytes;
 ///   what was read if the key may have come and gone since
 /// @param withValue whether a large collection is wanted itself; else only what its entry says of
 ///   it
-public record ColdKey(int space, int slot, Bytes key, int departures, boolean withValue) {}
+/// @param blocks if any: the key's stream is in memory, and these blocks of it are wanted
+public record ColdKey(
+    int space, int slot, Bytes key, int departures, boolean withValue, List<IndexedBlock> blocks) {
+
+  /// An entry.
+  public ColdKey(int space, int slot, Bytes key, int departures, boolean withValue) {
+    this(space, slot, key, departures, withValue, List.of());
+  }
+
+  /// Blocks of a stream.
+  ColdKey(int space, int slot, Bytes key, List<IndexedBlock> blocks) {
+    this(space, slot, key, 0, true, blocks);
+  }
+
+  /// What is wanted, equal whenever it is missed.
+  public ColdKey timeless() {
+    return new ColdKey(space, slot, key, 0, withValue, blocks);
+  }
+}

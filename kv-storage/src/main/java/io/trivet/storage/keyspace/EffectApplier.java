@@ -5,6 +5,8 @@ import io.trivet.storage.effect.Replaced;
 import io.trivet.storage.effect.StringPutReader;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.StreamChange;
+import io.trivet.storage.value.ValueType;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -154,6 +156,7 @@ public final class EffectApplier {
   private void requireResident(Iterable<EffectRecord> effects) {
     missing.clear();
     EffectRecord met = null;
+    Entry entry = null; // of `met`, unless it is missing
     for (EffectRecord effect : effects) {
       boolean needsNothing =
           isLive
@@ -162,18 +165,32 @@ public final class EffectApplier {
                   || effect instanceof EffectRecord.OfNothing;
       if (!needsNothing && !isMet(effect, met)) {
         try {
-          Entry entry = txn.lookup().entryInSpace(effect.space(), effect.key());
+          entry = txn.lookup().entryInSpace(effect.space(), effect.key());
           if (needsValue(effect)) {
             txn.lookup().requireValue(entry);
           }
         } catch (ColdMissException e) {
           missing.addAll(e.keys());
+          entry = null;
         }
         met = effect;
+      }
+      if (entry != null && effect instanceof EffectRecord.OfStream ofStream) {
+        requireBlocks(entry, ofStream.change());
       }
     }
     if (!missing.isEmpty()) {
       throw new ColdMissException(List.copyOf(missing));
+    }
+  }
+
+  private void requireBlocks(Entry entry, StreamChange change) {
+    if (entry.kind().type() == ValueType.STREAM && txn.isNews(entry)) {
+      try {
+        new StreamView(txn, entry).require(needs -> needs.changeAmongOthers(change));
+      } catch (ColdMissException e) {
+        missing.addAll(e.keys());
+      }
     }
   }
 

@@ -345,6 +345,11 @@ final class Entry implements FrameKey {
     return heapBytesSeen;
   }
 
+  /// The collection has grown by so much, which the keyspace has counted already.
+  void counted(long heapBytes) {
+    heapBytesSeen += heapBytes;
+  }
+
   /// The collection becomes the content of the key.
   void adopt(CollectionValue newValue, long expiresAtMs) {
     forgetValue();

@@ -4,6 +4,7 @@ import io.trivet.storage.effect.Replaced;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.StreamValue;
 import io.trivet.storage.value.ValueType;
 
 /// Changes of single entries within a transaction, each recorded as an effect in the same method,
@@ -77,6 +78,7 @@ final class EntryChanges {
 
   /// `to` holds what the existing `from` holds, with its expiry.
   void copy(Entry from, Entry to) {
+    StreamView.requireWhole(txn, from);
     txn.keyspace().requireRoom(from.contentBytes(), from.isExpanded());
     ValueType type = from.kind().type();
     if (from.kind().isString()) {
@@ -88,6 +90,7 @@ final class EntryChanges {
 
   /// `to` holds what the existing `from` held, with its expiry, and `from` is gone.
   void move(Entry from, Entry to) {
+    StreamView.requireWhole(txn, from);
     txn.expect(from.contentBytes()); // two effects, of which the second may not fit
     ValueType type = from.kind().type();
     if (from.kind().isString()) {
@@ -111,6 +114,7 @@ final class EntryChanges {
     txn.effects().delete(from);
     CollectionEffect.write(txn.effects(), to, value, expiresAtMs);
     keep(to);
+    keepStoredRows(from, value);
     handOver(from, to, type, expiresAtMs);
     to.kept(false);
     txn.undoLog().add(() -> handOver(to, from, type, expiresAtMs));
@@ -310,9 +314,25 @@ final class EntryChanges {
     } else if (entry.isExpanded()) {
       CollectionValue value = entry.value(type);
       long expiresAtMs = entry.expiresAtMs();
+      keepStoredRows(entry, value);
       txn.undoLog().add(() -> adopt(entry, value, expiresAtMs));
     } else {
       txn.undoLog().add(new FormerBytes(entry));
+    }
+  }
+
+  /// A collection that an undo gives back to its key is stored anew, from memory. A stream may have
+  /// cold blocks, or get some back, so it must keep the rows that it has.
+  private void keepStoredRows(Entry entry, CollectionValue value) {
+    if (value instanceof StreamValue stream) {
+      boolean areCurrent =
+          RecordDescriptor.isFlagged(entry.record(), RecordDescriptor.ROWS_CURRENT);
+      Runnable rows = stream.keepStoredRows();
+      txn.undoLog()
+          .add(() -> {
+            rows.run();
+            RecordDescriptor.flag(entry.record(), RecordDescriptor.ROWS_CURRENT, areCurrent);
+          });
     }
   }
 

@@ -4,6 +4,7 @@ import io.trivet.storage.Invariant;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.IndexedBlock;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// holds it is still on its way. Nor may the store lose it again: the next start would have to make
 /// it anew out of the log, and many of them could be more than there is memory for. A key that the
 /// store does not have is remembered by a clean tombstone until memory is needed.
+///
+/// Of a stream the blocks go first ([BlockResidence]), and only then the entry.
 ///
 /// Threads: any; takes the slot's lock itself.
 public final class Residence {
@@ -39,7 +42,7 @@ public final class Residence {
 
     boolean isIn(SlotTable table) {
       return switch (this) {
-        case EVERYTHING -> table.dirty() < table.used();
+        case EVERYTHING -> table.dirty() < table.used() || !table.expanded().isEmpty();
         case COLLECTIONS -> !table.expanded().isEmpty();
         case TOMBSTONES -> table.tombstones() > 0;
       };
@@ -52,9 +55,15 @@ public final class Residence {
   }
 
   private final Keyspace keyspace;
+  private final BlockResidence blocks;
 
   public Residence(Keyspace keyspace) {
     this.keyspace = keyspace;
+    this.blocks = new BlockResidence(keyspace);
+  }
+
+  public BlockResidence blocks() {
+    return blocks;
   }
 
   /// Tells what the store has of a slot of a space; before anything is loaded.
@@ -146,9 +155,21 @@ public final class Residence {
     keyspace.kept().add(Slot.of(key.array()), hash(key), 1);
   }
 
-  /// Takes one call of [#keep] back.
+  /// [#keep(Bytes)], and the blocks that are named too. Other blocks of a stream may still go.
+  public void keep(ColdKey key) {
+    keep(key.key());
+    key.blocks().forEach(IndexedBlock::pin);
+  }
+
+  /// Takes one call of [#keep(Bytes)] back.
   public void release(Bytes key) {
     keyspace.kept().add(Slot.of(key.array()), hash(key), -1);
+  }
+
+  /// Takes one call of [#keep(ColdKey)] back.
+  public void release(ColdKey key) {
+    release(key.key());
+    key.blocks().forEach(IndexedBlock::unpin);
   }
 
   /// Lets a clean entry go, whether it is in use or not, the one unused for longest among 16.
@@ -391,25 +412,34 @@ public final class Residence {
     }
     int first = random.nextInt(table.cellCount());
     int chosen = SlotTable.ABSENT;
+    boolean isForBlocks = false;
     long chosenRank = -1;
     int seen = 0;
     for (int i = 0; i < table.cellCount() && seen < samples; i++) {
       int cell = (first + i) % table.cellCount();
       long record = table.record(cell);
-      if (record != 0
-          && !table.isDirty(cell)
-          && isFlushed(table, record)
-          && mayGo(table, record, nowMs, choice, inUseBytes)
-          && !keyspace.kept().has(table, record)) {
+      if (record == 0) {
+        continue;
+      }
+      boolean hasBlocks = choice != Choice.TOMBSTONES && BlockResidence.canCool(table, record);
+      if (hasBlocks
+          || (!table.isDirty(cell)
+              && isFlushed(table, record)
+              && mayGo(table, record, nowMs, choice, inUseBytes)
+              && !keyspace.kept().has(table, record))) {
         seen++;
         long rank = rank(record, nowMs);
         if (rank > chosenRank) {
           chosenRank = rank;
           chosen = cell;
+          isForBlocks = hasBlocks;
         }
       }
     }
-    return chosen == SlotTable.ABSENT ? 0 : evict(table, chosen);
+    if (chosen == SlotTable.ABSENT) {
+      return 0;
+    }
+    return isForBlocks ? blocks.cool(table, table.record(chosen)) : evict(table, chosen);
   }
 
   private boolean isFlushed(SlotTable table, long record) {

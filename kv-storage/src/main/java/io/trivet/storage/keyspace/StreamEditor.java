@@ -1,21 +1,30 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.value.BlockNeeds;
 import io.trivet.storage.value.StreamChange;
 import io.trivet.storage.value.StreamEntry;
 import io.trivet.storage.value.StreamValue;
 import io.trivet.storage.value.ValueType;
 
 /// Changes one stream and records each change. Valid until the transaction ends.
+///
+/// A change may miss blocks as a read does ([StreamView]).
 public final class StreamEditor {
 
   private final KeyspaceTxn txn;
   private final Entry entry;
+  private final StreamView view;
   private final StreamValue value;
 
   StreamEditor(KeyspaceTxn txn, Entry entry) {
     this.txn = txn;
     this.entry = entry;
-    this.value = (StreamValue) entry.value(ValueType.STREAM);
+    this.view = new StreamView(txn, entry);
+    this.value = view.value();
+  }
+
+  public StreamView view() {
+    return view;
   }
 
   /// The stream as it is now, to be read only.
@@ -30,6 +39,7 @@ public final class StreamEditor {
 
   /// Adds an entry whose id is behind the stream's last id.
   public void append(StreamEntry added) {
+    view.require(BlockNeeds::end);
     boolean beginsBlock = value.entries().needsBlockFor(added, txn.keyspace().limits());
     apply(new StreamChange.Append(added, beginsBlock, value.head().entriesAdded() + 1));
   }
@@ -37,6 +47,7 @@ public final class StreamEditor {
   /// Makes a change, by which the stream exists.
   public void apply(StreamChange change) {
     if (!txn.isReplay()) {
+      view.require(needs -> needs.change(change));
       txn.effects().streamChange(entry, change);
     }
     Runnable undo = value.apply(change);

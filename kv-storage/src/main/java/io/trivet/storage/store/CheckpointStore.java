@@ -17,7 +17,7 @@ public interface CheckpointStore extends AutoCloseable {
   /// The value of a row, or null if there is none; the caller owns the array.
   byte @Nullable [] get(byte[] key) throws StoreException;
 
-  /// The values of several rows, in their order.
+  /// The values of several rows, in their order; the caller owns the arrays.
   List<byte @Nullable []> getAll(List<byte[]> keys) throws StoreException;
 
   /// The rows with keys in `[from, to)` as they are now.

@@ -1,5 +1,9 @@
 package io.trivet.storage.store;
 
+import io.trivet.storage.value.Bytes;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
 /// A walk over a range of rows in the order of their keys, as the store was when it began.
 ///
 /// Threads: one.
@@ -10,6 +14,16 @@ public interface StoreCursor extends AutoCloseable {
   /// @return false at the end
   /// @throws StoreException if a row cannot be read: never an early end (I35)
   boolean next() throws StoreException;
+
+  /// Moves to the next row, or with a name to the first at or above that name behind `prefix`.
+  default boolean next(byte[] prefix, @Nullable Bytes name) throws StoreException {
+    if (name == null) {
+      return next();
+    }
+    byte[] key = Arrays.copyOf(prefix, prefix.length + name.length());
+    System.arraycopy(name.array(), 0, key, prefix.length, name.length());
+    return seek(key);
+  }
 
   /// Moves forward to the first row at or above `key`.
   ///

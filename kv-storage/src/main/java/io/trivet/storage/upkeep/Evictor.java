@@ -266,6 +266,13 @@ public final class Evictor implements ReadRoom {
     read(isCollection).add(-bytes);
   }
 
+  @Override
+  public void expect(long bytes) throws StoreException {
+    if (bytes > collectionLimitBytes()) {
+      throw new StoreException("blocks do not fit into memory", new MemoryFullException(bytes));
+    }
+  }
+
   /// {@inheritDoc} They may be more than the operator allows, but not more than the machine has.
   @Override
   public void goOn() throws StoreException {

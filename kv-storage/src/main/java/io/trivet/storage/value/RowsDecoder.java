@@ -15,14 +15,20 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// The rows of a list or stream must come in ascending order, those of the others in any. The value
-/// built has no changed row.
+/// built has no changed row. Of a long stream only the first blocks are wanted ([#skipsTo]); the
+/// others are cold.
 public final class RowsDecoder {
+  /// So much of a stream's blocks comes with its index: a short one is read at one time.
+  private static final int FIRST_BLOCKS_BYTES = 64 << 10;
+
   private final ValueType type;
   private final EntryTable table = new EntryTable();
   private final ChunkDeque chunks = new ChunkDeque();
   private final @Nullable FieldTimes times;
   private final StreamValue stream = StreamValue.create();
   private int elements;
+  private long blockBytes;
+  private int summaries;
 
   /// A decoder for a collection of this type.
   public RowsDecoder(ValueType type) {
@@ -88,14 +94,30 @@ public final class RowsDecoder {
   }
 
   private void addToStream(byte[] row, byte[] value) {
-    stream.addRow(row, value);
+    if (StreamRows.isSummary(row)) {
+      StreamRows.addSummary(stream, row, value);
+      summaries++;
+    } else {
+      stream.addRow(row, value);
+    }
+    blockBytes = StreamRows.isBlock(row) ? blockBytes + value.length : 0;
     stream.markRowsStored();
+  }
+
+  /// The name from which on rows are wanted again, if those behind the last one taken are not.
+  public @Nullable Bytes skipsTo() {
+    return blockBytes < FIRST_BLOCKS_BYTES ? null : StreamRows.BEHIND_BLOCKS;
   }
 
   /// The collection of the rows taken. The decoder is used up.
   ///
   /// @throws IllegalStateException if the type is no collection
+  /// @throws CorruptValueException if a block of a stream has no summary
   public CollectionValue build() {
+    if (summaries != stream.entries().blockCount()) {
+      throw new CorruptValueException(
+          summaries + " summaries of " + stream.entries().blockCount() + " stream blocks");
+    }
     return switch (type) {
       case HASH -> HashValue.ofStoredEntries(table, times);
       case SET -> SetValue.ofStoredEntries(table);

@@ -17,7 +17,8 @@ import java.util.Objects;
 ///  value     string: hash of its bytes        set:  sum of the hashes of its members
 ///            list:   mix of each, in order    hash: sum of mix(field, its time, value)
 ///            zset:   sum of mix(member, score)
-///            stream: sum of mix(row, value), for all copies have the same rows
+///            stream: sum of mix(row, value), for all copies have the same rows; of a block
+///                    its summary, so that cold ones need not be read
 /// ```
 ///
 /// 64 bits find accidents: two states that differ by one look alike once in 10^19 times. Who makes
@@ -117,7 +118,7 @@ public final class StateDigest {
             hash.forEach((field, fieldFrom, fieldTo, content, from, to) ->
                 elements += hash(content, from, to, field(hash, field, fieldFrom, fieldTo)));
         case StreamValue stream ->
-            stream.allRows((row, content) ->
+            stream.indexRows((row, content) ->
                 elements +=
                     hash(
                         Objects.requireNonNull(content),

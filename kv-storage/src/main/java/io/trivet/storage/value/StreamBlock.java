@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.zip.CRC32C;
 
 /// Neighbouring entries of a stream in one array, which is also the value of their row.
 ///
@@ -21,7 +22,7 @@ import java.util.function.Predicate;
 ///
 /// Invariants: ids ascend, from the base on.
 final class StreamBlock {
-  private static final long OBJECT_BYTES = 160; // with its ids and its place in the tree
+  private static final long OBJECT_BYTES = 176; // with its row's name and last id
 
   private final StreamId base;
   private final Bytes row;
@@ -57,13 +58,8 @@ final class StreamBlock {
   ///
   /// @throws CorruptValueException if that is no block with entries
   static StreamBlock ofRow(StreamId base, byte[] value) {
-    StreamBlock block = new StreamBlock(base, value);
-    Cursor cursor = block.new Cursor(Integer.BYTES);
-    for (int fields = cursor.length(); fields > 0; fields--) {
-      cursor.skipWord();
-    }
-    block.firstEntryAt = cursor.at;
-    for (cursor = block.new Cursor(block.firstEntryAt); cursor.next(); block.count++) {
+    StreamBlock block = withFields(base, value);
+    for (Cursor cursor = block.new Cursor(block.firstEntryAt); cursor.next(); block.count++) {
       StreamId id = cursor.entry().id();
       if (block.count == 0 ? base.isAfter(id) : !id.isAfter(block.lastId)) {
         throw new CorruptValueException("stream entry " + id + " behind " + block.lastId);
@@ -74,6 +70,39 @@ final class StreamBlock {
       throw new CorruptValueException("stream block without entries");
     }
     return block;
+  }
+
+  /// The block that had this summary, from its row, whose value it takes over.
+  ///
+  /// @throws CorruptValueException if the row has other bytes
+  static StreamBlock ofRow(StreamId base, byte[] value, BlockSummary summary) {
+    if (value.length != summary.bytes() || checksum(value, value.length) != summary.checksum()) {
+      throw new CorruptValueException("a block of a stream differs from its summary");
+    }
+    StreamBlock block = withFields(base, value);
+    block.count = summary.count();
+    block.lastId = summary.lastId();
+    return block;
+  }
+
+  private static StreamBlock withFields(StreamId base, byte[] value) {
+    StreamBlock block = new StreamBlock(base, value);
+    Cursor cursor = block.new Cursor(Integer.BYTES);
+    for (int fields = cursor.length(); fields > 0; fields--) {
+      cursor.skipWord();
+    }
+    block.firstEntryAt = cursor.at;
+    return block;
+  }
+
+  BlockSummary summary() {
+    return new BlockSummary(firstId(), lastId, count, end, checksum(bytes, end));
+  }
+
+  private static int checksum(byte[] value, int length) {
+    CRC32C crc = new CRC32C();
+    crc.update(value, 0, length);
+    return (int) crc.getValue();
   }
 
   StreamId base() {
@@ -103,6 +132,12 @@ final class StreamBlock {
 
   long heapBytes() {
     return OBJECT_BYTES + HeapBytes.array(bytes.length);
+  }
+
+  /// Mostly the base, which then serves for both.
+  StreamId firstId() {
+    StreamId first = idAt(0);
+    return first.equals(base) ? base : first;
   }
 
   StreamId lastId() {

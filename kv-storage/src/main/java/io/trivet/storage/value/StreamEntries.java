@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// The entries of a stream, in blocks ordered by their bases. Whatever is asked or changed costs
 /// the search for a block and the blocks that it touches. Each change returns what takes it back.
 ///
+/// Lengths and the ids at the ends come from the index. Whoever reads or changes the entries of a
+/// block has it in memory first ([BlockNeeds]); blocks that go as a whole need not be.
+///
 /// Threads: confined to the holder of the slot's lock. Invariants: no block is empty, and each ends
 /// before the base of the next.
 public final class StreamEntries {
@@ -21,11 +24,17 @@ public final class StreamEntries {
   private static final int MAX_BLOCK_BYTES = 1 << 20;
 
   private final StreamLedger ledger;
-  private final NavigableMap<StreamId, StreamBlock> blocks = new TreeMap<>();
+  private final NavigableMap<StreamId, IndexedBlock> blocks = new TreeMap<>();
+  private final BlockCooling cooling;
   private int length;
 
   StreamEntries(StreamLedger ledger) {
     this.ledger = ledger;
+    this.cooling = new BlockCooling(ledger, blocks);
+  }
+
+  public BlockCooling cooling() {
+    return cooling;
   }
 
   /// The number of entries.
@@ -39,7 +48,7 @@ public final class StreamEntries {
 
   /// The id of the first entry; [StreamId#MIN] if there is none.
   public StreamId firstId() {
-    return length == 0 ? StreamId.MIN : blocks.firstEntry().getValue().idAt(0);
+    return length == 0 ? StreamId.MIN : blocks.firstEntry().getValue().firstId();
   }
 
   /// The id of the last entry; [StreamId#MIN] if there is none.
@@ -49,21 +58,14 @@ public final class StreamEntries {
 
   /// Whether an entry has this id.
   public boolean contains(StreamId id) {
-    StreamBlock block = blockOf(id);
-    return block != null && block.idAt(block.countBefore(id)).equals(id);
-  }
-
-  /// The entry with this id, or null.
-  public @Nullable StreamEntry get(StreamId id) {
-    List<StreamEntry> found = new ArrayList<>(1);
-    forEach(id, id, found::add);
-    return found.isEmpty() ? null : found.getFirst();
+    IndexedBlock block = blockOf(id);
+    return block != null && block.content().idAt(block.content().countBefore(id)).equals(id);
   }
 
   /// Shows the entries from `first` to `last`, while the visitor returns true.
   public void forEach(StreamId first, StreamId last, Predicate<StreamEntry> visitor) {
-    for (StreamBlock block : between(first, last).values()) {
-      if (!block.forEach(first, last, visitor)) {
+    for (IndexedBlock block : between(first, last).values()) {
+      if (!block.content().forEach(first, last, visitor)) {
         return;
       }
     }
@@ -71,8 +73,8 @@ public final class StreamEntries {
 
   /// Shows the entries from `last` down to `first`, while the visitor returns true.
   public void forEachReverse(StreamId first, StreamId last, Predicate<StreamEntry> visitor) {
-    for (StreamBlock block : between(first, last).descendingMap().values()) {
-      if (!block.forEachReverse(first, last, visitor)) {
+    for (IndexedBlock block : between(first, last).descendingMap().values()) {
+      if (!block.content().forEachReverse(first, last, visitor)) {
         return;
       }
     }
@@ -80,18 +82,18 @@ public final class StreamEntries {
 
   /// Shows all entries, those of a block at a time.
   public void forEachBlock(Consumer<List<StreamEntry>> visitor) {
-    for (StreamBlock block : blocks.values()) {
+    for (IndexedBlock block : blocks.values()) {
       List<StreamEntry> entries = new ArrayList<>(block.count());
-      block.forEach(StreamId.MIN, StreamId.MAX, entries::add);
+      block.content().forEach(StreamId.MIN, StreamId.MAX, entries::add);
       visitor.accept(entries);
     }
   }
 
-  private NavigableMap<StreamId, StreamBlock> between(StreamId first, StreamId last) {
+  NavigableMap<StreamId, IndexedBlock> between(StreamId first, StreamId last) {
     if (first.isAfter(last)) {
       return Collections.emptyNavigableMap();
     }
-    StreamBlock block = blockOf(first);
+    IndexedBlock block = blockOf(first);
     return blocks.subMap(block == null ? first : block.base(), true, last, true);
   }
 
@@ -100,7 +102,7 @@ public final class StreamEntries {
     if (length == 0) {
       return true;
     }
-    StreamBlock block = blocks.lastEntry().getValue();
+    StreamBlock block = blocks.lastEntry().getValue().content();
     int maxBytes = limits.streamNodeMaxBytes() == 0 ? MAX_BLOCK_BYTES : limits.streamNodeMaxBytes();
     return block.usedBytes() + entry.contentBytes() >= Math.min(maxBytes, MAX_BLOCK_BYTES)
         || (limits.streamNodeMaxEntries() > 0 && block.appended() >= limits.streamNodeMaxEntries());
@@ -115,41 +117,44 @@ public final class StreamEntries {
       long maxLength, StreamId minId, boolean isByBlocks, long limit) {
     StreamId last = null;
     long gone = 0;
-    for (StreamBlock block : blocks.values()) {
+    for (IndexedBlock block : blocks.values()) {
       long surplus = length - gone - maxLength;
       gone += block.count();
       if (gone > limit) {
         break;
       }
       if (surplus < block.count() && !minId.isAfter(block.lastId())) {
-        int part = isByBlocks ? 0 : (int) Math.max(surplus, block.countBefore(minId));
-        return part == 0 ? last : block.idAt(part - 1);
+        if (isByBlocks || (surplus <= 0 && !minId.isAfter(block.firstId()))) {
+          return last;
+        }
+        StreamBlock cut = block.content();
+        return cut.idAt((int) Math.max(surplus, cut.countBefore(minId)) - 1);
       }
       last = block.lastId();
     }
     return last;
   }
 
-  NavigableMap<StreamId, StreamBlock> blocks() {
+  NavigableMap<StreamId, IndexedBlock> blocks() {
     return blocks;
   }
 
   /// @throws CorruptValueException if the entry does not come behind all others
   Runnable append(StreamEntry entry, boolean beginsBlock) {
     if (beginsBlock || length == 0) {
-      return append(StreamBlock.of(entry));
+      return append(new IndexedBlock(StreamBlock.of(entry)));
     }
     requireLast(entry.id());
     return change(blocks.lastEntry().getValue(), block -> block.append(entry));
   }
 
   /// @throws CorruptValueException if the block does not come behind all others
-  Runnable append(StreamBlock block) {
+  Runnable append(IndexedBlock block) {
     requireLast(block.base());
-    if (length > 0) {
-      StreamBlock full = blocks.lastEntry().getValue();
+    IndexedBlock full = length == 0 ? null : blocks.lastEntry().getValue();
+    if (full != null && !full.isCold()) {
       long before = full.heapBytes();
-      full.shrink();
+      full.content().shrink();
       ledger.grow(0, full.heapBytes() - before);
     }
     return add(block);
@@ -162,11 +167,11 @@ public final class StreamEntries {
   }
 
   Runnable remove(StreamId id) {
-    StreamBlock block = blockOf(id);
+    IndexedBlock block = blockOf(id);
     if (block == null || !contains(id)) {
       return Undo.NOTHING;
     }
-    int index = block.countBefore(id);
+    int index = block.content().countBefore(id);
     return remove(block, index, index + 1);
   }
 
@@ -176,41 +181,45 @@ public final class StreamEntries {
         List.copyOf(blocks.headMap(last, true).values()),
         block ->
             kept != null && block.lastId().isAfter(last)
-                ? remove(block, 0, block.countBefore(kept))
+                ? remove(block, 0, block.content().countBefore(kept))
                 : drop(block));
   }
 
-  private Runnable remove(StreamBlock block, int from, int to) {
-    return to - from == block.count() ? drop(block) : change(block, _ -> block.remove(from, to));
+  private Runnable remove(IndexedBlock block, int from, int to) {
+    return to - from == block.count()
+        ? drop(block)
+        : change(block, content -> content.remove(from, to));
   }
 
   /// The block in whose range of ids this one is, or null.
-  private @Nullable StreamBlock blockOf(StreamId id) {
-    Map.Entry<StreamId, StreamBlock> floor = blocks.floorEntry(id);
+  @Nullable IndexedBlock blockOf(StreamId id) {
+    Map.Entry<StreamId, IndexedBlock> floor = blocks.floorEntry(id);
     return floor == null || id.isAfter(floor.getValue().lastId()) ? null : floor.getValue();
   }
 
-  private Runnable add(StreamBlock block) {
+  private Runnable add(IndexedBlock block) {
+    cooling.added(block);
     blocks.put(block.base(), block);
     length += block.count();
     ledger.added(block.row(), block.count(), block.heapBytes());
     return () -> drop(block);
   }
 
-  private Runnable drop(StreamBlock block) {
+  private Runnable drop(IndexedBlock block) {
+    cooling.dropped(block);
     blocks.remove(block.base());
     length -= block.count();
     ledger.removed(block.row(), block.count(), block.heapBytes());
     return () -> add(block);
   }
 
-  private Runnable change(StreamBlock block, Function<StreamBlock, Runnable> change) {
+  private Runnable change(IndexedBlock block, Function<StreamBlock, Runnable> change) {
     int count = block.count();
     long bytes = block.heapBytes();
-    Runnable undo = change.apply(block);
+    Runnable undo = change.apply(block.edit());
     length += block.count() - count;
     ledger.grow(block.count() - count, block.heapBytes() - bytes);
-    ledger.changed(block.row());
+    ledger.changed(block.content().row());
     return () ->
         change(
             block,

@@ -25,6 +25,11 @@ public record StreamId(long ms, long sequence) implements Comparable<StreamId> {
     return compareTo(other) > 0;
   }
 
+  /// Whether this one is `first`, `last` or between them.
+  public boolean isWithin(StreamId first, StreamId last) {
+    return !first.isAfter(this) && !isAfter(last);
+  }
+
   @Override
   public int compareTo(StreamId other) {
     return ms != other.ms

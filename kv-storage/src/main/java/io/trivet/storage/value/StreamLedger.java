@@ -29,6 +29,10 @@ final class StreamLedger {
     return changed.keySet();
   }
 
+  boolean isChanged(Bytes row) {
+    return changed.containsKey(row);
+  }
+
   /// A row is new, for a part of so many elements and bytes.
   void added(Bytes row, int count, long bytes) {
     note(row, false);
@@ -64,6 +68,15 @@ final class StreamLedger {
   void clear() {
     changed.keySet().forEach(row -> heapBytes -= NOTE_BYTES + row.length());
     changed = new LinkedHashMap<>(); // a table never shrinks
+  }
+
+  /// Returns what makes the changed rows again what they are now, if [#clear] comes next.
+  Runnable keep() {
+    Map<Bytes, Boolean> kept = changed;
+    return () -> {
+      clear();
+      kept.forEach(this::note);
+    };
   }
 
   /// Returns whether the store has the row, which the first note says.

@@ -4,6 +4,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A stream as rows.
@@ -15,25 +16,55 @@ import org.jspecify.annotations.Nullable;
 ///  2 | length u32 | group             last delivered id | entries read u64
 ///  3 | length u32 | group | consumer  seen u64 | active u64
 ///  4 | length u32 | group | id        delivered u64 | deliveries u64 | consumer
+///  5 | base id                        first id | last id | entries u32 | bytes u32 | CRC-32C u32
 /// ```
 ///
 /// An id is two u64; times are milliseconds since 1970. All is big-endian, so blocks lie in the
 /// order of their ids, and a row comes behind those that it speaks of.
+///
+/// The last kind is the summary of a block, which only the checkpoint store has. The summaries lie
+/// together, so that the index of a stream is read without its blocks.
 final class StreamRows {
   private static final byte HEAD = 0;
   private static final byte BLOCK = 1;
   private static final byte GROUP = 2;
   private static final byte CONSUMER = 3;
   private static final byte PENDING = 4;
+  private static final byte SUMMARY = 5;
   private static final int TWO_NUMBERS = 2 * Long.BYTES;
+  private static final int SUMMARY_BYTES = 2 * TWO_NUMBERS + 3 * Integer.BYTES;
 
   /// The name of the head's row.
   static final Bytes HEAD_ROW = Bytes.of(new byte[] {HEAD});
 
+  /// A name behind those of all blocks, and before all that follow them.
+  static final Bytes BEHIND_BLOCKS = Bytes.of(new byte[] {GROUP});
+
   private StreamRows() {}
 
   static Bytes block(StreamId base) {
-    return Bytes.of(put(ByteBuffer.allocate(1 + TWO_NUMBERS).put(BLOCK), base).array());
+    return ofBlock(BLOCK, base);
+  }
+
+  static Bytes summary(StreamId base) {
+    return ofBlock(SUMMARY, base);
+  }
+
+  private static Bytes ofBlock(byte kind, StreamId base) {
+    return Bytes.of(put(ByteBuffer.allocate(1 + TWO_NUMBERS).put(kind), base).array());
+  }
+
+  static boolean isBlock(byte[] row) {
+    return row.length > 0 && row[0] == BLOCK;
+  }
+
+  static boolean isSummary(byte[] row) {
+    return row.length > 0 && row[0] == SUMMARY;
+  }
+
+  /// The base in the name of a block or a summary.
+  static StreamId base(byte[] row) {
+    return id(ByteBuffer.wrap(row, 1, TWO_NUMBERS));
   }
 
   static Bytes group(Bytes group) {
@@ -54,9 +85,12 @@ final class StreamRows {
   }
 
   /// Shows the names of all rows of a stream that exists, each behind those that it speaks of.
-  static void forEachName(StreamValue stream, Consumer<Bytes> visitor) {
+  ///
+  /// @param ofBlock the row that stands for the block with a base: its own or its summary
+  static void forEachName(
+      StreamValue stream, Function<StreamId, Bytes> ofBlock, Consumer<Bytes> visitor) {
     visitor.accept(HEAD_ROW);
-    stream.entries().blocks().values().forEach(block -> visitor.accept(block.row()));
+    stream.entries().blocks().keySet().forEach(base -> visitor.accept(ofBlock.apply(base)));
     for (ConsumerGroup group : stream.groups().values()) {
       visitor.accept(group(group.name()));
       group.consumers().keySet().forEach(name -> visitor.accept(consumer(group.name(), name)));
@@ -75,9 +109,12 @@ final class StreamRows {
           .putLong(head.entriesAdded())
           .array();
     }
-    if (kind == BLOCK) {
-      StreamBlock block = stream.entries().blocks().get(id(row));
-      return block == null ? null : block.rowValue();
+    if (kind == BLOCK || kind == SUMMARY) {
+      IndexedBlock block = stream.entries().blocks().get(id(row));
+      if (block == null) {
+        return null;
+      }
+      return kind == BLOCK ? block.content().rowValue() : value(block.summary());
     }
     ConsumerGroup group = stream.groups().get(bytes(row, row.getInt()));
     return group == null ? null : valueOf(group, kind, row);
@@ -102,6 +139,14 @@ final class StreamRows {
         : value(entry.deliveredAtMs(), entry.deliveries(), owner.name());
   }
 
+  private static byte[] value(BlockSummary summary) {
+    return put(put(ByteBuffer.allocate(SUMMARY_BYTES), summary.firstId()), summary.lastId())
+        .putInt(summary.count())
+        .putInt(summary.bytes())
+        .putInt(summary.checksum())
+        .array();
+  }
+
   private static byte[] value(long first, long second, Bytes rest) {
     ByteBuffer value = ByteBuffer.allocate(TWO_NUMBERS + rest.length());
     return value.putLong(first).putLong(second).put(rest.array()).array();
@@ -120,7 +165,7 @@ final class StreamRows {
         throw new CorruptValueException("stream row " + kind + " behind " + before + " elements");
       }
       if (kind == BLOCK) {
-        stream.entries().append(StreamBlock.ofRow(id(row), content));
+        stream.entries().append(new IndexedBlock(StreamBlock.ofRow(id(row), content)));
         value.position(content.length);
       } else {
         stream.apply(change(kind, row, value));
@@ -130,6 +175,35 @@ final class StreamRows {
     }
     if (stream.size() == before || row.hasRemaining() || value.hasRemaining()) {
       throw new CorruptValueException("stream row " + name[0] + " that is no new part");
+    }
+  }
+
+  /// Gives a stream the cold block of a summary, unless it has that block with its entries.
+  ///
+  /// @throws CorruptValueException if that is no such row, or not the summary of that block
+  static void addSummary(StreamValue stream, byte[] name, byte[] content) {
+    if (name.length != 1 + TWO_NUMBERS || content.length != SUMMARY_BYTES || stream.size() == 0) {
+      throw new CorruptValueException("summary of a stream block in " + content.length + " bytes");
+    }
+    StreamId base = base(name);
+    ByteBuffer value = ByteBuffer.wrap(content);
+    StreamId first = id(value);
+    BlockSummary summary =
+        new BlockSummary(
+            first.equals(base) ? base : first,
+            id(value),
+            value.getInt(),
+            value.getInt(),
+            value.getInt());
+    IndexedBlock read = stream.entries().blocks().get(base);
+    if (!first.isWithin(base, summary.lastId())
+        || summary.count() <= 0
+        || summary.bytes() < summary.count()
+        || (read != null && !read.summary().equals(summary))) {
+      throw new CorruptValueException("summary that is not that of stream block " + base);
+    }
+    if (read == null) {
+      stream.entries().append(new IndexedBlock(base, summary));
     }
   }
 

@@ -13,9 +13,12 @@ import java.util.function.Function;
 /// and it has a head from its first change on: so a stream without entries is no empty collection,
 /// and its key stays.
 ///
+/// Blocks of entries may be cold ([BlockCooling]). [#copy] and [#allRows] need all in memory, and
+/// so does the checkpoint after [#forgetStoredRows].
+///
 /// Threads: confined to the holder of the slot's lock.
 public final class StreamValue implements CollectionValue {
-  private static final int OBJECT_BYTES = 384; // with its head and its empty maps
+  private static final int OBJECT_BYTES = 512; // with its head and its empty maps
 
   private final StreamLedger ledger = new StreamLedger();
   private final StreamEntries entries = new StreamEntries(ledger);
@@ -162,17 +165,16 @@ public final class StreamValue implements CollectionValue {
 
   @Override
   public void changedRows(RowVisitor visitor) {
-    ledger.changedRows().forEach(row -> visitor.row(row.array(), StreamRows.valueOf(this, row)));
+    ledger.changedRows().forEach(row -> show(row, visitor));
   }
 
   @Override
   public boolean takeChangedRows(long bytes, RowVisitor visitor) {
     for (long shown = 0; changedRowCount() > 0; ) {
       Bytes row = ledger.changedRows().iterator().next();
-      byte[] value = StreamRows.valueOf(this, row);
-      visitor.row(row.array(), value);
+      shown += show(row, visitor);
       ledger.stored(row);
-      shown += (long) RowVisitor.ROW_BYTES + row.length() + (value == null ? 0 : value.length);
+      noteStored(row);
       if (shown >= bytes && changedRowCount() > 0) {
         return false;
       }
@@ -181,7 +183,43 @@ public final class StreamValue implements CollectionValue {
     return true;
   }
 
-  /// Each row comes behind those that it speaks of, as [#addRow] takes them.
+  /// Shows a changed row, and with a block its summary; returns about how many bytes that were. A
+  /// cold block counts as changed if its removal was taken back: the store has it as it is.
+  private long show(Bytes row, RowVisitor visitor) {
+    if (!StreamRows.isBlock(row.array())) {
+      return showOne(row, visitor);
+    }
+    StreamId base = StreamRows.base(row.array());
+    IndexedBlock block = entries.blocks().get(base);
+    return block != null && block.isCold()
+        ? 0
+        : showOne(row, visitor) + showOne(StreamRows.summary(base), visitor);
+  }
+
+  private long showOne(Bytes row, RowVisitor visitor) {
+    byte[] value = StreamRows.valueOf(this, row);
+    visitor.row(row.array(), value);
+    return (long) RowVisitor.ROW_BYTES + row.length() + (value == null ? 0 : value.length);
+  }
+
+  private void noteStored(Bytes row) {
+    IndexedBlock block =
+        StreamRows.isBlock(row.array()) ? entries.blocks().get(StreamRows.base(row.array())) : null;
+    if (block != null) {
+      entries.cooling().stored(block);
+    }
+  }
+
+  /// Shows the rows with summaries in the place of blocks, which tell as much of two streams being
+  /// equal.
+  void indexRows(RowVisitor visitor) {
+    if (size() > 0) {
+      StreamRows.forEachName(this, StreamRows::summary, row -> showOne(row, visitor));
+    }
+  }
+
+  /// Each row comes behind those that it speaks of, as [#addRow] takes them. Summaries follow from
+  /// their blocks and are left out.
   @Override
   public void allRows(RowVisitor visitor) {
     forEachRow(row -> visitor.row(row.array(), valueOf(row)));
@@ -199,6 +237,7 @@ public final class StreamValue implements CollectionValue {
     return size() - entries.length() + entries.blockCount();
   }
 
+  /// A block and its summary count as one.
   @Override
   public int changedRowCount() {
     return ledger.changedRows().size();
@@ -206,6 +245,7 @@ public final class StreamValue implements CollectionValue {
 
   @Override
   public void markRowsStored() {
+    ledger.changedRows().forEach(this::noteStored);
     ledger.clear();
   }
 
@@ -215,9 +255,15 @@ public final class StreamValue implements CollectionValue {
     forEachRow(row -> ledger.added(row, 0, 0));
   }
 
+  /// Returns what takes back the [#forgetStoredRows] that comes next, once the stream is again what
+  /// it is now: the store has the only copy of its cold blocks.
+  public Runnable keepStoredRows() {
+    return ledger.keep();
+  }
+
   private void forEachRow(Consumer<Bytes> visitor) {
     if (size() > 0) {
-      StreamRows.forEachName(this, visitor);
+      StreamRows.forEachName(this, StreamRows::block, visitor);
     }
   }
 

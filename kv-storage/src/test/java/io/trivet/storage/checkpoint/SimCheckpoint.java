@@ -160,6 +160,32 @@ public final class SimCheckpoint implements AutoCloseable {
     return end(work);
   }
 
+  /// Works on two keys as a transaction of a client does: where it misses something, all is taken
+  /// back, and it begins anew when that has been read. Returns how often.
+  public int attempt(Bytes one, Bytes other, Consumer<KeyspaceTxn> work, boolean isLasting)
+      throws IOException {
+    for (int misses = 0; ; misses++) {
+      txn.begin(0, clock.wallMs());
+      if (isLasting) {
+        txn.lasting();
+      }
+      txn.lock(new int[] {Slot.of(one.array()), Slot.of(other.array())}, 2);
+      txn.keepUndo();
+      List<ColdKey> missed;
+      try {
+        work.accept(txn);
+        return misses;
+      } catch (ColdMissException e) {
+        txn.takeBack();
+        missed = e.keys();
+      } finally {
+        txn.commit();
+        txn.unlock();
+      }
+      coldReader.loadNow(missed);
+    }
+  }
+
   /// The same for the function libraries.
   public void changeLibraries(Consumer<Libraries> work) throws IOException {
     begin(0, Libraries.SLOT, () -> txn.libraries().stamp());

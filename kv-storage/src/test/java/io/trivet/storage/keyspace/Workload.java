@@ -148,7 +148,7 @@ public final class Workload {
     txn.useDatabase(database);
     for (Bytes key : keys) {
       if (withValues) {
-        txn.requireResident(key);
+        StreamView.requireWhole(txn, key);
       } else {
         txn.requireKnown(key);
       }

@@ -179,7 +179,8 @@ public final class ModelStore implements CheckpointStore, StoreHome {
     finish(call(false));
     List<byte @Nullable []> values = new ArrayList<>();
     for (byte[] key : keys) {
-      values.add(visible.get(Bytes.of(key)));
+      byte[] value = visible.get(Bytes.of(key));
+      values.add(value == null ? null : value.clone());
     }
     letOthersWork();
     return values;

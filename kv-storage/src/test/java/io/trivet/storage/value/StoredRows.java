@@ -12,7 +12,7 @@ final class StoredRows {
   void store(CollectionValue value) {
     int[] shown = {0};
     value.changedRows((row, content) -> {
-      shown[0]++;
+      shown[0] += isSummary(value, row) ? 0 : 1;
       if (content == null) {
         assertThat(rows.remove(Bytes.of(row))).as("a deleted row was stored").isNotNull();
       } else {
@@ -23,9 +23,17 @@ final class StoredRows {
     value.markRowsStored();
     assertThat(value.changedRowCount()).isZero();
     TreeMap<Bytes, Bytes> all = new TreeMap<>();
-    value.allRows((row, content) -> all.put(Bytes.of(row), Bytes.of(content.clone())));
+    RowVisitor collector = (row, content) -> all.put(Bytes.of(row), Bytes.of(content.clone()));
+    value.allRows(collector);
+    if (value instanceof StreamValue stream) {
+      stream.indexRows(collector);
+    }
     assertThat(all.keySet()).isEqualTo(rows.keySet());
     rows.forEach((row, content) -> assertThat(all.get(row)).isEqualTo(Bytes.of(content)));
+  }
+
+  private static boolean isSummary(CollectionValue value, byte[] row) {
+    return value instanceof StreamValue && StreamRows.isSummary(row);
   }
 
   /// Forgets all rows.

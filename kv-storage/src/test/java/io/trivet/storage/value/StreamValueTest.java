@@ -39,7 +39,7 @@ class StreamValueTest {
         StreamValue read = (StreamValue) rows.read(ValueType.STREAM);
         assertThat(StreamModel.of(read)).as("seed %d", seed).isEqualTo(model);
         assertThat(read.size()).isEqualTo(stream.size());
-        assertThat(rows.size()).isEqualTo(stream.rowCount());
+        assertThat(rows.size()).isEqualTo(stream.rowCount() + stream.entries().blockCount());
       }
       model
           .parts()
@@ -83,7 +83,7 @@ class StreamValueTest {
     List<byte[][]> rows = new ArrayList<>();
     StreamValue stream = filled(5);
     stream.apply(new StreamChange.PutGroup(Bytes.EMPTY, StreamId.MIN, 0));
-    stream.allRows((row, value) -> rows.add(new byte[][] {row, Objects.requireNonNull(value)}));
+    stream.changedRows((row, value) -> rows.add(new byte[][] {row, Objects.requireNonNull(value)}));
     int refused = 0;
     for (int i = 0; i < 3000; i++) {
       RowsDecoder decoder = new RowsDecoder(ValueType.STREAM);
@@ -94,7 +94,7 @@ class StreamValueTest {
         refused++;
       }
     }
-    assertThat(refused).isBetween(500, 2900);
+    assertThat(refused).isBetween(500, 2950);
   }
 
   private static byte[] damaged(byte[] whole, Random random) {

@@ -66,20 +66,24 @@ final class DigestWalk {
     lock(txn);
     try {
       txn.requireResident(batch);
+      while (!batch.isEmpty()) {
+        add(batch.getLast(), txn); // the blocks of a stream may be missed still
+        batch.removeLast();
+      }
     } catch (ColdMissException miss) {
       throw miss.ofNextStep();
     }
-    for (Bytes key : batch) {
-      if (txn.type(key) != null) {
-        KeyDigest one = new KeyDigest();
-        one.mix(key.array());
-        one.mixValue(key, txn);
-        all.add(one);
-      }
-    }
-    batch.clear();
     txn.commit();
     txn.unlock();
+  }
+
+  private void add(Bytes key, KeyspaceTxn txn) {
+    if (txn.type(key) != null) {
+      KeyDigest one = new KeyDigest();
+      one.mix(key.array());
+      one.mixValue(key, txn);
+      all.add(one);
+    }
   }
 
   private void begin(KeyspaceTxn txn, long nowMs) {

@@ -3,6 +3,7 @@ package io.trivet.server.command.server;
 import io.trivet.server.bytes.Float64Text;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.StreamView;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.ListValue;
@@ -143,6 +144,7 @@ final class KeyDigest {
   }
 
   private void mixStream(Bytes key, KeyspaceTxn txn) {
+    StreamView.requireWhole(txn, key);
     StreamValue stream = txn.view(CollectionType.STREAM, key);
     if (stream != null) {
       stream

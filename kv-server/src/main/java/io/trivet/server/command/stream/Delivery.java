@@ -7,6 +7,7 @@ import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.StreamEditor;
+import io.trivet.storage.keyspace.StreamView;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ConsumerGroup;
 import io.trivet.storage.value.PendingEntry;
@@ -14,12 +15,12 @@ import io.trivet.storage.value.StreamChange;
 import io.trivet.storage.value.StreamConsumer;
 import io.trivet.storage.value.StreamEntry;
 import io.trivet.storage.value.StreamId;
-import io.trivet.storage.value.StreamValue;
 import io.trivet.storage.value.ValueType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /// What one command gives to one consumer. It is collected first and [made][#make] as a whole, so
@@ -66,8 +67,8 @@ final class Delivery {
     this.entriesRead = found.entriesRead();
   }
 
-  StreamValue stream() {
-    return stream.value();
+  StreamView stream() {
+    return stream.view();
   }
 
   ConsumerGroup group() {
@@ -83,7 +84,7 @@ final class Delivery {
   /// Gives the entries that are new to the group, at most `count`.
   List<StreamEntry> giveNew(long count, boolean needsAcknowledgement) {
     List<StreamEntry> entries = replies.behind(stream(), lastDeliveredId, count);
-    GroupProgress progress = new GroupProgress(stream());
+    GroupProgress progress = new GroupProgress(stream.value());
     for (StreamEntry entry : entries) {
       entriesRead = progress.readWith(entry.id(), lastDeliveredId, entriesRead);
       lastDeliveredId = entry.id();
@@ -101,8 +102,10 @@ final class Delivery {
     if (known == null) {
       return Reply.emptyArray();
     }
+    SortedMap<StreamId, PendingEntry> own = known.pending().tailMap(behind, false);
+    stream().requireEntries(own.keySet(), count);
     List<Reply> shown = new ArrayList<>();
-    for (PendingEntry pending : known.pending().tailMap(behind, false).values()) {
+    for (PendingEntry pending : own.values()) {
       if (shown.size() == count) {
         break;
       }

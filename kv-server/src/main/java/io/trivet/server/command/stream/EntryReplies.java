@@ -3,11 +3,11 @@ package io.trivet.server.command.stream;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.StreamView;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ConsumerGroup;
 import io.trivet.storage.value.StreamEntry;
 import io.trivet.storage.value.StreamId;
-import io.trivet.storage.value.StreamValue;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,35 +22,27 @@ final class EntryReplies {
 
   private static final int WORD_BYTES = 48;
 
+  /// So many are refused for certain: no more need be read from the disk to find that out.
+  private static final long TOO_MANY = SPARE_BYTES / (ENTRY_BYTES + 2 * WORD_BYTES) + 1;
+
   private long bytes;
 
-  /// The entries from `first` to `last`, at most `count`, which is positive.
-  List<StreamEntry> range(StreamValue stream, StreamId first, StreamId last, long count) {
-    List<StreamEntry> entries = new ArrayList<>();
-    stream
-        .entries()
-        .forEach(first, last, entry -> entries.add(take(entry)) && entries.size() < count);
-    return entries;
-  }
-
-  /// [#range] from `last` down to `first`.
-  List<StreamEntry> reverseRange(StreamValue stream, StreamId first, StreamId last, long count) {
-    List<StreamEntry> entries = new ArrayList<>();
-    stream
-        .entries()
-        .forEachReverse(first, last, entry -> entries.add(take(entry)) && entries.size() < count);
-    return entries;
+  /// The entries from `first` to `last`, beginning at either end; at most `count`, which is
+  /// positive.
+  List<StreamEntry> range(
+      StreamView stream, StreamId first, StreamId last, long count, boolean isReverse) {
+    return stream.range(first, last, Math.min(count, TOO_MANY), isReverse, this::take);
   }
 
   /// The entries behind an id, at most `count`, which is positive.
-  List<StreamEntry> behind(StreamValue stream, StreamId id, long count) {
+  List<StreamEntry> behind(StreamView stream, StreamId id, long count) {
     StreamId first = id.next();
-    return first == null ? List.of() : range(stream, first, StreamId.MAX, count);
+    return first == null ? List.of() : range(stream, first, StreamId.MAX, count, false);
   }
 
   /// The entry with an id, or null.
-  @Nullable StreamEntry find(StreamValue stream, StreamId id) {
-    StreamEntry entry = stream.entries().get(id);
+  @Nullable StreamEntry find(StreamView stream, StreamId id) {
+    StreamEntry entry = stream.get(id);
     return entry == null ? null : take(entry);
   }
 

@@ -1,6 +1,7 @@
 package io.trivet.server.command.stream;
 
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.StreamView;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ConsumerGroup;
 import io.trivet.storage.value.PendingEntry;
@@ -17,12 +18,14 @@ import java.util.function.Function;
 
 /// The replies of XINFO.
 final class StreamReport {
+  private final StreamView view;
   private final StreamValue stream;
   private final GroupProgress progress;
   private final EntryReplies replies = new EntryReplies();
 
-  StreamReport(StreamValue stream) {
-    this.stream = stream;
+  StreamReport(StreamView view) {
+    this.view = view;
+    this.stream = view.value();
     this.progress = new GroupProgress(stream);
   }
 
@@ -38,7 +41,9 @@ final class StreamReport {
   /// The stream with its groups and consumers, and at most `count` entries in each list.
   Reply full(long count) {
     return head()
-        .with("entries", EntryReplies.of(replies.range(stream, StreamId.MIN, StreamId.MAX, count)))
+        .with(
+            "entries",
+            EntryReplies.of(replies.range(view, StreamId.MIN, StreamId.MAX, count, false)))
         .with("groups", each(stream.groups().values(), Long.MAX_VALUE, group -> full(group, count)))
         .map();
   }
@@ -88,7 +93,7 @@ final class StreamReport {
   }
 
   private Reply entry(StreamId id) {
-    StreamEntry entry = stream.entries().get(id);
+    StreamEntry entry = view.get(id);
     return entry == null ? Reply.absent() : EntryReplies.of(entry);
   }
 

@@ -119,7 +119,14 @@ final class Trimming {
     }
   }
 
-  /// Trims the stream at a key; returns how many entries went.
+  /// Has the block in memory that will be cut, once so many entries have been appended.
+  void requireBlock(StreamEditor stream, int appended) {
+    if (hasStrategy && !isByBlocks) {
+      stream.view().require(needs -> needs.trim(maxLength - appended, minId));
+    }
+  }
+
+  /// Trims the stream at a key, after [#requireBlock]; returns how many entries went.
   int apply(StreamEditor stream, Bytes key, KeyspaceTxn txn) {
     StreamEntries entries = stream.value().entries();
     StreamId last =

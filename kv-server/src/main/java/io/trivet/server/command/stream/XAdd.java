@@ -32,6 +32,9 @@ final class XAdd {
   /// An entry is one element: on the heap several times while it is written and stored.
   private static final long MAX_ENTRY_BYTES = Math.min(LongWords.MOST_ELEMENT_BYTES, 1 << 29);
 
+  /// Elements are counted in 31 bits, and memory does not bound the entries among them.
+  private static final int MAX_ELEMENTS = 2_000_000_000;
+
   private static final Bytes AUTOMATIC = Bytes.utf8("*");
 
   static final CommandSpec SPEC =
@@ -114,6 +117,10 @@ final class XAdd {
     if (entry.contentBytes() > MAX_ENTRY_BYTES) {
       throw new CommandError(ErrorText.STREAM_ENTRY_TOO_LARGE);
     }
+    if (stream.value().size() >= MAX_ELEMENTS) {
+      throw new CommandError(ErrorText.OUT_OF_MEMORY);
+    }
+    trimming.requireBlock(stream, 1);
     stream.append(entry);
     txn.raise(KeyEvent.XADD, key);
     trimming.apply(stream, key, txn);

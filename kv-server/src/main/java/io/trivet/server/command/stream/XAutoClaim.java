@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /// XAUTOCLAIM: walks over the pending entries of a group and gives the idle ones to a consumer.
 final class XAutoClaim {
@@ -95,13 +96,15 @@ final class XAutoClaim {
   private Reply collect(Delivery delivery, long nowMs) {
     List<Reply> claimed = new ArrayList<>();
     List<Reply> gone = new ArrayList<>();
-    Iterator<StreamId> ids = delivery.group().owners().tailMap(first).keySet().iterator();
+    Set<StreamId> owned = delivery.group().owners().tailMap(first).keySet();
+    delivery.stream().requireEntries(owned, LOOKS * count);
+    Iterator<StreamId> ids = owned.iterator();
     for (long looks = LOOKS * count;
         looks > 0 && claimed.size() + gone.size() < count && ids.hasNext();
         looks--) {
       StreamId id = ids.next();
       PendingEntry pending = Objects.requireNonNull(delivery.pending(id));
-      if (!delivery.stream().entries().contains(id)) {
+      if (!delivery.stream().contains(id)) {
         delivery.drop(id);
         gone.add(IdText.reply(id));
       } else if (pending.isIdleFor(minIdleMs, nowMs)) {

@@ -115,11 +115,12 @@ final class XClaim {
   }
 
   private Reply collect(Delivery delivery) {
+    delivery.stream().requireEntries(ids, ids.size());
     delivery.reach(lastId);
     List<Reply> claimed = new ArrayList<>();
     for (StreamId id : ids) {
       PendingEntry pending = delivery.pending(id);
-      if (!delivery.stream().entries().contains(id)) {
+      if (!delivery.stream().contains(id)) {
         if (pending != null) {
           delivery.drop(id);
         }

@@ -22,6 +22,7 @@ import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.StreamChange;
 import io.trivet.storage.value.StreamHead;
 import io.trivet.storage.value.StreamId;
+import java.util.List;
 
 /// XDEL: removes entries of a stream by their ids.
 final class XDel {
@@ -50,8 +51,10 @@ final class XDel {
     StreamHead head = stream.value().head();
     StreamId greatest = head.maxDeletedId();
     int removed = 0;
-    for (StreamId id : IdText.ids(call.all(IDS))) {
-      if (stream.value().entries().contains(id)) {
+    List<StreamId> ids = IdText.ids(call.all(IDS));
+    stream.view().requireEntries(ids, ids.size());
+    for (StreamId id : ids) {
+      if (stream.view().contains(id)) {
         stream.apply(new StreamChange.Remove(id));
         greatest = id.isAfter(greatest) ? id : greatest;
         removed++;

@@ -19,11 +19,10 @@ import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.StreamView;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ConsumerGroup;
-import io.trivet.storage.value.StreamValue;
 
 /// XINFO: tells of a stream, its groups and their consumers.
 final class XInfo {
@@ -81,7 +80,7 @@ final class XInfo {
 
   private static Reply consumers(Call call, KeyspaceTxn txn) {
     Bytes key = call.get(KEY);
-    ConsumerGroup group = XGroup.group(existing(txn, key), key, call.get(GROUP));
+    ConsumerGroup group = XGroup.group(existing(txn, key).value(), key, call.get(GROUP));
     return StreamReport.consumers(group, txn.nowMs());
   }
 
@@ -109,8 +108,8 @@ final class XInfo {
     return report.full(count < 0 ? DEFAULT_COUNT : count);
   }
 
-  private static StreamValue existing(KeyspaceTxn txn, Bytes key) {
-    StreamValue stream = txn.view(CollectionType.STREAM, key);
+  private static StreamView existing(KeyspaceTxn txn, Bytes key) {
+    StreamView stream = StreamView.of(txn, key);
     if (stream == null) {
       throw new CommandError(ErrorText.NO_SUCH_KEY);
     }

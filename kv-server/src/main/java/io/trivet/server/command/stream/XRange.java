@@ -18,11 +18,10 @@ import io.trivet.server.command.KeyspaceHandler;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.StreamView;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.StreamId;
-import io.trivet.storage.value.StreamValue;
 
 /// XRANGE and XREVRANGE: the entries of a stream between two ids.
 final class XRange {
@@ -69,17 +68,13 @@ final class XRange {
       }
       count = words.takeInt64(ErrorText.NOT_AN_INTEGER);
     }
-    StreamValue stream = txn.view(CollectionType.STREAM, key);
+    StreamView stream = StreamView.of(txn, key);
     if (stream == null) {
       return Reply.emptyArray();
     }
     if (count <= 0) {
       return Reply.absentArray();
     }
-    EntryReplies entries = new EntryReplies();
-    return EntryReplies.of(
-        isReverse
-            ? entries.reverseRange(stream, first, last, count)
-            : entries.range(stream, first, last, count));
+    return EntryReplies.of(new EntryReplies().range(stream, first, last, count, isReverse));
   }
 }

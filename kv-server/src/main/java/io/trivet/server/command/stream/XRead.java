@@ -9,12 +9,11 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
-import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.StreamView;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.StreamEntry;
 import io.trivet.storage.value.StreamId;
-import io.trivet.storage.value.StreamValue;
 import io.trivet.storage.value.ValueType;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +46,7 @@ final class XRead {
     EntryReplies replies = new EntryReplies();
     for (Bytes key : keys) {
       boolean isUnseen = isWaiting && txn.type(key) != ValueType.STREAM; // types may come and go
-      StreamValue stream = isUnseen ? null : txn.view(CollectionType.STREAM, key);
+      StreamView stream = isUnseen ? null : StreamView.of(txn, key);
       StreamId id = id(request.word(firstId + ids.size()), stream);
       ids.add(id);
       List<StreamEntry> entries =
@@ -68,12 +67,12 @@ final class XRead {
     return found.isEmpty() ? null : Reply.mapOrPairs(found);
   }
 
-  private static StreamId id(Bytes word, @Nullable StreamValue stream) {
+  private static StreamId id(Bytes word, @Nullable StreamView stream) {
     if (IdText.is(word, '>')) {
       throw new CommandError(ErrorText.STREAM_NEW_WITHOUT_GROUP);
     }
     if (IdText.is(word, '$')) {
-      return stream == null ? StreamId.MIN : stream.head().lastId();
+      return stream == null ? StreamId.MIN : stream.value().head().lastId();
     }
     return IdText.id(word);
   }

@@ -14,6 +14,7 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.StreamEditor;
 import io.trivet.storage.value.Bytes;
 
 /// XTRIM: removes the oldest entries of a stream.
@@ -44,6 +45,8 @@ final class XTrim {
       }
     }
     trimming.check(true);
-    return Reply.integer(trimming.apply(txn.edit(CollectionType.STREAM, key), key, txn));
+    StreamEditor stream = txn.edit(CollectionType.STREAM, key);
+    trimming.requireBlock(stream, 0);
+    return Reply.integer(trimming.apply(stream, key, txn));
   }
 }

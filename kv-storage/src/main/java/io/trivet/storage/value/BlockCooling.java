@@ -1,0 +1,101 @@
+package io.trivet.storage.value;
+
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.NavigableMap;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Which blocks of a stream are in memory. Those that the store has as they are may leave it, in
+/// the order in which they were stored or read; the last one, where entries are appended, stays.
+///
+/// Whether the store has *written* the rows that it has taken is for the caller to know.
+///
+/// Threads: confined to the holder of the slot's lock.
+public final class BlockCooling {
+  private final StreamLedger ledger;
+  private final NavigableMap<StreamId, IndexedBlock> index;
+
+  /// Blocks in memory that were stored once. Some may have changed since.
+  private final Set<IndexedBlock> stored = new LinkedHashSet<>(0);
+
+  private int coldBlocks;
+
+  BlockCooling(StreamLedger ledger, NavigableMap<StreamId, IndexedBlock> index) {
+    this.ledger = ledger;
+    this.index = index;
+  }
+
+  public boolean hasColdBlocks() {
+    return coldBlocks > 0;
+  }
+
+  /// Whether this very block is the stream's, and cold.
+  public boolean lacks(IndexedBlock block) {
+    return block.isCold() && block.equals(index.get(block.base()));
+  }
+
+  /// Gives a block that it [#lacks] the value of its row, which is taken over.
+  ///
+  /// @throws CorruptValueException if that is not what the block had
+  public void warm(IndexedBlock block, byte[] value) {
+    long before = block.heapBytes();
+    block.warm(value);
+    ledger.grow(0, block.heapBytes() - before);
+    coldBlocks--;
+    stored.add(block);
+  }
+
+  /// Whether [#cool] would free anything.
+  public boolean canCool() {
+    return next(stored.iterator()) != null;
+  }
+
+  /// Lets blocks go, one at least and then until so many bytes are freed; returns how many are.
+  public long cool(long bytes) {
+    long freed = 0;
+    Iterator<IndexedBlock> blocks = stored.iterator();
+    for (IndexedBlock block = next(blocks); block != null; block = next(blocks)) {
+      blocks.remove();
+      long before = block.heapBytes();
+      block.cool();
+      coldBlocks++;
+      freed += before - block.heapBytes();
+      if (freed >= bytes) {
+        break;
+      }
+    }
+    ledger.grow(0, -freed);
+    return freed;
+  }
+
+  private @Nullable IndexedBlock next(Iterator<IndexedBlock> blocks) {
+    while (blocks.hasNext()) {
+      IndexedBlock block = blocks.next();
+      if (ledger.isChanged(block.content().row())) {
+        blocks.remove();
+      } else if (!block.isPinned() && !block.base().equals(index.lastKey())) {
+        return block;
+      }
+    }
+    return null;
+  }
+
+  /// The store has taken the block as it is.
+  void stored(IndexedBlock block) {
+    if (!block.isCold()) {
+      stored.add(block);
+    }
+  }
+
+  /// The block has come into the index.
+  void added(IndexedBlock block) {
+    coldBlocks += block.isCold() ? 1 : 0;
+  }
+
+  /// The block has left the index.
+  void dropped(IndexedBlock block) {
+    coldBlocks -= block.isCold() ? 1 : 0;
+    stored.remove(block);
+  }
+}
