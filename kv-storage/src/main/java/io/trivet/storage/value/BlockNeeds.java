@@ -68,7 +68,7 @@ public final class BlockNeeds {
 
   /// To append an entry.
   public void end() {
-    add(index.lastEntry());
+    add(entries.lastBlock());
   }
 
   /// To trim exactly, as [StreamEntries#lastToTrim] is asked to. Blocks that go as a whole are not

@@ -19,6 +19,7 @@ public final class ConsumerGroup {
   public static final int PART_BYTES = 160;
 
   private final Bytes name;
+  private final Bytes row;
   private final StreamLedger ledger;
   private final NavigableMap<Bytes, StreamConsumer> consumers = new TreeMap<>();
   private final NavigableMap<StreamId, StreamConsumer> owners = new TreeMap<>();
@@ -27,6 +28,7 @@ public final class ConsumerGroup {
 
   ConsumerGroup(Bytes name, StreamLedger ledger) {
     this.name = name;
+    this.row = StreamRows.group(name);
     this.ledger = ledger;
   }
 
@@ -65,24 +67,23 @@ public final class ConsumerGroup {
     long formerRead = entriesRead;
     lastDeliveredId = id;
     entriesRead = read;
-    ledger.changed(StreamRows.group(name));
+    ledger.changed(row);
     return () -> moveTo(formerId, formerRead);
   }
 
   Runnable putConsumer(Bytes consumerName, long seenAtMs, long activeAtMs) {
-    Bytes row = StreamRows.consumer(name, consumerName);
     StreamConsumer consumer = consumers.get(consumerName);
     if (consumer == null) {
-      consumer = new StreamConsumer(consumerName);
+      consumer = new StreamConsumer(consumerName, StreamRows.consumer(name, consumerName));
       consumer.times(seenAtMs, activeAtMs);
       consumers.put(consumerName, consumer);
-      ledger.added(row, 1, partBytes(consumerName));
+      ledger.added(consumer.row(), 1, partBytes(consumerName));
       return () -> removeConsumer(consumerName);
     }
     long formerSeenMs = consumer.seenAtMs();
     long formerActiveMs = consumer.activeAtMs();
     consumer.times(seenAtMs, activeAtMs);
-    ledger.changed(row);
+    ledger.changed(consumer.row());
     return () -> putConsumer(consumerName, formerSeenMs, formerActiveMs);
   }
 
@@ -93,7 +94,7 @@ public final class ConsumerGroup {
     }
     Runnable pending = Undo.each(List.copyOf(consumer.pending().keySet()), this::removePending);
     consumers.remove(consumerName);
-    ledger.removed(StreamRows.consumer(name, consumerName), 1, partBytes(consumerName));
+    ledger.removed(consumer.row(), 1, partBytes(consumerName));
     return () -> {
       putConsumer(consumerName, consumer.seenAtMs(), consumer.activeAtMs());
       pending.run();

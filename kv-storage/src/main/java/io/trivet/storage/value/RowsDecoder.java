@@ -99,9 +99,9 @@ public final class RowsDecoder {
       summaries++;
     } else {
       stream.addRow(row, value);
+      stream.markRowsStored();
     }
     blockBytes = StreamRows.isBlock(row) ? blockBytes + value.length : 0;
-    stream.markRowsStored();
   }
 
   /// The name from which on rows are wanted again, if those behind the last one taken are not.

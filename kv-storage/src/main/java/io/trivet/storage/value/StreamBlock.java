@@ -1,6 +1,8 @@
 package io.trivet.storage.value;
 
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,6 +26,9 @@ import java.util.zip.CRC32C;
 final class StreamBlock {
   private static final long OBJECT_BYTES = 176; // with its row's name and last id
 
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+
   private final StreamId base;
   private final Bytes row;
   private byte[] bytes;
@@ -31,6 +36,9 @@ final class StreamBlock {
   private int firstEntryAt;
   private int count;
   private StreamId lastId;
+
+  /// Where the entry begins that was shown last, or 0: readers mostly go on from there.
+  private int shownAt;
 
   private StreamBlock(StreamId base, byte[] bytes) {
     this.base = base;
@@ -123,7 +131,7 @@ final class StreamBlock {
 
   /// The entries that it ever had, by which it is full: no later one takes the place of another.
   int appended() {
-    return ByteBuffer.wrap(bytes).getInt(0);
+    return (int) INT.get(bytes, 0);
   }
 
   int usedBytes() {
@@ -164,12 +172,22 @@ final class StreamBlock {
 
   /// Shows the entries from `first` to `last`; returns false if the visitor wants no more.
   boolean forEach(StreamId first, StreamId last, Predicate<StreamEntry> visitor) {
-    for (Cursor cursor = new Cursor(firstEntryAt); cursor.next() && !cursor.id().isAfter(last); ) {
-      if (!first.isAfter(cursor.id()) && !visitor.test(cursor.entry())) {
-        return false;
+    Cursor cursor = new Cursor(startFor(first));
+    while (cursor.next() && !cursor.id().isAfter(last)) {
+      if (!first.isAfter(cursor.id())) {
+        shownAt = cursor.from;
+        if (!visitor.test(cursor.entry())) {
+          return false;
+        }
       }
     }
     return true;
+  }
+
+  /// Where an entry begins before which all have lesser ids.
+  private int startFor(StreamId id) {
+    Cursor shown = new Cursor(shownAt);
+    return shownAt != 0 && shown.next() && !shown.id().isAfter(id) ? shownAt : firstEntryAt;
   }
 
   /// [#forEach] from `last` down to `first`.
@@ -213,12 +231,13 @@ final class StreamBlock {
     countAppended(1, entry.id());
     return () -> {
       end = formerEnd;
+      shownAt = 0;
       countAppended(-1, formerId);
     };
   }
 
   private void countAppended(int more, StreamId last) {
-    ByteBuffer.wrap(bytes).putInt(0, appended() + more);
+    INT.set(bytes, 0, appended() + more);
     count += more;
     lastId = last;
   }
@@ -240,6 +259,7 @@ final class StreamBlock {
     StreamId formerId = lastId;
     lastId = to == count ? idAt(from - 1) : lastId;
     end -= removed.length;
+    shownAt = 0;
     System.arraycopy(bytes, at + removed.length, bytes, at, end - at);
     count -= to - from;
     return () -> {
@@ -247,6 +267,7 @@ final class StreamBlock {
       System.arraycopy(bytes, at, bytes, at + removed.length, end - at);
       System.arraycopy(removed, 0, bytes, at, removed.length);
       end += removed.length;
+      shownAt = 0;
       count += to - from;
       lastId = formerId;
     };

@@ -11,12 +11,14 @@ public final class StreamConsumer {
   public static final long NEVER_ACTIVE = -1;
 
   private final Bytes name;
+  private final Bytes row;
   private final NavigableMap<StreamId, PendingEntry> pending = new TreeMap<>();
   private long seenAtMs;
   private long activeAtMs;
 
-  StreamConsumer(Bytes name) {
+  StreamConsumer(Bytes name, Bytes row) {
     this.name = name;
+    this.row = row;
   }
 
   public Bytes name() {
@@ -36,6 +38,10 @@ public final class StreamConsumer {
   /// What it has not acknowledged; to be read only.
   public NavigableMap<StreamId, PendingEntry> pending() {
     return pending;
+  }
+
+  Bytes row() {
+    return row;
   }
 
   void times(long seenMs, long activeMs) {

@@ -28,6 +28,11 @@ public final class StreamEntries {
   private final BlockCooling cooling;
   private int length;
 
+  // Where commands work, so that they need not search a long index. Null while there is none.
+  private @Nullable IndexedBlock firstBlock;
+  private @Nullable IndexedBlock lastBlock;
+  private @Nullable IndexedBlock foundBlock;
+
   StreamEntries(StreamLedger ledger) {
     this.ledger = ledger;
     this.cooling = new BlockCooling(ledger, blocks);
@@ -48,12 +53,12 @@ public final class StreamEntries {
 
   /// The id of the first entry; [StreamId#MIN] if there is none.
   public StreamId firstId() {
-    return length == 0 ? StreamId.MIN : blocks.firstEntry().getValue().firstId();
+    return firstBlock == null ? StreamId.MIN : firstBlock.firstId();
   }
 
   /// The id of the last entry; [StreamId#MIN] if there is none.
   public StreamId lastId() {
-    return length == 0 ? StreamId.MIN : blocks.lastEntry().getValue().lastId();
+    return lastBlock == null ? StreamId.MIN : lastBlock.lastId();
   }
 
   /// Whether an entry has this id.
@@ -64,11 +69,21 @@ public final class StreamEntries {
 
   /// Shows the entries from `first` to `last`, while the visitor returns true.
   public void forEach(StreamId first, StreamId last, Predicate<StreamEntry> visitor) {
-    for (IndexedBlock block : between(first, last).values()) {
-      if (!block.content().forEach(first, last, visitor)) {
-        return;
-      }
+    IndexedBlock block = first.isAfter(last) ? null : blockOf(first);
+    if (block == null) {
+      block = behind(first, last);
     }
+    while (block != null
+        && block.content().forEach(first, last, visitor)
+        && last.isAfter(block.lastId())) {
+      block = behind(block.lastId(), last);
+    }
+  }
+
+  /// The first block with a base behind an id, unless that is behind `last` too.
+  private @Nullable IndexedBlock behind(StreamId id, StreamId last) {
+    IndexedBlock next = lastId().isAfter(id) ? valueOf(blocks.higherEntry(id)) : null;
+    return next == null || next.base().isAfter(last) ? null : next;
   }
 
   /// Shows the entries from `last` down to `first`, while the visitor returns true.
@@ -99,10 +114,10 @@ public final class StreamEntries {
 
   /// Whether the last block has no room for this entry.
   public boolean needsBlockFor(StreamEntry entry, EncodingLimits limits) {
-    if (length == 0) {
+    if (lastBlock == null) {
       return true;
     }
-    StreamBlock block = blocks.lastEntry().getValue().content();
+    StreamBlock block = lastBlock.content();
     int maxBytes = limits.streamNodeMaxBytes() == 0 ? MAX_BLOCK_BYTES : limits.streamNodeMaxBytes();
     return block.usedBytes() + entry.contentBytes() >= Math.min(maxBytes, MAX_BLOCK_BYTES)
         || (limits.streamNodeMaxEntries() > 0 && block.appended() >= limits.streamNodeMaxEntries());
@@ -141,23 +156,32 @@ public final class StreamEntries {
 
   /// @throws CorruptValueException if the entry does not come behind all others
   Runnable append(StreamEntry entry, boolean beginsBlock) {
-    if (beginsBlock || length == 0) {
+    if (beginsBlock || lastBlock == null) {
       return append(new IndexedBlock(StreamBlock.of(entry)));
     }
     requireLast(entry.id());
-    return change(blocks.lastEntry().getValue(), block -> block.append(entry));
+    return change(lastBlock, block -> block.append(entry));
   }
 
   /// @throws CorruptValueException if the block does not come behind all others
   Runnable append(IndexedBlock block) {
     requireLast(block.base());
-    IndexedBlock full = length == 0 ? null : blocks.lastEntry().getValue();
+    IndexedBlock full = lastBlock;
     if (full != null && !full.isCold()) {
       long before = full.heapBytes();
       full.content().shrink();
       ledger.grow(0, full.heapBytes() - before);
     }
     return add(block);
+  }
+
+  /// Appends a block that only the store has, which is no change.
+  ///
+  /// @throws CorruptValueException if it does not come behind all others
+  void appendCold(IndexedBlock block) {
+    requireLast(block.base());
+    index(block);
+    ledger.grow(block.count(), block.heapBytes());
   }
 
   private void requireLast(StreamId id) {
@@ -193,21 +217,48 @@ public final class StreamEntries {
 
   /// The block in whose range of ids this one is, or null.
   @Nullable IndexedBlock blockOf(StreamId id) {
-    Map.Entry<StreamId, IndexedBlock> floor = blocks.floorEntry(id);
-    return floor == null || id.isAfter(floor.getValue().lastId()) ? null : floor.getValue();
+    IndexedBlock floor = foundBlock;
+    if (floor == null || !id.isWithin(floor.base(), floor.lastId())) {
+      floor = id.isAfter(lastId()) ? null : valueOf(blocks.floorEntry(id));
+    }
+    if (floor == null || id.isAfter(floor.lastId())) {
+      return null;
+    }
+    foundBlock = floor;
+    return floor;
+  }
+
+  @Nullable IndexedBlock lastBlock() {
+    return lastBlock;
+  }
+
+  private static @Nullable IndexedBlock valueOf(Map.@Nullable Entry<StreamId, IndexedBlock> found) {
+    return found == null ? null : found.getValue();
+  }
+
+  private void findEnds() {
+    firstBlock = valueOf(blocks.firstEntry());
+    lastBlock = valueOf(blocks.lastEntry());
+    foundBlock = null;
   }
 
   private Runnable add(IndexedBlock block) {
-    cooling.added(block);
-    blocks.put(block.base(), block);
-    length += block.count();
+    index(block);
     ledger.added(block.row(), block.count(), block.heapBytes());
     return () -> drop(block);
+  }
+
+  private void index(IndexedBlock block) {
+    cooling.added(block);
+    blocks.put(block.base(), block);
+    findEnds();
+    length += block.count();
   }
 
   private Runnable drop(IndexedBlock block) {
     cooling.dropped(block);
     blocks.remove(block.base());
+    findEnds();
     length -= block.count();
     ledger.removed(block.row(), block.count(), block.heapBytes());
     return () -> add(block);

@@ -195,7 +195,7 @@ final class StreamRows {
             value.getInt(),
             value.getInt(),
             value.getInt());
-    IndexedBlock read = stream.entries().blocks().get(base);
+    IndexedBlock read = stream.entries().blockOf(base);
     if (!first.isWithin(base, summary.lastId())
         || summary.count() <= 0
         || summary.bytes() < summary.count()
@@ -203,7 +203,7 @@ final class StreamRows {
       throw new CorruptValueException("summary that is not that of stream block " + base);
     }
     if (read == null) {
-      stream.entries().append(new IndexedBlock(base, summary));
+      stream.entries().appendCold(new IndexedBlock(base, summary));
     }
   }
 

@@ -13,6 +13,9 @@ final class Undo {
 
   /// Makes a change for each item; returns what takes them all back, the last first.
   static <T> Runnable each(List<T> items, Function<T, Runnable> change) {
+    if (items.size() == 1) {
+      return change.apply(items.getFirst());
+    }
     List<Runnable> steps = new ArrayList<>(items.size());
     for (T item : items) {
       steps.add(change.apply(item));

@@ -8,6 +8,7 @@ import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.StreamEditor;
 import io.trivet.storage.keyspace.StreamView;
+import io.trivet.storage.keyspace.WrongTypeException;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ConsumerGroup;
 import io.trivet.storage.value.PendingEntry;
@@ -15,7 +16,6 @@ import io.trivet.storage.value.StreamChange;
 import io.trivet.storage.value.StreamConsumer;
 import io.trivet.storage.value.StreamEntry;
 import io.trivet.storage.value.StreamId;
-import io.trivet.storage.value.ValueType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,14 +48,11 @@ final class Delivery {
       EntryReplies replies,
       ErrorText missing) {
     txn.raiseMisses(true);
-    ValueType type = txn.exists(key) ? txn.type(key) : null;
+    var _ = txn.exists(key); // a hit or a miss
     txn.raiseMisses(false);
-    if (type != null && type != ValueType.STREAM) {
-      throw new CommandError(ErrorText.WRONG_TYPE); // which ends a wait, too
-    }
     this.txn = txn;
     this.key = key;
-    this.stream = txn.edit(CollectionType.STREAM, key);
+    this.stream = edit(txn, key);
     ConsumerGroup found = stream.value().groups().get(groupName);
     if (found == null) {
       throw new CommandError(missing, key, groupName);
@@ -65,6 +62,14 @@ final class Delivery {
     this.replies = replies;
     this.lastDeliveredId = found.lastDeliveredId();
     this.entriesRead = found.entriesRead();
+  }
+
+  private static StreamEditor edit(KeyspaceTxn txn, Bytes key) {
+    try {
+      return txn.edit(CollectionType.STREAM, key);
+    } catch (WrongTypeException _) {
+      throw new CommandError(ErrorText.WRONG_TYPE); // which ends a wait, too
+    }
   }
 
   StreamView stream() {

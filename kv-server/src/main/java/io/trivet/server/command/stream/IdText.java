@@ -1,5 +1,6 @@
 package io.trivet.server.command.stream;
 
+import io.trivet.server.bytes.Int64Text;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -63,7 +64,15 @@ final class IdText {
   }
 
   static Reply reply(StreamId id) {
-    return Reply.bulk(id.toString());
+    if (id.ms() < 0 || id.sequence() < 0) {
+      return Reply.bulk(id.toString());
+    }
+    int dash = Int64Text.length(id.ms());
+    byte[] text = new byte[dash + 1 + Int64Text.length(id.sequence())];
+    Int64Text.format(id.ms(), text, 0);
+    text[dash] = '-';
+    Int64Text.format(id.sequence(), text, dash + 1);
+    return Reply.bulk(Bytes.of(text));
   }
 
   private static boolean isExclusive(Bytes word) {
@@ -92,6 +101,10 @@ final class IdText {
     if (word.length() > MAX_BYTES) {
       return null;
     }
+    StreamId usual = usual(word.array());
+    if (usual != null) {
+      return usual;
+    }
     String text = word.toString();
     int dash = text.indexOf('-');
     try {
@@ -101,6 +114,21 @@ final class IdText {
     } catch (NumberFormatException _) {
       return null;
     }
+  }
+
+  /// The id in a word as the server writes most of them, without a string on the way; else null.
+  private static @Nullable StreamId usual(byte[] word) {
+    int dash = 0;
+    while (dash < word.length && word[dash] != '-') {
+      dash++;
+    }
+    int rest = word.length - dash - 1;
+    return rest > 0
+            && word[dash + 1] != '-'
+            && Int64Text.isInt64(word, 0, dash)
+            && Int64Text.isInt64(word, dash + 1, rest)
+        ? new StreamId(Int64Text.parse(word, 0, dash), Int64Text.parse(word, dash + 1, rest))
+        : null;
   }
 
   /// As in C, white space, a plus and zeros may come first.
