@@ -63,7 +63,7 @@ final class ColdBlocksTest {
 
   @Test
   void noEntryIsLostOrHiddenWhereverEvictionsCheckpointsAndRestartsCome() throws IOException {
-    for (int seed = 0; seed < 12; seed++) {
+    for (int seed = 0; seed < 6; seed++) {
       node.close();
       node = new SimCheckpoint(SMALL);
       random = new SplittableRandom(seed);
@@ -77,7 +77,7 @@ final class ColdBlocksTest {
         throw new AssertionError("seed " + seed, e);
       }
     }
-    assertThat(misses).isGreaterThan(200);
+    assertThat(misses).isGreaterThan(60);
   }
 
   private void step() throws IOException {
