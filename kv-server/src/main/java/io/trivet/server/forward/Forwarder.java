@@ -17,6 +17,7 @@ import io.trivet.server.resp.Request;
 import io.trivet.server.session.KeySlot;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
+import io.trivet.server.tracking.Tracker;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ServingState;
@@ -59,11 +60,49 @@ final class Forwarder implements Elsewhere {
     this.copyWait = new CopyWait(client, lanes, pending);
     this.scripts =
         new KnownScripts(client.session().server().scripts().cache(), lanes.scriptLoads());
+    client.session().whenTrackingIsSet(this::followTracking);
+  }
+
+  /// The client has begun to track keys, does so in another way, or has ceased to.
+  private void followTracking() {
+    Tracker tracker = client.session().tracker();
+    TrackedLanes tracked = pending.tracked();
+    if (tracker != null) {
+      if (tracked == null) {
+        ownLane.loseWatch(); // what its EXEC reads would not be tracked
+        tracked = new TrackedLanes(client, lanes, pending, tracker);
+        pending.tracked(tracked);
+      }
+      tracked.configure();
+    } else if (tracked != null) {
+      ownLane.loseWatch();
+      closeTracked();
+    }
+  }
+
+  private void closeTracked() {
+    TrackedLanes tracked = pending.tracked();
+    if (tracked != null) {
+      pending.tracked(null);
+      tracked.close();
+    }
   }
 
   @Override
   public @Nullable RequestState take(CommandSpec spec, Request request) {
+    RequestState outcome = route(spec, request);
+    TrackedLanes tracked = pending.tracked();
+    if (tracked != null && outcome != null && outcome != RequestState.AGAIN) {
+      tracked.forwarded();
+    }
+    return outcome;
+  }
+
+  private @Nullable RequestState route(CommandSpec spec, Request request) {
     Reach reach = lanes.reach(spec);
+    if (reach == Reach.LANES) {
+      return pending.isEmpty() ? null : pending.hold();
+    }
     if (reach == Reach.HERE && spec.isForAllShards(request)) {
       reach = Reach.EVERYTHING;
     }
@@ -111,7 +150,7 @@ final class Forwarder implements Elsewhere {
     }
     isHomeAway |= shard.number() == cluster.shard();
     if (reach == Reach.SHARD || reach == Reach.PARTS) {
-      Lane lane = lanes.lane(shard.number(), session.protocol(), session.id());
+      Lane lane = pending.lane(shard.number());
       boolean callsOthers = spec.categories().contains(AclCategory.SCRIPTING);
       Request sent = callsOthers ? OnBehalf.of(session.user(), request) : request;
       return pending.forward(lane, sent, spec.mayWrite(), scripts.leaves(spec, request));
@@ -148,9 +187,10 @@ final class Forwarder implements Elsewhere {
     return isHomeAway;
   }
 
-  /// Whether this member serves a shard, or a read of a client that takes what a standby has.
+  /// Whether this member serves a shard. For a client that tracks keys it is one like the others:
+  /// one session there must do all its reads and writes, also the parts of a split command.
   private boolean isHere(ShardFacts shard) {
-    if (shard.number() != cluster.shard()) {
+    if (shard.number() != cluster.shard() || pending.tracked() != null) {
       return false;
     }
     ServingState state = client.session().server().group().serving();
@@ -262,7 +302,7 @@ final class Forwarder implements Elsewhere {
           : pending.hold();
     }
     isHomeAway |= shard.number() == cluster.shard();
-    Lane lane = lanes.lane(shard.number(), session.protocol(), session.id());
+    Lane lane = pending.lane(shard.number());
     return pending.forward(lane, transaction, scripts.leaves(transaction));
   }
 
@@ -282,6 +322,7 @@ final class Forwarder implements Elsewhere {
   private boolean needsData(Transaction transaction) {
     return transaction.queued().stream()
         .map(queued -> lanes.reach(queued.spec()))
+        .filter(reach -> reach != Reach.LANES)
         .anyMatch(
             reach -> reach != Reach.HERE && reach != Reach.LISTENERS && reach != Reach.WRITTEN);
   }
@@ -325,6 +366,7 @@ final class Forwarder implements Elsewhere {
 
   @Override
   public void disconnected() {
+    closeTracked();
     ownLane.close();
     copyWait.close();
   }

@@ -29,9 +29,19 @@ final class Lane {
   /// The least memory that a parcel keeps if it leaves alone.
   static final int FIRST_BYTES = 1 << 12;
 
+  /// The one client of a private lane, for whom the other end notes something on the connection.
+  interface Owner {
+    /// Takes a push, without its first byte; a character stands for each byte.
+    void pushed(String push);
+
+    /// The connection has ended, with what was noted. There will be no other.
+    void lost();
+  }
+
   private final LaneLoop loop;
   private final Target target;
-  private final int protocol;
+  private final @Nullable Owner owner;
+  private int protocol;
 
   /// What has not been sent on the present connection.
   private final ArrayDeque<Parcel> waiting = new ArrayDeque<>();
@@ -47,6 +57,12 @@ final class Lane {
 
   /// @param protocol of the replies, 2 or 3
   Lane(LaneLoop loop, Target target, int protocol) {
+    this(loop, target, protocol, null);
+  }
+
+  /// @param owner null unless it is private
+  Lane(LaneLoop loop, Target target, int protocol, @Nullable Owner owner) {
+    this.owner = owner;
     this.loop = loop;
     this.target = target;
     this.protocol = protocol;
@@ -58,6 +74,19 @@ final class Lane {
 
   int protocol() {
     return protocol;
+  }
+
+  /// The other end is about to be told to reply in another protocol.
+  void protocol(int version) {
+    protocol = version;
+  }
+
+  @Nullable Owner owner() {
+    return owner;
+  }
+
+  boolean isPrivate() {
+    return owner != null;
   }
 
   /// Has everything go over the present connection from now on. If that ends nothing is tried
@@ -170,6 +199,7 @@ final class Lane {
 
   /// The connection is there and welcome: sends all that waits.
   void ready(LaneConnection made) {
+    isBound |= isPrivate();
     ByteBuf given = out;
     ByteBuf all =
         loop.buffer(Math.toIntExact(waiting.stream().mapToLong(Parcel::movedBytes).sum()));
@@ -190,6 +220,9 @@ final class Lane {
   /// @param servedNs until when there was somebody to wait for
   void ended(Deque<Parcel> sent, boolean isRefused, long servedNs) {
     connection = null;
+    if (owner != null && isBound) {
+      owner.lost();
+    }
     if (!isRefused) {
       answerDoubtful(sent);
     }
@@ -197,7 +230,7 @@ final class Lane {
       if (parcel.isAnswered()) {
         parcel.end();
       } else if (isClosed) {
-        parcel.free();
+        abandon(parcel);
       } else {
         parcel.dropAnswered();
         parcel.comeBack(servedNs);
@@ -227,12 +260,22 @@ final class Lane {
     if (open != null) {
       open.close();
     }
-    waiting.forEach(Parcel::free);
-    waiting.clear();
+    for (Parcel parcel = waiting.poll(); parcel != null; parcel = waiting.poll()) {
+      abandon(parcel);
+    }
     ByteBuf bytes = out;
     if (bytes != null) {
       out = null;
       bytes.release();
+    }
+  }
+
+  /// On a private lane it may be a part of a split command, which keeps the replies to the others.
+  private void abandon(Parcel parcel) {
+    if (isPrivate()) {
+      parcel.fail(ErrorText.IN_DOUBT.text());
+    } else {
+      parcel.free();
     }
   }
 }

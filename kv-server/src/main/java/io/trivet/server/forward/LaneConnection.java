@@ -194,6 +194,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
     int end = in.writerIndex();
     int start = in.readerIndex(); // of what has not been handed on
     int at = start;
+    Lane.Owner owner = lane.owner();
     for (long next = scanner.scan(base + at, base + end);
         next != ReplyScanner.UNFINISHED;
         next = scanner.scan(base + at, base + end)) {
@@ -204,6 +205,11 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
       } else if (scanner.isError() && CommandError.isOfRole(text(in, at, replyEnd))) {
         handOn(in, start, at);
         refused();
+      } else if (owner != null && scanner.isPush()) {
+        handOn(in, start, at);
+        owner.pushed(text(in, at, replyEnd));
+        dropBegun();
+        start = replyEnd;
       } else {
         start = replied(in, start, replyEnd);
       }
@@ -311,7 +317,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
 
   /// A machine that is gone closes nothing: the others tell that it serves no more. One that has a
   /// successor is left when it has had time for its last word, another one when no command would
-  /// look for somebody any longer.
+  /// look for somebody any longer. A private lane always awaits something, and is left at once.
   private void watchLater() {
     if (!isWatched) {
       isWatched = true;
@@ -322,7 +328,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
 
   private void watch() {
     isWatched = false;
-    if (isOver || (isReady && sent.isEmpty())) {
+    if (isOver || (isReady && sent.isEmpty() && !lane.isPrivate())) {
       isServing = true;
       isHandingOver = false;
       return;
@@ -342,7 +348,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
     long endNs = now == null ? loop.deadlineNs(servedNs) : isReady ? lastWordNs : nowNs;
     boolean isUngreeted = !isReady && nowNs - openedNs > ns(GREETING_MS);
     boolean isDead = channel != null && KeepAlive.isLaneDead(channel);
-    if (isUngreeted || isDead || (!isServing && nowNs - endNs >= 0)) {
+    if (isUngreeted || isDead || (!isServing && (lane.isPrivate() || nowNs - endNs >= 0))) {
       LOG.info("silent member left target={} node={}", lane.target(), node);
       isRefused = !isReady;
       reset();

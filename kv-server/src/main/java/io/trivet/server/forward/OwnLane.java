@@ -21,7 +21,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A lane that only one client uses: while it waits for others, which would hold up everybody
-/// behind it, and while it watches keys, which the other end notes for the connection.
+/// behind it, and while it watches keys, which the other end notes for the connection. A client
+/// that tracks keys has such a lane anyway, and keeps it.
 ///
 /// Threads: the client's event loop. At most one to a client for each of the two purposes.
 final class OwnLane {
@@ -54,7 +55,7 @@ final class OwnLane {
   /// @param call over words of its own
   RequestState await(int shard, Call call) {
     Session session = client.session();
-    Lane own = lanes.spares().borrow(shard, session.protocol());
+    Lane own = borrow(shard);
     waiting = own;
     isUnblocked = false;
     isTimedOut = false;
@@ -73,6 +74,13 @@ final class OwnLane {
           waited(own, call, reply);
         });
     return RequestState.WAITING;
+  }
+
+  private Lane borrow(int shard) {
+    TrackedLanes tracked = pending.tracked();
+    return tracked == null
+        ? lanes.spares().borrow(shard, client.session().protocol())
+        : tracked.lane(shard);
   }
 
   private void waited(Lane own, Call call, WholeReply reply) {
@@ -141,6 +149,9 @@ final class OwnLane {
   }
 
   private void leave(Lane own, boolean isClean) {
+    if (own.isPrivate()) {
+      return;
+    }
     if (isClean) {
       lanes.spares().takeBack(own);
     } else {
@@ -170,7 +181,7 @@ final class OwnLane {
       session.reply(Reply.error(ErrorText.CROSS_SHARD), 0);
       return RequestState.DONE;
     }
-    Lane own = watching == null ? lanes.spares().borrow(shard, session.protocol()) : watching;
+    Lane own = watching == null ? borrow(shard) : watching;
     watching = own;
     pending.ask(own, request, false, reply -> watched(own, shard, reply));
     return RequestState.WAITING;
@@ -183,7 +194,8 @@ final class OwnLane {
       watchedShard = shard;
       client.session().transaction().watchElsewhere(this::unwatch);
     } else if (watchedShard == NOTHING) {
-      close();
+      watching = null;
+      leave(own, false);
     } else if (ShardError.isOne(error(reply))) {
       // The connection is lost with what was watched before, though the shard may well be served.
       own.close();
@@ -195,9 +207,14 @@ final class OwnLane {
   }
 
   private void unwatch() {
+    watchedShard = NOTHING;
+    loseWatch();
+  }
+
+  /// Watches no more; if keys were watched, EXEC does nothing.
+  void loseWatch() {
     Lane own = watching;
     watching = null;
-    watchedShard = NOTHING;
     if (own != null) {
       giveBack(own);
     }
@@ -206,7 +223,7 @@ final class OwnLane {
   private void giveBack(Lane own) {
     try {
       pending.tell(own, Request.of("UNWATCH"));
-      lanes.spares().takeBack(own);
+      leave(own, true);
     } catch (OutOfMemoryError e) {
       BufferShortage.require(e);
       own.close();

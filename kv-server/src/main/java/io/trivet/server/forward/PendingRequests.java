@@ -32,6 +32,11 @@ final class PendingRequests implements Asker {
   private final Client client;
   private final LaneLoop lanes;
   private @Nullable Run last;
+  private @Nullable TrackedLanes tracked;
+
+  /// Of the next answer, if it has one already.
+  private Outbox.@Nullable Place kept;
+
   private long bytes;
 
   /// What the replies to come are taken to be: as large as the last ones.
@@ -44,6 +49,24 @@ final class PendingRequests implements Asker {
   PendingRequests(Client client, LaneLoop lanes) {
     this.client = client;
     this.lanes = lanes;
+  }
+
+  /// The client's private lanes; null unless it tracks keys.
+  @Nullable TrackedLanes tracked() {
+    return tracked;
+  }
+
+  /// Goes over these lanes from now on, or with null over those of all; nothing is under way.
+  void tracked(@Nullable TrackedLanes own) {
+    tracked = own;
+  }
+
+  /// The client's way to a shard.
+  Lane lane(int shard) {
+    Session session = client.session();
+    return tracked == null
+        ? lanes.lane(shard, session.protocol(), session.id())
+        : tracked.lane(shard);
   }
 
   /// Whether nothing is under way.
@@ -76,6 +99,7 @@ final class PendingRequests implements Asker {
     if (bytes > 0 && bytes + mostBytes + replyBytes > MOST_BYTES) {
       return hold();
     }
+    passCaching(lane);
     boolean isHeard = takesReply();
     Run run = last;
     if (run == null || !run.goesOn(lane, isHeard)) {
@@ -93,6 +117,7 @@ final class PendingRequests implements Asker {
     if (bytes > 0 && bytes + transaction.queuedBytes() > MOST_BYTES) {
       return hold();
     }
+    passCaching(lane);
     Request exec = Parcel.exec(client.session().user());
     Run run = begin(lane, takesReply(), Parcel.mostBytes(transaction, exec));
     run.parcel.add(transaction, exec);
@@ -108,6 +133,12 @@ final class PendingRequests implements Asker {
     return run;
   }
 
+  private void passCaching(Lane lane) {
+    if (tracked != null && lane.isPrivate()) {
+      tracked.passCaching(lane);
+    }
+  }
+
   /// Whether the client wants the reply to the present command, which counts as given.
   boolean takesReply() {
     ReplyMode mode = client.session().traits().replyMode();
@@ -119,8 +150,10 @@ final class PendingRequests implements Asker {
 
   @Override
   public void ask(int shard, Request request, boolean isWrite, Consumer<WholeReply> answered) {
-    Session session = client.session();
-    ask(lanes.lane(shard, session.protocol(), session.id()), request, isWrite, answered);
+    if (tracked != null && kept == null) {
+      kept = client.session().outbox().reserve(); // a part may be invalidated before the last comes
+    }
+    ask(lane(shard), request, isWrite, answered);
   }
 
   /// The same over lanes that nobody uses who is in a hurry, for a client that has nothing under
@@ -144,6 +177,7 @@ final class PendingRequests implements Asker {
   }
 
   void ask(Lane lane, Request request, boolean isWrite, Consumer<WholeReply> answered) {
+    passCaching(lane);
     var _ = send(lane, request, isWrite, answered);
     isAwaited = true;
   }
@@ -151,6 +185,7 @@ final class PendingRequests implements Asker {
   /// The same for a transaction.
   void ask(
       Lane lane, Transaction transaction, List<Script> scripts, Consumer<WholeReply> answered) {
+    passCaching(lane);
     Request exec = Parcel.exec(client.session().user());
     Parcel parcel = begin(lane, Parcel.mostBytes(transaction, exec), true, answered);
     parcel.add(transaction, exec);
@@ -162,6 +197,7 @@ final class PendingRequests implements Asker {
   ///
   /// @param call over words of its own
   void await(Lane lane, Call call, Consumer<WholeReply> answered) {
+    passCaching(lane);
     long beganNs = lanes.nowNs();
     LongUnaryOperator leftMs = ms -> ms - TimeUnit.NANOSECONDS.toMillis(lanes.nowNs() - beganNs);
     send(lane, call.request(), call.spec().has(CommandFlag.WRITE), answered)
@@ -172,6 +208,26 @@ final class PendingRequests implements Asker {
   /// Has a request executed whose reply nobody awaits.
   void tell(Lane lane, Request request) {
     var _ = send(lane, request, false, WholeReply::release);
+  }
+
+  /// Has a private lane set up by a request. The client gets no later reply before that is done.
+  void prepare(Lane lane, Request request, Runnable failed) {
+    Outbox.Place place = client.session().outbox().reserve();
+    bytes += LEAST_REPLY_BYTES;
+    protocol = client.session().protocol();
+    var _ =
+        send(
+            lane,
+            request,
+            false,
+            reply -> {
+              if (reply.isError()) {
+                failed.run();
+              }
+              reply.release();
+              place.close();
+              ended(LEAST_REPLY_BYTES);
+            });
   }
 
   private Parcel send(Lane lane, Request request, boolean isWrite, Consumer<WholeReply> answered) {
@@ -200,18 +256,33 @@ final class PendingRequests implements Asker {
 
   @Override
   public void answer(ByteBuf reply) {
-    Outbox.Place place = client.session().outbox().reserve();
+    Outbox.Place place = kept == null ? client.session().outbox().reserve() : kept;
+    kept = null;
     if (takesReply()) {
       place.put(reply);
     } else {
       reply.release();
     }
-    place.close();
+    close(place);
     client.touch();
     client.onLoop(() -> {
       isAwaited = false; // not before: it would seem to wait for this member
       client.resume();
     });
+  }
+
+  /// Invalidations that come with a reply leave with it: a client that has written a key must not
+  /// find it in its cache in between.
+  private void close(Outbox.Place place) {
+    if (tracked == null) {
+      place.close();
+    } else {
+      lanes.execute(() -> {
+        client.session().sealNotices();
+        place.close();
+        client.touch();
+      });
+    }
   }
 
   private void ended(long endedBytes) {
@@ -272,7 +343,7 @@ final class PendingRequests implements Asker {
 
     @Override
     public void end() {
-      place.close();
+      close(place);
       replyBytes = Math.max(LEAST_REPLY_BYTES, receivedBytes / commands);
       ended(ownBytes);
     }

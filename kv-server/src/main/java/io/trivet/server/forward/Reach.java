@@ -13,6 +13,8 @@ import io.trivet.server.command.ScriptHandler;
 enum Reach {
   /// No data, or the session's own affair.
   HERE,
+  /// The session's own affair, after which its commands may go over other lanes.
+  LANES,
   /// Those who listen, who may then look for what the client has written.
   LISTENERS,
   /// Keys of one shard.
@@ -36,6 +38,9 @@ enum Reach {
         case EXEC -> TRANSACTION;
         case WATCH -> WATCHED;
       };
+    }
+    if (spec.name().equals("client|tracking") || spec.name().equals("reset")) {
+      return LANES;
     }
     if (spec.has(CommandFlag.PUBSUB) && spec.has(CommandFlag.MAY_REPLICATE)) {
       return LISTENERS;

@@ -28,7 +28,8 @@ final class ReplyScanner {
   /// Values still to come until the reply is whole; 0 between replies.
   private long awaited;
 
-  private boolean isError;
+  /// The type byte with which the reply began.
+  private byte first;
 
   /// Goes on with the bytes in native memory from address `from` to address `to`.
   ///
@@ -56,7 +57,12 @@ final class ReplyScanner {
 
   /// Whether the reply that ended last, or is under way, is an error.
   boolean isError() {
-    return isError;
+    return first == '-' || first == '!';
+  }
+
+  /// Whether it is a push, which answers no request.
+  boolean isPush() {
+    return first == '>';
   }
 
   /// Whether the bytes so far end with a whole reply.
@@ -70,7 +76,7 @@ final class ReplyScanner {
     isNegative = false;
     if (awaited == 0) {
       awaited = 1;
-      isError = octet == '-' || octet == '!';
+      first = octet;
     }
   }
 

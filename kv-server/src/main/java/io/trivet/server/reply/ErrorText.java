@@ -301,8 +301,7 @@ public enum ErrorText {
   CLIENT_UNBLOCK_REASON("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR"),
   UNBLOCKED("UNBLOCKED client unblocked via CLIENT UNBLOCK"),
   TRACKING_ONLY_ON_PRIMARY("ERR CLIENT TRACKING is served by a primary only"),
-  TRACKING_ON_OWN_PORT(
-      "ERR CLIENT TRACKING is not served on a node's own port, connect to the ports of the shards"),
+  TRACKING_IN_MULTI("ERR CLIENT TRACKING is not allowed in a transaction on a node's own port"),
   REDIRECT_TO_NOBODY("ERR The client ID you want redirect to does not exist"),
 
   PREFIX_WITHOUT_BCAST("ERR PREFIX option requires BCAST mode to be enabled"),

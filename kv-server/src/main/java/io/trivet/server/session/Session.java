@@ -16,7 +16,6 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RespEncoder;
 import io.trivet.server.tracking.Notice;
-import io.trivet.server.tracking.Recipient;
 import io.trivet.server.tracking.Tracker;
 import io.trivet.server.view.ClientFacts;
 import io.trivet.server.view.ClientKind;
@@ -43,7 +42,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Threads: the connection's event loop; a worker while the connection is parked for it. What
 /// others may see of it, [#facts], [#endWait] and identity, is for any.
-public final class Session implements SessionAccess, Subscriber, Recipient {
+public final class Session implements SessionAccess, Subscriber {
   private static final Logger LOG = LoggerFactory.getLogger(Session.class);
 
   private static final int UNAUTHENTICATED_SUBSCRIPTIONS = 64;
@@ -80,6 +79,7 @@ public final class Session implements SessionAccess, Subscriber, Recipient {
   private boolean isErrorAnswered;
   private boolean isGone;
   private Runnable whenGone = () -> {};
+  private Runnable whenTrackingIsSet = () -> {};
 
   /// A session that is authenticated from the start if the server asks for no password.
   Session(
@@ -295,6 +295,12 @@ public final class Session implements SessionAccess, Subscriber, Recipient {
       before.stop();
     }
     tracker = started;
+    whenTrackingIsSet.run();
+  }
+
+  /// Runs something after each [#tracker(Tracker)], before its command is answered.
+  public void whenTrackingIsSet(Runnable action) {
+    whenTrackingIsSet = action;
   }
 
   @Override
@@ -542,8 +548,15 @@ public final class Session implements SessionAccess, Subscriber, Recipient {
     inbox.post(notice.heapBytes(), () -> put(notice, sequence));
   }
 
+  /// Has the notices that were posted leave together with what stands before them.
+  public void sealNotices() {
+    inbox.deliver();
+    outbox.seal();
+  }
+
   private void put(Notice notice, long sequence) {
-    byte[] encoded = notice.encode(protocol == RespEncoder.RESP3, subscriptions.isAny());
+    boolean takesPushes = protocol == RespEncoder.RESP3 || isOtherNode();
+    byte[] encoded = notice.encode(takesPushes, subscriptions.isAny());
     if (!isGone && isAuthenticated && encoded.length > 0) {
       buffers.put(encoded[0], encoded, sequence);
     }

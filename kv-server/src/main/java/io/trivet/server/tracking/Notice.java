@@ -2,6 +2,8 @@ package io.trivet.server.tracking;
 
 import io.trivet.storage.value.Bytes;
 import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +52,24 @@ public sealed interface Notice {
       }
     }
     return out.toByteArray();
+  }
+
+  /// The keys of an invalidation that another member has pushed; null for all.
+  ///
+  /// @param push with a character for each byte
+  static @Nullable List<Bytes> keysOf(String push) {
+    int array = push.indexOf('*');
+    if (array < 0) {
+      return null;
+    }
+    List<Bytes> keys = new ArrayList<>();
+    for (int at = push.indexOf('\n', array) + 1; at < push.length(); ) {
+      int from = push.indexOf('\n', at) + 1;
+      int to = from + Integer.parseInt(push, at + 1, from - 2, 10);
+      keys.add(Bytes.of(push.substring(from, to).getBytes(StandardCharsets.ISO_8859_1)));
+      at = to + 2;
+    }
+    return keys;
   }
 
   private static void put(ByteArrayOutputStream out, @Nullable List<Bytes> keys, String absent) {

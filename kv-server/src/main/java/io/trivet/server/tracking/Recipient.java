@@ -10,4 +10,7 @@ public interface Recipient {
 
   /// Takes a notice, which may be seen once `sequence` is committed. Never waits.
   void post(Notice notice, long sequence);
+
+  /// Closes the client, which has missed something.
+  void lose();
 }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class Tracker implements KeyReader {
   private final TrackingTable table;
   private final Recipient client;
+  private final boolean isRelay;
   private final NavigableSet<Bytes> prefixes = new TreeSet<>();
   private volatile TrackingOptions options;
   private volatile boolean isRedirectBroken;
@@ -23,7 +24,10 @@ public final class Tracker implements KeyReader {
   private boolean isCachingGiven;
 
   /// One that tracks nothing until [#start].
-  public Tracker(TrackingTable table, Recipient client, TrackingOptions options) {
+  ///
+  /// @param isRelay whether others track for the client, and this only has to [#pass] on
+  public Tracker(TrackingTable table, Recipient client, TrackingOptions options, boolean isRelay) {
+    this.isRelay = isRelay;
     this.table = table;
     this.client = client;
     this.options = options;
@@ -51,7 +55,9 @@ public final class Tracker implements KeyReader {
     options = wanted;
     isRedirectBroken = false;
     prefixes.addAll(added);
-    table.add(this, added);
+    if (!isRelay) {
+      table.add(this, added);
+    }
   }
 
   /// Among prefixes that do not overlap each other, only a neighbour can.
@@ -136,6 +142,19 @@ public final class Tracker implements KeyReader {
   @Override
   public void remember(Bytes key) {
     table.remember(key, id());
+  }
+
+  /// Tells of keys, or with null of all, whose change is committed elsewhere.
+  public void pass(@Nullable List<Bytes> keys) {
+    invalidate(keys, null, 0);
+  }
+
+  /// Closes the client that is told in place of this one, if there is one.
+  public void loseRedirect() {
+    Recipient told = table.recipient(options.redirect());
+    if (told != null) {
+      told.lose();
+    }
   }
 
   long id() {

@@ -6,16 +6,18 @@ import io.trivet.server.acl.User;
 import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.pubsub.Publication;
 import io.trivet.server.pubsub.Subscriptions;
+import io.trivet.server.tracking.Recipient;
 import io.trivet.server.tracking.Tracker;
 import io.trivet.storage.value.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// What commands may see and change of the session that calls them.
-public interface SessionAccess {
+public interface SessionAccess extends Recipient {
   /// The server that the session belongs to.
   ServerAccess server();
 
   /// The number of the client, which CLIENT ID tells.
+  @Override
   long id();
 
   /// Where the client connects from, without the port.

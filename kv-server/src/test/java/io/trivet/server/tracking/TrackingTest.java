@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;
-import io.trivet.server.session.Entrance;
 import io.trivet.server.view.ServingState;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -86,7 +85,6 @@ final class TrackingTest {
 
   @Test
   void whereAChangeCouldGoUntoldTrackingIsRefused() {
-    assertThat(node.connect(Entrance.NODE).ask("CLIENT", "TRACKING", "ON")).contains("own port");
     node.group().serving(new ServingState.Standby(null, () -> 0));
     assertThat(writer.ask("CLIENT", "TRACKING", "ON")).contains("by a primary only");
   }

@@ -16,11 +16,11 @@ import io.trivet.server.command.Token;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
-import io.trivet.server.tracking.Recipient;
 import io.trivet.server.tracking.Tracker;
 import io.trivet.server.tracking.TrackingOptions;
 import io.trivet.server.tracking.TrackingOptions.Mode;
 import io.trivet.server.tracking.TrackingTable;
+import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ServingState;
 import io.trivet.server.view.SessionAccess;
 import io.trivet.storage.value.Bytes;
@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// CLIENT TRACKING and its like: a client asks to be told when keys change that it keeps.
 ///
 /// Only a primary tracks, and only for clients that it closes when it is primary no more: a client
-/// empties its cache when its connection ends, and no other failover flush is needed.
+/// empties its cache when its connection ends, and no other failover flush is needed. On a node's
+/// own port the primaries track for the client, and its tracker passes on what they say.
 final class ClientTracking {
 
   private enum Status {
@@ -78,6 +79,9 @@ final class ClientTracking {
   private ClientTracking() {}
 
   private static Reply track(Call call, SessionAccess session) {
+    if (session.isOnOwnPort() && session.inTransaction()) {
+      throw new CommandError(ErrorText.TRACKING_IN_MULTI);
+    }
     TrackingTable table = session.server().clients().tracking();
     if (call.has(REDIRECT) && table.recipient(call.get(REDIRECT)) == null) {
       throw new CommandError(ErrorText.REDIRECT_TO_NOBODY);
@@ -89,8 +93,9 @@ final class ClientTracking {
     Tracker before = session.tracker();
     TrackingOptions options =
         new TrackingOptions(mode(call, before), call.get(REDIRECT, 0), call.has(NOLOOP));
-    Recipient client = requireServed(session, table);
-    Tracker tracker = before == null ? new Tracker(table, client, options) : before;
+    requireServed(session);
+    Tracker tracker =
+        before == null ? new Tracker(table, session, options, session.isOnOwnPort()) : before;
     tracker.start(options, call.all(PREFIXES));
     session.tracker(tracker);
     return Reply.OK;
@@ -119,18 +124,17 @@ final class ClientTracking {
     return call.has(OPTIN) ? Mode.OPTIN : call.has(OPTOUT) ? Mode.OPTOUT : Mode.DEFAULT;
   }
 
-  /// The client as the table knows it, if it can be told of all changes of what it reads.
-  private static Recipient requireServed(SessionAccess session, TrackingTable table) {
-    if (session.isOnOwnPort() || session.isEarly()) {
-      throw new CommandError(ErrorText.TRACKING_ON_OWN_PORT);
+  /// Makes sure that the client can be told of all changes of what it reads.
+  private static void requireServed(SessionAccess session) {
+    ClusterAccess cluster = session.server().cluster();
+    if (session.isEarly() || (cluster != null && cluster.facts().map() == null)) {
+      throw new CommandError(ErrorText.CLUSTER_DOWN);
     }
     ServingState state = session.server().group().serving();
-    Recipient client = table.recipient(session.id());
-    if (client == null
-        || !(state instanceof ServingState.Serving || state instanceof ServingState.TooFewCopies)) {
+    if (!session.isOnOwnPort()
+        && !(state instanceof ServingState.Serving || state instanceof ServingState.TooFewCopies)) {
       throw new CommandError(ErrorText.TRACKING_ONLY_ON_PRIMARY);
     }
-    return client;
   }
 
   private static Reply cache(Call call, SessionAccess session) {

@@ -1,0 +1,240 @@
+package io.trivet.server.forward;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.Unpooled;
+import io.trivet.server.redis.RedisTalk;
+import io.trivet.server.view.ClientDirectory;
+import io.trivet.server.view.PauseControl;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// A client of the node's own port is told of every change of what it has cached, or is closed.
+///
+/// That nothing was pushed shows in what comes next from the same shard: a reply, or a later push.
+@Timeout(60)
+final class TrackedLanesTest {
+  private static final int PATIENCE_MS = 20_000;
+
+  private LiveMembers members;
+  private RedisTalk client;
+  private RedisTalk writer;
+  private String here;
+  private String there;
+  private String beside;
+  private String far;
+
+  @BeforeEach
+  void open() throws IOException {
+    members = new LiveMembers();
+    client = members.talk();
+    writer = members.talk();
+    here = members.key(1, 1);
+    there = members.key(2, 1);
+    beside = members.key(2, 2);
+    far = members.key(3, 1);
+    writer.ask("MSET", here, "1", there, "2", beside, "3", far, "4");
+    speakResp3();
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    client.close();
+    writer.close();
+    members.close();
+  }
+
+  @Test
+  void whatWasReadOnAnyShardIsInvalidatedOnceUntilTrackingIsOff() throws IOException {
+    assertThat(all("CLIENT TRACKING ON", "GET " + here, "GET " + there, "GET " + far))
+        .containsExactly("OK", "1", "2", "4");
+    for (String key : List.of(far, here, there)) {
+      writer.askAll(List.of("INCR " + beside, "INCR " + key, "INCR " + key));
+      assertInvalidated(key);
+    }
+    assertThat(all("GET " + there, "CLIENT TRACKING OFF", "GET " + far))
+        .containsExactly("4", "OK", "6");
+    writer.ask("INCR", there);
+    assertThat(all("GET " + there, "CLIENT TRACKING ON", "GET " + far, "MULTI", "RESET"))
+        .containsExactly("5", "OK", "6", "OK", "RESET");
+  }
+
+  @Test
+  void aKeyOfAnyBytesComesThroughInPieces() throws IOException {
+    String key = "*\r\n$1\r\n\u00ff".repeat(8_000);
+    client.ask("CLIENT", "TRACKING", "ON");
+    client.ask("EXISTS", key);
+    writer.ask("SET", key, "1");
+    assertInvalidated(key);
+    writer.ask("FLUSHALL");
+    assertThat(push()).isEmpty(); // the null of RESP3
+  }
+
+  @Test
+  void cachingGoesWithTheNextCommandHoweverThatIsSent() throws IOException {
+    String yes = "CLIENT CACHING YES";
+    all("CLIENT TRACKING ON OPTIN", yes, "MGET " + here + " " + there, "GET " + beside);
+    all(yes, "MULTI", "PING", "GET " + far, "EXEC");
+    for (String key : List.of(there, here, far)) {
+      writer.askAll(List.of("INCR " + beside, "INCR " + key));
+      assertInvalidated(key);
+    }
+    all("GET " + beside, yes, "GET " + there, "GET " + beside);
+    writer.ask("MSET", beside, "0", there, "0");
+    assertInvalidated(there);
+    assertThat(client.ask("GET", there)).isEqualTo("0");
+  }
+
+  @Test
+  void optingOutLeavesOneCommandUntracked() throws IOException {
+    all("CLIENT TRACKING ON OPTOUT", "CLIENT CACHING NO", "GET " + beside, "GET " + there);
+    writer.askAll(List.of("INCR " + beside, "INCR " + there));
+    assertInvalidated(there);
+  }
+
+  @Test
+  void aBroadcastCoversAllShardsFromItsReplyOnButForOwnWrites() throws IOException {
+    client.ask("CLIENT", "TRACKING", "ON", "BCAST", "PREFIX", "key1", "NOLOOP");
+    for (int shard = 1; shard <= 3; shard++) {
+      assertThat(clients(shard).tracking().prefixCount()).isEqualTo(1);
+    }
+    assertThat(all("MSET " + here + " 0 " + far + " 0", "INCR " + here, "BLPOP none 0.001"))
+        .startsWith("OK", "1");
+    for (String key : List.of(there, here, far)) {
+      writer.askAll(List.of("INCR " + beside, "INCR " + key));
+      assertInvalidated(key);
+    }
+    client.ask("CLIENT", "TRACKING", "ON", "BCAST", "PREFIX", "key2");
+    assertThat(client.ask("INCR", beside)).isEqualTo("7");
+    assertInvalidated(beside);
+  }
+
+  @Test
+  void watchesAndWaitsAreTrackedToo() throws IOException {
+    String read = "GET " + beside;
+    assertThat(all("WATCH " + there, "CLIENT TRACKING ON", "MULTI", read, "EXEC").getLast())
+        .isEmpty();
+    assertThat(all("WATCH " + there, "MULTI", read, "EXEC").getLast()).isEqualTo("[3]");
+    String list = members.key(2, 3);
+    send("BLPOP " + list + " 0");
+    writer.ask("INCR", beside);
+    assertInvalidated(beside);
+    writer.ask("RPUSH", list, "a");
+    assertThat(client.next()).isEqualTo("[" + list + ", a]");
+    all("WATCH " + there, "UNWATCH", read);
+    writer.ask("INCR", beside);
+    assertInvalidated(beside);
+    assertThat(all("MULTI", "CLIENT TRACKING OFF", "EXEC").getLast()).contains("not allowed");
+  }
+
+  @Test
+  void noInvalidationPassesTheReplyOfASplitCommand() throws IOException {
+    all("CLIENT TRACKING ON", "GET " + far, "EXISTS " + beside);
+    PauseControl pauses = members.member(3, 3).node().access().pauses();
+    pauses.pause(PauseControl.Scope.ALL, PATIENCE_MS);
+    send("MGET " + there + " " + far);
+    while (clients(2).tracking().keyCount() < 2) {
+      Thread.onSpinWait();
+    }
+    writer.ask("INCR", there);
+    writer.ask("GET", there);
+    pauses.unpause();
+
+    assertThat(client.next()).isEqualTo("[2, 4]");
+    assertInvalidated(there);
+  }
+
+  @Test
+  void theProtocolMayChangeWhileKeysAreTracked() throws IOException {
+    String none = members.key(2, 3);
+    all("CLIENT TRACKING ON", "GET " + there, "HELLO 2");
+    assertThat(client.ask("GET", none)).isEqualTo("(nil)");
+    speakResp3();
+    assertThat(client.ask("GET", none)).isEmpty();
+    writer.ask("INCR", there);
+    assertInvalidated(there);
+  }
+
+  @Test
+  void aFailoverClosesTheClientAndWhoIsToldInItsPlace() throws IOException {
+    try (RedisTalk reader = members.talk();
+        RedisTalk told = members.talk()) {
+      String id = told.ask("CLIENT", "ID");
+      told.ask("SUBSCRIBE", "__redis__:invalidate");
+      reader.askAll(List.of("CLIENT TRACKING ON REDIRECT " + id, "GET " + there));
+      all("CLIENT TRACKING ON", "GET " + here);
+      writer.ask("INCR", there);
+      assertThat(told.next()).isEqualTo("[message, __redis__:invalidate, [" + there + "]]");
+
+      members.move(2, 3);
+      assertThat(reader.rest(PATIENCE_MS)).isEqualTo("<closed>");
+      assertThat(told.rest(PATIENCE_MS)).isEqualTo("<closed>");
+      assertThat(client.ask("PING")).isEqualTo("PONG");
+      members.move(1, 2);
+      assertThat(client.rest(PATIENCE_MS)).isEqualTo("<closed>");
+    }
+  }
+
+  @Test
+  void thePortsOwnMemberNeedNotServe() throws IOException {
+    members.move(1, 2);
+    all("CLIENT TRACKING ON BCAST", "PING");
+    writer.ask("INCR", here);
+    assertInvalidated(here);
+  }
+
+  @Test
+  void aPrimaryThatIsReplacedWithoutAWordClosesTheClient() throws IOException {
+    all("CLIENT TRACKING ON", "GET " + there);
+    members.hear(3, 2, 2, 3);
+    assertThat(client.rest(PATIENCE_MS)).isEqualTo("<closed>");
+  }
+
+  @Test
+  void aShardThatDoesNotTrackIsNotRead() throws IOException {
+    client.ask("CLIENT", "TRACKING", "ON");
+    byte[] answers = ":1\r\n-ERR unknown subcommand\r\n+2\r\n".getBytes(StandardCharsets.US_ASCII);
+    members.replace(
+        2,
+        2,
+        (channel, _) -> {
+          var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(answers));
+        });
+    send("GET " + there);
+    assertThat(client.rest(PATIENCE_MS)).isEqualTo("<closed>");
+  }
+
+  private ClientDirectory clients(int shard) {
+    return members.member(shard, shard).node().access().clients();
+  }
+
+  private List<String> all(String... lines) throws IOException {
+    return client.askAll(List.of(lines));
+  }
+
+  private void send(String line) throws IOException {
+    client.send((line + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  /// Of a map or a push the talk reads only the first line.
+  private void speakResp3() throws IOException {
+    for (int left = 2 * Integer.parseInt(client.ask("HELLO", "3")); left > 0; left--) {
+      client.next();
+    }
+  }
+
+  private String push() throws IOException {
+    assertThat(client.next()).isEqualTo("2");
+    assertThat(client.next()).isEqualTo("invalidate");
+    return client.next();
+  }
+
+  private void assertInvalidated(String key) throws IOException {
+    assertThat(push()).isEqualTo("[" + key + "]");
+  }
+}
