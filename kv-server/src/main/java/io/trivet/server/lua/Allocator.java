@@ -5,7 +5,8 @@ package io.trivet.server.lua;
 /// Lua answers a refusal with a `longjmp`, so it is refused only while Lua is in control, inside a
 /// protected call: only then does it allocate through [#reallocate]. What Java asks of the C API is
 /// granted by Lua's own allocator, without a call back to Java, and Java looks at the limit itself.
-/// Both take their blocks from the C library, and Lua counts for both.
+/// All blocks come from that one, and Lua counts them: the `realloc` that Java finds by its name is
+/// not Lua's where `LD_PRELOAD` brings another.
 ///
 /// Threads: the interpreter's; [#lastSeenBytes] any.
 final class Allocator {
@@ -57,20 +58,12 @@ final class Allocator {
     if (growth >= LARGE_BYTES) {
       onLargeBlock.run();
     }
-    if (newBytes == 0) {
-      return block == 0 ? 0 : free(block);
-    }
-    long moved = CFunction.REALLOC.quick(block, newBytes, 0, 0);
-    if (moved == 0) {
+    long moved = CFunction.allocate(granting, block, oldBytes, newBytes);
+    if (moved == 0 && newBytes != 0) {
       // Ends the process, as everywhere when the system has no memory left.
       throw new OutOfMemoryError("no " + newBytes + " bytes for Lua");
     }
     return moved;
-  }
-
-  private static long free(long block) {
-    CFunction.FREE.quick(block, 0, 0, 0);
-    return 0;
   }
 
   /// Tells whether control goes to Lua, or comes back to Java.

@@ -69,8 +69,6 @@ enum CFunction {
   OPEN_TABLE("luaopen_table"),
   OPEN_STRING("luaopen_string"),
   OPEN_MATH("luaopen_math"),
-  REALLOC("realloc"),
-  FREE("free"),
   MEMCMP("memcmp"),
   MEMMEM("memmem"),
   STRTOD("strtod"),
@@ -132,6 +130,16 @@ enum CFunction {
       return (double) TO_DOUBLE.invokeExact(symbol, first, second);
     } catch (Throwable e) {
       throw failed(e);
+    }
+  }
+
+  /// Calls the `lua_Alloc` at `function`, which needs no context and never comes back to Java.
+  static long allocate(long function, long block, long oldBytes, long newBytes) {
+    try {
+      return (long)
+          QUICK.invokeExact(MemorySegment.ofAddress(function), 0L, block, oldBytes, newBytes);
+    } catch (Throwable e) {
+      throw new AssertionError("lua_Alloc downcall", e);
     }
   }
 
