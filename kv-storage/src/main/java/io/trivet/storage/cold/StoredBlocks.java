@@ -35,6 +35,7 @@ final class StoredBlocks {
     try {
       BlockResidence.Lacks lacks = residence.lacks(key);
       if (lacks.bytes() < ReadRoom.Part.BYTES_AT_ONCE) {
+        room.goOn(); // a command may miss any number of times, and keeps all that it has missed
         return load(key, lacks.blocks());
       }
       room.expect(lacks.bytes());

@@ -11,7 +11,9 @@ import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.StreamEditor;
 import io.trivet.storage.keyspace.StreamView;
+import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.store.CorruptStoreException;
+import io.trivet.storage.store.StoreException;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.StreamChange;
 import io.trivet.storage.value.StreamEntry;
@@ -249,6 +251,39 @@ final class ColdBlocksTest {
     node.evictAll();
     assertThat(miss(id(5))).isEmpty();
     assertThat(miss(id(1))).isNotEmpty();
+  }
+
+  @Test
+  void aFewBlocksMoreAreRefusedWhereNoRoomIsLeft() throws IOException {
+    fill(10);
+    List<ColdKey> missed = miss(id(5));
+    ReadRoom full =
+        new ReadRoom() {
+          @Override
+          public void beginLarge() {}
+
+          @Override
+          public void endLarge() {}
+
+          @Override
+          public void goOn() throws StoreException {
+            throw new StoreException("no room", new MemoryFullException(0));
+          }
+
+          @Override
+          public void take(long bytes, boolean isCollection) throws StoreException {
+            goOn();
+          }
+
+          @Override
+          public void giveBack(long bytes, boolean isCollection) {}
+        };
+    try (ColdReader reader =
+        new ColdReader(node.recovery.keyspace(), node.store, full, node.clock, 1, _ -> {})) {
+      assertThatThrownBy(() -> reader.loadNow(missed))
+          .hasCauseInstanceOf(MemoryFullException.class);
+    }
+    assertThat(miss(id(5))).isNotEmpty();
   }
 
   @Test
