@@ -46,6 +46,11 @@ public final class StartRoom {
       public void endLarge() {}
 
       @Override
+      public void goOn() {
+        make(keyspace, clock.wallMs());
+      }
+
+      @Override
       public void take(long bytes, boolean isCollection) {
         if (isCollection && bytes > 0) {
           readBytes.add(bytes);

@@ -27,6 +27,11 @@ public final class StandbyRoom implements ReadRoom {
   public void endLarge() {}
 
   @Override
+  public void goOn() {
+    take(0, true);
+  }
+
+  @Override
   public void take(long bytes, boolean isCollection) {
     if (evictor.hasRoomToRead()) {
       isInVain = false;

@@ -95,7 +95,7 @@ public final class BlockNeeds {
     } else if (change instanceof StreamChange.Trim trim) {
       IndexedBlock block = entries.blockOf(trim.last());
       if (block != null && block.lastId().isAfter(trim.last())) {
-        cut(block);
+        add(block); // none ahead: a frame may cut many streams, and cannot be refused
       }
     }
   }
