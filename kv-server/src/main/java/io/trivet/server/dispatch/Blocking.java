@@ -15,6 +15,7 @@ import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.keyspace.WrongTypeException;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// are one frame (I15), and nobody can come in between. If a slot that the waiter needs besides is
 /// not free at once, it attempts again on its own loop.
 ///
-/// Threads: the event loop's, but for [#retryAll].
+/// Threads: the event loop's, but for [#concernedBy].
 final class Blocking {
 
   private static final long POSTPONED_NS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -184,19 +185,22 @@ final class Blocking {
     answers.clear();
   }
 
-  /// Lets all waiters attempt again: databases were exchanged, or many keys changed at once.
-  void retryAll() {
-    for (BlockedCall call : shared.blockedCalls().all()) {
-      call.waiter().retry(call);
-    }
+  /// Who is to attempt again after a worker's transaction; before its commit. One that holds all
+  /// slots may have exchanged or flushed databases.
+  Collection<BlockedCall> concernedBy(KeyspaceTxn txn) {
+    return txn.holdsAll() ? shared.blockedCalls().all() : waitingForChanges(txn);
   }
 
-  private boolean serveOnce(KeyspaceTxn txn) {
+  private List<BlockedCall> waitingForChanges(KeyspaceTxn txn) {
     List<BlockedCall> waiting = new ArrayList<>();
     txn.changedKeys(
         (database, key) -> waiting.addAll(shared.blockedCalls().waitingFor(database, key)));
+    return waiting;
+  }
+
+  private boolean serveOnce(KeyspaceTxn txn) {
     boolean served = false;
-    for (BlockedCall call : waiting) {
+    for (BlockedCall call : waitingForChanges(txn)) {
       served |= serve(txn, call);
     }
     return served;

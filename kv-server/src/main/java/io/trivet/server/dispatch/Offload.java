@@ -8,6 +8,7 @@ import io.trivet.server.command.WholeKeyspaceHandler;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
+import io.trivet.server.session.BlockedCall;
 import io.trivet.server.session.Session;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
@@ -15,6 +16,7 @@ import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.ReadOnlyException;
 import io.trivet.storage.keyspace.Residence;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -145,11 +147,11 @@ final class Offload {
         txn.breakOff(e);
         throw e;
       } finally {
+        boolean mayFeed = spec.mayWrite() || spec.handler() == FlowHandler.EXEC;
+        Collection<BlockedCall> waiting = mayFeed ? exec.blocking().concernedBy(txn) : List.of();
         txn.commit();
         txn.unlock();
-        if (spec.mayWrite() || spec.handler() == FlowHandler.EXEC) {
-          exec.blocking().retryAll();
-        }
+        waiting.forEach(call -> call.waiter().retry(call));
       }
       if (!reads.add(missed)) {
         return Reply.error(ErrorText.COLD_KEYS_DO_NOT_STAY);

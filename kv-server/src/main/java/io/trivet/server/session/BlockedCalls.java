@@ -2,7 +2,7 @@ package io.trivet.server.session;
 
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -65,9 +65,9 @@ public final class BlockedCalls {
     return found;
   }
 
-  /// All who wait.
+  /// All who wait; those who wait for one and the same key in their order.
   public Set<BlockedCall> all() {
-    Set<BlockedCall> found = new HashSet<>();
+    Set<BlockedCall> found = new LinkedHashSet<>();
     byKey.keySet().forEach(key -> found.addAll(waitingFor(key.database(), key.key())));
     return found;
   }

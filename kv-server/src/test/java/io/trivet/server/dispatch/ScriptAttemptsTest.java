@@ -6,6 +6,8 @@ import io.trivet.server.node.GroupMembers;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;
 import io.trivet.server.view.ServingState;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -93,12 +95,25 @@ final class ScriptAttemptsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "redis.call('dbsize') "})
+  @ValueSource(strings = {"", "redis.call('dbsize') ", "for i=1,6000 do redis.call('ping') end "})
   void whoWaitsForAKeyIsServedAfterTheScript(String beginning) {
     other.send("BLPOP", "l", "0");
     String push = "redis.call('rpush','l','a','b') return redis.call('lpop','l')";
     assertThat(client.ask("EVAL", beginning + push, "0")).isEqualTo("$1\r\na\r\n");
     assertThat(other.take()).isEqualTo("*2\r\n$1\r\nl\r\n$1\r\nb\r\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"redis.call('dbsize')", "for i=1,6000 do redis.call('ping') end"})
+  void whoWaitsForAnotherKeyKeepsItsPlace(String script) {
+    List<NodeClient> waiters = Stream.generate(node::connect).limit(10).toList();
+    waiters.forEach(waiter -> waiter.ask("BLPOP", "l", "0"));
+    assertThat(client.ask("EVAL", script + " return redis.call('incr','n')", "0"))
+        .isEqualTo(":1\r\n");
+    for (NodeClient waiter : waiters) {
+      client.ask("RPUSH", "l", "a");
+      assertThat(waiter.take()).isEqualTo("*2\r\n$1\r\nl\r\n$1\r\na\r\n");
+    }
   }
 
   @Test
