@@ -91,7 +91,7 @@ final class CallParser {
   private int placed(Scope scope, int base, Sequence sequence, int index, int at, int end) {
     Argument argument = sequence.at(index);
     int limit = end - sequence.wordsFrom(index + 1);
-    if (at >= limit) {
+    if (at >= limit && !isOptionalAndCounted(argument)) {
       if (argument.isOptional() || argument.minWords() == 0) {
         return at;
       }
@@ -113,6 +113,13 @@ final class CallParser {
       case Token _, Choice<?> _ ->
           throw new IllegalStateException(argument + " is known by its word");
     };
+  }
+
+  /// Whether it is its count that says if it may be absent.
+  private static boolean isOptionalAndCounted(Argument argument) {
+    return argument instanceof Repeated repeated
+        && repeated.isOptional()
+        && repeated.count().countedBy() != null;
   }
 
   /// Takes the word `at`, which must be one of the choice.
