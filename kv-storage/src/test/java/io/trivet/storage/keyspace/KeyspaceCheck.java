@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Compares a keyspace, what is on disk included, with a model.
@@ -30,8 +31,10 @@ public final class KeyspaceCheck {
     this.loader = loader;
   }
 
-  /// Fails unless every database has exactly the model's keys and contents, and counts them right.
+  /// Fails unless every database has exactly the model's keys and contents, and counts them right,
+  /// and the libraries are the model's.
   public void equal(KeyspaceModel model, long nowMs) throws IOException {
+    assertThat(libraries(nowMs)).as("libraries").isEqualTo(model.libraries());
     for (int database = 0; database < model.count(); database++) {
       Map<Bytes, KeyspaceModel.Held> expected = model.database(database);
       assertThat(keys(database, nowMs)).as("keys of db %d", database).isEqualTo(expected.keySet());
@@ -60,15 +63,25 @@ public final class KeyspaceCheck {
     return keys;
   }
 
+  /// The code of each library by its name.
+  public Map<Bytes, Bytes> libraries(long nowMs) throws IOException {
+    return ask(0, Libraries.SLOT, nowMs, () -> txn.libraries().all());
+  }
+
   /// What a key holds, by a transaction that leaves no trace.
   public KeyspaceModel.@Nullable Held read(int database, Bytes key, long nowMs) throws IOException {
+    return ask(database, Slot.of(key.array()), nowMs, () -> held(key));
+  }
+
+  private <T extends @Nullable Object> T ask(
+      int database, int slot, long nowMs, Supplier<T> question) throws IOException {
     while (true) {
       txn.begin(database, nowMs);
       txn.readOnly();
-      txn.lock(Slot.of(key.array()));
+      txn.lock(slot);
       List<ColdKey> missed;
       try {
-        return held(key);
+        return question.get();
       } catch (ColdMissException e) {
         missed = e.keys();
       } finally {

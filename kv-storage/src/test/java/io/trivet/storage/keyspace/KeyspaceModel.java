@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What the databases of a keyspace should hold, in plain Java collections.
+/// What the databases and the libraries of a keyspace should hold, in plain Java collections.
 ///
 /// Contents are replaced and never changed, so a copy of the maps is a snapshot.
 public final class KeyspaceModel {
@@ -19,6 +19,7 @@ public final class KeyspaceModel {
   public record Held(Object value, long expiresAtMs) {}
 
   private final List<Map<Bytes, Held>> databases = new ArrayList<>();
+  private final Map<Bytes, Bytes> libraries = new TreeMap<>();
 
   public KeyspaceModel(int count) {
     for (int database = 0; database < count; database++) {
@@ -33,6 +34,7 @@ public final class KeyspaceModel {
   public KeyspaceModel copy() {
     KeyspaceModel copy = new KeyspaceModel(0);
     databases.forEach(database -> copy.databases.add(new TreeMap<>(database)));
+    copy.libraries.putAll(libraries);
     return copy;
   }
 
@@ -40,6 +42,13 @@ public final class KeyspaceModel {
   void become(KeyspaceModel other) {
     databases.clear();
     databases.addAll(other.copy().databases);
+    libraries.clear();
+    libraries.putAll(other.libraries);
+  }
+
+  /// The code of each function library by its name, to be read and changed.
+  Map<Bytes, Bytes> libraries() {
+    return libraries;
   }
 
   public Map<Bytes, Held> database(int number) {

@@ -49,8 +49,10 @@ public final class Workload {
   /// Chance for the times of fields: its own, so that a seed makes the changes it always made.
   private final RandomGenerator timeRandom = new SplittableRandom(23);
 
+  /// The same for function libraries.
+  private final RandomGenerator libraryRandom = new SplittableRandom(29);
+
   private boolean flushes = true;
-  private boolean makesStreams = true;
   private boolean leavesDueFields;
   private int refused;
 
@@ -73,12 +75,6 @@ public final class Workload {
     return this;
   }
 
-  /// Leaves out streams, for seeds that were chosen for what they make without.
-  public Workload withoutStreams() {
-    makesStreams = false;
-    return this;
-  }
-
   /// Transactions that did not fit into a frame.
   public int refused() {
     return refused;
@@ -88,6 +84,9 @@ public final class Workload {
   /// was changed.
   public long step(KeyspaceTxn txn, KeyspaceModel model, Loader loader, long nowMs)
       throws IOException {
+    if (libraryRandom.nextInt(25) == 0) {
+      return changeLibrary(txn, model, loader, nowMs);
+    }
     int database = random.nextInt(model.count());
     if (flushes && random.nextInt(40) == 0) {
       return rearrange(txn, model, database, nowMs);
@@ -116,6 +115,40 @@ public final class Workload {
           }
         } else {
           changeAllOrNothing(txn, model, database, otherDatabase, chosen, kinds, nowMs);
+        }
+        return txn.commit();
+      } catch (ColdMissException e) {
+        txn.commit();
+        missed = e.keys();
+      } finally {
+        txn.unlock();
+      }
+      loader.load(missed);
+    }
+  }
+
+  /// Loads, replaces or deletes a library, which now and then is taken back.
+  private long changeLibrary(KeyspaceTxn txn, KeyspaceModel model, Loader loader, long nowMs)
+      throws IOException {
+    Bytes name = Bytes.utf8("library" + libraryRandom.nextInt(2));
+    Bytes code = Bytes.utf8("return " + libraryRandom.nextInt(1000));
+    while (true) {
+      KeyspaceModel before = model.copy();
+      txn.begin(0, nowMs);
+      txn.lock(Libraries.SLOT);
+      txn.keepUndo();
+      List<ColdKey> missed;
+      try {
+        if (libraryRandom.nextInt(3) == 0) {
+          assertThat(txn.libraries().remove(name))
+              .isEqualTo(model.libraries().remove(name) != null);
+        } else {
+          txn.libraries().put(name, code);
+          model.libraries().put(name, code);
+        }
+        if (libraryRandom.nextInt(6) == 0) {
+          txn.breakOff(new FrameTooLargeException(1, 1));
+          model.become(before);
         }
         return txn.commit();
       } catch (ColdMissException e) {
@@ -258,7 +291,7 @@ public final class Workload {
 
   private void create(KeyspaceTxn txn, KeyspaceModel model, int database, Bytes key) {
     txn.remove(key);
-    switch (random.nextInt(makesStreams ? 6 : 5)) {
+    switch (random.nextInt(6)) {
       case 0 -> {
         Bytes value = value();
         long expiresAtMs = random.nextInt(3) == 0 ? 2_000_000_000_000L + random.nextInt(9) : 0;
