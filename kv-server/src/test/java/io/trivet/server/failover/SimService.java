@@ -12,12 +12,16 @@ import io.trivet.server.view.PauseControl;
 import io.trivet.server.view.ServingState;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.CollectionType;
+import io.trivet.storage.keyspace.HashEditor;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.SetEditor;
 import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.keyspace.StreamEditor;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ListValue;
+import io.trivet.storage.value.StreamChange;
+import io.trivet.storage.value.StreamModel;
 import io.trivet.storage.value.ValueType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 /// The clients' side of a simulated process: executes requests in transactions of the keyspace, and
 /// lets answers leave through a gate.
 final class SimService implements GroupClients {
+  /// A key in the slot of the libraries.
+  private static final Bytes LIBRARY = Bytes.utf8("libraries");
+
   private static final int ROOM_BYTES = 4096;
   private static final long AGAIN_NS = 5 * MS;
   private static final int STALENESS_MS = 5000;
@@ -160,15 +167,20 @@ final class SimService implements GroupClients {
     return List.of();
   }
 
-  /// Changes what no client asks for: strings, sets, and which database has which.
+  /// Changes what no client asks for: strings, sets, streams, fields that expire, libraries, and
+  /// which database has which.
   private void changeAside(SplittableRandom random) throws IOException {
     int database = 1 + random.nextInt(SimulatedGroup.DATABASES - 1);
     Bytes key = aside(random.nextInt(SimulatedGroup.KEYS));
-    switch (random.nextInt(16)) {
+    switch (random.nextInt(server.group().hasAllTypes() ? 32 : 16)) {
       case 0 -> rearrange(() -> txn.databases().flush(database));
       case 1 -> rearrange(() -> txn.databases().swap(1, 2));
       case 2, 3 -> with(database, key, false, () -> txn.remove(key));
       case 4, 5, 6 -> with(database, key, false, () -> addMembers(key, random));
+      case 16, 17, 18, 19, 20, 21, 22, 23 ->
+          with(database, key, false, () -> changeStream(key, random));
+      case 24, 25, 26, 27, 28 -> with(database, key, false, () -> addField(key, random));
+      case 29, 30, 31 -> with(0, LIBRARY, false, () -> putLibrary(random));
       default -> {
         Bytes value = Bytes.utf8("text".repeat(random.nextInt(1 << random.nextInt(9))));
         with(database, key, false, () -> txn.putString(key, value));
@@ -190,6 +202,34 @@ final class SimService implements GroupClients {
     for (int i = random.nextInt(30); i >= 0; i--) {
       set.add(Bytes.utf8("member" + random.nextInt(1000)));
     }
+  }
+
+  private void changeStream(Bytes key, SplittableRandom random) {
+    if (txn.type(key) != ValueType.STREAM) {
+      txn.remove(key);
+    }
+    StreamEditor editor = txn.edit(CollectionType.STREAM, key);
+    StreamModel stream = editor.exists() ? StreamModel.of(editor.value()) : StreamModel.empty();
+    for (int i = random.nextInt(12); i >= 0; i--) {
+      StreamChange change = stream.randomChange(random, () -> key);
+      editor.apply(change);
+      stream = stream.after(change);
+    }
+  }
+
+  /// With a time that no clock reaches, for those of two machines differ.
+  private void addField(Bytes key, SplittableRandom random) {
+    if (txn.type(key) != ValueType.HASH) {
+      txn.remove(key);
+    }
+    HashEditor hash = txn.edit(CollectionType.HASH, key);
+    Bytes field = Bytes.utf8("field" + random.nextInt(4));
+    hash.put(field, key);
+    hash.expireAt(field, 4_000_000_000_000L + random.nextInt(1000));
+  }
+
+  private void putLibrary(SplittableRandom random) {
+    txn.libraries().put(aside(random.nextInt(2)), Bytes.utf8("return " + random.nextInt(1000)));
   }
 
   private void rearrange(Runnable work) {

@@ -222,13 +222,14 @@ final class SimWatch {
     }
   }
 
-  /// What a database has that no client asks for, and how many keys.
+  /// What a database has that no client asks for, how many keys, and the libraries.
   private static List<Object> aside(SimServer server, int database) throws IOException {
     Storage storage = server.storage();
     List<Object> found = new ArrayList<>();
     found.add(storage.keyspace().size(database));
     try (KeyspaceTxn txn = storage.keyspace().replay()) {
       KeyspaceCheck reader = new KeyspaceCheck(txn, storage.coldReader()::loadNow);
+      found.add(reader.libraries(server.machine().wallMs()));
       for (int i = 0; i < SimulatedGroup.KEYS; i++) {
         found.add(reader.read(database, SimService.aside(i), server.machine().wallMs()));
       }

@@ -55,6 +55,7 @@ final class SimulatedGroup {
   private StorageOptions options;
   private long number;
   private int images;
+  private boolean hasAllTypes;
 
   /// @param members those with data first
   /// @param hosts the machines of these two
@@ -83,6 +84,16 @@ final class SimulatedGroup {
     for (int i = 0; i < copies.size(); i++) {
       network.assign(members.get(i).peer().port(), hosts.get(i));
     }
+  }
+
+  /// It also holds streams, fields that expire and libraries. Not every group does: the seeds that
+  /// convict rare bugs ([SimPlant#firstSeed]) are those of histories without. Before they start.
+  void useAllTypes() {
+    hasAllTypes = true;
+  }
+
+  boolean hasAllTypes() {
+    return hasAllTypes;
   }
 
   /// Its copies keep little log, or none, that a checkpoint covers. Before they start.

@@ -74,6 +74,7 @@ final class WholeGroupTest {
         () -> {
           Simulation simulation = Simulation.ofGroup(seed, SimPlant.NONE);
           simulation.group().pruneLogs();
+          simulation.group().useAllTypes();
           simulation.run(() -> {});
           return simulation.group().images();
         });
