@@ -32,6 +32,7 @@ final class Canonical {
       return false;
     }
     return switch (exchange.command()) {
+      case "function" -> exchange.word(1).equals("DUMP");
       case "dump" -> redis.isNil() == ours.isNil(); // PayloadExchangeTest has what they mean
       case "xpending" -> withoutIdleTimes(redis).equals(withoutIdleTimes(ours));
       case "hgetall" -> pairs(redis).equals(pairs(ours));
@@ -47,7 +48,7 @@ final class Canonical {
         }
         yield RANDOM.contains(exchange.command())
             ? isChoice(exchange)
-            : exchange.command().contains("z") && isSameButDigits(redis, ours);
+            : exchange.command().matches(".*z.*|geo.*") && isSameButDigits(redis, ours);
       }
     };
   }
@@ -68,7 +69,8 @@ final class Canonical {
     return pairs;
   }
 
-  private static List<String> withoutIdleTimes(WireReply reply) {
+  /// The reply of XPENDING but for what the clock says.
+  static List<String> withoutIdleTimes(WireReply reply) {
     return reply.children().stream()
         .map(each ->
             each.children().size() == 4

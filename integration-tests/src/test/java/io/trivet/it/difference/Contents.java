@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// All that a server holds in the first databases, as texts that can be compared: type, encoding,
-/// value, and whether it expires. The encoding of a list is left out: 7.2 has packed ones, 7.0 has
-/// not.
+/// value, what is pending in a stream, and whether it expires. The encoding of a list is left out:
+/// 7.2 has packed ones, 7.0 has not.
 final class Contents {
   private static final List<String> DATABASES = List.of("0", "1", "2");
 
@@ -19,7 +19,8 @@ final class Contents {
 
   /// Whether a request is SORT, by which Redis unpacks a sorted set although it only reads it.
   static boolean sorts(List<String> request) {
-    return request.getFirst().regionMatches(true, 0, "SORT", 0, "SORT".length());
+    return request.getFirst().regionMatches(true, 0, "SORT", 0, "SORT".length())
+        || ScriptedCalls.in(request).stream().anyMatch(Contents::sorts);
   }
 
   /// A line for each key.
@@ -58,16 +59,29 @@ final class Contents {
       wire.send(List.of("OBJECT", "ENCODING", keys.get(i)));
       wire.send(List.of("PTTL", keys.get(i)));
       wire.send(question(types.get(i), keys.get(i)));
+      for (String group : groups(types.get(i))) {
+        wire.send(List.of("XPENDING", keys.get(i), group, "-", "+", "100"));
+      }
     }
     List<String> values = new ArrayList<>();
     for (String type : types) {
       String encoding = wire.read().text();
       String expires = wire.read().text().equals("-1") ? "" : " expires";
-      WireReply value = wire.read();
+      StringBuilder value = new StringBuilder(value(type, wire.read()));
+      for (String group : groups(type)) {
+        WireReply pending = wire.read();
+        value
+            .append(" ")
+            .append(pending.isError() ? "no " + group : Canonical.withoutIdleTimes(pending));
+      }
       boolean isTold = !type.equals("list") && !(type.equals("zset") && isAfterSort);
-      values.add(type + " " + (isTold ? encoding : "") + expires + " " + value(type, value));
+      values.add(type + " " + (isTold ? encoding : "") + expires + " " + value);
     }
     return values;
+  }
+
+  private static List<String> groups(String type) {
+    return type.equals("stream") ? List.of("a", "b") : List.of();
   }
 
   /// What is left of a line of a string when its encoding is what SET would have given it: Redis

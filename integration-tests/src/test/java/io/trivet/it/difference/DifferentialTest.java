@@ -21,12 +21,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Random streams of requests to a node and to redis-server 7.0, reply for reply, and what both
-/// hold after each stream.
+/// hold after each stream. Each command and each option must have succeeded and failed by the end.
 ///
 /// `-Dtrivet.diff.commands=N` sends more. A stream that fails is shrunk, and told with the line
 /// that runs it alone.
 final class DifferentialTest {
-  private static final long COMMANDS = Long.getLong("trivet.diff.commands", 20_000);
+  private static final long IN_A_BUILD = 200_000;
+  private static final long COMMANDS = Long.getLong("trivet.diff.commands", IN_A_BUILD);
 
   /// The build sends the same requests each time; who asks for a number gets others.
   private static final long SEED =
@@ -47,6 +48,30 @@ final class DifferentialTest {
     "--list-max-listpack-size", "4"
   };
 
+  /// What cannot happen between these two servers, or is too rare to be demanded.
+  private static final List<String> NEVER_SEEN =
+      List.of(
+          // Redis refuses it always, or 7.0 does, or this policy of eviction.
+          "geosearchstore WITHCOORD never succeeds",
+          "geosearchstore WITHDIST never succeeds",
+          "geosearchstore WITHHASH never succeeds",
+          "zrank WITHSCORE never succeeds",
+          "zrevrank WITHSCORE never succeeds",
+          "object|freq never finds anything",
+          // Nobody subscribes.
+          "publish never finds anything",
+          "spublish never finds anything",
+          "pubsub|channels never finds anything",
+          "pubsub|shardchannels never finds anything",
+          "pubsub|numpat never finds anything",
+          // Any words are right, or any but none.
+          "pubsub|numsub never fails",
+          "pubsub|shardnumsub never fails",
+          "del never fails",
+          "exists never fails",
+          "touch never fails",
+          "unlink never fails");
+
   @TempDir static Path folder;
   private static RedisProcess redis;
   private static NodeProcess node;
@@ -54,7 +79,9 @@ final class DifferentialTest {
 
   @BeforeAll
   static void startServers() throws IOException {
-    redis = RedisProcess.start(folder, LIMITS);
+    List<String> quick = new ArrayList<>(List.of(LIMITS));
+    quick.addAll(List.of("--hz", "500")); // it ends a wait only at its next tick
+    redis = RedisProcess.start(folder, quick.toArray(String[]::new));
     List<String> directives = new ArrayList<>(List.of(LIMITS));
     directives.addAll(List.of("--set-max-listpack-entries", "0"));
     node = NodeProcess.start(folder, directives.toArray(String[]::new));
@@ -91,17 +118,22 @@ final class DifferentialTest {
         seed++;
       }
     }
-    tell(coverage);
+    System.out.printf(
+        "difference: requests=%d -Dtrivet.diff.seed=%d%n  reviewed: %s%n",
+        coverage.requests(), SEED, coverage.reviewed());
     assertThat(failures.values())
         .as("%d requests, seed %d", coverage.requests(), SEED)
         .withRepresentation(value -> String.join("\n\n", failures.values()))
         .isEmpty();
+    if (COMMANDS >= IN_A_BUILD) {
+      assertThat(gaps(coverage)).isSubsetOf(NEVER_SEEN);
+    }
   }
 
   @Test
   void nodeRaisesTheKeyspaceEventsOfRedis() throws IOException {
     try (EventPair servers = new EventPair(redis.port(), node.port())) {
-      for (long seed = SEED; seed < SEED + Math.max(1, COMMANDS / STEPS / 4); seed++) {
+      for (long seed = SEED; seed < SEED + Math.max(1, COMMANDS / STEPS / 40); seed++) {
         servers.run(new StreamWriter(documentation, seed).steps(STEPS), seed);
       }
       System.out.println("difference: events=" + servers.heard());
@@ -144,17 +176,10 @@ final class DifferentialTest {
             difference == null ? "not seen again: " + seen.text() : difference.text());
   }
 
-  private static void tell(Coverage coverage) {
-    List<String> rare = new ArrayList<>();
-    for (Syntax syntax : documentation.commands()) {
-      int[] answers = coverage.answers(syntax.names());
-      if (!LeftOut.reasons().containsKey(syntax.name()) && (answers[0] == 0 || answers[1] == 0)) {
-        rare.add(syntax.name() + " " + answers[0] + "/" + answers[1]);
-      }
-    }
-    System.out.printf(
-        "difference: requests=%d -Dtrivet.diff.seed=%d%n  reviewed: %s%n  never right or never"
-            + " wrong: %s%n",
-        coverage.requests(), SEED, coverage.reviewed(), rare);
+  private static List<String> gaps(Coverage coverage) {
+    return documentation.commands().stream()
+        .filter(syntax -> !LeftOut.reasons().containsKey(syntax.name()))
+        .flatMap(syntax -> coverage.gaps(syntax).stream())
+        .toList();
   }
 }

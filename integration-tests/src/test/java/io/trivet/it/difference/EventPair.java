@@ -29,12 +29,21 @@ final class EventPair implements AutoCloseable {
   /// Runs steps on empty databases, for as long as both servers answer alike: other tests judge the
   /// replies.
   void run(List<Step> steps, long seed) throws IOException {
-    Step begin = new Step(List.of(List.of("RESET"), List.of("FLUSHALL")));
+    Step begin =
+        new Step(
+            List.of(
+                List.of("RESET"),
+                List.of("FLUSHALL"),
+                List.of("FUNCTION", "FLUSH"),
+                List.of("SCRIPT", "FLUSH")));
     redis.run(begin);
     ours.run(begin);
     for (Step step : steps) {
       Outcome theirs = redis.run(step);
       Outcome our = ours.run(step);
+      if (makesIdleConsumer(step, theirs, our)) {
+        return;
+      }
       if (areAlike(step, theirs, our)) {
         compare(step, theirs.events(), our.events(), seed);
       } else if (!onlyMisses(theirs.events()) || !onlyMisses(our.events())) {
@@ -51,6 +60,14 @@ final class EventPair implements AutoCloseable {
   /// One for each command.
   List<String> differences() {
     return List.copyOf(differences.values());
+  }
+
+  /// 7.2 makes a consumer that gets nothing, 7.0 does not.
+  private static boolean makesIdleConsumer(Step step, Outcome theirs, Outcome our) {
+    return step.toString().matches("(?is).*(xreadgroup|claim).*")
+        && our.events().stream()
+            .anyMatch(event ->
+                event.startsWith("xgroup-createconsumer ") && !theirs.events().contains(event));
   }
 
   private static boolean areAlike(Step step, Outcome theirs, Outcome our) {

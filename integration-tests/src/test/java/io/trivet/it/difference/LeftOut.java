@@ -64,12 +64,11 @@ final class LeftOut {
         "hexpire hpexpire hexpireat hpexpireat httl hpttl hexpiretime hpexpiretime hpersist");
     because("takes redis-server seconds; a conversation tests it", "pfselftest");
     because("would connect to whatever host its words name; MigrateTest has it", "migrate");
+    because("answers with the server's own sentences", "script|help function|help");
+    because("would start Redis's debugger; conversations test it", "script|debug");
     because(
-        "needs Lua, which random words are not; conversations test it",
-        "eval eval_ro evalsha evalsha_ro fcall fcall_ro script|debug script|exists script|flush"
-            + " script|help script|kill script|load function|delete function|dump function|flush"
-            + " function|help function|kill function|list function|load function|restore"
-            + " function|stats");
+        "needs a script that another client runs; LongScriptTest has it",
+        "script|kill function|kill");
     because("is a command of ours; VerifyTest has it", "verify");
     because(
         "is a command of ours; LocalClusterTest has it", "cluster|adopt cluster|map cluster|self");

@@ -14,6 +14,7 @@ final class RequestWriter {
   private String group = "";
   private int countPlace;
   private int keys;
+  private boolean readsStreams;
 
   RequestWriter(Random random, Vocabulary vocabulary) {
     this.random = random;
@@ -26,6 +27,7 @@ final class RequestWriter {
     group = syntax.group();
     countPlace = -1;
     keys = 0;
+    readsStreams = syntax.name().startsWith("xread");
     syntax.names().forEach(name -> words.add(vocabulary.inAnyCase(name)));
     add(shuffled(syntax.arguments()));
     if (random.nextInt(20) == 0) {
@@ -56,16 +58,19 @@ final class RequestWriter {
       }
       addOne(argument);
     }
-    if (argument.type().equals("key") && countPlace >= 0) {
+    if (argument.type().equals("key")) {
       keys = times;
+    }
+    if (argument.type().equals("key") && countPlace >= 0) {
       words.set(countPlace, random.nextInt(12) == 0 ? vocabulary.stray() : "" + times);
       countPlace = -1;
     }
   }
 
   private int times(Argument argument) {
-    boolean isForEachKey = argument.name().equals("weight") && random.nextInt(8) > 0;
-    return isForEachKey ? keys : 1 + random.nextInt(3);
+    boolean isForEachKey =
+        argument.name().equals("weight") || readsStreams && argument.name().equalsIgnoreCase("id");
+    return isForEachKey && random.nextInt(8) > 0 ? keys : 1 + random.nextInt(3);
   }
 
   private void addOne(Argument argument) {
@@ -82,7 +87,11 @@ final class RequestWriter {
         if (argument.name().equals("numkeys")) {
           countPlace = words.size();
         }
-        words.add(vocabulary.word(argument, group));
+        boolean isForNew =
+            argument.name().equalsIgnoreCase("id")
+                && words.getFirst().equalsIgnoreCase("xreadgroup")
+                && random.nextBoolean();
+        words.add(isForNew ? ">" : vocabulary.word(argument, group));
       }
     }
   }

@@ -20,11 +20,12 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
   private static final Set<String> WAITS = Set.of("blmove", "brpoplpush");
   private static final Set<String> EMPTY = Set.of("0", "-1", "-2");
   private static final Set<String> LAST_COUNTS = Set.of("WEIGHTS", "FROMLONLAT", "FROMMEMBER");
+  private static final Set<String> ONLY_ONCE = Set.of("BIT", "BYTE", "BYLEX", "BYSCORE", "REV");
   private static final String END_OF_RANGE = "ERR min or max is not a float";
 
   private static final String WORDS_FIRST =
-      "words are checked before keys are looked at: a fault beside a missing key or a key of"
-          + " another type";
+      "words are checked before keys are looked at: a fault beside a missing key or script, or a"
+          + " key of another type";
 
   private static final List<Reviewed> ALL =
       List.of(
@@ -59,6 +60,26 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
                       && LAST_COUNTS.stream()
                           .anyMatch(option ->
                               e.request().stream().filter(option::equalsIgnoreCase).count() > 1)),
+          parts(
+              "some words may be given twice, which Redis refuses",
+              e ->
+                  e.redis().text().equals("ERR syntax error")
+                      && ONLY_ONCE.stream()
+                          .anyMatch(word ->
+                              e.request().stream().filter(word::equalsIgnoreCase).count() > 1)),
+          parts(
+              "7.2 sets no id below that of a deleted entry, 7.0 does",
+              e -> e.ours().isError() && e.ours().text().endsWith("current max_deleted_entry_id")),
+          parts(
+              "XREADGROUP reads a stream that it names twice as it was before the request",
+              Reviewed::readsAStreamTwice),
+          same(
+              "with COUNT, places at the same distance come in any order",
+              e ->
+                  e.command().startsWith("geo")
+                      && e.has("COUNT")
+                      && !e.redis().children().isEmpty()
+                      && Canonical.texts(e.redis()).equals(Canonical.texts(e.ours()))),
           same(
               "a geographic search is checked for its structure first, for its center last",
               e ->
@@ -67,7 +88,8 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
                       && (e.ours().text().equals("ERR syntax error")
                           || e.redis()
                               .text()
-                              .matches("ERR (invalid longitude|could not decode).*"))),
+                              .matches(
+                                  "ERR (invalid longitude|could not decode|unsupported unit).*"))),
           same(
               "7.2 names the command whose streams and ids differ in number, 7.0 does not",
               e -> e.redis().isError() && e.ours().text().startsWith("ERR Unbalanced 'xread")),
@@ -84,7 +106,7 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
                   e.redis().isError()
                       && e.redis().text().startsWith("NOGROUP ")
                       && e.ours().text().startsWith("NOGROUP ")
-                      && e.ours().text().indexOf('\0') > 0),
+                      && e.request().stream().anyMatch(word -> word.indexOf('\0') >= 0)),
           same(
               "LPOS: of several ranks only the last must not be zero",
               e ->
@@ -142,9 +164,20 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
 
   /// Whether what the servers hold may differ although they answered the same.
   static boolean leavesDoubt(Exchange exchange) {
-    return exchange.command().equals("sort")
-        && exchange.has("STORE")
-        && (exchange.has("BY") || exchange.has("ALPHA"));
+    return readsAStreamTwice(exchange)
+        || exchange.command().equals("sort")
+            && exchange.has("STORE")
+            && (exchange.has("BY") || exchange.has("ALPHA"));
+  }
+
+  private static boolean readsAStreamTwice(Exchange e) {
+    if (!e.command().equals("xreadgroup") || e.redis().isError() || e.ours().isError()) {
+      return false;
+    }
+    List<String> rest =
+        e.request().stream().dropWhile(word -> !word.equalsIgnoreCase("STREAMS")).skip(1).toList();
+    List<String> keys = rest.subList(0, rest.size() / 2);
+    return Set.copyOf(keys).size() < keys.size();
   }
 
   private static boolean isFaultBesideMissingKey(Exchange e) {
@@ -153,7 +186,8 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
 
   /// Whether Redis removes or replaces a key although there was nothing to read.
   private static boolean stores(Exchange e) {
-    return !e.redis().isError() && (e.command().endsWith("store") || e.has("STORE"));
+    return !e.redis().isError()
+        && (e.command().endsWith("store") || e.has("STORE") || e.has("STOREDIST"));
   }
 
   private static boolean isRankWithScore(Exchange e) {
@@ -175,16 +209,16 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
 
   private static boolean isAboutKey(WireReply reply) {
     return reply.isError()
-        && (reply.text().matches("(WRONGTYPE|BUSYKEY) .*")
-            || reply.text().equals("ERR no such key"));
+        && (reply.text().matches("(WRONGTYPE|BUSYKEY|NOSCRIPT) .*")
+            || reply.text().matches("ERR (no such key|Function not found)"));
   }
 
   private static boolean isArity(WireReply reply) {
-    return reply.isError() && reply.text().contains("wrong number of arguments");
+    return reply.isError() && reply.text().matches("(?s).*[wW]rong number of arg.*");
   }
 
   /// What a missing key gets.
-  private static boolean isNothing(WireReply reply) {
+  static boolean isNothing(WireReply reply) {
     if (reply instanceof WireReply.Leaf leaf) {
       return reply.isNil() || leaf.type() == ':' && EMPTY.contains(leaf.text());
     }

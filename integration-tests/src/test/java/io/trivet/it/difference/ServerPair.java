@@ -44,7 +44,9 @@ final class ServerPair implements AutoCloseable {
     wire.send(List.of("RESET"));
     wire.send(List.of("HELLO", protocol));
     wire.send(List.of("FLUSHALL"));
-    for (int i = 0; i < 3; i++) {
+    wire.send(List.of("FUNCTION", "FLUSH"));
+    wire.send(List.of("SCRIPT", "FLUSH"));
+    for (int i = 0; i < 5; i++) {
       wire.read();
     }
   }
@@ -76,7 +78,11 @@ final class ServerPair implements AutoCloseable {
   private @Nullable Difference unknownFault(
       Transcript transcript, List<List<String>> requests, Wire redis) throws IOException {
     for (Exchange exchange : transcript.twoFaults()) {
-      List<List<String>> before = requests.subList(0, requests.indexOf(exchange.request()));
+      List<List<String>> before =
+          requests.stream()
+              .takeWhile(each -> !each.equals(exchange.request()))
+              .takeWhile(each -> !ScriptedCalls.in(each).contains(exchange.request()))
+              .toList();
       if (!secondFault.isKnownToRedis(redis, before, exchange)) {
         return Difference.of(exchange);
       }

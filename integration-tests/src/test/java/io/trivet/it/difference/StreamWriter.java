@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.SplittableRandom;
 
 /// Writes a stream of requests from a seed.
 final class StreamWriter {
@@ -22,15 +23,22 @@ final class StreamWriter {
 
   private final List<Syntax> compared;
   private final Random random;
+  private final Vocabulary vocabulary;
+  private final Stock stock;
   private final RequestWriter requests;
+  private final ScriptWriter scripts;
 
   StreamWriter(Documentation documentation, long seed) {
     this.compared =
         documentation.commands().stream()
             .filter(syntax -> !LeftOut.reasons().containsKey(syntax.name()))
             .toList();
-    this.random = new Random(seed);
-    this.requests = new RequestWriter(random, new Vocabulary(random));
+    // Mixed, because Random begins alike for neighbouring seeds.
+    this.random = new Random(new SplittableRandom(seed).nextLong());
+    this.vocabulary = new Vocabulary(random);
+    this.stock = new Stock(random, vocabulary);
+    this.requests = new RequestWriter(random, vocabulary);
+    this.scripts = new ScriptWriter(random, vocabulary);
   }
 
   /// The next so many requests, give or take a few.
@@ -38,18 +46,23 @@ final class StreamWriter {
     List<Step> steps = new ArrayList<>();
     // A stream keeps to few families, so that its requests meet at the same keys.
     List<Syntax> favourites = favourites();
+    vocabulary.isTame(random.nextBoolean());
     while (steps.size() < count) {
       List<Syntax> from = favourites.isEmpty() || random.nextInt(4) == 0 ? compared : favourites;
       Syntax syntax = from.get(random.nextInt(from.size()));
-      if (isRare(syntax) && random.nextInt(8) > 0) {
+      if (isRare(syntax) && random.nextInt(syntax.name().startsWith("b") ? 3 : 8) > 0) {
         continue;
       }
       if (random.nextInt(60) == 0) {
         addTransaction(steps, from);
-      } else if (random.nextInt(200) == 0) {
+      } else if (random.nextInt(1000) == 0) {
         addWatchOfExpired(steps);
+      } else if (random.nextInt(steps.size() < 10 ? 2 : 15) == 0) {
+        steps.add(stock.of(syntax.group()));
+      } else if (syntax.group().equals("scripting") && random.nextBoolean()) {
+        steps.add(scripts.returning());
       } else {
-        steps.add(step(syntax));
+        steps.add(random.nextInt(10) == 0 ? scripted(syntax, from) : step(syntax));
       }
     }
     return steps;
@@ -78,7 +91,8 @@ final class StreamWriter {
   /// A key whose time had come by WATCH is absent, whatever removes it then; each wait for a list
   /// that nobody fills lets time pass.
   private void addWatchOfExpired(List<Step> steps) {
-    steps.add(Step.of(List.of("DISCARD"))); // in an open transaction no time would pass
+    // In an open transaction no time would pass, and other watched keys may come and go.
+    steps.add(new Step(List.of(List.of("DISCARD"), List.of("UNWATCH"))));
     steps.add(Step.of(List.of("SET", "expired", "v", "PX", "1")));
     steps.add(Step.of(List.of("BLPOP", "nobody:feeds", "0.01")));
     steps.add(Step.of(List.of("WATCH", "expired")));
@@ -100,10 +114,29 @@ final class StreamWriter {
     for (int i = random.nextInt(5); i >= 0; i--) {
       Syntax syntax = from.get(random.nextInt(from.size()));
       if (!syntax.group().equals("transactions")) {
-        steps.add(step(syntax));
+        steps.add(random.nextInt(10) == 0 ? scripted(syntax, from) : step(syntax));
       }
     }
     steps.add(Step.of(List.of(random.nextInt(5) == 0 ? "DISCARD" : "EXEC")));
+  }
+
+  /// A command, and at times some more, called by one script.
+  private Step scripted(Syntax first, List<Syntax> from) {
+    List<List<String>> calls = new ArrayList<>();
+    Syntax syntax = first;
+    do {
+      Step step = step(syntax);
+      if (!isRare(syntax) && step.requests().stream().noneMatch(StreamWriter::differsInScripts)) {
+        calls.addAll(step.requests());
+      }
+      syntax = from.get(random.nextInt(from.size()));
+    } while (random.nextBoolean());
+    return calls.isEmpty() ? step(first) : scripts.calling(calls);
+  }
+
+  /// What docs/scripts.md names.
+  private static boolean differsInScripts(List<String> request) {
+    return request.stream().anyMatch(word -> word.matches("(?i)BLOCK|BY"));
   }
 
   private Step step(Syntax syntax) {
@@ -117,6 +150,7 @@ final class StreamWriter {
       case "xadd" ->
           Step.of(request.stream().map(word -> word.equals("*") ? "9-*" : word).toList());
       case "xread", "xreadgroup" -> Step.of(withShortWait(request));
+      case "bitfield" -> Step.of(withOverflowModes(request));
       case "randomkey" -> new Step(List.of(choices(command, key), request));
       // A watched key that is again as it was counts as unchanged with us.
       case "flushdb", "flushall", "swapdb" -> new Step(List.of(List.of("UNWATCH"), request));
@@ -135,6 +169,18 @@ final class StreamWriter {
     for (int i = 1; i < words.size(); i++) {
       if (words.get(i - 1).equalsIgnoreCase("BLOCK") && words.get(i).matches("\\d+")) {
         words.set(i, "1");
+      }
+    }
+    return words;
+  }
+
+  /// The syntax declares any word there; most get one of the three modes.
+  private static List<String> withOverflowModes(List<String> request) {
+    List<String> words = new ArrayList<>(request);
+    for (int i = 1; i < words.size(); i++) {
+      if (words.get(i - 1).equalsIgnoreCase("OVERFLOW")) {
+        List<String> modes = List.of("WRAP", "sat", "FAIL", words.get(i));
+        words.set(i, modes.get(Math.floorMod(words.get(i).hashCode(), modes.size())));
       }
     }
     return words;

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What was said so far on two connections, request by request; knows which requests the elements
-/// of EXEC's reply belong to.
+/// of EXEC's reply belong to, and those of a script's.
 final class Transcript {
   private static final WireReply QUEUED = new WireReply.Leaf('+', "QUEUED");
   private static final WireReply NOTHING = new WireReply.Leaf('_', "");
@@ -32,6 +32,7 @@ final class Transcript {
         && redis.children().size() == queued.size()
         && ours.children().size() == queued.size()
         && redis.type() == ours.type()) {
+      coverage.count(exchange);
       return addAll(List.copyOf(queued), redis.children(), ours.children());
     }
     if (exchange.command().equals("exec") || exchange.command().equals("discard")) {
@@ -64,6 +65,49 @@ final class Transcript {
   }
 
   private @Nullable Difference compare(Exchange exchange) {
+    List<List<String>> calls = ScriptedCalls.in(exchange.request());
+    return calls.isEmpty() ? compareReplies(exchange) : compareScript(exchange, calls);
+  }
+
+  /// What Lua made of two replies is compared only where they are the same to the byte.
+  private @Nullable Difference compareScript(Exchange script, List<List<String>> calls) {
+    if (!ScriptedCalls.isWhole(script.redis(), calls.size())
+        || !ScriptedCalls.isWhole(script.ours(), calls.size())) {
+      return calls.size() == 1 ? compareEnded(script, calls.getFirst()) : compareReplies(script);
+    }
+    coverage.count(script);
+    for (int i = 0; i < calls.size() && !isOver; i++) {
+      List<WireReply> redis = script.redis().children().get(i).children();
+      List<WireReply> ours = script.ours().children().get(i).children();
+      if (redis.getFirst().equals(ours.getFirst()) && !redis.equals(ours)) {
+        return Difference.of(script);
+      }
+      Difference difference =
+          compareReplies(new Exchange(calls.get(i), redis.getFirst(), ours.getFirst(), last));
+      if (difference != null) {
+        return difference;
+      }
+    }
+    return null;
+  }
+
+  /// A script that its only call has ended, on one server at least.
+  private @Nullable Difference compareEnded(Exchange script, List<String> call) {
+    WireReply redis = script.redis();
+    WireReply ours = script.ours();
+    if (redis.equals(ours)) {
+      return compareReplies(script);
+    }
+    if (redis.isError()
+        && ours.isError()
+        && !ScriptedCalls.place(redis).equals(ScriptedCalls.place(ours))) {
+      return Difference.of(script);
+    }
+    return compareReplies(
+        new Exchange(call, ScriptedCalls.ofOnlyCall(redis), ScriptedCalls.ofOnlyCall(ours), last));
+  }
+
+  private @Nullable Difference compareReplies(Exchange exchange) {
     last = List.of(exchange.redis(), exchange.ours());
     coverage.count(exchange);
     isOver |= Reviewed.leavesDoubt(exchange);

@@ -1,9 +1,11 @@
 package io.trivet.it.difference;
 
+import io.trivet.it.wire.Sha1;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.regex.Pattern;
 
 /// Words to put where a request has an argument: mostly such as do something, at times such as are
 /// at the edge of what is allowed or beyond.
@@ -228,10 +230,25 @@ final class Vocabulary {
   private static final List<String> LETTERS = List.copyOf(KEYS.values());
   private static final List<String> ODD_KEYS = List.of("", OCTETS, "{t}1", "missing");
 
+  /// Words that most arguments refuse, or that find nothing.
+  private static final Pattern ODD =
+      Pattern.compile("|x|nan|-[0-9]+|1\\.5|.{10,}|[$>]|.*-\\*?|[iu](0|6[45])|#|#-1|\\(x?");
+
   private final Random random;
+  private boolean isTame;
 
   Vocabulary(Random random) {
     this.random = random;
+  }
+
+  /// Tells whether odd words are rare from now on: a request with many arguments succeeds only so.
+  void isTame(boolean isTame) {
+    this.isTame = isTame;
+  }
+
+  /// An element, field or member.
+  String element() {
+    return any(isTame && random.nextInt(4) > 0 ? TEXTS.subList(3, 8) : TEXTS);
   }
 
   /// A key, mostly one of the type that a family of commands is for.
@@ -251,6 +268,9 @@ final class Vocabulary {
   String word(Argument argument, String group) {
     if (group.equals("stream")) {
       return ofStream(argument);
+    }
+    if (group.equals("scripting")) {
+      return ofScripts(argument);
     }
     return switch (argument.type()) {
       case "integer" -> integer(argument.name(), group);
@@ -290,8 +310,28 @@ final class Vocabulary {
       case "group", "consumer" -> any(List.of("a", "a", "a", "b"));
       case "field", "value" -> any(TEXTS.subList(0, 3));
       case "min-idle-time" -> any(List.of("0", "0", "0", "-1", "100000000", "x"));
-      case "ms", "unix-time-milliseconds" -> any(List.of("-1", "x"));
+      case "ms", "unix-time-milliseconds" -> any(List.of("-1", "0", "x"));
       default -> argument.type().equals("integer") ? any(COUNTS) : any(STREAM_IDS);
+    };
+  }
+
+  private String ofScripts(Argument argument) {
+    return switch (argument.name()) {
+      case "script" -> ScriptWriter.script(random);
+      case "sha1" -> Sha1.of(ScriptWriter.script(random));
+      case "function-code" -> ScriptWriter.library(random);
+      case "serialized-value" -> Payloads.ofLibrary(ScriptWriter.library(random));
+      case "function", "library-name" -> any(List.of("a", "a", "a", "b"));
+      case "library-name-pattern" -> any(PATTERNS);
+      default -> argument.type().equals("integer") ? any(COUNTS) : any(TEXTS);
+    };
+  }
+
+  private String payload() {
+    return switch (random.nextInt(5)) {
+      case 0 -> any(TEXTS);
+      case 1, 2 -> Payloads.ofList(any(TEXTS), any(TEXTS));
+      default -> Payloads.ofString(any(TEXTS));
     };
   }
 
@@ -300,6 +340,7 @@ final class Vocabulary {
       case "seconds", "milliseconds" -> any(TIMES_TO_LIVE);
       case "index", "destination-db", "index1", "index2", "db" ->
           group.equals("list") ? small() : any(DATABASES);
+      case "ttl" -> any(List.of("0", "0", "4102444800000", "-1", "x"));
       case "count" -> any(COUNTS);
       case "offset" -> group.equals("generic") ? any(COUNTS) : any(OFFSETS);
       case "len", "num-matches" -> any(COUNTS);
@@ -308,7 +349,7 @@ final class Vocabulary {
   }
 
   private String small() {
-    return random.nextInt(5) == 0 ? any(ODD_NUMBERS) : any(SMALL);
+    return random.nextInt(isTame ? 20 : 5) == 0 ? any(ODD_NUMBERS) : any(SMALL);
   }
 
   private String number(String name) {
@@ -318,25 +359,30 @@ final class Vocabulary {
     if (name.equals("timeout")) {
       return any(WAITS);
     }
-    return random.nextInt(5) == 0 ? any(ODD_FLOATS) : any(NUMBERS);
+    return random.nextInt(isTame ? 20 : 5) == 0 ? any(ODD_FLOATS) : any(NUMBERS);
   }
 
   private String text(String name, String group) {
     return switch (name) {
       case "min", "max", "start", "stop" -> any(random.nextBoolean() ? SCORE_ENDS : LEX_ENDS);
       case "subcommand" -> any(SKETCH_VIEWS);
+      case "serialized-value" -> payload();
       case "unit" -> any(UNITS);
       case "encoding" -> any(FIELD_TYPES);
       case "offset" -> any(BIT_PLACES);
       case "cursor" -> random.nextInt(8) == 0 ? any(ODD_NUMBERS) : "0";
       case "timeout" -> any(WAITS);
       case "value", "increment" ->
-          group.equals("bitmap") || random.nextInt(3) == 0 ? small() : any(TEXTS);
-      default -> any(TEXTS);
+          group.equals("bitmap") || random.nextInt(3) == 0 ? small() : element();
+      default -> element();
     };
   }
 
   private String any(List<String> words) {
-    return words.get(random.nextInt(words.size()));
+    String word = words.get(random.nextInt(words.size()));
+    for (int again = 0; isTame && again < 2 && ODD.matcher(word).matches(); again++) {
+      word = words.get(random.nextInt(words.size()));
+    }
+    return word;
   }
 }

@@ -1,0 +1,59 @@
+package io.trivet.it.difference;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.function.IntFunction;
+
+/// Fills a key with what the [Vocabulary] asks for later: left to chance, most requests would meet
+/// a missing key, and hardly any a consumer group with pending entries.
+final class Stock {
+  private final Random random;
+  private final Vocabulary vocabulary;
+
+  Stock(Random random, Vocabulary vocabulary) {
+    this.random = random;
+    this.vocabulary = vocabulary;
+  }
+
+  /// Requests that fill a key of a family; for one without a type of its own, any key.
+  Step of(String group) {
+    String key = vocabulary.key(group);
+    return switch (group) {
+      case "stream" -> stream(key);
+      case "hash" -> many("HSET", key, _ -> List.of(vocabulary.element(), vocabulary.element()));
+      case "set" -> many("SADD", key, _ -> List.of(vocabulary.element()));
+      case "sorted-set" -> many("ZADD", key, i -> List.of("" + i / 2, vocabulary.element()));
+      case "geo" -> many("GEOADD", key, _ -> place(vocabulary.element()));
+      case "hyperloglog" -> many("PFADD", key, _ -> List.of(vocabulary.element()));
+      case "string", "bitmap" -> Step.of(List.of("SET", key, vocabulary.element(), "EX", "500000"));
+      default -> many("RPUSH", key, _ -> List.of(vocabulary.element()));
+    };
+  }
+
+  /// Each member has a place of its own: of two at one place COUNT may choose either.
+  private static List<String> place(String member) {
+    int hash = member.hashCode();
+    return List.of(hash % 997 + "e-4", hash * 31 % 991 + "e-4", member);
+  }
+
+  /// Below and above the limits of small collections.
+  private Step many(String command, String key, IntFunction<List<String>> element) {
+    List<String> request = new ArrayList<>(List.of(command, key));
+    for (int i = random.nextInt(random.nextBoolean() ? 4 : 16); i >= 0; i--) {
+      request.addAll(element.apply(i));
+    }
+    return Step.of(request);
+  }
+
+  private Step stream(String key) {
+    List<List<String>> requests = new ArrayList<>();
+    for (int id = 1; id < 7; id += 1 + random.nextInt(2)) {
+      requests.add(List.of("XADD", key, "" + id, "a", "" + id));
+    }
+    requests.add(List.of("XGROUP", "CREATE", key, "a", "0"));
+    String count = "" + (1 + random.nextInt(4));
+    requests.add(List.of("XREADGROUP", "GROUP", "a", "a", "COUNT", count, "STREAMS", key, ">"));
+    return new Step(requests);
+  }
+}
