@@ -9,7 +9,7 @@ public record Anomaly(Kind kind, String key, String text) {
   public enum Kind {
     /// An acknowledged write is not there at the end.
     LOST,
-    /// One write is there twice.
+    /// One write is there twice, or an entry was delivered as new twice.
     DUPLICATE,
     /// Two reads do not agree on the order.
     FORKED,
@@ -25,7 +25,7 @@ public record Anomaly(Kind kind, String key, String text) {
     REORDERED,
     /// A reply tells another place than the one at which the write is.
     MISPLACED,
-    /// Half of a transaction.
+    /// Half of a transaction or script.
     TORN,
     /// Gone before its time.
     EARLY,

@@ -51,7 +51,10 @@ public record HistoryCheck(
     return switch (workload) {
       case LIST -> new ListChecker();
       case PAIR -> new PairChecker();
-      case EXPIRY -> new ExpiryChecker(expiryToleranceMs);
+      case EXPIRY, FIELD -> new ExpiryChecker(expiryToleranceMs);
+      case QUEUE -> new QueueChecker();
+      case ACCOUNTS -> new AccountsChecker();
+      case SKETCH -> new SketchChecker();
       case REGISTER, COUNTER, DELETE, FLUSH -> new LinearChecker(MAX_STEPS);
     };
   }

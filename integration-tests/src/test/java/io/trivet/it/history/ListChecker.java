@@ -28,12 +28,16 @@ final class ListChecker implements KeyChecker {
     return Verdict.of(new Findings(key, appends, reads).all());
   }
 
+  /// The elements of `[a,b,c]`.
+  static List<String> elementsOf(String list) {
+    String inner = list.substring(1, list.length() - 1);
+    return inner.isEmpty() ? List.of() : List.of(inner.split(","));
+  }
+
   /// A read and what it showed.
   private record Read(Operation operation, List<String> elements) {
     static Read of(Operation operation) {
-      String reply = operation.reply();
-      String inner = reply.substring(1, reply.length() - 1);
-      return new Read(operation, inner.isEmpty() ? List.of() : List.of(inner.split(",")));
+      return new Read(operation, elementsOf(operation.reply()));
     }
 
     int size() {

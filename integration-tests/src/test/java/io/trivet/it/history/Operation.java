@@ -26,6 +26,12 @@ public record Operation(
     return call.value();
   }
 
+  /// The same request at the same time, as another checker knows it.
+  Operation as(Verb verb, String otherReply) {
+    return new Operation(
+        client, new Call(verb, call.key(), value()), invokedNs, endedNs, outcome, otherReply);
+  }
+
   @Override
   public String toString() {
     String end = endedNs == NEVER ? "?" : seconds(endedNs);

@@ -18,20 +18,9 @@ final class PairChecker implements KeyChecker {
       if (operation.isOk() && !halves[0].equals(halves[halves.length - 1])) {
         found.add(new Anomaly(Kind.TORN, key, operation.toString()));
       }
-      first.add(half(operation, halves[0]));
+      first.add(operation.as(operation.is(Verb.APPEND_BOTH) ? Verb.APPEND : Verb.READ, halves[0]));
     }
     found.addAll(half.check(key, first).anomalies());
     return Verdict.of(found);
-  }
-
-  private static Operation half(Operation operation, String reply) {
-    Verb verb = operation.is(Verb.APPEND_BOTH) ? Verb.APPEND : Verb.READ;
-    return new Operation(
-        operation.client(),
-        new Call(verb, operation.call().key(), operation.value()),
-        operation.invokedNs(),
-        operation.endedNs(),
-        operation.outcome(),
-        reply);
   }
 }

@@ -72,7 +72,7 @@ final class SerialStore {
         Verb verb = workload == Workload.DELETE ? Verb.DEL : Verb.FLUSH;
         yield reads ? Call.of(verb, key) : new Call(Verb.SWAP, key, value);
       }
-      case PAIR, EXPIRY -> throw new IllegalArgumentException(workload.name());
+      default -> throw new IllegalArgumentException(workload.name());
     };
   }
 

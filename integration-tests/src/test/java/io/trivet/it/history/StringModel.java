@@ -23,8 +23,7 @@ final class StringModel {
         String sum = Long.toString(state.equals(NIL) ? 1 : Long.parseLong(state) + 1);
         yield accepts(isKnown, operation, sum) ? sum : null;
       }
-      case APPEND, READ, APPEND_BOTH, READ_BOTH, MORTAL ->
-          throw new IllegalArgumentException("no request on a string: " + operation);
+      default -> throw new IllegalArgumentException("no request on a string: " + operation);
     };
   }
 

@@ -14,7 +14,7 @@ public enum Verb {
   READ_BOTH,
   /// SET with GET; the value before, or `nil`.
   SWAP,
-  /// GET; the value, or `nil`.
+  /// GET, or HGET of a field that expires; the value, or `nil`.
   GET,
   /// INCR; the number after it.
   INCR,
@@ -22,8 +22,31 @@ public enum Verb {
   DEL,
   /// FLUSHDB of the database in which the key is alone; `OK`.
   FLUSH,
-  /// SET with PX; the value is `text:milliseconds`, the reply `OK`.
-  MORTAL;
+  /// SET with PX, or HSET and HPEXPIRE in one MULTI/EXEC; the value is `text:milliseconds`, the
+  /// reply `OK`.
+  MORTAL,
+  /// XADD of one unique element; its id.
+  ENQUEUE,
+  /// XREADGROUP of one new entry; `id=element`, or `nil`.
+  TAKE,
+  /// XACK of the id that is the value; `1` if it was pending, else `0`.
+  SETTLE,
+  /// In one MULTI/EXEC the entries of a stream, the ids that are pending, and the last id that was
+  /// delivered; `[1-0=a,2-0=b]|[2-0]|2-0`.
+  READ_QUEUE,
+  /// FUNCTION LOAD of the library that transfers need; its name.
+  LOAD,
+  /// EVALSHA or EVAL of a script that takes an amount from one key, appends the value
+  /// `element:amount` to a list, and gives the amount to another key; the length of the list.
+  TRANSFER,
+  /// The same by FCALL.
+  TRANSFER_BY_FUNCTION,
+  /// The list and both keys in one MULTI/EXEC; `[a:3,b:4]|-7|7`.
+  READ_ACCOUNTS,
+  /// PFADD of one element; `1` if the HyperLogLog has changed, else `0`.
+  OBSERVE,
+  /// PFADD of elements whose OBSERVE was acknowledged, `a,b,c`; the same.
+  OBSERVE_AGAIN;
 
   /// As the history writes it.
   String word() {

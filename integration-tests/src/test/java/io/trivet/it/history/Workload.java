@@ -17,7 +17,15 @@ public enum Workload {
   /// A string that is alone in its database, exchanged, read, and lost by FLUSHDB.
   FLUSH,
   /// A string written once, which expires.
-  EXPIRY;
+  EXPIRY,
+  /// The same of a field of a hash.
+  FIELD,
+  /// A stream whose entries a consumer group takes and acknowledges.
+  QUEUE,
+  /// Two numbers between which scripts and functions move amounts, and a list of these.
+  ACCOUNTS,
+  /// A HyperLogLog.
+  SKETCH;
 
   /// The kind of a key.
   ///

@@ -1,6 +1,9 @@
 package io.trivet.it.nemesis;
 
+import io.trivet.it.history.Call;
 import io.trivet.it.history.HistoryRecorder;
+import io.trivet.it.history.Verb;
+import io.trivet.it.history.Workload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -17,7 +20,7 @@ final class Clients implements AutoCloseable {
   private static final int PATIENCE_MS = 1000;
   private static final int SHORT_PATIENCE_MS = 250;
   private static final long ENDS_WITHIN_MS = 30_000;
-  private static final long LAST_READ_WITHIN_MS = 60_000;
+  private static final long INSISTS_FOR_MS = 60_000;
 
   private final Ground ground;
   private final HistoryRecorder recorder;
@@ -69,23 +72,32 @@ final class Clients implements AutoCloseable {
     }
   }
 
+  /// Loads the library into all shards, and lets the clients call it from then on. Says whether
+  /// that was acknowledged.
+  boolean loadLibrary() throws InterruptedException {
+    boolean isLoaded = insist(List.of(Call.of(Verb.LOAD, Workload.ACCOUNTS.key(0))));
+    keys.hasLibrary(isLoaded);
+    return isLoaded;
+  }
+
   /// Reads all lists once more, up to one that nobody answers. Says whether all were read.
   boolean readAll() throws InterruptedException {
-    LoggedClient last = client(0, PATIENCE_MS);
-    boolean[] isRead = {false};
-    Thread reader =
-        Thread.ofPlatform()
-            .name("last-reads")
-            .daemon()
-            .start(() -> {
-              ground.enterAsClient();
-              isRead[0] =
-                  keys.lastReads().stream()
-                      .allMatch(read -> last.readInTheEnd(read, LAST_READ_WITHIN_MS));
-            });
-    reader.join();
-    last.stop();
-    return isRead[0];
+    return insist(keys.lastReads());
+  }
+
+  private boolean insist(List<Call> calls) throws InterruptedException {
+    LoggedClient client = client(0, PATIENCE_MS);
+    boolean[] isDone = {false};
+    Thread.ofPlatform()
+        .name("insisting")
+        .daemon()
+        .start(() -> {
+          ground.enterAsClient();
+          isDone[0] = calls.stream().allMatch(call -> client.insist(call, INSISTS_FOR_MS));
+          client.disconnect();
+        })
+        .join();
+    return isDone[0];
   }
 
   @Override

@@ -6,10 +6,13 @@ import io.trivet.it.history.Verb;
 import io.trivet.it.history.Workload;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Chooses the next request of each client, and changes keys before a checker would be asked too
 /// much.
@@ -26,22 +29,30 @@ final class KeyWindows {
   private static final int LONGEST_TTL_MS = 1500;
   private static final int SHORTEST_TTL_MS = 100;
 
+  private static final Set<Workload> LISTS =
+      Set.of(Workload.LIST, Workload.PAIR, Workload.ACCOUNTS);
+
   /// Of 100 requests so many are of a workload.
   private static final Map<Workload, Integer> SHARES =
       new EnumMap<>(
-          Map.of(
-              Workload.LIST, 40,
-              Workload.PAIR, 10,
-              Workload.REGISTER, 15,
-              Workload.COUNTER, 15,
-              Workload.DELETE, 10,
-              Workload.FLUSH, 3,
-              Workload.EXPIRY, 7));
+          Map.ofEntries(
+              Map.entry(Workload.LIST, 24),
+              Map.entry(Workload.PAIR, 7),
+              Map.entry(Workload.REGISTER, 11),
+              Map.entry(Workload.COUNTER, 10),
+              Map.entry(Workload.DELETE, 8),
+              Map.entry(Workload.FLUSH, 3),
+              Map.entry(Workload.EXPIRY, 5),
+              Map.entry(Workload.FIELD, 5),
+              Map.entry(Workload.QUEUE, 15),
+              Map.entry(Workload.ACCOUNTS, 9),
+              Map.entry(Workload.SKETCH, 3)));
 
   private final Set<Workload> workloads;
   private final Map<Workload, Window[]> windows = new EnumMap<>(Workload.class);
   private final Map<Workload, Long> numbers = new EnumMap<>(Workload.class);
-  private final List<Call> lastReads = new ArrayList<>();
+  private final Map<String, Window> byKey = new LinkedHashMap<>();
+  private boolean hasLibrary;
   private long values;
 
   /// @param workloads from which requests are chosen
@@ -64,23 +75,26 @@ final class KeyWindows {
     int index = lane % LANES;
     Window window = lanes[index];
     if (window == null || window.isFull()) {
-      window = new Window(workload, key(workload));
+      window = new Window(workload, workload.key(numbers.merge(workload, 1L, Long::sum)));
+      byKey.put(window.key, window);
       lanes[index] = window;
     }
     return window.next(random);
   }
 
-  /// Tells how a request ended.
-  synchronized void ended(Call call, Outcome outcome) {
-    if (outcome == Outcome.OK) {
-      return;
+  /// Tells what a request was answered.
+  synchronized void acknowledged(Call call, String reply) {
+    if (call.verb() == Verb.OBSERVE) {
+      byKey.get(call.key()).known.add(call.value());
+    } else if (call.verb() == Verb.TAKE && reply.contains("=")) {
+      byKey.get(call.key()).known.add(reply.substring(0, reply.indexOf('=')));
     }
-    for (Window[] lanes : windows.values()) {
-      for (Window window : lanes) {
-        if (window != null && window.key.equals(call.key())) {
-          window.isDone |= outcome == Outcome.INFO || call.verb() == Verb.MORTAL;
-        }
-      }
+  }
+
+  /// Tells how a request ended that was not acknowledged.
+  synchronized void ended(Call call, Outcome outcome) {
+    if (outcome == Outcome.INFO || call.verb() == Verb.MORTAL) {
+      Optional.ofNullable(byKey.get(call.key())).ifPresent(window -> window.isDone = true);
     }
   }
 
@@ -89,9 +103,14 @@ final class KeyWindows {
     windows.replaceAll((_, _) -> new Window[LANES]);
   }
 
-  /// Reads of all lists that were ever written.
+  /// Tells whether functions may be called.
+  synchronized void hasLibrary(boolean isLoaded) {
+    hasLibrary = isLoaded;
+  }
+
+  /// Reads of all lists, streams and sketches that were ever written.
   synchronized List<Call> lastReads() {
-    return List.copyOf(lastReads);
+    return byKey.values().stream().flatMap(Window::lastRead).toList();
   }
 
   private static Workload workload(Random random) {
@@ -105,16 +124,6 @@ final class KeyWindows {
     throw new IllegalStateException("shares do not add up to 100");
   }
 
-  private String key(Workload workload) {
-    String key = workload.key(numbers.merge(workload, 1L, Long::sum));
-    if (workload == Workload.LIST) {
-      lastReads.add(Call.of(Verb.READ, key));
-    } else if (workload == Workload.PAIR) {
-      lastReads.add(Call.of(Verb.READ_BOTH, key));
-    }
-    return key;
-  }
-
   /// One key in use.
   private final class Window {
     private final Workload workload;
@@ -125,16 +134,19 @@ final class KeyWindows {
     private int ttlMs;
     private boolean isDone;
 
+    /// Ids that were delivered and are still to be acknowledged, or elements that a sketch has
+    /// seen.
+    private final List<String> known = new ArrayList<>();
+
     Window(Workload workload, String key) {
       this.workload = workload;
       this.key = key;
-      boolean isList = workload == Workload.LIST || workload == Workload.PAIR;
-      this.limit = isList ? LONGEST_LIST : MOST_OPERATIONS;
+      this.limit = LISTS.contains(workload) ? LONGEST_LIST : MOST_OPERATIONS;
     }
 
     boolean isFull() {
       long ageMs = (System.nanoTime() - beginNs) / 1_000_000;
-      boolean isOver = workload == Workload.EXPIRY && ageMs > 2L * LONGEST_TTL_MS;
+      boolean isOver = ttlMs > 0 && ageMs > 2L * LONGEST_TTL_MS;
       return isDone || isOver || operations >= limit;
     }
 
@@ -148,8 +160,38 @@ final class KeyWindows {
         case COUNTER -> Call.of(dice < 2 ? Verb.GET : Verb.INCR, key);
         case DELETE -> dice < 5 ? write(Verb.SWAP) : Call.of(dice < 8 ? Verb.DEL : Verb.GET, key);
         case FLUSH -> dice < 6 ? write(Verb.SWAP) : Call.of(dice < 8 ? Verb.GET : Verb.FLUSH, key);
-        case EXPIRY -> ttlMs > 0 ? Call.of(Verb.GET, key) : mortal(random);
+        case EXPIRY, FIELD -> ttlMs > 0 ? Call.of(Verb.GET, key) : mortal(random);
+        case QUEUE -> dice == 0 ? Call.of(Verb.READ_QUEUE, key) : ofQueue(dice);
+        case ACCOUNTS -> dice < 2 ? Call.of(Verb.READ_ACCOUNTS, key) : transfer(dice);
+        case SKETCH -> dice == 0 && !known.isEmpty() ? observeAgain() : write(Verb.OBSERVE);
       };
+    }
+
+    Stream<Call> lastRead() {
+      return switch (workload) {
+        case LIST -> Stream.of(Call.of(Verb.READ, key));
+        case PAIR -> Stream.of(Call.of(Verb.READ_BOTH, key));
+        case QUEUE -> Stream.of(Call.of(Verb.READ_QUEUE, key));
+        case ACCOUNTS -> Stream.of(Call.of(Verb.READ_ACCOUNTS, key));
+        case SKETCH -> known.isEmpty() ? Stream.of() : Stream.of(observeAgain());
+        case REGISTER, COUNTER, DELETE, FLUSH, EXPIRY, FIELD -> Stream.of();
+      };
+    }
+
+    private Call ofQueue(int dice) {
+      if (dice < 3 && !known.isEmpty()) {
+        return new Call(Verb.SETTLE, key, known.removeFirst());
+      }
+      return dice < 6 ? Call.of(Verb.TAKE, key) : write(Verb.ENQUEUE);
+    }
+
+    private Call transfer(int amount) {
+      Verb verb = hasLibrary && amount % 2 == 0 ? Verb.TRANSFER_BY_FUNCTION : Verb.TRANSFER;
+      return new Call(verb, key, "v" + ++values + ":" + amount);
+    }
+
+    private Call observeAgain() {
+      return new Call(Verb.OBSERVE_AGAIN, key, String.join(",", known));
     }
 
     private Call write(Verb verb) {

@@ -22,7 +22,18 @@ import java.util.concurrent.TimeUnit;
 final class LoggedClient implements Runnable {
   private static final long PACE_MS = 2;
   private static final long RETRY_MS = 10;
-  private static final Set<Verb> READS = Set.of(Verb.READ, Verb.READ_BOTH, Verb.GET);
+
+  /// What may change nothing, and so does not show that writes are taken.
+  private static final Set<Verb> READS =
+      Set.of(
+          Verb.READ,
+          Verb.READ_BOTH,
+          Verb.GET,
+          Verb.TAKE,
+          Verb.READ_QUEUE,
+          Verb.READ_ACCOUNTS,
+          Verb.OBSERVE_AGAIN,
+          Verb.LOAD);
 
   private final Ground ground;
   private final Target target;
@@ -69,21 +80,26 @@ final class LoggedClient implements Runnable {
     while (!isStoppedWithin(isServed ? PACE_MS : RETRY_MS)) {
       isServed = perform(keys.next(lane, random));
     }
-    contacts.values().forEach(Contact::disconnect);
+    disconnect();
   }
 
-  /// Repeats a read until it is answered.
+  /// Repeats a request that may be done twice until it is answered.
   ///
   /// @param withinMs of patience with all members together
   /// @return false if none answered
-  boolean readInTheEnd(Call read, long withinMs) {
+  boolean insist(Call call, long withinMs) {
     long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(withinMs);
-    while (!perform(read)) {
+    while (!perform(call)) {
       if (System.nanoTime() > endNs || isStoppedWithin(RETRY_MS)) {
         return false;
       }
     }
     return true;
+  }
+
+  /// Closes its connections.
+  void disconnect() {
+    contacts.values().forEach(Contact::disconnect);
   }
 
   /// Ends it after the request that is under way.
@@ -114,6 +130,7 @@ final class LoggedClient implements Runnable {
     try {
       String reply = Requests.perform(contact.wire(), call);
       recorder.complete(name, call, Outcome.OK, reply, node);
+      keys.acknowledged(call, reply);
       pulse.acknowledged(contact.member(), shard, !READS.contains(call.verb()), invokedNs);
       return true;
     } catch (Refused e) {

@@ -105,6 +105,9 @@ final class NemesisRun {
     if (scene.pulse().awaitWrite(SERVES_WITHIN_MS) < 0) {
       throw new IllegalStateException("does not serve: " + scene.pulse().refusals());
     }
+    if (!clients.loadLibrary()) {
+      throw new IllegalStateException("takes no library: " + scene.pulse().refusals());
+    }
     awaitLoad(scene.pulse());
     Pulse.Count calm = scene.pulse().count();
     haunt(scene, nemesis, calm);

@@ -1,12 +1,15 @@
 package io.trivet.it.nemesis;
 
+import io.trivet.it.history.Workload;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /// A redis-server and its replica, appendonly everysec: the store that is known to lose
 /// acknowledged writes when its replica takes over.
@@ -38,6 +41,12 @@ final class RedisPair implements Target {
   @Override
   public List<Member> members() {
     return members;
+  }
+
+  /// Fields expire since Redis 7.4.
+  @Override
+  public Set<Workload> workloads() {
+    return EnumSet.complementOf(EnumSet.of(Workload.FIELD));
   }
 
   @Override

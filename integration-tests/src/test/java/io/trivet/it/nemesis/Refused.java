@@ -15,6 +15,7 @@ final class Refused extends Exception {
           "NOREPLICAS",
           "SHARDDOWN",
           "LOADING",
+          "BUSY",
           "EXECABORT",
           "MISCONF",
           "OOM");

@@ -4,6 +4,7 @@ import io.trivet.it.history.Call;
 import io.trivet.it.wire.Wire;
 import io.trivet.it.wire.WireReply;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -29,23 +30,54 @@ final class Requests {
       case APPEND -> text(wire, "RPUSH", key, call.value());
       case READ -> list(ask(wire, "LRANGE", key, "0", "-1"));
       case APPEND_BOTH -> {
-        List<WireReply> both = transaction(wire, key, "RPUSH", call.value());
+        List<WireReply> both = onBoth(wire, key, "RPUSH", call.value());
         yield both.get(0).text() + "|" + both.get(1).text();
       }
       case READ_BOTH -> {
-        List<WireReply> both = transaction(wire, key, "LRANGE", "0", "-1");
+        List<WireReply> both = onBoth(wire, key, "LRANGE", "0", "-1");
         yield list(both.get(0)) + "|" + list(both.get(1));
       }
       case SWAP -> inDatabase(wire, key, "SET", key, call.value(), "GET");
-      case GET -> inDatabase(wire, key, "GET", key);
+      case GET ->
+          isField(key) ? text(wire, "HGET", key, "mortal") : inDatabase(wire, key, "GET", key);
       case INCR -> text(wire, "INCR", key);
       case DEL -> text(wire, "DEL", key);
       case FLUSH -> inDatabase(wire, key, "FLUSHDB");
-      case MORTAL -> {
-        String[] parts = call.value().split(":");
-        yield text(wire, "SET", key, parts[0], "PX", parts[1]);
-      }
+      case MORTAL -> mortal(wire, key, call.value().split(":"));
+      case ENQUEUE -> text(wire, "XADD", key, "*", "element", call.value());
+      case TAKE -> QueueRequests.take(wire, key);
+      case SETTLE -> text(wire, "XACK", key, QueueRequests.GROUP, call.value());
+      case READ_QUEUE -> QueueRequests.read(wire, key);
+      case LOAD -> AccountRequests.load(wire);
+      case TRANSFER -> AccountRequests.byScript(wire, call);
+      case TRANSFER_BY_FUNCTION -> AccountRequests.byFunction(wire, call);
+      case READ_ACCOUNTS -> AccountRequests.read(wire, key);
+      case OBSERVE, OBSERVE_AGAIN -> text(wire, ("PFADD," + key + "," + call.value()).split(","));
     };
+  }
+
+  private static boolean isField(String key) {
+    return key.startsWith("field:");
+  }
+
+  /// Every other hash has a field that stays; the others go with their only one.
+  private static String mortal(Wire wire, String key, String[] textAndMs)
+      throws IOException, Refused {
+    if (!isField(key)) {
+      return text(wire, "SET", key, textAndMs[0], "PX", textAndMs[1]);
+    }
+    transaction(
+        wire,
+        List.of(
+            List.of(
+                "HSET",
+                key,
+                key.hashCode() % 2 == 0 ? "lasting" : "mortal",
+                "-",
+                "mortal",
+                textAndMs[0]),
+            List.of("HPEXPIRE", key, textAndMs[1], "FIELDS", "1", "mortal")));
+    return "OK";
   }
 
   /// Keys named `flush:N` stand alone in the database N modulo 15, plus 1.
@@ -61,25 +93,38 @@ final class Requests {
     return reply;
   }
 
-  private static List<WireReply> transaction(Wire wire, String key, String verb, String... more)
+  private static List<WireReply> onBoth(Wire wire, String key, String verb, String... more)
+      throws IOException, Refused {
+    List<List<String>> requests = new ArrayList<>();
+    for (String half : List.of("a", "b")) {
+      List<String> words = new ArrayList<>(List.of(verb, "{" + key + "}" + half));
+      words.addAll(List.of(more));
+      requests.add(words);
+    }
+    return transaction(wire, requests);
+  }
+
+  /// The replies of requests in MULTI/EXEC, none of which is an error.
+  static List<WireReply> transaction(Wire wire, List<List<String>> requests)
       throws IOException, Refused {
     ask(wire, "MULTI");
-    for (String half : List.of("a", "b")) {
-      String[] words = new String[more.length + 2];
-      words[0] = verb;
-      words[1] = "{" + key + "}" + half;
-      System.arraycopy(more, 0, words, 2, more.length);
-      ask(wire, words);
+    for (List<String> request : requests) {
+      ask(wire, request.toArray(String[]::new));
     }
     List<WireReply> replies = ask(wire, "EXEC").children();
-    if (replies.size() != 2 || replies.stream().anyMatch(WireReply::isError)) {
+    if (replies.size() != requests.size() || replies.stream().anyMatch(WireReply::isError)) {
       throw new StrangeReplyException("EXEC answered " + replies);
     }
     return replies;
   }
 
-  private static WireReply ask(Wire wire, String... words) throws IOException, Refused {
-    WireReply reply = wire.call(words);
+  /// Sends one request and reads its reply, which is no error.
+  static WireReply ask(Wire wire, String... words) throws IOException, Refused {
+    return accepted(words[0], wire.call(words));
+  }
+
+  /// A reply that is no error; throws what an error means.
+  static WireReply accepted(String command, WireReply reply) throws IOException, Refused {
     if (reply.isError() && Refused.isDefinite(reply.text())) {
       throw new Refused(reply.text());
     }
@@ -87,7 +132,7 @@ final class Requests {
       throw new IOException(reply.text());
     }
     if (reply.isError()) {
-      throw new StrangeReplyException(words[0] + " answered " + reply.text());
+      throw new StrangeReplyException(command + " answered " + reply.text());
     }
     return reply;
   }
@@ -97,7 +142,8 @@ final class Requests {
     return reply.isNil() ? "nil" : reply.text();
   }
 
-  private static String list(WireReply reply) {
+  /// The elements as `[a,b,c]`.
+  static String list(WireReply reply) {
     return reply.children().stream()
         .map(WireReply::text)
         .collect(Collectors.joining(",", "[", "]"));
