@@ -129,6 +129,7 @@ final class KillNineTest {
       }
       if (kept.size() == KEPT_CYCLES * BATCHES.length) {
         jedis.flushAll();
+        jedis.functionFlush();
         kept.clear();
       }
     }

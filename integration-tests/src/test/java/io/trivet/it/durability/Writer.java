@@ -1,6 +1,5 @@
 package io.trivet.it.durability;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -10,6 +9,7 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.Response;
 import redis.clients.jedis.exceptions.JedisConnectionException;
+import redis.clients.jedis.util.SafeEncoder;
 
 /// One connection that writes its sequence until the server is gone, and counts what was sent and
 /// what was acknowledged.
@@ -94,8 +94,7 @@ final class Writer implements Runnable {
   }
 
   private void acknowledge(long number, Object answer) {
-    Object reply =
-        answer instanceof byte[] octets ? new String(octets, StandardCharsets.UTF_8) : answer;
+    Object reply = SafeEncoder.encodeObject(answer);
     if (failure == null && !reply.equals(sequence.reply(number))) {
       failure =
           "write %d of %s answered %s instead of %s"

@@ -28,6 +28,7 @@ final class ImageTest {
     try (LiveGroup group = new LiveGroup(folder, SMALL)) {
       int standby = LiveGroup.other(group.whole());
       group.member(standby).kill();
+      writeOtherTypes(group, LiveGroup.other(standby));
       write(group, LiveGroup.other(standby), "away");
       long awayMs = rejoin(group);
 
@@ -42,8 +43,37 @@ final class ImageTest {
       group.member(primary).kill();
       assertThat(group.successorOf(primary)).isEqualTo(LiveGroup.other(primary));
       assertThat(group.callServed(LiveGroup.other(primary), "DBSIZE").text())
-          .isEqualTo(Integer.toString(2 * WRITES));
+          .isEqualTo(Integer.toString(2 * WRITES + 3));
+      assertThat(group.callServed(LiveGroup.other(primary), "FCALL", "look", "0").text())
+          .isEqualTo("[:2, :1, :4102444800, :2]");
     }
+  }
+
+  /// Three keys, and a function that tells what they hold.
+  private static void writeOtherTypes(LiveGroup group, int primary) {
+    String library =
+        """
+        #!lua name=image
+        redis.register_function('fill', function()
+          redis.call('XADD', 'stream', '1', 'a', 'b')
+          redis.call('XADD', 'stream', '2', 'a', 'b')
+          redis.call('XGROUP', 'CREATE', 'stream', 'g', '0')
+          redis.call('XREADGROUP', 'GROUP', 'g', 'c', 'COUNT', '1', 'STREAMS', 'stream', '>')
+          redis.call('HSET', 'hash', 'a', 'b')
+          redis.call('HEXPIREAT', 'hash', '4102444800', 'FIELDS', '1', 'a')
+          return redis.call('PFADD', 'sketch', 'a', 'b')
+        end)
+        redis.register_function('look', function()
+          return {
+            redis.call('XLEN', 'stream'), redis.call('XPENDING', 'stream', 'g')[1],
+            redis.call('HEXPIRETIME', 'hash', 'FIELDS', '1', 'a')[1], redis.call('PFCOUNT', 'sketch')}
+        end)
+        """;
+    Patience.until(
+        () -> "the other types are written",
+        () ->
+            !group.call(primary, "FUNCTION", "LOAD", "REPLACE", library).isError()
+                && !group.call(primary, "FCALL", "fill", "0").isError());
   }
 
   /// Starts the standby, waits until it is in sync after an image, and compares.
