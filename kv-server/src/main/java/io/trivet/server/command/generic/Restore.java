@@ -71,7 +71,8 @@ final class Restore {
 
   private static Reply execute(Call call, KeyspaceTxn txn) {
     Bytes key = call.get(KEY);
-    if (txn.type(key) != null && !call.has(REPLACE)) {
+    boolean replaces = txn.type(key) != null;
+    if (replaces && !call.has(REPLACE)) {
       throw new CommandError(ErrorText.BUSY_KEY);
     }
     Restored value = ValueReader.read(call.get(PAYLOAD), txn);
@@ -83,6 +84,9 @@ final class Restore {
       return Reply.OK;
     }
     value.put(key, ttl == 0 ? KeyspaceTxn.NEVER : expiresAtMs);
+    if (replaces && txn.exists(key)) {
+      txn.raise(KeyEvent.NEW, key); // Redis deletes the old one first
+    }
     txn.raise(KeyEvent.RESTORE, key);
     if (txn.type(key) == null) {
       return Reply.OK; // a hash whose fields were all due
