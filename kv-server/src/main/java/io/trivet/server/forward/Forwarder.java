@@ -58,8 +58,7 @@ final class Forwarder implements Elsewhere {
     this.pending = new PendingRequests(client, lanes);
     this.ownLane = new OwnLane(client, lanes, pending);
     this.copyWait = new CopyWait(client, lanes, pending);
-    this.scripts =
-        new KnownScripts(client.session().server().scripts().cache(), lanes.scriptLoads());
+    this.scripts = new KnownScripts(client.session().server(), lanes.scriptLoads());
     client.session().whenTrackingIsSet(this::followTracking);
   }
 

@@ -3,11 +3,13 @@ package io.trivet.server.forward;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.ServerHandler;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.resp.Request;
 import io.trivet.server.script.Script;
 import io.trivet.server.script.ScriptCache;
 import io.trivet.server.session.Transaction;
+import io.trivet.server.view.ServerAccess;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,11 +23,13 @@ import java.util.Objects;
 ///
 /// Threads: the client's event loop.
 final class KnownScripts {
+  private final ServerAccess server;
   private final ScriptCache cache;
   private final ScriptLoads loads;
 
-  KnownScripts(ScriptCache cache, ScriptLoads loads) {
-    this.cache = cache;
+  KnownScripts(ServerAccess server, ScriptLoads loads) {
+    this.server = server;
+    this.cache = server.scripts().cache();
     this.loads = loads;
   }
 
@@ -51,7 +55,7 @@ final class KnownScripts {
     if (spec.has(CommandFlag.BRINGS_SCRIPT)) {
       keep(spec, request);
     } else if (spec.has(CommandFlag.FORGETS_SCRIPTS)) {
-      cache.flush();
+      forget(spec, request);
     } else if (spec.has(CommandFlag.NAMES_SCRIPTS)) {
       return words(spec, request).stream().map(cache::find).filter(Objects::nonNull).toList();
     }
@@ -73,6 +77,15 @@ final class KnownScripts {
       loads.renew(spec.hasKeys() ? cache.evaluated(text) : cache.load(text));
     } catch (CommandError _) {
       // It does not compile, and who executes the command says so.
+    }
+  }
+
+  /// By the command's own handler, which alone knows whether its words are right.
+  private void forget(CommandSpec spec, Request request) {
+    try {
+      var _ = ((ServerHandler) spec.handler()).execute(spec.parse(request), server);
+    } catch (CommandError _) {
+      // The other members refuse it too, and say so.
     }
   }
 

@@ -70,6 +70,14 @@ final class KnownScriptsTest {
   }
 
   @Test
+  void aFlushThatIsRefusedForgetsNothing() throws IOException {
+    assertThat(client.askAll(List.of(eval(here)))).containsExactly("1");
+    assertThat(client.ask("SCRIPT", "FLUSH", "x")).startsWith("ERR");
+    assertThat(client.ask("SCRIPT", "FLUSH", "SYNC", "SYNC")).startsWith("ERR");
+    assertThat(client.askAll(List.of(call(here), call(far)))).containsExactly("2", "1");
+  }
+
+  @Test
   void aTransactionLoadsForAllShards() throws IOException {
     String load = "SCRIPT LOAD \"" + TEXT + "\"";
     List<String> transaction = List.of("MULTI", load, call(there), "SCRIPT EXISTS " + SHA, "EXEC");
