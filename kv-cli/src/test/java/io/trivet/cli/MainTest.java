@@ -86,6 +86,14 @@ final class MainTest {
   }
 
   @Test
+  void stopTakesTheOptionsOfTheOtherCommands(@TempDir Path folder) {
+    for (String kind : List.of("group", "cluster")) {
+      assertThat(run(kind, "stop", "--dir", folder.toString(), "--user", "ops", "--tls")).isOne();
+      assertThat(err.toString()).contains("no " + kind + " in");
+    }
+  }
+
+  @Test
   void completionIsAScriptForKv() {
     assertThat(run("completion")).isZero();
     assertThat(out.toString()).startsWith("#!/usr/bin/env bash").contains("_complete_kv");

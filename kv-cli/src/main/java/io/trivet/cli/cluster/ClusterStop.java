@@ -8,6 +8,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -34,9 +35,12 @@ final class ClusterStop implements Callable<Integer> {
       description = "How long to wait for their last checkpoints; ${DEFAULT-VALUE}.")
   private int waitSeconds;
 
+  /// Taken so that one set of options does for all commands. A stop is a signal, and needs none.
+  @Mixin private LoginOptions login = new LoginOptions();
+
   @Override
   public Integer call() throws IOException {
-    LocalCluster cluster = LocalCluster.open(dir, new LoginOptions());
+    LocalCluster cluster = LocalCluster.open(dir, login);
     return cluster.nodes().stop(Printing.out(spec), waitSeconds) ? ExitCode.OK : ExitCode.SOFTWARE;
   }
 }

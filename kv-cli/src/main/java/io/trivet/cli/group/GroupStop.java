@@ -9,6 +9,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -35,9 +36,12 @@ final class GroupStop implements Callable<Integer> {
       description = "How long to wait for their last checkpoint; ${DEFAULT-VALUE}.")
   private int waitSeconds;
 
+  /// Taken so that one set of options does for all commands. A stop is a signal, and needs none.
+  @Mixin private LoginOptions login = new LoginOptions();
+
   @Override
   public Integer call() throws IOException {
-    LocalNodes nodes = LocalGroup.open(dir, new LoginOptions()).nodes();
+    LocalNodes nodes = LocalGroup.open(dir, login).nodes();
     return nodes.stop(Printing.out(spec), waitSeconds) ? ExitCode.OK : ExitCode.SOFTWARE;
   }
 }
