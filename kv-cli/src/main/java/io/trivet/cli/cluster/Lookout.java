@@ -2,12 +2,14 @@ package io.trivet.cli.cluster;
 
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.Login;
+import io.trivet.cli.node.NodeInfo;
 import io.trivet.cli.resp.ServerAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,9 @@ final class Lookout {
   private List<ClientPort> ports;
 
   private @Nullable ClusterMap known;
+
+  /// What the node that told the map says of itself; asked only where TLS is spoken.
+  private NodeInfo teller = new NodeInfo(Map.of(), "");
 
   /// @param ports of some nodes
   /// @param login how the tools log in to each node
@@ -39,6 +44,9 @@ final class Lookout {
         ClusterMap map = Founder.map(port);
         if (map != null) {
           known = map;
+          if (port.login().tls() != null && !teller.isAnswer()) {
+            teller = NodeInfo.ask(port);
+          }
           ports = Stream.concat(Stream.of(port), nodes(map).stream()).distinct().toList();
           break;
         }
@@ -51,7 +59,7 @@ final class Lookout {
     if (map == null) {
       throw new IOException(problem);
     }
-    return ClusterSurvey.of(map, nodes(map), login);
+    return ClusterSurvey.of(map, nodes(map), this::login);
   }
 
   private List<ClientPort> nodes(ClusterMap map) {
@@ -60,6 +68,10 @@ final class Lookout {
 
   private ClientPort port(MapNode node) {
     return new ClientPort(
-        new ServerAddress(node.client().host(), node.client().port()), login.apply(node.id()));
+        new ServerAddress(node.client().host(), node.client().port()), login(node.id()));
+  }
+
+  private Login login(NodeId node) {
+    return login.apply(node).forAddressesOf(() -> teller);
   }
 }

@@ -10,8 +10,6 @@ import java.util.Set;
 /// Whether the nodes of a cluster have their ports for TLS alike. Each counts those of the others
 /// from its own and cannot know better (ADR-0025), so the tools compare.
 final class TlsPorts {
-  private static final String DISTANCE = "cluster_tls_port_distance";
-
   private TlsPorts() {}
 
   /// How the nodes that answer differ, in a sentence; empty if they do not.
@@ -22,7 +20,7 @@ final class TlsPorts {
     List<String> each = new ArrayList<>();
     for (int i = 0; i < nodes.size(); i++) {
       if (infos.get(i).isAnswer()) {
-        String distance = infos.get(i).field(DISTANCE);
+        String distance = infos.get(i).field(NodeInfo.TLS_DISTANCE);
         distances.add(distance);
         each.add(nodes.get(i).id() + " has " + ports(distance));
       }

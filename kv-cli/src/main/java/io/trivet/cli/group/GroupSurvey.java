@@ -3,6 +3,7 @@ package io.trivet.cli.group;
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.Columns;
 import io.trivet.cli.node.Login;
+import io.trivet.cli.node.NodeInfo;
 import io.trivet.cli.node.SideBySide;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.cli.resp.ServerAddress;
@@ -26,8 +27,8 @@ public record GroupSurvey(List<MemberView> members) {
   ///
   /// @throws IOException if it does not answer or is a single node
   static GroupSurvey around(ServerAddress address, Login login) throws IOException {
-    RespValue reply =
-        new ClientPort(address, login).call(TIMEOUT_MS, "CONFIG", "GET", GroupMember.DIRECTIVE);
+    ClientPort port = new ClientPort(address, login);
+    RespValue reply = port.call(TIMEOUT_MS, "CONFIG", "GET", GroupMember.DIRECTIVE);
     if (reply instanceof RespValue.Failure(String message)) {
       throw new IOException(address + " answers: " + message);
     }
@@ -41,7 +42,8 @@ public record GroupSurvey(List<MemberView> members) {
           address
               + " is a single node, or one of a cluster without a shard: it has no group-member");
     }
-    return of(GroupMember.parse(words).stream().map(each -> each.withLogin(login)).toList());
+    Login named = login.forAddressesOf(() -> NodeInfo.ask(port));
+    return of(GroupMember.parse(words).stream().map(each -> each.withLogin(named)).toList());
   }
 
   /// The member that says it is the primary and serves, of the newest epoch; null if none does.

@@ -54,7 +54,8 @@ public record ClientPort(ServerAddress address, Login login) {
   /// A failure of a connection to this port, in words for the operator.
   IOException silent(IOException e) {
     String reason = e instanceof UnknownHostException ? "no such host" : e.getMessage();
-    return new IOException(address + " does not answer: " + (isClosed(e) ? CLOSED : reason), e);
+    return new IOException(
+        login.reached(address) + " does not answer: " + (isClosed(e) ? CLOSED : reason), e);
   }
 
   /// A port that closes with a request unread resets, which has no exception of its own.

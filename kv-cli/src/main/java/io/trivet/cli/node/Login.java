@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// How the tools speak to a member: as whom, and by which names of commands.
@@ -20,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// @param password empty for none
 /// @param renames the names that commands have there, by their own in lower case
 /// @param tls null for plain text
-public record Login(String user, Bytes password, Map<String, String> renames, @Nullable Tls tls) {
+/// @param tlsDistance how far above the port of an address the one for TLS is
+public record Login(
+    String user, Bytes password, Map<String, String> renames, @Nullable Tls tls, int tlsDistance) {
   /// Says nothing.
   public static final Login NONE = new Login(Bytes.EMPTY);
 
@@ -31,6 +34,7 @@ public record Login(String user, Bytes password, Map<String, String> renames, @N
   public static final String MISSING =
       "it wants a password: give --password-file, or set " + VARIABLE;
 
+  private static final int LAST_PORT = 65_535;
   private static final Bytes AUTH = Bytes.utf8("AUTH");
 
   public Login {
@@ -44,12 +48,32 @@ public record Login(String user, Bytes password, Map<String, String> renames, @N
 
   /// One in plain text.
   public Login(String user, Bytes password, Map<String, String> renames) {
-    this(user, password, renames, null);
+    this(user, password, renames, null, 0);
   }
 
   /// The same over TLS, or with null in plain text.
   public Login over(@Nullable Tls newTls) {
-    return new Login(user, password, renames, newTls);
+    return new Login(user, password, renames, newTls, 0);
+  }
+
+  /// The same for the addresses that a node names. The map of a cluster has the ports for plain
+  /// text as long as there are some (ADR-0025), so over TLS the node is asked where the others are.
+  ///
+  /// @param info asks the node
+  public Login forAddressesOf(Supplier<NodeInfo> info) {
+    if (tls == null) {
+      return this;
+    }
+    String distance = info.get().field(NodeInfo.TLS_DISTANCE);
+    return distance.matches("-?\\d{1,5}")
+        ? new Login(user, password, renames, tls, Integer.parseInt(distance))
+        : this;
+  }
+
+  /// Where a connection to an address goes.
+  ServerAddress reached(ServerAddress address) {
+    int port = address.port() + tlsDistance;
+    return port < 1 || port > LAST_PORT ? address : new ServerAddress(address.host(), port);
   }
 
   /// The first line of a file.
@@ -74,14 +98,14 @@ public record Login(String user, Bytes password, Map<String, String> renames, @N
   public Login or(Login other) {
     Map<String, String> both = new HashMap<>(other.renames);
     both.putAll(renames);
-    return new Login(user, password.isEmpty() ? other.password : password, both, tls);
+    return new Login(user, password.isEmpty() ? other.password : password, both, tls, tlsDistance);
   }
 
   /// Connects, and logs in. A server that asks for no password lets everybody in.
   ///
   /// @throws IOException if the server does not answer, or refuses the password
   public RespClient connect(ServerAddress address, int timeoutMs) throws IOException {
-    RespClient client = RespClient.connect(address.host(), address.port(), timeoutMs, tls);
+    RespClient client = RespClient.connect(address.host(), reached(address).port(), timeoutMs, tls);
     try {
       client.rename(renames);
       List<Bytes> words =

@@ -43,7 +43,8 @@ public final class LoginOptions {
   public Login login() throws IOException {
     Map<String, String> names = new HashMap<>();
     renames.forEach((own, name) -> names.put(own.toLowerCase(Locale.ROOT), name));
-    return new Login(user, Bytes.EMPTY, names, tls.tls())
+    return new Login(user, Bytes.EMPTY, names)
+        .over(tls.tls())
         .or(passwordFile == null ? Login.NONE : Login.ofFile(passwordFile));
   }
 }

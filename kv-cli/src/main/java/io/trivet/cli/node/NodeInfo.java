@@ -10,6 +10,9 @@ import java.util.Map;
 /// @param fields none if it does not answer
 /// @param problem why it does not answer, or what else is wrong with it; empty if nothing
 public record NodeInfo(Map<String, String> fields, String problem) {
+  /// The field that tells how far `tls-port` is above the port that the map has of a node.
+  public static final String TLS_DISTANCE = "cluster_tls_port_distance";
+
   private static final int TIMEOUT_MS = 1_000;
 
   public NodeInfo {

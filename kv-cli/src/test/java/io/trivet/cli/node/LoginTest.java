@@ -7,12 +7,14 @@ import io.trivet.cli.resp.RespClient;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.cli.resp.ScriptedServer;
 import io.trivet.cli.resp.ServerAddress;
+import io.trivet.cli.resp.Tls;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -68,6 +70,21 @@ final class LoginTest {
         RespClient client = SESAME.connect(address(server), 1_000)) {
       assertThat(client).isNotNull();
     }
+  }
+
+  @Test
+  void overTlsTheAddressesOfAMapAreReachedAtTheDistanceThatANodeTells() throws IOException {
+    Login secure = SESAME.over(Tls.of(null, null, null));
+    assertThat(reached(secure, "500")).isEqualTo(7501);
+    assertThat(reached(secure, "-500")).isEqualTo(6501);
+    assertThat(reached(secure, "0")).isEqualTo(7001);
+    assertThat(reached(secure, "")).isEqualTo(7001);
+    assertThat(reached(SESAME, "500")).isEqualTo(7001);
+  }
+
+  private static int reached(Login login, String distance) {
+    NodeInfo info = new NodeInfo(Map.of(NodeInfo.TLS_DISTANCE, distance), "");
+    return login.forAddressesOf(() -> info).reached(new ServerAddress("127.0.0.1", 7001)).port();
   }
 
   @Test
