@@ -5,6 +5,7 @@ import io.trivet.storage.effect.Replaced;
 import io.trivet.storage.effect.StringPutReader;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.IndexedBlock;
 import io.trivet.storage.value.StreamChange;
 import io.trivet.storage.value.ValueType;
 import java.util.Arrays;
@@ -155,6 +156,7 @@ public final class EffectApplier {
   /// @throws ColdMissException with all that is missing: the frame is decoded again for each miss
   private void requireResident(Iterable<EffectRecord> effects) {
     missing.clear();
+    Set<IndexedBlock> thinned = new HashSet<>();
     EffectRecord met = null;
     Entry entry = null; // of `met`, unless it is missing
     for (EffectRecord effect : effects) {
@@ -176,7 +178,7 @@ public final class EffectApplier {
         met = effect;
       }
       if (entry != null && effect instanceof EffectRecord.OfStream ofStream) {
-        requireBlocks(entry, ofStream.change());
+        requireBlocks(entry, ofStream.change(), thinned);
       }
     }
     if (!missing.isEmpty()) {
@@ -184,10 +186,10 @@ public final class EffectApplier {
     }
   }
 
-  private void requireBlocks(Entry entry, StreamChange change) {
+  private void requireBlocks(Entry entry, StreamChange change, Set<IndexedBlock> thinned) {
     if (entry.kind().type() == ValueType.STREAM && txn.isNews(entry)) {
       try {
-        new StreamView(txn, entry).require(needs -> needs.changeAmongOthers(change));
+        new StreamView(txn, entry).require(needs -> needs.changeAmongOthers(change, thinned));
       } catch (ColdMissException e) {
         missing.addAll(e.keys());
       }

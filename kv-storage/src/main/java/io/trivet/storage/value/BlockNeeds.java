@@ -3,7 +3,6 @@ package io.trivet.storage.value;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -100,23 +99,26 @@ public final class BlockNeeds {
     }
   }
 
-  /// To make one of several changes that are all named before the first is made. A removal may take
-  /// the last block away, so that an append goes to the one before it.
-  public void changeAmongOthers(StreamChange change) {
+  /// To make one of several changes that are all named, in order, before the first is made.
+  /// Removals may take the last blocks away, so that an append goes to the one before them.
+  ///
+  /// @param thinned the blocks that the changes before remove from; this one's is added
+  public void changeAmongOthers(StreamChange change, Set<IndexedBlock> thinned) {
     change(change);
-    IndexedBlock block =
-        change instanceof StreamChange.Remove remove ? entries.blockOf(remove.id()) : null;
-    if (block != null) {
-      add(index.lowerEntry(block.base()));
+    if (change instanceof StreamChange.Remove) {
+      thinned.addAll(needed);
+    } else if (change instanceof StreamChange.Append append && !append.beginsBlock()) {
+      for (IndexedBlock block : index.descendingMap().values()) {
+        if (!thinned.contains(block)) {
+          add(block);
+          return;
+        }
+      }
     }
   }
 
   private void cut(IndexedBlock block) {
     range(block.firstId(), StreamId.MAX, 1, false);
-  }
-
-  private void add(Map.@Nullable Entry<StreamId, IndexedBlock> found) {
-    add(found == null ? null : found.getValue());
   }
 
   private void add(@Nullable IndexedBlock block) {

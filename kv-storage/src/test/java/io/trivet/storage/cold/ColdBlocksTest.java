@@ -224,6 +224,22 @@ final class ColdBlocksTest {
   }
 
   @Test
+  void aReplayOfRemovalsReadsNoBlocksButTheirsAndTheOneToAppendTo() throws IOException {
+    fill(40);
+    attempt(txn -> {
+      StreamEditor stream = txn.edit(CollectionType.STREAM, KEY);
+      for (int number : new int[] {10, 20, 30, 39, 40}) {
+        stream.apply(new StreamChange.Remove(id(number)));
+      }
+      stream.apply(new StreamChange.Append(entry(41), false, 41));
+    });
+    node.commit();
+    restart(0);
+    assertThat(miss(id(41))).isEmpty();
+    assertThat(List.of(9, 19, 29, 37)).allSatisfy(cold -> assertThat(miss(id(cold))).isNotEmpty());
+  }
+
+  @Test
   void whatWasMissedOfAStreamThatIsGoneIsNothingToItsSuccessor() throws IOException {
     for (boolean isFlushed : new boolean[] {false, true}) {
       fill(10);
