@@ -68,6 +68,12 @@ public final class EffectApplier {
     };
   }
 
+  private static boolean replacesValue(EffectRecord effect) {
+    return effect instanceof EffectRecord.Delete
+        || effect instanceof EffectRecord.PutString
+        || effect instanceof EffectRecord.PutCollection;
+  }
+
   /// [#apply(long, long, Iterable)] without an access to the keys.
   public void apply(long sequence, Iterable<EffectRecord> effects) {
     apply(sequence, 0, effects);
@@ -157,6 +163,7 @@ public final class EffectApplier {
   private void requireResident(Iterable<EffectRecord> effects) {
     missing.clear();
     Set<IndexedBlock> thinned = new HashSet<>();
+    Set<Entry> replaced = new HashSet<>(); // later effects do not meet the collections of these
     EffectRecord met = null;
     Entry entry = null; // of `met`, unless it is missing
     for (EffectRecord effect : effects) {
@@ -168,7 +175,7 @@ public final class EffectApplier {
       if (!needsNothing && !isMet(effect, met)) {
         try {
           entry = txn.lookup().entryInSpace(effect.space(), effect.key());
-          if (needsValue(effect)) {
+          if (needsValue(effect) && !replaced.contains(entry)) {
             txn.lookup().requireValue(entry);
           }
         } catch (ColdMissException e) {
@@ -177,8 +184,13 @@ public final class EffectApplier {
         }
         met = effect;
       }
-      if (entry != null && effect instanceof EffectRecord.OfStream ofStream) {
+      if (needsNothing || entry == null || replaced.contains(entry)) {
+        continue;
+      }
+      if (effect instanceof EffectRecord.OfStream ofStream) {
         requireBlocks(entry, ofStream.change(), thinned);
+      } else if (replacesValue(effect) && entry.kind().isExpanded()) {
+        replaced.add(entry);
       }
     }
     if (!missing.isEmpty()) {

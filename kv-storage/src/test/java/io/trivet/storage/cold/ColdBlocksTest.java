@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.storage.checkpoint.CheckpointOptions;
 import io.trivet.storage.checkpoint.SimCheckpoint;
+import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.CollectionType;
+import io.trivet.storage.keyspace.EffectApplier;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.keyspace.StreamEditor;
 import io.trivet.storage.keyspace.StreamView;
 import io.trivet.storage.memory.MemoryFullException;
@@ -237,6 +240,25 @@ final class ColdBlocksTest {
     restart(0);
     assertThat(miss(id(41))).isEmpty();
     assertThat(List.of(9, 19, 29, 37)).allSatisfy(cold -> assertThat(miss(id(cold))).isNotEmpty());
+  }
+
+  @Test
+  void aFrameThatFillsAKeyAnewNeedsNothingOfWhatItHeld() throws IOException {
+    for (boolean hasIndex : new boolean[] {false, true}) {
+      fill(10);
+      List<ColdKey> known = List.of(node.residence.coldKey(0, Slot.of(KEY.array()), KEY, hasIndex));
+      node.coldReader.loadNow(known);
+      List<EffectRecord> effects =
+          List.of(
+              new EffectRecord.Delete(0, KEY),
+              new EffectRecord.OfStream(0, KEY, new StreamChange.Append(entry(5), true, 1)),
+              new EffectRecord.OfStream(0, KEY, new StreamChange.Remove(id(5))));
+      try (KeyspaceTxn replay = node.recovery.keyspace().replay()) {
+        new EffectApplier(replay).apply(node.committed() + 1, effects);
+      }
+      attempt(txn -> assertThat(view(txn).value().entries().length()).isZero());
+      node.remove(KEY.toString());
+    }
   }
 
   @Test
