@@ -175,7 +175,7 @@ public final class EffectApplier {
       if (!needsNothing && !isMet(effect, met)) {
         try {
           entry = txn.lookup().entryInSpace(effect.space(), effect.key());
-          if (needsValue(effect) && !replaced.contains(entry)) {
+          if (needsValue(effect) && txn.isNews(entry) && !replaced.contains(entry)) {
             txn.lookup().requireValue(entry);
           }
         } catch (ColdMissException e) {

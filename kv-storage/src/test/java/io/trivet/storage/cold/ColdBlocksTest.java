@@ -262,6 +262,18 @@ final class ColdBlocksTest {
   }
 
   @Test
+  void aFrameThatTheStoreShowsAlreadyNeedsNoCollection() throws IOException {
+    fill(10);
+    node.coldReader.loadNow(List.of(node.residence.coldKey(0, Slot.of(KEY.array()), KEY, false)));
+    EffectRecord last =
+        new EffectRecord.OfStream(0, KEY, new StreamChange.Append(entry(10), true, 10));
+    try (KeyspaceTxn replay = node.recovery.keyspace().replay()) {
+      new EffectApplier(replay).apply(node.committed(), List.of(last));
+    }
+    attempt(txn -> assertThat(view(txn).value().entries().length()).isEqualTo(10));
+  }
+
+  @Test
   void whatWasMissedOfAStreamThatIsGoneIsNothingToItsSuccessor() throws IOException {
     for (boolean isFlushed : new boolean[] {false, true}) {
       fill(10);
