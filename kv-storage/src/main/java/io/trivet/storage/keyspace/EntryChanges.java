@@ -22,6 +22,9 @@ final class EntryChanges {
   private final KeyspaceTxn txn;
   private final FrameDraft frame;
 
+  /// By how much the changes of a lasting transaction have made collections grow, or shrink.
+  private long grownBytes;
+
   /// @param frame that of the transaction
   EntryChanges(KeyspaceTxn txn, FrameDraft frame) {
     this.txn = txn;
@@ -244,9 +247,29 @@ final class EntryChanges {
     if (entry.isExpanded()) {
       ValueType type = entry.kind().type();
       if (type != null) {
-        txn.keyspace().addHeapBytes(-entry.countedHeapBytes(type));
+        countHeap(-entry.countedHeapBytes(type));
       }
     }
+  }
+
+  /// A lasting transaction reads on as long as there is room, and what it removes makes none: its
+  /// undo holds that, and a replay needs all that it has changed at one time.
+  private void countHeap(long bytes) {
+    if (!txn.isLasting()) {
+      txn.keyspace().addHeapBytes(bytes);
+      return;
+    }
+    long counted = Math.max(0, grownBytes);
+    grownBytes += bytes;
+    txn.keyspace().addHeapBytes(Math.max(0, grownBytes) - counted);
+  }
+
+  /// The transaction has ended: what it has removed is free.
+  void forget() {
+    if (grownBytes < 0) {
+      txn.keyspace().addHeapBytes(grownBytes);
+    }
+    grownBytes = 0;
   }
 
   /// Writes a pending collection back before the key is looked at again. Replay leaves an emptied
@@ -277,7 +300,7 @@ final class EntryChanges {
         txn.effects().deleteEmptied(entry);
         frame.disownSince(before);
       }
-      txn.keyspace().addHeapBytes(entry.writeBack());
+      countHeap(entry.writeBack());
       if (isNew && entry.isLive()) {
         txn.touch(entry);
       }

@@ -222,6 +222,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   void forget() {
     databases.forget();
     undoLog.forget();
+    changes.forget();
     events.forget();
     entries.clear();
     keys.reset();

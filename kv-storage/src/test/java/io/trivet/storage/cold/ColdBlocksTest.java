@@ -274,6 +274,21 @@ final class ColdBlocksTest {
   }
 
   @Test
+  void whatALastingTransactionRemovesTakesRoomUntilItEnds() throws IOException {
+    fill(10);
+    Consumer<KeyspaceTxn> removal =
+        txn -> {
+          StreamView.requireWhole(txn, KEY);
+          long whole = txn.keyspace().heapBytes();
+          txn.edit(CollectionType.STREAM, KEY).apply(new StreamChange.Trim(id(5)));
+          txn.remove(KEY);
+          assertThat(txn.keyspace().heapBytes()).isEqualTo(whole);
+        };
+    node.attempt(KEY, OTHER, removal, true);
+    assertThat(node.recovery.keyspace().heapBytes()).isZero();
+  }
+
+  @Test
   void whatWasMissedOfAStreamThatIsGoneIsNothingToItsSuccessor() throws IOException {
     for (boolean isFlushed : new boolean[] {false, true}) {
       fill(10);
