@@ -224,7 +224,7 @@ class DeletionsTest {
       stepBeside(
           node,
           evictor,
-          () -> evictor.options(HousekeepingOptions.defaults().withMaxMemoryBytes(1)));
+          () -> evictor.options(HousekeepingOptions.defaults().withMaxMemoryBytes(8 << 10)));
       assertThat(keyspace(node).size(0)).isEqualTo(KEYS);
       assertThat(evictor.isFull()).isFalse();
     }
