@@ -140,7 +140,7 @@ final class ServerStartTest {
   void theOtherNodesFindOneWhosePortChangedWhereItWas() throws IOException {
     List<MapNode> nodes = new ArrayList<>();
     for (int i = 1; i <= 3; i++) {
-      NodeAddress clients = new NodeAddress("127.0.0.1", RunningServer.freePort());
+      NodeAddress clients = new NodeAddress("127.0.0.1", RunningServer.freePort() - 10_000);
       nodes.add(new MapNode(new NodeId("n" + i), "", clients, clients.above(10_000)));
     }
     new MapFile(folder.resolve("data").resolve("map")).write(Maps.of(Maps.CLUSTER, 1, nodes, 1));
