@@ -17,6 +17,7 @@ import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.SetEditor;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.keyspace.StreamEditor;
+import io.trivet.storage.keyspace.StreamView;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ListValue;
@@ -205,6 +206,7 @@ final class SimService implements GroupClients {
   }
 
   private void changeStream(Bytes key, SplittableRandom random) {
+    StreamView.requireWhole(txn, key);
     if (txn.type(key) != ValueType.STREAM) {
       txn.remove(key);
     }
