@@ -25,6 +25,9 @@ final class EntryChanges {
   /// By how much the changes of a lasting transaction have made collections grow, or shrink.
   private long grownBytes;
 
+  /// Of the expanded collections that were replaced or deleted as a whole, which the undo holds.
+  private long undoBytes;
+
   /// @param frame that of the transaction
   EntryChanges(KeyspaceTxn txn, FrameDraft frame) {
     this.txn = txn;
@@ -54,9 +57,24 @@ final class EntryChanges {
   /// The key holds the result of a command from now on. An empty one deletes the key.
   void putResult(Entry entry, CollectionValue value, long expiresAtMs) {
     if (!value.isPacked()) {
-      txn.keyspace().requireRoom(value.heapBytes(), true);
+      requireRoom(value.heapBytes(), true);
     }
+    putCounted(entry, value, expiresAtMs);
+  }
+
+  /// It takes its room at once: the next command of the transaction may ask for more.
+  private void putCounted(Entry entry, CollectionValue value, long expiresAtMs) {
     putCollection(entry, value, expiresAtMs);
+    if (entry.isExpanded()) {
+      writeBack(entry);
+    }
+  }
+
+  private void requireRoom(long bytes, boolean isCollection) {
+    if (isCollection && txn.undoLog().isKept()) {
+      txn.keyspace().requireRoomBesideUndo(bytes, undoBytes);
+    }
+    txn.keyspace().requireRoom(bytes, isCollection);
   }
 
   /// The key holds this collection from now on. An empty one deletes the key.
@@ -82,12 +100,12 @@ final class EntryChanges {
   /// `to` holds what the existing `from` holds, with its expiry.
   void copy(Entry from, Entry to) {
     StreamView.requireWhole(txn, from);
-    txn.keyspace().requireRoom(from.contentBytes(), from.isExpanded());
+    requireRoom(from.contentBytes(), from.isExpanded());
     ValueType type = from.kind().type();
     if (from.kind().isString()) {
       putString(to, from);
     } else if (type != null) {
-      putCollection(to, from.value(type).copy(), from.expiresAtMs());
+      putCounted(to, from.value(type).copy(), from.expiresAtMs());
     }
   }
 
@@ -270,6 +288,7 @@ final class EntryChanges {
       txn.keyspace().addHeapBytes(grownBytes);
     }
     grownBytes = 0;
+    undoBytes = 0;
   }
 
   /// Writes a pending collection back before the key is looked at again. Replay leaves an emptied
@@ -337,8 +356,14 @@ final class EntryChanges {
     } else if (entry.isExpanded()) {
       CollectionValue value = entry.value(type);
       long expiresAtMs = entry.expiresAtMs();
+      long bytes = value.heapBytes();
+      undoBytes += bytes;
       keepStoredRows(entry, value);
-      txn.undoLog().add(() -> adopt(entry, value, expiresAtMs));
+      txn.undoLog()
+          .add(() -> {
+            undoBytes -= bytes;
+            adopt(entry, value, expiresAtMs);
+          });
     } else {
       txn.undoLog().add(new FormerBytes(entry));
     }

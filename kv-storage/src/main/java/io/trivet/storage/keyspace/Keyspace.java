@@ -46,6 +46,7 @@ public final class Keyspace {
   private volatile @Nullable ChangeListener changeListener;
   private volatile @Nullable KeyEventListener eventListener;
   private volatile Room room = (bytes, isCollection) -> true;
+  private volatile long spareUndoBytes = Runtime.getRuntime().maxMemory() / 4;
   private volatile ColdKeys coldKeys = (space, slot, fromOrder, toOrder, visitor) -> {};
 
   /// Tells whether memory has room for so many bytes more.
@@ -155,6 +156,21 @@ public final class Keyspace {
     if (bytes >= MUCH_BYTES && !hasRoom(bytes, isCollection)) {
       throw new NoRoomException(bytes, isCollection);
     }
+  }
+
+  /// Makes sure that there is room for what an undo holds of collections that no key has any more,
+  /// beyond the quarter of the heap that is spare, and for a collection of so many bytes.
+  ///
+  /// @throws NoRoomException if there is none; it names all of that
+  void requireRoomBesideUndo(long bytes, long undoBytes) {
+    if (undoBytes > spareUndoBytes && !hasRoom(bytes + undoBytes - spareUndoBytes, true)) {
+      throw new NoRoomException(bytes + undoBytes, true);
+    }
+  }
+
+  /// Changes what an undo may hold without room for it; for tests.
+  void spareUndoBytes(long bytes) {
+    spareUndoBytes = bytes;
   }
 
   /// Whether there is room for so many bytes more.

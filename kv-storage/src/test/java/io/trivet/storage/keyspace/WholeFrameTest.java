@@ -87,6 +87,43 @@ class WholeFrameTest {
   }
 
   @Test
+  void aResultOrCopyTakesRoomBeforeTheCommit() {
+    HashValue hash = HashValue.create();
+    hash.put(A, Bytes.of(new byte[1000]), keyspace.limits());
+    attempt(t -> {
+      t.putCollection(A, hash, KeyspaceTxn.NEVER);
+      assertThat(keyspace.heapBytes()).isEqualTo(hash.heapBytes());
+      t.copy(A, 0, B);
+      assertThat(keyspace.heapBytes()).isGreaterThan(hash.heapBytes());
+    });
+  }
+
+  @Test
+  void whatAnUndoHoldsOfReplacedCollectionsNeedsRoom() {
+    HashValue hash = HashValue.create();
+    hash.put(A, Bytes.of(new byte[1000]), keyspace.limits());
+    Consumer<KeyspaceTxn> first = t -> t.putCollection(A, hash.copy(), KeyspaceTxn.NEVER);
+    attempt(first.andThen(t -> t.copy(A, 0, B)));
+    long heapBytes = keyspace.heapBytes();
+    keyspace.room((bytes, isCollection) -> bytes <= heapBytes / 4);
+    keyspace.spareUndoBytes(0);
+    Consumer<KeyspaceTxn> undone = KeyspaceTxn::keepUndo;
+
+    attempt(
+        undone
+            .andThen(first)
+            .andThen(t -> {
+              assertThatThrownBy(() -> t.copy(A, 0, B)).isInstanceOf(NoRoomException.class);
+              assertThatThrownBy(() -> first.accept(t)).isInstanceOf(NoRoomException.class);
+              t.takeBack();
+            }));
+
+    assertThat(keyspace.heapBytes()).isEqualTo(heapBytes);
+    attempt(undone.andThen(first));
+    attempt(undone.andThen(first));
+  }
+
+  @Test
   void whatDoesNotFitIsRefusedBeforeAnythingIsChanged() {
     attempt(t -> t.putString(A, LONG, NOW_MS + 1000));
     attempt(t -> t.putRange(B, 3 * MAX_FRAME_BYTES, A));
