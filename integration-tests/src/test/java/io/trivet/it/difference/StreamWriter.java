@@ -140,7 +140,7 @@ final class StreamWriter {
   }
 
   private Step step(Syntax syntax) {
-    List<String> request = requests.request(syntax);
+    List<String> request = withLongLife(requests.request(syntax));
     String command = request.getFirst().toLowerCase(Locale.ROOT);
     String key = request.size() > 1 ? request.get(1) : "";
     return switch (command) {
@@ -162,6 +162,20 @@ final class StreamWriter {
   /// of them in one reply took redis-server 23 GB, which ended it.
   private static List<String> withFewRepetitions(List<String> request) {
     return request.stream().map(word -> word.matches("-\\d{5,18}") ? "-1000" : word).toList();
+  }
+
+  /// A stray word may have become a time to live, which would end on one server before the other.
+  private static List<String> withLongLife(List<String> request) {
+    List<String> words = new ArrayList<>(request);
+    for (int i = 2; i < words.size(); i++) {
+      boolean isTime =
+          words.get(i - 1).matches("(?i)EX|PX")
+              || (i == 2 && words.getFirst().matches("(?i)P?SETEX|P?EXPIRE|RESTORE"));
+      if (isTime && words.get(i).matches("[1-9]\\d{0,4}")) {
+        words.set(i, "100000");
+      }
+    }
+    return words;
   }
 
   private static List<String> withShortWait(List<String> request) {
