@@ -258,9 +258,13 @@ public final class Checkpointer {
     return unsavedBytes() <= 0 && dying.isEmpty();
   }
 
-  /// Who waits for a checkpoint has the last one.
+  /// Who waits for a checkpoint has the last one, unless a commit has come before its question.
   private Step unchanged() {
     requests.begin();
+    if (!isUnchanged()) {
+      requests.startOver();
+      return Step.WORKED;
+    }
     requests.complete(lastReport);
     return Step.UNCHANGED;
   }

@@ -38,6 +38,22 @@ class CheckpointerTest {
   }
 
   @Test
+  void whoAsksBehindAWriteIsNotAnsweredWithTheCheckpointBefore() throws IOException {
+    try (SimCheckpoint node = new SimCheckpoint()) {
+      node.set("a", "1");
+      node.checkpoint();
+      long[] answered = new long[1];
+      node.afterNextLook(() -> {
+        node.set("b", "2");
+        node.commit();
+        var _ = node.checkpointer.request().thenAccept(done -> answered[0] = done.redoSequence());
+      });
+      node.steps();
+      assertThat(answered[0]).isEqualTo(node.committed());
+    }
+  }
+
+  @Test
   void waitsUntilWhatItDrainedIsCommitted() throws IOException {
     try (SimCheckpoint node = new SimCheckpoint()) {
       node.set("a", "1");

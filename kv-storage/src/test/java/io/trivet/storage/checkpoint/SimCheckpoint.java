@@ -1,5 +1,6 @@
 package io.trivet.storage.checkpoint;
 
+import io.trivet.storage.Interlude;
 import io.trivet.storage.cold.ColdReader;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.frame.FrameTooLargeException;
@@ -18,6 +19,7 @@ import io.trivet.storage.store.ModelStore;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -47,6 +49,7 @@ public final class SimCheckpoint implements AutoCloseable {
   private final CheckpointOptions options;
   private final KeyspaceTxn txn;
   private long committed;
+  private Interlude<IOException> afterNextLook = () -> {};
 
   public SimCheckpoint() throws IOException {
     this(OPTIONS);
@@ -94,7 +97,7 @@ public final class SimCheckpoint implements AutoCloseable {
         new Checkpointer(
             recovery.keyspace(),
             store,
-            new LogProgress(log(), () -> committed),
+            new LogProgress(log(), this::lookAtCommitted),
             recovery.manifest(),
             options,
             clock,
@@ -138,6 +141,23 @@ public final class SimCheckpoint implements AutoCloseable {
 
   public GroupLog log() {
     return recovery.log();
+  }
+
+  /// Has something happen right after the checkpointer has next looked at what is committed.
+  void afterNextLook(Interlude<IOException> event) {
+    afterNextLook = event;
+  }
+
+  private long lookAtCommitted() {
+    long seen = committed;
+    Interlude<IOException> event = afterNextLook;
+    afterNextLook = () -> {};
+    try {
+      event.run();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return seen;
   }
 
   /// Everything appended so far is committed.
