@@ -31,7 +31,7 @@ public final class Main {
   ///   not stop well
   public static void run(List<String> arguments) throws IOException {
     DescriptorLimit.requireEnough(); // before the log is opened, which would fail without a word
-    Thread.setDefaultUncaughtExceptionHandler((_, thrown) -> FatalError.halt(thrown));
+    FatalError.catchUncaught();
     SystemCalls.ignoreHangUp();
     BufferShortage.keepBelow(Machine.directBytes());
     ConfigSource source = ConfigSource.of(arguments, System.in);

@@ -15,6 +15,12 @@ public final class FatalError {
 
   private FatalError() {}
 
+  /// From now on what a thread does not catch ends the process. This also readies this class: with
+  /// a full heap it could not be loaded, and the process would stay, without its threads.
+  public static void catchUncaught() {
+    Thread.setDefaultUncaughtExceptionHandler((_, thrown) -> halt(thrown));
+  }
+
   /// Ends the process at once, before anything false is answered, also if there is no memory left
   /// to say why.
   public static void halt(Throwable cause) {
