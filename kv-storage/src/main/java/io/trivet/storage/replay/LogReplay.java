@@ -33,6 +33,12 @@ final class LogReplay implements FrameVisitor, AutoCloseable {
   private static final int GATHERED_FRAMES = 2048;
   private static final int GATHERED_BYTES = 4 << 20;
 
+  /// What a decoded effect takes of the heap beside its bytes, about: it may have five.
+  private static final int EFFECT_BYTES = 64;
+
+  /// From here on the effects of a frame are decoded one after another.
+  private static final int LARGE_BYTES = 1 << 20;
+
   private final KeyspaceTxn txn;
   private final EffectApplier applier;
   private final ReplayNeeds needs;
@@ -97,7 +103,7 @@ final class LogReplay implements FrameVisitor, AutoCloseable {
       long sequence, int epoch, long wallTimeMs, long payloadAddress, int payloadBytes)
       throws IOException {
     bytes += payloadBytes;
-    if (payloadBytes >= GATHERED_BYTES) {
+    if (payloadBytes >= LARGE_BYTES) {
       applyLarge(sequence, payloadAddress, payloadBytes);
       return;
     }
@@ -107,7 +113,7 @@ final class LogReplay implements FrameVisitor, AutoCloseable {
       return;
     }
     gathered.add(new Frame(sequence, effects));
-    gatheredBytes += payloadBytes;
+    gatheredBytes += payloadBytes + EFFECT_BYTES * effects.size();
     if (gathered.size() >= GATHERED_FRAMES || gatheredBytes >= GATHERED_BYTES) {
       finish();
     }
