@@ -166,6 +166,7 @@ final class Attempt {
   }
 
   private Reply errorAsReply(CommandSpec spec, Supplier<Reply> command) {
+    txn.heap().nextCommand();
     int changedBytes = txn.changedBytes();
     try {
       return command.get();
@@ -175,7 +176,7 @@ final class Attempt {
       if (txn.changedBytes() != changedBytes) {
         throw e; // half a command: the transaction cannot end well
       }
-      if (e instanceof NoRoomException && spec.mayWrite()) {
+      if (e instanceof NoRoomException need && (spec.mayWrite() || need.endsTransaction())) {
         throw e; // no fault of the command, and those behind it count on it
       }
       return Failure.reply(e, spec.name());

@@ -17,15 +17,20 @@ import java.util.function.IntConsumer;
 /// Threads: the owner's. Reused from request to request.
 final class KeyLocks {
 
+  /// What a key takes here beside its bytes, about.
+  static final int KEY_BYTES = 72;
+
   private record Key(int database, Bytes key, boolean withValue) {}
 
   private final List<Key> keys = new ArrayList<>();
   private int[] slots = new int[8];
   private int count;
+  private long heapBytes;
 
   void clear() {
     keys.clear();
     count = 0;
+    heapBytes = 0;
   }
 
   /// @param withValues whether their values are used
@@ -38,6 +43,7 @@ final class KeyLocks {
   void add(int database, Bytes key, boolean withValue) {
     addSlot(Slot.of(key.array()));
     keys.add(new Key(database, key, withValue));
+    heapBytes += KEY_BYTES + key.length();
   }
 
   void addSlot(int slot) {
@@ -45,6 +51,11 @@ final class KeyLocks {
       slots = Arrays.copyOf(slots, 2 * count);
     }
     slots[count++] = slot;
+  }
+
+  /// What the keys take of the heap.
+  long heapBytes() {
+    return heapBytes;
   }
 
   int keyCount() {

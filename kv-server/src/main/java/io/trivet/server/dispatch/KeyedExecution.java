@@ -27,6 +27,9 @@ import io.trivet.storage.value.Bytes;
 /// Threads: the event loop's.
 final class KeyedExecution {
 
+  /// What a command makes of a word of its request on the heap beside its bytes, about.
+  private static final int WORD_BYTES = 48;
+
   private final Shared shared;
   private final KeyspaceTxn txn;
   private final BatchClock time;
@@ -192,11 +195,13 @@ final class KeyedExecution {
   private void lockKeys(Client client, Call call) {
     locks.clear();
     call.spec().keys(call, positions);
+    shared.begin(txn, call.databaseIndex(), time.nowMs());
+    long wordBytes = (long) WORD_BYTES * call.request().count();
+    txn.heap().hold(wordBytes + (long) KeyLocks.KEY_BYTES * positions.count());
     locks.add(call.request(), positions, call.databaseIndex(), needsValues(call.spec()));
     if (positions.count() > 2) {
       lookahead.keys(call.request(), positions, call.databaseIndex());
     }
-    shared.begin(txn, call.databaseIndex(), time.nowMs());
     if (client.session().traits().leavesAccessClock()
         && !call.spec().has(CommandFlag.ALWAYS_TOUCHES)) {
       txn.keepAccessClock();

@@ -50,17 +50,20 @@ final class QueueExecution {
   /// Locks the slots of all queued and watched keys, unless all are locked.
   ///
   /// @throws ColdMissException if keys must be loaded first
-  static void lock(
-      List<Transaction.Queued> queue, List<Transaction.Watched> allWatched, KeyspaceTxn txn) {
+  /// @throws NoRoomException if the heap has no room for the queue with its keys
+  static void lock(Transaction transaction, KeyspaceTxn txn) {
+    txn.heap().hold(transaction.heapBytes());
     KeyLocks locks = new KeyLocks();
     QueuedKeys keys = new QueuedKeys(locks, txn.keyspace().databaseCount(), txn.database());
-    for (Transaction.Queued queued : queue) {
+    for (Transaction.Queued queued : transaction.queued()) {
+      long before = locks.heapBytes();
       keys.add(queued);
+      txn.heap().hold(locks.heapBytes() - before);
       if (queued.spec().has(CommandFlag.USES_LIBRARIES)) {
         locks.addSlot(Libraries.SLOT);
       }
     }
-    for (Transaction.Watched watched : allWatched) {
+    for (Transaction.Watched watched : transaction.watched()) {
       locks.add(watched.databaseIndex(), watched.key(), false);
     }
     locks.lock(txn);
@@ -89,7 +92,7 @@ final class QueueExecution {
 
   /// Locks and executes a queue without scripts.
   Reply execute(Session session, KeyspaceTxn txn) {
-    lock(session.transaction().queued(), session.transaction().watched(), txn);
+    lock(session.transaction(), txn);
     return execute(new Attempt(shared, session, txn, Attempt.Mode.DECLARED, false, new Scratch()));
   }
 

@@ -187,8 +187,7 @@ final class Scripting {
     if (spec.handler() instanceof ScriptHandler handler) {
       return attempt.executeAlone(spec, handler, request);
     }
-    Transaction transaction = attempt.session().transaction();
-    QueueExecution.lock(transaction.queued(), transaction.watched(), attempt.txn());
+    QueueExecution.lock(attempt.session().transaction(), attempt.txn());
     return exec.execute(attempt);
   }
 

@@ -19,6 +19,9 @@ public final class Transaction {
 
   private static final int WORD_BYTES = 8;
 
+  /// The same of a watched key.
+  private static final int WATCHED_BYTES = 120;
+
   /// A command that waits for EXEC; its words are its own.
   public record Queued(CommandSpec spec, Request request) {}
 
@@ -42,6 +45,7 @@ public final class Transaction {
   private volatile long queuedBytes;
   private volatile int queuedCount;
   private volatile long queuedWords;
+  private volatile long watchedBytes;
 
   /// MULTI has been given.
   public boolean isOpen() {
@@ -87,13 +91,19 @@ public final class Transaction {
     return queuedBytes;
   }
 
-  /// What they take of the heap, which for short commands is many times that; for any thread.
-  long heapBytes() {
-    return queuedBytes + queuedWords * WORD_BYTES + (long) queuedCount * COMMAND_BYTES;
+  /// What they and the watched keys take of the heap, which for short commands is many times that;
+  /// for any thread.
+  public long heapBytes() {
+    return watchedBytes
+        + queuedBytes
+        + queuedWords * WORD_BYTES
+        + (long) queuedCount * COMMAND_BYTES;
   }
 
   public void watch(Watched key) {
     watched.add(key);
+    long bytes = watchedBytes + WATCHED_BYTES + key.key().length();
+    watchedBytes = bytes;
   }
 
   public List<Watched> watched() {
@@ -120,6 +130,7 @@ public final class Transaction {
 
   public void unwatch() {
     watched.clear();
+    watchedBytes = 0;
     isWatchLost = false;
     Runnable end = endElsewhere;
     if (end != null) {

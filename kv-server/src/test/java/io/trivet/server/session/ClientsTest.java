@@ -70,6 +70,15 @@ final class ClientsTest {
   }
 
   @Test
+  void watchedKeysCountAmongWhatAClientTakes() {
+    NodeClient other = node.connect();
+    other.ask("WATCH", "k", "k");
+    assertThat(facts(other).memory().queuedBytes()).isBetween(200L, 300L);
+    other.ask("UNWATCH");
+    assertThat(facts(other).memory().queuedBytes()).isZero();
+  }
+
+  @Test
   void aHeldClientCountsAsBlockedButCannotBeUnblocked() {
     client.ask("CLIENT", "PAUSE", "1000", "WRITE");
     NodeClient writer = node.connect();

@@ -231,6 +231,10 @@ public final class EffectApplier {
       txn.changes().settle(entry);
       return entry;
     }
+    if (entry != null) { // a frame may change more packed collections than the heap holds
+      txn.changes().settle(entry);
+      entry.releasePacked();
+    }
     entry =
         isLive && effect instanceof EffectRecord.PutString put
             ? txn.lookup().entryPutOver(put.space(), put.key(), put.replaced())

@@ -30,6 +30,7 @@ final class Entry implements FrameKey {
   private boolean valueChanged;
   private boolean missed;
   private boolean isKept;
+  private boolean hidesFields;
   private boolean isAnnounced;
   private boolean isReadBeforeChange;
   private boolean isReadSinceChange;
@@ -51,6 +52,7 @@ final class Entry implements FrameKey {
     valueChanged = false;
     missed = false;
     isKept = false;
+    hidesFields = false;
     isAnnounced = false;
     isReadBeforeChange = false;
     isReadSinceChange = false;
@@ -64,6 +66,13 @@ final class Entry implements FrameKey {
   /// collection that is deleted or leaves memory.
   void release() {
     value = null;
+  }
+
+  /// Lets the copy of a packed collection go that no editor has, if the record says the same.
+  void releasePacked() {
+    if (!valueChanged && !hidesFields && !isExpanded()) {
+      value = null;
+    }
   }
 
   boolean isKey(SlotTable slotTable, long address, int length, long keyHash) {
@@ -131,6 +140,7 @@ final class Entry implements FrameKey {
   /// last one the key; the hash stays as it is.
   void hideDueFields(long nowMs) {
     HashValue rest = ((HashValue) value(ValueType.HASH)).withoutDue(nowMs);
+    hidesFields = true;
     value = rest.size() == 0 ? null : rest;
     if (value == null) {
       hide();

@@ -22,12 +22,6 @@ final class EntryChanges {
   private final KeyspaceTxn txn;
   private final FrameDraft frame;
 
-  /// By how much the changes of a lasting transaction have made collections grow, or shrink.
-  private long grownBytes;
-
-  /// Of the expanded collections that were replaced or deleted as a whole, which the undo holds.
-  private long undoBytes;
-
   /// @param frame that of the transaction
   EntryChanges(KeyspaceTxn txn, FrameDraft frame) {
     this.txn = txn;
@@ -71,10 +65,8 @@ final class EntryChanges {
   }
 
   private void requireRoom(long bytes, boolean isCollection) {
-    if (isCollection && txn.undoLog().isKept()) {
-      txn.keyspace().requireRoomBesideUndo(bytes, undoBytes);
-    }
     txn.keyspace().requireRoom(bytes, isCollection);
+    txn.heap().requireRoom(isCollection ? bytes : 0);
   }
 
   /// The key holds this collection from now on. An empty one deletes the key.
@@ -265,30 +257,9 @@ final class EntryChanges {
     if (entry.isExpanded()) {
       ValueType type = entry.kind().type();
       if (type != null) {
-        countHeap(-entry.countedHeapBytes(type));
+        txn.heap().grow(-entry.countedHeapBytes(type));
       }
     }
-  }
-
-  /// A lasting transaction reads on as long as there is room, and what it removes makes none: its
-  /// undo holds that, and a replay needs all that it has changed at one time.
-  private void countHeap(long bytes) {
-    if (!txn.isLasting()) {
-      txn.keyspace().addHeapBytes(bytes);
-      return;
-    }
-    long counted = Math.max(0, grownBytes);
-    grownBytes += bytes;
-    txn.keyspace().addHeapBytes(Math.max(0, grownBytes) - counted);
-  }
-
-  /// The transaction has ended: what it has removed is free.
-  void forget() {
-    if (grownBytes < 0) {
-      txn.keyspace().addHeapBytes(grownBytes);
-    }
-    grownBytes = 0;
-    undoBytes = 0;
   }
 
   /// Writes a pending collection back before the key is looked at again. Replay leaves an emptied
@@ -316,10 +287,10 @@ final class EntryChanges {
       boolean isNew = !entry.isLive();
       if (entry.isEmptied() && !txn.isReplay()) {
         int before = frame.ownBytes();
-        txn.effects().deleteEmptied(entry);
+        frame.effects().deleteEmptied(entry);
         frame.disownSince(before);
       }
-      countHeap(entry.writeBack());
+      txn.heap().grow(entry.writeBack());
       if (isNew && entry.isLive()) {
         txn.touch(entry);
       }
@@ -356,14 +327,8 @@ final class EntryChanges {
     } else if (entry.isExpanded()) {
       CollectionValue value = entry.value(type);
       long expiresAtMs = entry.expiresAtMs();
-      long bytes = value.heapBytes();
-      undoBytes += bytes;
       keepStoredRows(entry, value);
-      txn.undoLog()
-          .add(() -> {
-            undoBytes -= bytes;
-            adopt(entry, value, expiresAtMs);
-          });
+      txn.undoLog().add(value.heapBytes(), () -> adopt(entry, value, expiresAtMs));
     } else {
       txn.undoLog().add(new FormerBytes(entry));
     }
@@ -377,10 +342,12 @@ final class EntryChanges {
           RecordDescriptor.isFlagged(entry.record(), RecordDescriptor.ROWS_CURRENT);
       Runnable rows = stream.keepStoredRows();
       txn.undoLog()
-          .add(() -> {
-            rows.run();
-            RecordDescriptor.flag(entry.record(), RecordDescriptor.ROWS_CURRENT, areCurrent);
-          });
+          .add(
+              (long) StreamEditor.ROW_UNDO_BYTES * stream.changedRowCount(),
+              () -> {
+                rows.run();
+                RecordDescriptor.flag(entry.record(), RecordDescriptor.ROWS_CURRENT, areCurrent);
+              });
     }
   }
 
@@ -425,10 +392,12 @@ final class EntryChanges {
     int from = Math.min(offset, length);
     Bytes overwritten = entry.valueBytes(from, Math.min(end, length));
     txn.undoLog()
-        .add(() -> {
-          entry.resizeValue(RecordKind.STRING_RAW, length);
-          entry.putRange(from, overwritten);
-        });
+        .add(
+            overwritten.length(),
+            () -> {
+              entry.resizeValue(RecordKind.STRING_RAW, length);
+              entry.putRange(from, overwritten);
+            });
   }
 
   /// The value bytes of a string, of a packed collection, or of one that is only in the store.

@@ -2,6 +2,8 @@ package io.trivet.storage.keyspace;
 
 import io.trivet.storage.effect.Replaced;
 import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the entry of a key for a transaction. The first look notes the version that the answer
@@ -61,6 +63,28 @@ final class EntryLookup {
     Space space = keyspace.databases().space(txn.database());
     Entry entry = entry(space, slot, address, key.length(), true);
     requireValue(entry);
+    return entry;
+  }
+
+  /// [#whole] for many keys; the miss names all for which the store must be asked.
+  void requireWhole(List<Bytes> needed) {
+    List<ColdKey> missing = new ArrayList<>();
+    for (Bytes key : needed) {
+      try {
+        whole(key);
+      } catch (ColdMissException e) {
+        missing.addAll(e.keys());
+      }
+    }
+    if (!missing.isEmpty()) {
+      throw new ColdMissException(missing);
+    }
+  }
+
+  /// [#whole] of a key whose collection is loaded next.
+  Entry used(Bytes key) {
+    Entry entry = whole(key);
+    txn.heap().uses(entry);
     return entry;
   }
 
@@ -124,6 +148,7 @@ final class EntryLookup {
   private Entry entry(Space space, int slot, long key, int keyLength, boolean withValue) {
     Entry entry = find(space, slot, key, keyLength, withValue);
     txn.reads().met(entry);
+    txn.heap().met(entry);
     return entry;
   }
 
@@ -138,6 +163,7 @@ final class EntryLookup {
       changes.settle(entry);
       return entry;
     }
+    txn.heap().addsEntry();
     entry = entries.add(table, key, keyLength, hash);
     txn.observe(space.assignedSequence());
     for (int reads = 0; entry.record() == 0 && !table.isComplete(); reads++) {

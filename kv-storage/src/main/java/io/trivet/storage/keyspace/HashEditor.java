@@ -104,15 +104,17 @@ public final class HashEditor {
       Bytes former = value.get(field);
       long expiresAtMs = value.expiresAtMs(field);
       txn.undoLog()
-          .add(() -> {
-            HashEditor now = new HashEditor(txn, entry);
-            if (former == null) {
-              now.remove(field);
-            } else {
-              now.put(field, former);
-              now.expireAt(field, expiresAtMs);
-            }
-          });
+          .add(
+              field.length() + (former == null ? 0L : former.length()),
+              () -> {
+                HashEditor now = new HashEditor(txn, entry);
+                if (former == null) {
+                  now.remove(field);
+                } else {
+                  now.put(field, former);
+                  now.expireAt(field, expiresAtMs);
+                }
+              });
     }
   }
 }

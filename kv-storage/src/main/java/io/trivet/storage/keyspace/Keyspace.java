@@ -46,7 +46,7 @@ public final class Keyspace {
   private volatile @Nullable ChangeListener changeListener;
   private volatile @Nullable KeyEventListener eventListener;
   private volatile Room room = (bytes, isCollection) -> true;
-  private volatile long spareUndoBytes = Runtime.getRuntime().maxMemory() / 4;
+  private volatile long spareHeapBytes = Runtime.getRuntime().maxMemory() / 4;
   private volatile ColdKeys coldKeys = (space, slot, fromOrder, toOrder, visitor) -> {};
 
   /// Tells whether memory has room for so many bytes more.
@@ -158,19 +158,14 @@ public final class Keyspace {
     }
   }
 
-  /// Makes sure that there is room for what an undo holds of collections that no key has any more,
-  /// beyond the quarter of the heap that is spare, and for a collection of so many bytes.
-  ///
-  /// @throws NoRoomException if there is none; it names all of that
-  void requireRoomBesideUndo(long bytes, long undoBytes) {
-    if (undoBytes > spareUndoBytes && !hasRoom(bytes + undoBytes - spareUndoBytes, true)) {
-      throw new NoRoomException(bytes + undoBytes, true);
-    }
+  /// What a transaction may hold of the heap without room for it.
+  long spareHeapBytes() {
+    return spareHeapBytes;
   }
 
-  /// Changes what an undo may hold without room for it; for tests.
-  void spareUndoBytes(long bytes) {
-    spareUndoBytes = bytes;
+  /// Changes that; for tests.
+  void spareHeapBytes(long bytes) {
+    spareHeapBytes = bytes;
   }
 
   /// Whether there is room for so many bytes more.

@@ -9,8 +9,8 @@ import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.Encoding;
 import io.trivet.storage.value.StateDigest;
 import io.trivet.storage.value.ValueType;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +46,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   private final TrackedReads reads = new TrackedReads();
   private final HeldSlots held;
   private final EntryChanges changes;
+  private final HeldHeap heap;
   private final DatabaseChanges databases;
   private final EntrySet entries = new EntrySet();
   private final KeyArena keys = new KeyArena();
@@ -66,10 +67,11 @@ public final class KeyspaceTxn implements AutoCloseable {
   KeyspaceTxn(Keyspace keyspace, @Nullable LogAppender appender) {
     this.keyspace = keyspace;
     this.frame = new FrameDraft(appender);
-    this.undoLog = new UndoLog(entries, frame);
+    this.changes = new EntryChanges(this, frame);
+    this.heap = new HeldHeap(this, entries, frame, changes);
+    this.undoLog = new UndoLog(entries, frame, heap);
     this.events = new RaisedEvents(keyspace, undoLog);
     this.held = new HeldSlots(keyspace.locks());
-    this.changes = new EntryChanges(this, frame);
     this.lookup = new EntryLookup(this, entries, keys, changes);
     this.databases = new DatabaseChanges(this);
   }
@@ -87,6 +89,7 @@ public final class KeyspaceTxn implements AutoCloseable {
     isReadOnly = false;
     raisesMisses = false;
     reads.begin();
+    heap.forget();
   }
 
   /// Starts the application of a logged frame: its effects change only entries of older versions
@@ -222,7 +225,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   void forget() {
     databases.forget();
     undoLog.forget();
-    changes.forget();
+    heap.forget();
     events.forget();
     entries.clear();
     keys.reset();
@@ -253,6 +256,11 @@ public final class KeyspaceTxn implements AutoCloseable {
       replayedSequence = 0;
     }
     events.forgetMisses();
+  }
+
+  /// What it holds of the heap.
+  public HeldHeap heap() {
+    return heap;
   }
 
   /// How many different keys it has met since begin.
@@ -342,6 +350,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   /// What follows is done for other clients.
   public void serveOthers() {
     raisesMisses = false;
+    heap.serveOthers();
     reads.stopNoting();
     reads.shareAuthorship();
   }
@@ -368,17 +377,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   ///
   /// @throws ColdMissException with all keys for which the checkpoint store must be asked
   public void requireResident(List<Bytes> needed) {
-    List<ColdKey> missing = new ArrayList<>();
-    for (Bytes key : needed) {
-      try {
-        lookup.whole(key);
-      } catch (ColdMissException e) {
-        missing.addAll(e.keys());
-      }
-    }
-    if (!missing.isEmpty()) {
-      throw new ColdMissException(missing);
-    }
+    lookup.requireWhole(needed);
   }
 
   /// Whether a key exists. That is no access: the access clock stays as it is.
@@ -528,14 +527,14 @@ public final class KeyspaceTxn implements AutoCloseable {
   ///
   /// @throws WrongTypeException if the key holds something else
   public <V extends CollectionValue> @Nullable V view(CollectionType<V, ?> type, Bytes key) {
-    Entry entry = lookup.whole(key);
+    Entry entry = lookup.used(key);
     return read(entry) ? type.valueOf(entry) : null;
   }
 
   /// The collection at a key, of any type, or null if the key is absent or holds a string. It must
   /// not be changed.
   public @Nullable CollectionValue collection(Bytes key) {
-    Entry entry = lookup.whole(key);
+    Entry entry = lookup.used(key);
     ValueType type = entry.kind().type();
     return type == null || type == ValueType.STRING ? null : entry.value(type);
   }
@@ -711,7 +710,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   /// The entry of a key that is about to be changed, which is an access.
   private Entry edited(Bytes key) {
     requireWritable();
-    Entry entry = lookup.whole(key);
+    Entry entry = lookup.used(key);
     if (entry.isLive()) {
       touch(entry);
       expect(entry.contentBytes());
@@ -723,7 +722,12 @@ public final class KeyspaceTxn implements AutoCloseable {
   }
 
   /// The effects of this transaction; starts its frame.
+  ///
+  /// @throws NoRoomException if its undo, or else what it holds, has become too large
   EffectWriter effects() {
+    if (undoLog.isKept()) {
+      heap.requireRoom(0);
+    }
     return frame.effects();
   }
 
@@ -776,11 +780,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   }
 
   private Entry current() {
-    Entry entry = current;
-    if (entry == null) {
-      throw new IllegalStateException("no string was found before");
-    }
-    return entry;
+    return Objects.requireNonNull(current, "no string was found before");
   }
 
   /// Makes sure that changes may follow.

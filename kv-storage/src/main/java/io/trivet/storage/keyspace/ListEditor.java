@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// Changes one list and records each change. Valid until the transaction ends.
 public final class ListEditor {
 
+  /// What an element takes outside of a list beside its bytes, about.
+  private static final int ELEMENT_BYTES = 40;
+
   private final KeyspaceTxn txn;
   private final Entry entry;
   private ListValue value;
@@ -45,7 +48,7 @@ public final class ListEditor {
   private void push(boolean first, Bytes element) {
     if (!txn.isReplay()) {
       txn.effects().listPush(entry, first, element);
-      undoBy(list -> list.pop(first, 1));
+      undoBy(0, list -> list.pop(first, 1));
     }
     if (first) {
       value.pushFirst(element, limits);
@@ -64,11 +67,13 @@ public final class ListEditor {
     }
     if (!txn.isReplay()) {
       txn.effects().listPop(entry, first, most);
-      undoBy(list -> popped.reversed().forEach(element -> list.push(first, element)));
     }
+    long bytes = 0;
     for (int i = 0; i < most; i++) {
       popped.add(Objects.requireNonNull(first ? value.popFirst(limits) : value.popLast(limits)));
+      bytes += ELEMENT_BYTES + popped.getLast().length();
     }
+    undoBy(bytes, list -> popped.reversed().forEach(element -> list.push(first, element)));
     entry.valueChanged();
     return popped;
   }
@@ -88,7 +93,7 @@ public final class ListEditor {
       txn.effects().listElement(EffectType.LIST_SET, entry, index, element);
       if (txn.changes().mustFollow(entry)) {
         Bytes former = Objects.requireNonNull(value.get(index));
-        undoBy(list -> list.set(index, former));
+        undoBy(former.length(), list -> list.set(index, former));
       }
     }
     value.set(index, element, limits);
@@ -112,7 +117,7 @@ public final class ListEditor {
     Objects.checkIndex(index, value.size() + 1);
     if (!txn.isReplay()) {
       txn.effects().listElement(EffectType.LIST_INSERT, entry, index, element);
-      undoBy(list -> list.takeOut(index));
+      undoBy(0, list -> list.takeOut(index));
     }
     value.insertAt(index, element, limits);
     entry.valueChanged();
@@ -135,11 +140,13 @@ public final class ListEditor {
     effects.listRemove(entry, count, element);
     if (txn.changes().mustFollow(entry)) {
       int[] places = places(count, element);
-      undoBy(list -> {
-        for (int place : places) {
-          list.insertAt(place, element);
-        }
-      });
+      undoBy(
+          (long) Integer.BYTES * places.length + element.length(),
+          list -> {
+            for (int place : places) {
+              list.insertAt(place, element);
+            }
+          });
     }
     int removed = removeUnrecorded(count, element);
     if (removed == 0) {
@@ -192,12 +199,14 @@ public final class ListEditor {
     ListValue behind = ListValue.create();
     value.forEach(0, from, pushingTo(before));
     value.forEach(to, size, pushingTo(behind));
-    undoBy(list -> {
-      before.forEachReverse(
-          0, from, (array, start, end) -> list.pushFirst(Bytes.copyOf(array, start, end)));
-      behind.forEach(
-          0, size - to, (array, start, end) -> list.pushLast(Bytes.copyOf(array, start, end)));
-    });
+    undoBy(
+        before.heapBytes() + behind.heapBytes(),
+        list -> {
+          before.forEachReverse(
+              0, from, (array, start, end) -> list.pushFirst(Bytes.copyOf(array, start, end)));
+          behind.forEach(
+              0, size - to, (array, start, end) -> list.pushLast(Bytes.copyOf(array, start, end)));
+        });
     value.trim(from, to, limits);
     entry.valueChanged();
   }
@@ -207,9 +216,11 @@ public final class ListEditor {
   }
 
   /// Notes how a change is taken back, on the list as it is then.
-  private void undoBy(Consumer<ListEditor> step) {
+  ///
+  /// @param bytes of the heap that the step holds
+  private void undoBy(long bytes, Consumer<ListEditor> step) {
     if (txn.changes().mustFollow(entry)) {
-      txn.undoLog().add(() -> step.accept(new ListEditor(txn, entry)));
+      txn.undoLog().add(bytes, () -> step.accept(new ListEditor(txn, entry)));
     }
   }
 }

@@ -3,19 +3,35 @@ package io.trivet.storage.keyspace;
 /// Memory has no room for what a command would make of what is there already: a copy, or a string
 /// that grows by more than the request brings.
 ///
-/// Thrown before the command has changed anything. Its owner waits for room and executes it anew,
-/// or refuses it.
+/// Thrown before the command has changed anything, or where an undo takes that back. Its owner
+/// waits for room and executes it anew, or refuses it.
 public final class NoRoomException extends RuntimeException {
 
   private static final long serialVersionUID = 1;
 
   private final long bytes;
   private final boolean isCollection;
+  private final boolean endsTransaction;
 
   NoRoomException(long bytes, boolean isCollection) {
+    this(bytes, isCollection, false);
+  }
+
+  private NoRoomException(long bytes, boolean isCollection, boolean endsTransaction) {
     super("no room for " + bytes + " bytes more", null, false, false);
     this.bytes = bytes;
     this.isCollection = isCollection;
+    this.endsTransaction = endsTransaction;
+  }
+
+  /// For what a transaction holds as a whole ([HeldHeap]).
+  static NoRoomException ofTransaction(long bytes) {
+    return new NoRoomException(bytes, true, true);
+  }
+
+  /// Whether no further command of the transaction may follow, even if this one only reads.
+  public boolean endsTransaction() {
+    return endsTransaction;
   }
 
   /// What the command needs.

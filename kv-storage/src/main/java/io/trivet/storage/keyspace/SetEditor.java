@@ -46,7 +46,7 @@ public final class SetEditor {
       effects.takeBack(mark, entry);
     } else if (txn.changes().mustFollow(entry)) {
       EffectType back = type == EffectType.SET_ADD ? EffectType.SET_REMOVE : EffectType.SET_ADD;
-      txn.undoLog().add(() -> new SetEditor(txn, entry).change(back, member));
+      txn.undoLog().add(member.length(), () -> new SetEditor(txn, entry).change(back, member));
     }
     return isChanged;
   }

@@ -11,6 +11,9 @@ import io.trivet.storage.value.ValueType;
 /// A change may miss blocks as a read does ([StreamView]).
 public final class StreamEditor {
 
+  /// What an undo holds for a row that has come, gone or changed, about.
+  static final int ROW_UNDO_BYTES = 96;
+
   private final KeyspaceTxn txn;
   private final Entry entry;
   private final StreamView view;
@@ -50,15 +53,23 @@ public final class StreamEditor {
       view.require(needs -> needs.change(change));
       txn.effects().streamChange(entry, change);
     }
+    long heapBytes = value.heapBytes();
+    int rowCount = value.rowCount();
     Runnable undo = value.apply(change);
     entry.valueChanged();
     if (txn.changes().mustFollow(entry)) {
+      long rows =
+          change instanceof StreamChange.PutPending put
+              ? put.entries().size()
+              : Math.max(1, rowCount - value.rowCount());
       txn.undoLog()
-          .add(() -> {
-            entry.value(ValueType.STREAM); // the same stream again, counted as it is now
-            undo.run();
-            entry.valueChanged();
-          });
+          .add(
+              ROW_UNDO_BYTES * rows + Math.max(0, heapBytes - value.heapBytes()),
+              () -> {
+                entry.value(ValueType.STREAM); // the same stream again, counted as it is now
+                undo.run();
+                entry.valueChanged();
+              });
     }
   }
 }

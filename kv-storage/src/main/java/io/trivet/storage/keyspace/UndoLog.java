@@ -7,7 +7,7 @@ import java.util.List;
 ///
 /// It is kept only where a frame may turn out to be too large after its first change: for EXEC, and
 /// for a command on very much data. It costs as much as there are changes, and what they replace
-/// stays in memory until the transaction ends.
+/// stays in memory until the transaction ends ([HeldHeap]).
 ///
 /// Threads: the transaction's.
 final class UndoLog {
@@ -20,7 +20,11 @@ final class UndoLog {
     default void forget() {}
   }
 
+  /// A step with what it has captured, but for the bytes of elements; about.
+  private static final int STEP_BYTES = 72;
+
   private final EntrySet entries;
+  private final HeldHeap heap;
   private final FrameDraft frame;
   private final List<Step> steps = new ArrayList<>();
   private List<Entry> changedBefore = List.of();
@@ -29,7 +33,8 @@ final class UndoLog {
   private boolean isKept;
 
   /// @param entries those of the transaction
-  UndoLog(EntrySet entries, FrameDraft frame) {
+  UndoLog(EntrySet entries, FrameDraft frame, HeldHeap heap) {
+    this.heap = heap;
     this.entries = entries;
     this.frame = frame;
   }
@@ -58,6 +63,12 @@ final class UndoLog {
   }
 
   void add(Step step) {
+    add(0, step);
+  }
+
+  /// Adds a step that holds so many bytes of the heap which no key has any more.
+  void add(long bytes, Step step) {
+    heap.addUndo(STEP_BYTES + bytes);
     steps.add(step);
   }
 

@@ -78,14 +78,16 @@ public final class ZSetEditor {
     if (txn.changes().mustFollow(entry)) {
       double former = value.scoreOr(member, Double.NaN);
       txn.undoLog()
-          .add(() -> {
-            ZSetEditor now = new ZSetEditor(txn, entry);
-            if (Double.isNaN(former)) {
-              now.remove(member);
-            } else {
-              now.put(member, former);
-            }
-          });
+          .add(
+              member.length(),
+              () -> {
+                ZSetEditor now = new ZSetEditor(txn, entry);
+                if (Double.isNaN(former)) {
+                  now.remove(member);
+                } else {
+                  now.put(member, former);
+                }
+              });
     }
   }
 }

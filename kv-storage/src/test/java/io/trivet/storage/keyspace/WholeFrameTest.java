@@ -106,7 +106,7 @@ class WholeFrameTest {
     attempt(first.andThen(t -> t.copy(A, 0, B)));
     long heapBytes = keyspace.heapBytes();
     keyspace.room((bytes, isCollection) -> bytes <= heapBytes / 4);
-    keyspace.spareUndoBytes(0);
+    keyspace.spareHeapBytes(hash.heapBytes() * 3 / 2);
     Consumer<KeyspaceTxn> undone = KeyspaceTxn::keepUndo;
 
     attempt(
