@@ -2,6 +2,7 @@ package io.trivet.server.dispatch;
 
 import io.trivet.server.reply.CommandError;
 import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.keyspace.Residence;
 import java.io.IOException;
 import java.util.IdentityHashMap;
@@ -20,6 +21,7 @@ final class ColdWaits {
   private static final class Wait {
     private final ColdReads reads;
     private int count;
+    private long heldBytes;
     private boolean isPending;
     private boolean foundNoRoom;
     private @Nullable IOException failure;
@@ -53,6 +55,17 @@ final class ColdWaits {
   int count(Client client) {
     Wait wait = waits.isEmpty() ? null : waits.get(client);
     return wait == null ? 0 : wait.count;
+  }
+
+  /// For how much room the client's request waits. What a transaction holds is known only as far as
+  /// it has come, so each wait is for half as much again: a few attempts get it or are refused.
+  long roomToAwait(Client client, NoRoomException need) {
+    if (!need.endsTransaction()) {
+      return need.bytes();
+    }
+    Wait wait = waitOf(client);
+    wait.heldBytes = Math.max(need.bytes(), wait.heldBytes + wait.heldBytes / 2 + 1);
+    return wait.heldBytes;
   }
 
   /// Resumes the client when it is called, on any thread.

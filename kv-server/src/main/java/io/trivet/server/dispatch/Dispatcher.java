@@ -199,8 +199,8 @@ public final class Dispatcher implements AutoCloseable {
       refusals.refuseLate(session, spec);
       outcome = RequestState.DONE;
     } catch (NoRoomException need) {
-      MemoryRoom room = shared.memoryRoom();
-      room.await(need.bytes(), need.isCollection(), coldWaits.resumption(client));
+      long bytes = coldWaits.roomToAwait(client, need);
+      shared.memoryRoom().await(bytes, need.isCollection(), coldWaits.resumption(client));
       outcome = RequestState.AGAIN;
     } catch (CommandError | WrongTypeException e) {
       session.reply(Failure.reply(e, spec.name()), observedBy(spec));

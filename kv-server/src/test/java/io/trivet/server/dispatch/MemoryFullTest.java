@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -85,6 +87,22 @@ final class MemoryFullTest {
       assertThat(client.ask("EXISTS", "large", "new")).isEqualTo(":1\r\n");
     }
     assertThat(listener.ask("PING")).isEqualTo("*2\r\n$4\r\npong\r\n$0\r\n\r\n");
+  }
+
+  /// It learns only as it goes what it needs, and each attempt costs as much as the whole.
+  @Test
+  void whatHoldsMuchOfTheHeapWaitsOnlyAFewTimes() {
+    String[] request = new String[500];
+    Arrays.setAll(request, i -> i == 0 ? "EXISTS" : "key:" + i);
+    List<Long> waits = new ArrayList<>();
+    node.memoryRoomOnDemand(80_000, waits::add);
+    assertThat(client.ask(request)).isEqualTo(REFUSAL);
+    assertThat(waits).hasSizeLessThan(5);
+
+    waits.clear();
+    node.memoryRoomOnDemand(LARGE_BYTES, waits::add);
+    assertThat(client.ask(request)).isEqualTo(":0\r\n");
+    assertThat(waits).hasSizeLessThan(5);
   }
 
   /// Even reads: a queue needs memory too.

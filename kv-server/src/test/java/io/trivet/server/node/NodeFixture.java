@@ -59,6 +59,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// One node in memory: commands as clients meet them, from the request to the bytes of the reply.
@@ -93,6 +94,8 @@ public final class NodeFixture implements AutoCloseable {
   private volatile boolean mayWrite = true;
   private volatile boolean mayAnswer = true;
   private volatile long roomBytes = Long.MAX_VALUE;
+  private volatile long mostRoomBytes;
+  private volatile LongConsumer onMemoryWait = _ -> {};
   private volatile long mostClients = 1_000;
   private volatile Session lastAccepted;
   private volatile RequestLimits requestLimits = RequestLimits.DEFAULT;
@@ -371,6 +374,16 @@ public final class NodeFixture implements AutoCloseable {
     roomBytes = bytes;
   }
 
+  /// Leaves no heap spare and no room, but makes just what is waited for, as eviction does.
+  ///
+  /// @param onWait hears for how many bytes a request waits
+  public void memoryRoomOnDemand(long mostBytes, LongConsumer onWait) {
+    keyspace.spareHeapBytes(0);
+    roomBytes = 0;
+    mostRoomBytes = mostBytes;
+    onMemoryWait = onWait;
+  }
+
   private MemoryRoom memoryRoom() {
     return new MemoryRoom() {
       @Override
@@ -380,6 +393,10 @@ public final class NodeFixture implements AutoCloseable {
 
       @Override
       public void await(long bytes, boolean isCollection, ColdLoader.Completion completion) {
+        onMemoryWait.accept(bytes);
+        if (bytes > roomBytes && bytes <= mostRoomBytes) {
+          roomBytes = bytes;
+        }
         completion.done(isFor(bytes, isCollection) ? null : new MemoryFullException(bytes));
       }
     };

@@ -164,7 +164,7 @@ public final class Keyspace {
   }
 
   /// Changes that; for tests.
-  void spareHeapBytes(long bytes) {
+  public void spareHeapBytes(long bytes) {
     spareHeapBytes = bytes;
   }
 
