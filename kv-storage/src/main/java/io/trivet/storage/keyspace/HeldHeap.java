@@ -9,7 +9,7 @@ import java.util.List;
 /// It counts the request and its keys, an entry for each key that was met, the copies of packed
 /// collections, the undo with what was replaced, and by how much collections have grown. It looks
 /// at the sum wherever that grows, as long as a refusal leaves no trace: before the first change,
-/// and all the time where an undo is kept. A replay is never refused.
+/// and all the time where an undo covers all. A replay is never refused.
 ///
 /// Threads: the transaction's.
 public final class HeldHeap {
@@ -130,7 +130,7 @@ public final class HeldHeap {
   }
 
   private boolean mayRefuse() {
-    return !txn.isReplay() && !servesOthers && (txn.undoLog().isKept() || frame.ownBytes() == 0);
+    return !txn.isReplay() && !servesOthers && (txn.undoLog().coversAll() || frame.ownBytes() == 0);
   }
 
   /// The part of `grownBytes` that the keyspace does not know of yet; never positive.

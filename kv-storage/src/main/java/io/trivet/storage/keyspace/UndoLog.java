@@ -44,6 +44,11 @@ final class UndoLog {
     return isKept;
   }
 
+  /// True if it is kept, and nothing was changed before but what stands for itself.
+  boolean coversAll() {
+    return isKept && ownBytesBefore == 0;
+  }
+
   /// Begins to keep steps. What was changed before stays.
   void keep(EntryChanges changes) {
     isKept = true;

@@ -70,6 +70,19 @@ class HeldHeapTest {
   }
 
   @Test
+  void anUndoThatBeganBehindAChangeAllowsNoRefusal() {
+    leaveNoRoom();
+    attempt(
+        KEYS,
+        i -> {
+          txn.edit(CollectionType.HASH, key(i)).put(A, LONG);
+          txn.keepUndo();
+          txn.heap().hold(LONG.length());
+        });
+    assertThat(keyspace.size(0)).isEqualTo(KEYS);
+  }
+
+  @Test
   void changesThatLeaveAStreamAsLargeAsItWasNeedRoom() {
     StreamChange group = new StreamChange.PutGroup(A, StreamId.MIN, 0);
     attempt(1, _ -> txn.edit(CollectionType.STREAM, A).apply(group));
