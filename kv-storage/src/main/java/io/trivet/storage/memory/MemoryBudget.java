@@ -42,6 +42,10 @@ public final class MemoryBudget {
   /// Giving memory back takes time, in which nobody allocates: it must be worth it.
   private static final int WORTH_SHARE = 32;
 
+  /// Looks that one answer of the system serves while nothing changes and half of the machine is
+  /// free. Asking it is most of what the storage does at rest.
+  private static final int LOOKS_AT_REST = 16;
+
   private final long machineBytes;
   private final long collectionBytes;
   private final long plannedBytes;
@@ -49,6 +53,8 @@ public final class MemoryBudget {
   private final List<MemoryShare> shares = new CopyOnWriteArrayList<>();
   private volatile long heapBytes;
   private volatile long otherBytes;
+  private long knownBytes;
+  private int looksToSpare;
 
   private MemoryBudget(
       long machineBytes, long collectionBytes, long plannedBytes, ProcessMemory process) {
@@ -131,8 +137,13 @@ public final class MemoryBudget {
       return;
     }
     heapBytes = process.heapBytes();
+    if (heapBytes + nativeBytes == knownBytes && --looksToSpare > 0) {
+      return;
+    }
+    knownBytes = heapBytes + nativeBytes;
     long present = process.privateBytes();
-    long unknown = present - heapBytes - nativeBytes;
+    looksToSpare = present < machineBytes / 2 ? LOOKS_AT_REST : 1;
+    long unknown = present - knownBytes;
     if (present <= machineBytes - machineBytes / LEAST_FREE_SHARE) {
       otherBytes = Math.max(plannedBytes, Math.min(unknown, otherBytes));
     } else if (unknown - otherBytes > machineBytes / WORTH_SHARE) {

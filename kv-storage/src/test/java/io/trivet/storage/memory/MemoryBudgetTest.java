@@ -2,6 +2,7 @@ package io.trivet.storage.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.function.IntToLongFunction;
 import org.junit.jupiter.api.Test;
 
 /// The division of a machine of 1,200 MiB, of which 480 are heap and 100 are reserved.
@@ -17,9 +18,11 @@ class MemoryBudgetTest {
     private long others;
     private long freed;
     private int trims;
+    private int questions;
 
     @Override
     public long privateBytes() {
+      questions++;
       return (heap + others + freed) * MIB;
     }
 
@@ -75,6 +78,23 @@ class MemoryBudgetTest {
     budget.look(900 * MIB);
     assertThat(process.trims).isEqualTo(1);
     assertThat(budget.limitBytes(0, 0)).isEqualTo(planned);
+  }
+
+  @Test
+  void theSystemIsSeldomAskedOnlyAtRestWithRoomToSpare() {
+    process.others = 200;
+    assertThat(questionsIn32Looks(_ -> 0)).as("at rest").isEqualTo(2);
+    assertThat(questionsIn32Looks(look -> look + 1)).as("data grows").isEqualTo(32);
+    process.others = 700;
+    assertThat(questionsIn32Looks(_ -> 0)).as("more than half is taken").isEqualTo(32);
+  }
+
+  private int questionsIn32Looks(IntToLongFunction nativeBytes) {
+    process.questions = 0;
+    for (int look = 0; look < 32; look++) {
+      budget.look(nativeBytes.applyAsLong(look));
+    }
+    return process.questions;
   }
 
   @Test
