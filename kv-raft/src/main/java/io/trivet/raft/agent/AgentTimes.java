@@ -47,7 +47,7 @@ public record AgentTimes(
   /// What is used unless configured.
   public static final AgentTimes DEFAULT =
       new AgentTimes(
-          250, 60, 1, 10, 500, 100, 3000, 500, 1500, 10_000, 5000, 100, 2000, 1000, 1000, 40, 100);
+          250, 60, 1, 10, 500, 100, 3000, 500, 1500, 10_000, 5000, 100, 2000, 1000, 1000, 40, 125);
 
   private static final int BUSY_MS = 10_000;
 

@@ -25,7 +25,6 @@ final class PeerNodeOptions extends NodeOptions {
   private static final int POOL_THREADS = 400;
 
   private final PeerTransport transport;
-  private final int startTimeoutMs;
   private final ElectionDelay delay;
   private final LeaderPatience patience;
   private volatile boolean isStarted;
@@ -33,7 +32,6 @@ final class PeerNodeOptions extends NodeOptions {
   /// @param electionTimeoutMs silence of the leader after which another one is wanted
   PeerNodeOptions(PeerTransport transport, int electionTimeoutMs, int priority) {
     this.transport = transport;
-    this.startTimeoutMs = electionTimeoutMs;
     this.delay = new ElectionDelay(electionTimeoutMs);
     this.patience = new LeaderPatience();
     setElectionTimeoutMs(electionTimeoutMs);
@@ -103,7 +101,7 @@ final class PeerNodeOptions extends NodeOptions {
         new RaftOptions() {
           @Override // the library looks at it for each delay that it draws
           public int getMaxElectionDelayMs() {
-            return isStarted ? delay.mostMs() * slowness() : startTimeoutMs;
+            return isStarted ? delay.mostMs() * slowness() : getElectionTimeoutMs();
           }
         };
     raft.setSync(true);

@@ -12,11 +12,11 @@ import java.util.Map;
 ///
 /// Threads: the event loop of the peer port.
 final class NodeBeats {
-  /// Between two beats.
-  static final int BEAT_MS = 100;
+  /// Between two beats. It divides the periods of the other routines of a node at rest.
+  static final int BEAT_MS = 125;
 
   /// Own beats without one of the other node, after which it is gone.
-  private static final int SILENT_BEATS = 4;
+  private static final int SILENT_BEATS = 3;
 
   private final PeerPulse pulse;
 

@@ -36,9 +36,9 @@ import org.slf4j.LoggerFactory;
 /// How the nodes of a cluster tell each other who serves which shard, and pass on the newest map.
 ///
 /// Each node connects to each other one of its map and says over that connection what it serves: at
-/// once, when it changes, and each second; and that it is there, ten times a second. Whoever hears
-/// of a newer map asks for it. What is said goes into the [ClusterTable]; nothing is decided here.
-/// The words are those of [TalkMessage].
+/// once, when it changes, and each second; and that it is there, eight times a second. Whoever
+/// hears of a newer map asks for it. What is said goes into the [ClusterTable]; nothing is decided
+/// here. The words are those of [TalkMessage].
 ///
 /// Threads: all happens on the one event loop of the peer port; [#tell], [#propose], [#links] and
 /// [#close] are for any.
@@ -46,8 +46,11 @@ public final class NodeTalk implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeTalk.class);
   private static final int TELL_MS = 1_000;
   private static final int BEATS_PER_REPORT = TELL_MS / NodeBeats.BEAT_MS;
+
+  /// Outside of the heap, so that a socket takes it as it is.
   private static final ByteBuf BEAT =
-      Unpooled.unreleasableBuffer(TalkDecoder.encode(new TalkMessage.Beat(List.of())).asReadOnly());
+      Unpooled.unreleasableBuffer(
+          Unpooled.directBuffer().writeBytes(TalkDecoder.encode(new TalkMessage.Beat(List.of()))));
 
   private final PeerTransport transport;
   private final @Nullable PeerTls tls;

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 final class ApplyThread implements Applying.Worker {
 
   /// In case a wake-up is missed for a reason nobody thought of.
-  private static final long LONGEST_PARK_NS = 250_000_000;
+  private static final long LONGEST_PARK_NS = 1_000_000_000;
 
   private final Applying.Work work;
   private final Thread thread;

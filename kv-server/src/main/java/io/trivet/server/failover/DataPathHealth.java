@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 final class DataPathHealth {
   private static final long DISK_NS = TimeUnit.SECONDS.toNanos(1);
 
-  /// Half as long again as they are asked to come round. With what passes between two words of
+  /// A little longer than between two requests to come round. With what passes between two words of
   /// another member it stays below the silence after which that one is replaced.
-  private static final long FREE_NS = LeaseWatch.LOOK_NS * 3 / 2;
+  private static final long FREE_NS = LeaseWatch.LOOK_NS + TimeUnit.MILLISECONDS.toNanos(100);
 
   private final GroupLog log;
   private final long busyNs;

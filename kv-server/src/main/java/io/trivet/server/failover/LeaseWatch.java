@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class LeaseWatch {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseWatch.class);
 
-  static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(200);
+  static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
   /// For which commands are held without a lease.
   private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(1);
