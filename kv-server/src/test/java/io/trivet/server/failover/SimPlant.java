@@ -26,20 +26,9 @@ enum SimPlant {
   /// A copy without data founds the group while another one with data is late (I7).
   EMPTY_COPY_MAY_FOUND,
   /// Who waits for an answer goes on waiting while what it shows is taken back (I21).
-  READERS_STAY_WHILE_FRAMES_ARE_TAKEN_BACK(2449),
+  READERS_STAY_WHILE_FRAMES_ARE_TAKEN_BACK,
   /// A node tells the others that it serves a shard as soon as it is appointed (I24).
   NODE_SAYS_TOO_EARLY_THAT_IT_SERVES,
   /// A node goes by a map before it is on its disk, and begins with an older one.
-  NODE_GOES_BY_A_MAP_IT_FORGETS;
-
-  /// Where to look for it: the histories that show some of them are rare.
-  final long firstSeed;
-
-  SimPlant() {
-    this(0);
-  }
-
-  SimPlant(long firstSeed) {
-    this.firstSeed = firstSeed;
-  }
+  NODE_GOES_BY_A_MAP_IT_FORGETS
 }
