@@ -79,7 +79,12 @@ final class Entry implements FrameKey {
     return hash == keyHash
         && table == slotTable
         && keyLength == length
-        && Native.equal(keyAddress, address, length);
+        && (keyAddress == address || Native.equal(keyAddress, address, length));
+  }
+
+  /// Whether its key has these bytes, in whatever space.
+  boolean isNamed(byte[] key) {
+    return keyLength == key.length && Native.equal(key, keyAddress);
   }
 
   SlotTable table() {

@@ -38,8 +38,7 @@ final class EntryLookup {
 
   /// The entry of a key in a numbered database.
   Entry entry(int databaseNumber, Bytes key) {
-    long address = keys.copy(key.array());
-    return entry(keyspace.databases().space(databaseNumber), address, key.length());
+    return entry(keyspace.databases().space(databaseNumber), key, false);
   }
 
   /// The entry of a key whose bytes are native, and valid until the commit.
@@ -58,10 +57,7 @@ final class EntryLookup {
 
   /// The entry of a key whose value is about to be used.
   Entry whole(Bytes key) {
-    int slot = Slot.of(key.array());
-    long address = keys.copy(key.array());
-    Space space = keyspace.databases().space(txn.database());
-    Entry entry = entry(space, slot, address, key.length(), true);
+    Entry entry = entry(keyspace.databases().space(txn.database()), key, true);
     requireValue(entry);
     return entry;
   }
@@ -90,8 +86,7 @@ final class EntryLookup {
 
   /// The entry of a key in a space, which need not belong to a database any more.
   Entry entryInSpace(int space, Bytes key) {
-    long address = keys.copy(key.array());
-    return entry(keyspace.databases().known(space), address, key.length());
+    return entry(keyspace.databases().known(space), key, false);
   }
 
   /// [#entryInSpace] of a key that a logged frame puts a string over. Where only the store could
@@ -136,25 +131,30 @@ final class EntryLookup {
     meet(entry);
   }
 
-  private Entry entry(Space space, long key, int keyLength) {
-    return entry(space, Slot.of(key, keyLength), key, keyLength);
+  /// A command asks for the same key again and again: that is neither copied nor hashed anew.
+  ///
+  /// @param withValue what to ask the store for, if it must be asked
+  private Entry entry(Space space, Bytes key, boolean withValue) {
+    Entry same = entries.recent(key.array());
+    int slot = same == null ? Slot.of(key.array()) : same.table().slot();
+    long address = same == null ? keys.copy(key.array()) : same.keyAddress();
+    long hash = same == null ? KeyHash.of(address, key.length(), keyspace.hashSeed()) : same.hash();
+    return noted(find(space, slot, address, key.length(), hash, withValue));
   }
 
   private Entry entry(Space space, int slot, long key, int keyLength) {
-    return entry(space, slot, key, keyLength, false);
+    long hash = KeyHash.of(key, keyLength, keyspace.hashSeed());
+    return noted(find(space, slot, key, keyLength, hash, false));
   }
 
-  /// @param withValue what to ask the store for, if it must be asked
-  private Entry entry(Space space, int slot, long key, int keyLength, boolean withValue) {
-    Entry entry = find(space, slot, key, keyLength, withValue);
+  private Entry noted(Entry entry) {
     txn.reads().met(entry);
     txn.heap().met(entry);
     return entry;
   }
 
-  private Entry find(Space space, int slot, long key, int keyLength, boolean withValue) {
+  private Entry find(Space space, int slot, long key, int keyLength, long hash, boolean withValue) {
     SlotTable table = keyspace.table(slot, space);
-    long hash = KeyHash.of(key, keyLength, keyspace.hashSeed());
     Entry entry = entries.find(table, key, keyLength, hash);
     if (entry != null) {
       if (entry.isMissed()) {

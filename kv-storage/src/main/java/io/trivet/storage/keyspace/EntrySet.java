@@ -48,6 +48,17 @@ final class EntrySet {
     return null;
   }
 
+  /// One of the two entries added last whose key has these bytes, or null.
+  @Nullable Entry recent(byte[] key) {
+    for (int i = size - 1; i >= Math.max(0, size - 2); i--) {
+      Entry entry = get(i);
+      if (entry.isNamed(key)) {
+        return entry;
+      }
+    }
+    return null;
+  }
+
   /// Adds a key that is not in the set.
   Entry add(SlotTable table, long key, int keyLength, long hash) {
     if (size == entries.length) {

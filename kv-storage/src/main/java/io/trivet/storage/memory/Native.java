@@ -11,6 +11,8 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SymbolLookup;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.concurrent.atomic.LongAdder;
@@ -50,6 +52,8 @@ public final class Native {
   private static final ValueLayout.OfLong LONG =
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final MethodHandle MALLOC;
   private static final MethodHandle FREE;
   private static final MethodHandle REALLOC;
@@ -261,6 +265,23 @@ public final class Native {
     }
     for (; i < bytes; i++) {
       if (ALL.get(JAVA_BYTE, a + i) != ALL.get(JAVA_BYTE, b + i)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// True if the block at `address` begins with these bytes.
+  public static boolean equal(byte[] bytes, long address) {
+    check(address, bytes.length);
+    int i = 0;
+    for (; i + Long.BYTES <= bytes.length; i += Long.BYTES) {
+      if ((long) LONGS.get(bytes, i) != ALL.get(LONG, address + i)) {
+        return false;
+      }
+    }
+    for (; i < bytes.length; i++) {
+      if (bytes[i] != ALL.get(JAVA_BYTE, address + i)) {
         return false;
       }
     }
