@@ -210,9 +210,16 @@ public final class Call {
   /// The first words of all items: the keys of a `keys(...)`, the members of a repeated member.
   public List<Bytes> all(Repeated repeated) {
     Bytes[] words = new Bytes[count(repeated)];
-    int next = 0;
-    for (Call item : each(repeated)) {
-      words[next++] = request.word(item.firstWord());
+    if (repeated.isStrided()) {
+      int stride = repeated.item().slots();
+      for (int i = 0; i < words.length; i++) {
+        words[i] = request.word(tape[slot(repeated)] + i * stride);
+      }
+    } else {
+      int next = 0;
+      for (Call item : each(repeated)) {
+        words[next++] = request.word(item.firstWord());
+      }
     }
     return Arrays.asList(words);
   }
