@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.trivet.storage.value.Bytes;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -25,6 +26,7 @@ final class LuaStack {
   static final int GLOBALS = -10002;
 
   private static final int SCRATCH_BYTES = 16 << 10;
+  private static final int FIRST_KEPT = 64;
 
   /// What an object on Java's heap takes beside its bytes, roughly.
   static final int OBJECT_BYTES = 48;
@@ -36,6 +38,10 @@ final class LuaStack {
   /// The references of the strings that name fields. Bounded: only our own code has such names.
   private final Map<String, Integer> fieldNames = new HashMap<>();
 
+  /// What [#keep] has put into the registry, by its reference. Lua's objects never move.
+  private long[] keptContents = new long[FIRST_KEPT];
+
+  private LuaType[] keptTypes = new LuaType[FIRST_KEPT];
   private long thread;
 
   LuaStack(Allocator allocator, Pace pace, Arena arena) {
@@ -61,6 +67,11 @@ final class LuaStack {
   /// The index of a builtin's own value `number`, from 1; before them it has its identity.
   static int upvalue(int number) {
     return GLOBALS - 1 - number;
+  }
+
+  /// The identity of the builtin that runs.
+  int identity() {
+    return (int) Double.longBitsToDouble(Structures.content(Structures.firstUpvalue(thread)));
   }
 
   int top() {
@@ -160,7 +171,9 @@ final class LuaStack {
 
   /// The address of a table, a function or userdata.
   long pointer(int index) {
-    return quick(CFunction.TOPOINTER, index);
+    return index > REGISTRY && type(index) == LuaType.TABLE
+        ? Structures.content(value(index))
+        : quick(CFunction.TOPOINTER, index);
   }
 
   /// The bytes of a string. A number is replaced by its text first; anything else is empty.
@@ -338,13 +351,23 @@ final class LuaStack {
     quick(CFunction.SETMETATABLE, index);
   }
 
-  /// Takes the top and keeps it from the collector; [#pushKept] finds it by the result.
+  /// Takes the top, which is not nil, and keeps it from the collector; [#pushKept] finds it by the
+  /// result.
   int keep() {
-    return (int) CFunction.REF.call(thread, REGISTRY, 0, 0);
+    LuaType type = type(-1);
+    long content = Structures.content(value(-1));
+    int reference = (int) CFunction.REF.call(thread, REGISTRY, 0, 0);
+    if (reference >= keptTypes.length) {
+      keptTypes = Arrays.copyOf(keptTypes, 2 * reference);
+      keptContents = Arrays.copyOf(keptContents, 2 * reference);
+    }
+    keptTypes[reference] = type;
+    keptContents[reference] = content;
+    return reference;
   }
 
   void pushKept(int reference) {
-    get(REGISTRY, reference);
+    push(keptTypes[reference], keptContents[reference]);
   }
 
   void release(int reference) {

@@ -245,7 +245,7 @@ final class LuaState implements AutoCloseable {
       }
       requireRunning();
       run().spend(STEPS_PER_CALL + pace.stepsOfCall());
-      return builtins.get((int) lua.number(LuaStack.upvalue(0))).call();
+      return builtins.get(lua.identity()).call();
     } catch (LuaError e) {
       pushError(e);
     } catch (Throwable e) { // the root of a call from native code

@@ -12,6 +12,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
 ///  value:     0 number, truth or pointer | 8 type                       16 bytes
 ///  string:    0 next in its bucket | 16 length | 24 bytes
 ///  table:    16 metatable | 24 array | 32 nodes | 56 length of the array
+///  function: 40 its own values, if it is one of C; it lies just below the base while it runs
 ///  global:    0 buckets of strings | 12 their count | 16 allocator
 ///           104 size of the buffer for concatenation | 120 bytes in use
 /// ```
@@ -33,6 +34,7 @@ final class Structures {
   private static final int ARRAY = 24;
   private static final int NODES = 32;
   private static final int ARRAY_LENGTH = 56;
+  private static final int UPVALUES = 40;
   private static final int BUCKET_COUNT = 12;
   private static final int ALLOCATOR = 16;
   private static final int BUFFER_BYTES = 104;
@@ -52,6 +54,11 @@ final class Structures {
   /// The first argument of the function that runs.
   static long base(long thread) {
     return word(thread + BASE);
+  }
+
+  /// The first own value of the function of C that runs.
+  static long firstUpvalue(long thread) {
+    return word(base(thread) - VALUE_BYTES) + UPVALUES;
   }
 
   static LuaType type(long value) {
