@@ -48,6 +48,17 @@ final class Scratch {
     return used;
   }
 
+  /// The slot of a call's key if it has just one, in the transaction's database; else
+  /// [KeySlot#NONE].
+  int onlySlot(Call call) {
+    CommandSpec spec = call.spec();
+    if (!spec.hasKeys() || spec.databaseWord(call.request()) >= 0) {
+      return KeySlot.NONE;
+    }
+    spec.keys(call, positions);
+    return positions.count() == 1 ? KeySlot.of(call.request(), positions.word(0)) : KeySlot.NONE;
+  }
+
   /// The keys of a call in the transaction's database; good until the next.
   KeyLocks keys(Call call, KeyspaceTxn txn) {
     CommandSpec spec = call.spec();

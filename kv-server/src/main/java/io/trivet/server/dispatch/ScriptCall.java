@@ -99,7 +99,8 @@ final class ScriptCall implements ScriptScope {
   public Reply run(Script script, List<Bytes> keys, List<Bytes> arguments) {
     Shared shared = attempt.shared();
     int database = session.databaseIndex();
-    RunningScript running = new RunningScript(script, call.request(), shared.clock().monotonicNs());
+    long startedNs = attempt.mode() == Attempt.Mode.LONG ? shared.clock().monotonicNs() : 0;
+    RunningScript running = new RunningScript(script, call.request(), startedNs);
     ScriptRules rules = new ScriptRules(attempt, running, call.spec(), keys);
     rules.admit();
     attempt.tell(() -> shared.observer().began(call.spec(), session, call.request(), database));

@@ -21,6 +21,7 @@ public final class RunningScript {
   private final AtomicReference<State> state = new AtomicReference<>(State.READING);
 
   /// @param request that has started it; owns its words if other threads get to see this
+  /// @param startedNs of any value if nobody else gets to see this
   public RunningScript(Script script, Request request, long startedNs) {
     this.script = script;
     this.request = request;

@@ -72,9 +72,12 @@ public final class KeySlot {
     return facts != null && slot >= 0 && Objects.equals(facts.ofSlot(slot), facts.ofSlot(other));
   }
 
-  private static int of(Request request, int word) {
-    return request.heap() == null
-        ? Slot.of(request.place(word), request.length(word))
-        : Slot.of(request.word(word).array());
+  /// The slot of one word.
+  public static int of(Request request, int word) {
+    byte[] heap = request.heap();
+    long place = request.place(word);
+    return heap == null
+        ? Slot.of(place, request.length(word))
+        : Slot.of(heap, (int) place, (int) place + request.length(word));
   }
 }

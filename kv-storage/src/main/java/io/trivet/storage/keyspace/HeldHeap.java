@@ -148,9 +148,10 @@ public final class HeldHeap {
     if (grownBytes < 0 && txn.isLasting()) {
       keyspace.addHeapBytes(grownBytes);
     }
-    if (!met.isEmpty()) {
+    if (entries.size() > FEW_KEYS || met.size() > FEW_KEYS) {
       met = new ArrayList<>(0);
     }
+    met.clear();
     hasSeveralCommands = false;
     servesOthers = false;
     keptBytes = 0;

@@ -52,27 +52,32 @@ public final class Slot {
 
   /// The slot of a key on the heap.
   public static int of(byte[] key) {
+    return of(key, 0, key.length);
+  }
+
+  /// The slot of the key in the bytes `[from, to)`.
+  public static int of(byte[] bytes, int from, int to) {
     int crc = 0;
-    int i = 0;
-    for (; i <= key.length - Long.BYTES; i += Long.BYTES) {
-      long word = (long) LONGS.get(key, i);
+    int i = from;
+    for (; i <= to - Long.BYTES; i += Long.BYTES) {
+      long word = (long) LONGS.get(bytes, i);
       if (hasBrace(word)) {
         break;
       }
       crc = nextEight(crc, word);
     }
-    for (; i < key.length; i++) {
-      if (key[i] == '{') {
-        return ofTagged(key, i);
+    for (; i < to; i++) {
+      if (bytes[i] == '{') {
+        return ofTagged(bytes, from, to, i);
       }
-      crc = next(crc, key[i]);
+      crc = next(crc, bytes[i]);
     }
     return crc & (COUNT - 1);
   }
 
-  private static int ofTagged(byte[] key, int open) {
-    int close = indexOf('}', key, open + 1);
-    return (close > open + 1 ? crc(key, open + 1, close) : crc(key, 0, key.length)) & (COUNT - 1);
+  private static int ofTagged(byte[] bytes, int from, int to, int open) {
+    int close = indexOf('}', bytes, open + 1, to);
+    return (close > open + 1 ? crc(bytes, open + 1, close) : crc(bytes, from, to)) & (COUNT - 1);
   }
 
   private static int crc(long address, int length) {
@@ -120,8 +125,8 @@ public final class Slot {
     return -1;
   }
 
-  private static int indexOf(char wanted, byte[] key, int from) {
-    for (int i = from; i < key.length; i++) {
+  private static int indexOf(char wanted, byte[] key, int from, int to) {
+    for (int i = from; i < to; i++) {
       if (key[i] == wanted) {
         return i;
       }

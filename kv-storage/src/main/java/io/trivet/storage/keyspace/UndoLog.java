@@ -54,7 +54,7 @@ final class UndoLog {
     isKept = true;
     mark = frame.mark();
     ownBytesBefore = frame.ownBytes();
-    changedBefore = new ArrayList<>();
+    changedBefore = entries.size() == 0 ? List.of() : new ArrayList<>();
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
       if (entry.hasLoadedValue()) { // an editor may be at work on it
