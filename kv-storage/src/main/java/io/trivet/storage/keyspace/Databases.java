@@ -25,6 +25,7 @@ final class Databases {
   private volatile Space[] byNumber; // more than the count, if a primary has more
   private boolean[] placed;
   private final Map<Integer, Space> spaces = new ConcurrentHashMap<>();
+  private final Space libraries;
   private final List<Space> changed = new ArrayList<>(2);
   private final LongAdder nativeBytes = new LongAdder();
   private int nextSpaceId;
@@ -38,7 +39,8 @@ final class Databases {
     this.count = count;
     byNumber = new Space[count];
     placed = new boolean[count];
-    spaces.put(Space.LIBRARIES_ID, new Space(Space.LIBRARIES_ID, nativeBytes));
+    this.libraries = new Space(Space.LIBRARIES_ID, nativeBytes);
+    spaces.put(Space.LIBRARIES_ID, libraries);
     placeAll(numbered);
   }
 
@@ -97,6 +99,11 @@ final class Databases {
     return spaces.get(id);
   }
 
+  /// The space of the function libraries, which is never dropped.
+  Space libraries() {
+    return libraries;
+  }
+
   /// The space with this number, which it takes note of if it is new.
   Space known(int id) {
     Space known = spaces.get(id);
@@ -144,7 +151,7 @@ final class Databases {
   /// A database without a space has a stand-in that stays empty. Its number is none that a log ever
   /// gives: any other may be, or become, that of a database which was flushed.
   private void placeAll(List<Integer> numbered) {
-    known(Space.LIBRARIES_ID).database(Space.OF_LIBRARIES);
+    libraries.database(Space.OF_LIBRARIES);
     isAssumed = numbered.isEmpty();
     List<Integer> ids = isAssumed ? IntStream.range(0, count).boxed().toList() : numbered;
     for (int i = 0; i < byNumber.length; i++) {

@@ -19,11 +19,16 @@ final class EntryChanges {
   /// Of a longer string only what is overwritten is kept for an undo.
   private static final int KEPT_WHOLE_BYTES = 4096;
 
+  /// A value up to this length is kept for an undo without a block of its own.
+  private static final int SHORT_BYTES = 128;
+
   private final KeyspaceTxn txn;
   private final FrameDraft frame;
+  private final KeyArena arena;
 
-  /// @param frame that of the transaction
-  EntryChanges(KeyspaceTxn txn, FrameDraft frame) {
+  /// @param frame that of the transaction, as is `arena`
+  EntryChanges(KeyspaceTxn txn, FrameDraft frame, KeyArena arena) {
+    this.arena = arena;
     this.txn = txn;
     this.frame = frame;
   }
@@ -416,7 +421,7 @@ final class EntryChanges {
       this.expiresAtMs = entry.expiresAtMs();
       this.isCold = entry.isValueCold();
       this.length = entry.valueLength();
-      this.copy = Native.allocate(length + 1L);
+      this.copy = length <= SHORT_BYTES ? arena.take(length) : Native.allocate(length);
       Native.copy(entry.valueAddress(), copy, length);
     }
 
@@ -430,7 +435,9 @@ final class EntryChanges {
 
     @Override
     public void forget() {
-      Native.free(copy, length + 1L);
+      if (length > SHORT_BYTES) {
+        Native.free(copy, length);
+      }
     }
   }
 }

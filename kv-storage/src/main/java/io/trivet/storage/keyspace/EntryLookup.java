@@ -89,6 +89,11 @@ final class EntryLookup {
     return entry(keyspace.databases().known(space), key, false);
   }
 
+  /// The entry of a key in the space of the libraries.
+  Entry entryOfLibraries(Bytes key) {
+    return entry(keyspace.databases().libraries(), key, false);
+  }
+
   /// [#entryInSpace] of a key that a logged frame puts a string over. Where only the store could
   /// tell what the key holds, the frame does.
   Entry entryPutOver(int spaceId, Bytes key, Replaced replaced) {

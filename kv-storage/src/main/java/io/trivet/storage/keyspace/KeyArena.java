@@ -19,13 +19,18 @@ final class KeyArena implements AutoCloseable {
 
   /// Copies a key and returns its address.
   long copy(byte[] key) {
-    if (key.length > blockBytes - used) {
-      addBlock(key.length);
-    }
-    long address = block + used;
+    long address = take(key.length);
     Native.copyIn(key, 0, key.length, address);
-    used += key.length;
     return address;
+  }
+
+  /// The address of room for something else that is short.
+  long take(int bytes) {
+    if (bytes > blockBytes - used) {
+      addBlock(bytes);
+    }
+    used += bytes;
+    return block + used - bytes;
   }
 
   void reset() {

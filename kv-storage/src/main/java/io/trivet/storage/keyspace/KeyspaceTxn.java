@@ -67,7 +67,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   KeyspaceTxn(Keyspace keyspace, @Nullable LogAppender appender) {
     this.keyspace = keyspace;
     this.frame = new FrameDraft(appender);
-    this.changes = new EntryChanges(this, frame);
+    this.changes = new EntryChanges(this, frame, keys);
     this.heap = new HeldHeap(this, entries, frame, changes);
     this.undoLog = new UndoLog(entries, frame, heap);
     this.events = new RaisedEvents(keyspace, undoLog);

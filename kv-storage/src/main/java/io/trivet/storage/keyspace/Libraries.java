@@ -1,5 +1,6 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -43,7 +44,7 @@ public final class Libraries {
       return NONE;
     }
     txn.touch(entry);
-    return ByteBuffer.wrap(entry.valueBytes(0, Long.BYTES).array()).getLong();
+    return Long.reverseBytes(Native.getLong(entry.valueAddress()));
   }
 
   /// A copy of all: the code by the name.
@@ -96,7 +97,7 @@ public final class Libraries {
     if (!txn.holds(SLOT)) {
       throw new IllegalStateException("libraries are used without the lock of their slot");
     }
-    return txn.lookup().entryInSpace(Space.LIBRARIES_ID, KEY);
+    return txn.lookup().entryOfLibraries(KEY);
   }
 
   private static Bytes read(ByteBuffer source) {
