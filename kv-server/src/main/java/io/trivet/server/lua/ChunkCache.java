@@ -1,5 +1,6 @@
 package io.trivet.server.lua;
 
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,13 @@ final class ChunkCache {
   /// A script's function; or the table of a library's callbacks, and what was said of them.
   ///
   /// @param reference see [LuaStack#keep]
-  record Compiled(int reference, List<RegisteredFunction> functions) {}
+  /// @param numbers by the name of a function, from 1: where that table has it
+  record Compiled(int reference, List<RegisteredFunction> functions, Map<String, Integer> numbers) {
+    Compiled(int reference, List<RegisteredFunction> functions) {
+      this(reference, functions, new HashMap<>());
+      functions.forEach(function -> numbers.put(function.name(), numbers.size() + 1));
+    }
+  }
 
   ChunkCache(LuaStack lua, long mostSourceBytes) {
     this.lua = lua;

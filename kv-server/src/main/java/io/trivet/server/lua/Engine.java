@@ -123,12 +123,12 @@ final class Engine implements AutoCloseable {
   Outcome call(Compiled library, String name, List<Bytes> keys, List<Bytes> arguments, Run run) {
     state.begin(run);
     try {
-      lua.pushKept(library.reference());
-      lua.push(name);
-      lua.get(1);
-      if (lua.type(-1) != LuaType.FUNCTION) {
+      Integer number = library.numbers().get(name);
+      if (number == null) {
         return new Outcome(Reply.error("ERR Function not found"), false);
       }
+      lua.pushKept(library.reference());
+      lua.get(1, number);
       lua.remove(1);
       sandbox.enterFunction(keys, arguments);
       return execute(name);

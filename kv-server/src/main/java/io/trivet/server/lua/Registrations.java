@@ -35,8 +35,8 @@ final class Registrations {
     this.redis = redis;
   }
 
-  /// From now on functions go into the result, and their callbacks by name into the kept table
-  /// `callbacks`.
+  /// From now on functions go into the result, and their callbacks by name and by number into the
+  /// kept table `callbacks`.
   List<RegisteredFunction> open(int callbacks) {
     List<RegisteredFunction> target = new ArrayList<>();
     this.functions = target;
@@ -75,6 +75,8 @@ final class Registrations {
     lua.pushCopy(NAME);
     lua.pushCopy(CALLBACK);
     lua.set(-4);
+    lua.pushCopy(CALLBACK);
+    lua.set(-3, target.size() + 1);
     Bytes description = lua.isNil(DESCRIPTION) ? null : lua.bytes(DESCRIPTION);
     // What a builtin takes of the heap is given back when it returns, but these stay.
     heapBytes += 4L * LuaStack.OBJECT_BYTES + name.length() + lua.text(DESCRIPTION).length();
