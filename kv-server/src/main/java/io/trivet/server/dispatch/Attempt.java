@@ -11,7 +11,6 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
 import io.trivet.server.resp.Request;
-import io.trivet.server.session.KeySlot;
 import io.trivet.server.session.Session;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.keyspace.ColdMissException;
@@ -231,11 +230,6 @@ final class Attempt {
         throw TakeBackException.forWorker();
       }
       txn.lockAll();
-    }
-    int onlySlot = scratch.onlySlot(call);
-    if (onlySlot != KeySlot.NONE) {
-      requireSlot(onlySlot);
-      return;
     }
     KeyLocks locks = scratch.keys(call, txn);
     locks.forEachSlot(this::requireSlot);

@@ -48,18 +48,9 @@ final class Scratch {
     return used;
   }
 
-  /// The slot of a call's key if it has just one, in the transaction's database; else
-  /// [KeySlot#NONE].
-  int onlySlot(Call call) {
-    CommandSpec spec = call.spec();
-    if (!spec.hasKeys() || spec.databaseWord(call.request()) >= 0) {
-      return KeySlot.NONE;
-    }
-    spec.keys(call, positions);
-    return positions.count() == 1 ? KeySlot.of(call.request(), positions.word(0)) : KeySlot.NONE;
-  }
-
-  /// The keys of a call in the transaction's database; good until the next.
+  /// The keys of a call in the transaction's database; good until the next. Of a single one only
+  /// the slot is noted: a command meets it before its first change anyway, and a script is taken
+  /// back.
   KeyLocks keys(Call call, KeyspaceTxn txn) {
     CommandSpec spec = call.spec();
     locks.clear();
@@ -68,7 +59,11 @@ final class Scratch {
           .add(new Transaction.Queued(spec, call.request()));
     } else if (spec.hasKeys()) {
       spec.keys(call, positions);
-      locks.add(call.request(), positions, txn.database(), KeyedExecution.needsValues(spec));
+      if (positions.count() == 1) {
+        locks.addSlot(KeySlot.of(call.request(), positions.word(0)));
+      } else {
+        locks.add(call.request(), positions, txn.database(), KeyedExecution.needsValues(spec));
+      }
     }
     return locks;
   }
