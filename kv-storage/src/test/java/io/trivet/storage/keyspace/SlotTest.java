@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.memory.Native;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,10 @@ final class SlotTest {
         key[random.nextInt(key.length)] = (byte) (random.nextBoolean() ? '{' : '}');
       }
       assertThat(inNativeMemory(key)).as(HexFormat.of().formatHex(key)).isEqualTo(Slot.of(key));
+      byte[] among = new byte[key.length + 4];
+      Arrays.fill(among, (byte) (random.nextBoolean() ? '{' : '}'));
+      System.arraycopy(key, 0, among, 2, key.length);
+      assertThat(Slot.of(among, 2, 2 + key.length)).isEqualTo(Slot.of(key));
     }
   }
 
