@@ -1,6 +1,5 @@
 package io.trivet.server.lua;
 
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,13 +20,14 @@ final class ChunkCache {
   /// A script's function; or the table of a library's callbacks, and what was said of them.
   ///
   /// @param reference see [LuaStack#keep]
-  /// @param numbers by the name of a function, from 1: where that table has it
-  record Compiled(int reference, List<RegisteredFunction> functions, Map<String, Integer> numbers) {
-    Compiled(int reference, List<RegisteredFunction> functions) {
-      this(reference, functions, new HashMap<>());
-      functions.forEach(function -> numbers.put(function.name(), numbers.size() + 1));
-    }
-  }
+  /// @param callbacks by the name of a function
+  record Compiled(
+      int reference, List<RegisteredFunction> functions, Map<String, LibraryFunction> callbacks) {}
+
+  /// A function of a library, and what it does with its [Parameters].
+  ///
+  /// @param number where the table of callbacks has it
+  record LibraryFunction(int number, boolean onlyReadsKeys, boolean onlyReadsArguments) {}
 
   ChunkCache(LuaStack lua, long mostSourceBytes) {
     this.lua = lua;

@@ -1,9 +1,12 @@
 package io.trivet.server.lua;
 
 import io.trivet.server.lua.ChunkCache.Compiled;
+import io.trivet.server.lua.ChunkCache.LibraryFunction;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.value.Bytes;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /// Compiles and runs chunks in one Lua state, and words their errors. See [Interpreter], which
@@ -34,7 +37,7 @@ final class Engine implements AutoCloseable {
     }
     try {
       compile(script, "@user_script", "ERR Error compiling script (new function): ");
-      return cache.add(script, new Compiled(lua.keep(), List.of()));
+      return cache.add(script, new Compiled(lua.keep(), List.of(), Map.of()));
     } finally {
       end();
     }
@@ -79,7 +82,7 @@ final class Engine implements AutoCloseable {
       List<RegisteredFunction> functions = sandbox.registrations().open(callbacks);
       sandbox.enterLibrary();
       if (state.execute()) {
-        return new Compiled(callbacks, List.copyOf(functions));
+        return new Compiled(callbacks, List.copyOf(functions), examine(callbacks, functions));
       }
       error = errorOnTop();
     } catch (LuaError _) {
@@ -92,6 +95,21 @@ final class Engine implements AutoCloseable {
     }
     run.rethrow();
     throw new ChunkException(Lines.join("ERR Error registering functions: " + error));
+  }
+
+  private Map<String, LibraryFunction> examine(int callbacks, List<RegisteredFunction> functions) {
+    Map<String, LibraryFunction> all = new HashMap<>();
+    lua.pushKept(callbacks);
+    for (int number = 1; number <= functions.size(); number++) {
+      lua.get(-1, number);
+      long code = lua.pointer(-1);
+      lua.pop(1);
+      all.put(
+          functions.get(number - 1).name(),
+          new LibraryFunction(
+              number, Parameters.isOnlyRead(code, 0), Parameters.isOnlyRead(code, 1)));
+    }
+    return all;
   }
 
   Outcome run(Compiled script, String sha, List<Bytes> keys, List<Bytes> arguments, Run run) {
@@ -123,19 +141,21 @@ final class Engine implements AutoCloseable {
   Outcome call(Compiled library, String name, List<Bytes> keys, List<Bytes> arguments, Run run) {
     state.begin(run);
     try {
-      Integer number = library.numbers().get(name);
-      if (number == null) {
+      LibraryFunction callback = library.callbacks().get(name);
+      if (callback == null) {
         return new Outcome(Reply.error("ERR Function not found"), false);
       }
       lua.pushKept(library.reference());
-      lua.get(1, number);
+      lua.get(1, callback.number());
       lua.remove(1);
-      sandbox.enterFunction(keys, arguments);
+      sandbox.enterFunction(callback, keys, arguments);
       return execute(name);
     } catch (LuaError _) {
       run.rethrow();
       return failure(stopReason(run), name, false);
     } finally {
+      lua.setTop(0);
+      sandbox.leaveFunction();
       end();
     }
   }

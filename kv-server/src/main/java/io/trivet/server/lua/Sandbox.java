@@ -1,5 +1,6 @@
 package io.trivet.server.lua;
 
+import io.trivet.server.lua.ChunkCache.LibraryFunction;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -27,6 +28,8 @@ final class Sandbox {
   private final Registrations registrations;
   private final GlobalList keysOfScript;
   private final GlobalList argumentsOfScript;
+  private final KeptLists keysOfFunction;
+  private final KeptLists argumentsOfFunction;
 
   // References of kept tables.
   private final int scriptView;
@@ -53,6 +56,8 @@ final class Sandbox {
     int scriptGlobals = lua.keep();
     keysOfScript = new GlobalList(state, scriptGlobals, "KEYS");
     argumentsOfScript = new GlobalList(state, scriptGlobals, "ARGV");
+    keysOfFunction = new KeptLists(state);
+    argumentsOfFunction = new KeptLists(state);
     libraryView = keepViewOfCopy(redis::pushForFunctions);
     functionGlobals = lua.keep();
 
@@ -159,10 +164,16 @@ final class Sandbox {
   }
 
   /// Pushes the two arguments of a function, and lets it have its globals.
-  void enterFunction(List<Bytes> keys, List<Bytes> arguments) {
+  void enterFunction(LibraryFunction callback, List<Bytes> keys, List<Bytes> arguments) {
     showToLibraries(functionGlobals);
-    pushList(keys);
-    pushList(arguments);
+    keysOfFunction.push(keys, callback.onlyReadsKeys());
+    argumentsOfFunction.push(arguments, callback.onlyReadsArguments());
+  }
+
+  /// Takes back what was only lent to the function.
+  void leaveFunction() {
+    var _ = keysOfFunction.takeBack();
+    var _ = argumentsOfFunction.takeBack();
   }
 
   private void showToLibraries(int globals) {
@@ -186,10 +197,5 @@ final class Sandbox {
   private void setGlobalsOfTop() {
     lua.pushCopy(LuaStack.GLOBALS);
     CFunction.SETFENV.quick(lua.thread(), -2, 0, 0);
-  }
-
-  private void pushList(List<Bytes> elements) {
-    lua.pushTable(elements.size());
-    GlobalList.fillTop(state, elements);
   }
 }

@@ -1,9 +1,5 @@
 package io.trivet.server.lua;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-
 /// Makes functions of source text. All source passes here, and is kept from the known holes of Lua
 /// 5.1.5's parser and loader.
 ///
@@ -16,12 +12,6 @@ final class SourceCompiler {
   /// The lexer counts the `=` of a long bracket in an `int`, and doubles that (CVE-2025-46819).
   private static final int LONGEST_SOURCE_BYTES = 512 << 20;
 
-  // Offsets in LClosure and Proto (lobject.h) where pointers have 64 bits.
-  private static final int PROTOTYPE = 32;
-  private static final int CHILDREN = 32;
-  private static final int CHILD_COUNT = 88;
-  private static final int PARAMETER_COUNT = 113;
-  private static final int VARARG_FLAGS = 114;
   private static final int NEEDS_ARG = 4;
 
   private final LuaState state;
@@ -54,7 +44,7 @@ final class SourceCompiler {
     }
     boolean isCompiled = parse(text, lua.text(name));
     if (isCompiled) {
-      guardVarargs(Text.MEMORY.get(JAVA_LONG, lua.pointer(-1) + PROTOTYPE));
+      guardVarargs(Structures.prototype(lua.pointer(-1)));
     }
     return isCompiled;
   }
@@ -77,14 +67,12 @@ final class SourceCompiler {
   /// on the stack (CVE-2014-5461). Lua does make room if the function wants the table `arg` of Lua
   /// 5.0, so all such functions are marked to want it. For one parameter there is always room.
   private static void guardVarargs(long prototype) {
-    byte flags = Text.MEMORY.get(JAVA_BYTE, prototype + VARARG_FLAGS);
-    int parameters = Text.MEMORY.get(JAVA_BYTE, prototype + PARAMETER_COUNT) & 0xff;
-    if (flags != 0 && parameters > 1) {
-      Text.MEMORY.set(JAVA_BYTE, prototype + VARARG_FLAGS, (byte) (flags | NEEDS_ARG));
+    int flags = Structures.varargFlags(prototype);
+    if (flags != 0 && Structures.parameterCount(prototype) > 1) {
+      Structures.varargFlags(prototype, flags | NEEDS_ARG);
     }
-    long children = Text.MEMORY.get(JAVA_LONG, prototype + CHILDREN);
-    for (int i = Text.MEMORY.get(JAVA_INT, prototype + CHILD_COUNT) - 1; i >= 0; i--) {
-      guardVarargs(Text.MEMORY.get(JAVA_LONG, children + (long) Long.BYTES * i));
+    for (int i = 0; i < Structures.childCount(prototype); i++) {
+      guardVarargs(Structures.child(prototype, i));
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.trivet.server.lua;
 
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
 import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
 
@@ -12,7 +13,9 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
 ///  value:     0 number, truth or pointer | 8 type                       16 bytes
 ///  string:    0 next in its bucket | 16 length | 24 bytes
 ///  table:    16 metatable | 24 array | 32 nodes | 56 length of the array
-///  function: 40 its own values, if it is one of C; it lies just below the base while it runs
+///  function: 10 whether it is one of C | 32 prototype, if not | 40 its own values, if so
+///  prototype: 24 instructions | 32 children | 80 count of instructions | 88 of children
+///           113 of parameters | 114 flags of `...`
 ///  global:    0 buckets of strings | 12 their count | 16 allocator
 ///           104 size of the buffer for concatenation | 120 bytes in use
 /// ```
@@ -34,7 +37,15 @@ final class Structures {
   private static final int ARRAY = 24;
   private static final int NODES = 32;
   private static final int ARRAY_LENGTH = 56;
+  private static final int IS_OF_C = 10;
+  private static final int PROTOTYPE = 32;
   private static final int UPVALUES = 40;
+  private static final int INSTRUCTIONS = 24;
+  private static final int CHILDREN = 32;
+  private static final int INSTRUCTION_COUNT = 80;
+  private static final int CHILD_COUNT = 88;
+  private static final int PARAMETER_COUNT = 113;
+  private static final int VARARG_FLAGS = 114;
   private static final int BUCKET_COUNT = 12;
   private static final int ALLOCATOR = 16;
   private static final int BUFFER_BYTES = 104;
@@ -56,9 +67,45 @@ final class Structures {
     return word(thread + BASE);
   }
 
-  /// The first own value of the function of C that runs.
+  /// The first own value of the function of C that runs, which lies just below the base.
   static long firstUpvalue(long thread) {
     return word(base(thread) - VALUE_BYTES) + UPVALUES;
+  }
+
+  /// The code of a function; 0 for one of C.
+  static long prototype(long function) {
+    return Text.MEMORY.get(JAVA_BYTE, function + IS_OF_C) != 0 ? 0 : word(function + PROTOTYPE);
+  }
+
+  static int parameterCount(long prototype) {
+    return Text.MEMORY.get(JAVA_BYTE, prototype + PARAMETER_COUNT) & 0xff;
+  }
+
+  /// 0 for a function without `...`.
+  static int varargFlags(long prototype) {
+    return Text.MEMORY.get(JAVA_BYTE, prototype + VARARG_FLAGS);
+  }
+
+  static void varargFlags(long prototype, int flags) {
+    Text.MEMORY.set(JAVA_BYTE, prototype + VARARG_FLAGS, (byte) flags);
+  }
+
+  /// Of the functions that are written inside.
+  static int childCount(long prototype) {
+    return Text.MEMORY.get(JAVA_INT_UNALIGNED, prototype + CHILD_COUNT);
+  }
+
+  static long child(long prototype, int index) {
+    return word(word(prototype + CHILDREN) + (long) Long.BYTES * index);
+  }
+
+  static int instructionCount(long prototype) {
+    return Text.MEMORY.get(JAVA_INT_UNALIGNED, prototype + INSTRUCTION_COUNT);
+  }
+
+  static int instruction(long prototype, int index) {
+    long instructions = word(prototype + INSTRUCTIONS);
+    return Text.MEMORY.get(JAVA_INT_UNALIGNED, instructions + (long) Integer.BYTES * index);
   }
 
   static LuaType type(long value) {

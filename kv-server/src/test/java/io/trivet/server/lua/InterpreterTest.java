@@ -3,10 +3,12 @@ package io.trivet.server.lua;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.trivet.server.reply.Reply;
 import io.trivet.storage.value.Bytes;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,6 +79,64 @@ final class InterpreterTest {
     interpreter.call(library, "keep", List.of(), List.of(Bytes.utf8("s")), new FakeHost(40));
     assertThat(run("for i = 1, 1e6 do end return 1")).isEqualTo(":1");
     assertThat(call(library, "loop", 40)).isEqualTo(":1");
+  }
+
+  /// Each is the end of a function's parameters, and a body that keeps the table `list` in `kept`.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "list) kept = list",
+        "list) local same = list kept = same",
+        "list) kept = list or 1",
+        "list) local same = list or 1 kept = same",
+        "list) kept = ({list})[1]",
+        "list) box.it = list kept = box.it",
+        "list) box[list] = 1 kept = next(box)",
+        "list) local _ = trap[list]",
+        "list) local _ = trap + list",
+        "list) local _ = list % trap",
+        "list) local _ = trap .. list",
+        "list) trap(list)",
+        "list) return trap(list)",
+        "list) (function() kept = list end)()",
+        "list) for _ in trap, nil, list do end",
+        "...) kept = ..."
+      })
+  void functionKeepsATableThatItWasGiven(String keeping) {
+    String template =
+        """
+        local kept, box, trap = nil, {}, {}
+        local function catch(a, b, c) kept = c or (rawequal(a, trap) and b or a) end
+        redis.register_function('arm', function()
+          setmetatable(trap, {__index = catch, __add = catch, __mod = catch, __concat = catch, __call = catch})
+        end)
+        redis.register_function('keep', function(%s%s end)
+        redis.register_function('show', function(keys, args) return kept[1] .. keys[1] .. args[1] end)
+        """;
+    for (String before : List.of("", "_, ")) {
+      Chunk library = chunk(template.formatted(before, keeping));
+      List<Bytes> first = List.of(Bytes.utf8("a"));
+      List<Bytes> second = List.of(Bytes.utf8("b"));
+      call(library, "arm", 40);
+      interpreter.call(library, "keep", first, first, new FakeHost(40));
+      Outcome shown = interpreter.call(library, "show", second, second, new FakeHost(40));
+      assertThat(FakeHost.show(shown.reply())).isEqualTo("$abb");
+    }
+  }
+
+  @Test
+  void functionThatOnlyReadsItsTablesLeavesNoGarbage() {
+    Chunk library =
+        chunk(
+            "redis.register_function('count', function(keys, args) collectgarbage('stop') return"
+                + " #keys + args[1] + collectgarbage('count') * 1024 end)");
+    List<Bytes> one = List.of(Bytes.utf8("1"));
+    List<Reply> counts =
+        Stream.generate(
+                () -> interpreter.call(library, "count", one, one, new FakeHost(40)).reply())
+            .limit(20)
+            .toList();
+    assertThat(counts.getLast()).isInstanceOf(Reply.Int64.class).isEqualTo(counts.get(18));
   }
 
   @Test
