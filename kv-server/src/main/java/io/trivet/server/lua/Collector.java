@@ -52,6 +52,14 @@ final class Collector {
     return 1;
   }
 
+  /// Makes the step that keys and arguments have made due. Inside the run each block that it frees
+  /// would be a call from C to Java.
+  void beforeRun() {
+    if (Structures.isStepDue(Structures.global(lua.thread()))) {
+      ask(STEP, 0);
+    }
+  }
+
   /// Takes back what a run has set, and frees what a large one has left: the next would have to pay
   /// for it, and there may be no next.
   void afterRun() {

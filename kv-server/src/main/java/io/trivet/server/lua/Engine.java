@@ -161,6 +161,7 @@ final class Engine implements AutoCloseable {
   }
 
   private Outcome execute(String name) {
+    sandbox.collector().beforeRun();
     if (!state.execute()) {
       return failure(errorOnTop(), name, isCommandErrorOnTop());
     }

@@ -17,7 +17,8 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
 ///  prototype: 24 instructions | 32 children | 80 count of instructions | 88 of children
 ///           113 of parameters | 114 flags of `...`
 ///  global:    0 buckets of strings | 12 their count | 16 allocator
-///           104 size of the buffer for concatenation | 120 bytes in use
+///           104 size of the buffer for concatenation | 112 bytes at which the collector goes on
+///           120 bytes in use
 /// ```
 ///
 /// Nothing is checked, as little as in the C API. Objects are written to stacks only, which the
@@ -49,6 +50,7 @@ final class Structures {
   private static final int BUCKET_COUNT = 12;
   private static final int ALLOCATOR = 16;
   private static final int BUFFER_BYTES = 104;
+  private static final int THRESHOLD_BYTES = 112;
   private static final int USED_BYTES = 120;
 
   private Structures() {}
@@ -171,6 +173,11 @@ final class Structures {
 
   static long usedBytes(long global) {
     return word(global + USED_BYTES);
+  }
+
+  /// Whether the collector will make a step at its next look.
+  static boolean isStepDue(long global) {
+    return Long.compareUnsigned(usedBytes(global), word(global + THRESHOLD_BYTES)) >= 0;
   }
 
   /// The room in which strings are concatenated before the result is allocated.
