@@ -56,8 +56,13 @@ final class HeldSlots {
     if (slots.length < wanted) {
       slots = new int[Math.max(wanted, 2 * slots.length)];
     }
-    System.arraycopy(unordered, 0, slots, 0, wanted);
-    Arrays.sort(slots, 0, wanted);
+    if (wanted == 2) {
+      slots[0] = Math.min(unordered[0], unordered[1]);
+      slots[1] = Math.max(unordered[0], unordered[1]);
+    } else {
+      System.arraycopy(unordered, 0, slots, 0, wanted);
+      Arrays.sort(slots, 0, wanted);
+    }
     int distinct = 0;
     for (int i = 0; i < wanted; i++) {
       if (distinct == 0 || slots[distinct - 1] != slots[i]) {
