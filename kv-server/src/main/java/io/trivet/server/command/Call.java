@@ -209,7 +209,11 @@ public final class Call {
 
   /// The first words of all items: the keys of a `keys(...)`, the members of a repeated member.
   public List<Bytes> all(Repeated repeated) {
-    Bytes[] words = new Bytes[count(repeated)];
+    int count = count(repeated);
+    if (count == 0) {
+      return List.of();
+    }
+    Bytes[] words = new Bytes[count];
     if (repeated.isStrided()) {
       int stride = repeated.item().slots();
       for (int i = 0; i < words.length; i++) {

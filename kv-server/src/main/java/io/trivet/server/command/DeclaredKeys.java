@@ -112,9 +112,22 @@ final class DeclaredKeys {
       if (argument instanceof KeyArg key && key.isKeyIn(call)) {
         found.add(position, key.flagBits());
       } else if (argument instanceof Repeated repeated && repeated.hasKeys()) {
-        for (Call item : call.each(repeated)) {
-          addKeys(item, repeated.item(), found);
-        }
+        addItems(call, repeated, position, found);
+      }
+    }
+  }
+
+  private static void addItems(Call call, Repeated repeated, int position, KeyPositions found) {
+    Scope item = repeated.item();
+    if (repeated.isStrided()
+        && item.slots() == 1
+        && item.members().getFirst() instanceof KeyArg key) {
+      for (int i = 0, count = call.count(repeated); i < count; i++) {
+        found.add(position + i, key.flagBits());
+      }
+    } else {
+      for (Call each : call.each(repeated)) {
+        addKeys(each, item, found);
       }
     }
   }

@@ -24,11 +24,15 @@ public final class Catalog {
   private final SortedMap<Bytes, Library> libraries = new TreeMap<>();
   private final Map<String, Script> functions = new HashMap<>();
 
+  /// The same as they were spelled, which is how clients call them.
+  private final Map<Bytes, Script> spelled = new HashMap<>();
+
   Catalog(Collection<Library> all) {
     for (Library library : all) {
       libraries.put(library.name(), library);
       library.functions().forEach(each -> functions.putIfAbsent(key(each), each.script()));
     }
+    functions.values().forEach(function -> spelled.put(Bytes.utf8(function.name()), function));
   }
 
   /// The libraries, by ascending name.
@@ -43,7 +47,8 @@ public final class Catalog {
 
   /// The function of a name in any case, or null.
   public @Nullable Script function(Bytes name) {
-    return functions.get(Shebang.latin1(name).toLowerCase(Locale.ROOT));
+    Script known = spelled.get(name);
+    return known != null ? known : functions.get(Shebang.latin1(name).toLowerCase(Locale.ROOT));
   }
 
   /// How many functions there are.
