@@ -120,6 +120,11 @@ final class Databases {
     return nativeBytes.sum();
   }
 
+  /// Counts values that have left their tables and are not free yet; from any thread.
+  void addNativeBytes(long bytes) {
+    nativeBytes.add(bytes);
+  }
+
   Space fresh() {
     return known(nextSpaceId);
   }

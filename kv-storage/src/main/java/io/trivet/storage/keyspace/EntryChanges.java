@@ -26,6 +26,9 @@ final class EntryChanges {
   private final FrameDraft frame;
   private final KeyArena arena;
 
+  /// Of all [FormerBytes] that the undo holds.
+  private long formerBytes;
+
   /// @param frame that of the transaction, as is `arena`
   EntryChanges(KeyspaceTxn txn, FrameDraft frame, KeyArena arena) {
     this.arena = arena;
@@ -406,7 +409,8 @@ final class EntryChanges {
   }
 
   /// The value bytes of a string, of a packed collection, or of one that is only in the store.
-  /// Outside of the heap: they may be many.
+  /// Outside of the heap: they may be many. A lasting transaction reads on as long as there is
+  /// room, so there they count until it ends, but for as many as are spare of the heap.
   private final class FormerBytes implements UndoLog.Step {
     private final Entry entry;
     private final RecordKind kind;
@@ -414,6 +418,7 @@ final class EntryChanges {
     private final boolean isCold;
     private final int length;
     private final long copy;
+    private final int countedBytes;
 
     FormerBytes(Entry entry) {
       this.entry = entry;
@@ -423,6 +428,10 @@ final class EntryChanges {
       this.length = entry.valueLength();
       this.copy = length <= SHORT_BYTES ? arena.take(length) : Native.allocate(length);
       Native.copy(entry.valueAddress(), copy, length);
+      formerBytes += length;
+      long beyond = txn.isLasting() ? formerBytes - txn.keyspace().spareHeapBytes() : 0;
+      this.countedBytes = Math.clamp(beyond, 0, length);
+      count(countedBytes);
     }
 
     @Override
@@ -437,6 +446,14 @@ final class EntryChanges {
     public void forget() {
       if (length > SHORT_BYTES) {
         Native.free(copy, length);
+      }
+      formerBytes -= length;
+      count(-countedBytes);
+    }
+
+    private void count(int bytes) {
+      if (bytes != 0) {
+        txn.keyspace().databases().addNativeBytes(bytes);
       }
     }
   }

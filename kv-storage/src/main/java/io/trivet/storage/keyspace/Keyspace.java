@@ -209,7 +209,7 @@ public final class Keyspace {
     return databases.space(database).timedHashes();
   }
 
-  /// Native memory of all entries and their tables.
+  /// Native memory of all entries and their tables, and of what a lasting transaction has replaced.
   public long nativeBytes() {
     return databases.nativeBytes();
   }

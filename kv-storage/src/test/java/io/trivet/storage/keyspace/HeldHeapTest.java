@@ -127,6 +127,22 @@ class HeldHeapTest {
   }
 
   @Test
+  void stringsThatALastingTransactionRemovesTakeRoomUntilItEnds() {
+    attempt(KEYS, i -> txn.putString(key(i), LONG));
+    long values = (long) KEYS * LONG.length();
+    keyspace.spareHeapBytes(SPARE_BYTES);
+    txn.begin(0, NOW_MS);
+    txn.lasting();
+    txn.lockAll();
+    txn.keepUndo();
+    IntStream.range(0, KEYS).forEach(i -> txn.remove(key(i)));
+    long meanwhile = keyspace.nativeBytes();
+    txn.commit();
+    txn.unlock();
+    assertThat(meanwhile - keyspace.nativeBytes()).isEqualTo(values - SPARE_BYTES);
+  }
+
+  @Test
   void aReplayHoldsOnePackedCollectionAtATime() {
     fillPacked();
     leaveNoRoom();
