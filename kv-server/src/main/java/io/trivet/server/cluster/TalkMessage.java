@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|---|
 /// | `hello FORMAT CLUSTER NODE` | who connected | first, once |
 /// | `state VERSION SHARD:EPOCH... SHARD... !SHARD:EPOCH... @HOST:PORT` | the same | at once, at each change, and each second |
-/// | `beat NODE=SHARD:EPOCH...` | the same | every 100 ms; each second with the tenures that others tell it |
+/// | `beat NODE=SHARD:EPOCH...` | the same | every 125 ms; each second with the tenures that others tell it |
 /// | `want` | the other one | after `state`, if its map is older than that VERSION |
 /// | `map`, a line end, the text of the map | who connected | after `want` |
 /// | the same | the other one | after `state`, if its map is newer than that VERSION |
