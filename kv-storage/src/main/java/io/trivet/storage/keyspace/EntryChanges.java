@@ -419,6 +419,7 @@ final class EntryChanges {
     private final int length;
     private final long copy;
     private final int countedBytes;
+    private boolean isFree;
 
     FormerBytes(Entry entry) {
       this.entry = entry;
@@ -440,10 +441,15 @@ final class EntryChanges {
       if (isCold) {
         entry.leaveInStore();
       }
+      forget(); // at once: memory may not hold all of them twice
     }
 
     @Override
     public void forget() {
+      if (isFree) {
+        return;
+      }
+      isFree = true;
       if (length > SHORT_BYTES) {
         Native.free(copy, length);
       }

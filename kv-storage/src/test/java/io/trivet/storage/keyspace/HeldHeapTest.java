@@ -143,6 +143,25 @@ class HeldHeapTest {
   }
 
   @Test
+  void anUndoHoldsNoStringThatItHasGivenBack() {
+    attempt(KEYS, i -> txn.putString(key(i), LONG));
+    long before = keyspace.nativeBytes();
+    keyspace.spareHeapBytes(0);
+    List<Long> atTheLastStep = new ArrayList<>();
+    txn.begin(0, NOW_MS);
+    txn.lasting();
+    txn.lockAll();
+    txn.keepUndo();
+    txn.undoLog().add(() -> atTheLastStep.add(keyspace.nativeBytes()));
+    IntStream.range(0, KEYS).forEach(i -> txn.remove(key(i)));
+    txn.takeBack();
+    txn.commit();
+    txn.unlock();
+    assertThat(atTheLastStep).containsExactly(before);
+    assertThat(keyspace.nativeBytes()).isEqualTo(before);
+  }
+
+  @Test
   void aReplayHoldsOnePackedCollectionAtATime() {
     fillPacked();
     leaveNoRoom();
