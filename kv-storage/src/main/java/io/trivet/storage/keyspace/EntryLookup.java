@@ -52,7 +52,9 @@ final class EntryLookup {
     Space space = keyspace.databases().space(txn.database());
     SlotTable table = keyspace.table(Slot.of(key.array()), space);
     long hash = KeyHash.of(address, key.length(), keyspace.hashSeed());
-    return entries.find(table, address, key.length(), hash);
+    Entry entry = entries.find(table, address, key.length(), hash);
+    keys.giveBack(address, key.length());
+    return entry;
   }
 
   /// The entry of a key whose value is about to be used.
@@ -108,7 +110,7 @@ final class EntryLookup {
         ReplacedRecord.insert(table, address, key.length(), hash, replaced, access);
       }
     }
-    return entry(space, slot, address, key.length());
+    return owning(entry(space, slot, address, key.length()), address);
   }
 
   /// [KeyspaceTxn#expireSome].
@@ -144,7 +146,16 @@ final class EntryLookup {
     int slot = same == null ? Slot.of(key.array()) : same.table().slot();
     long address = same == null ? keys.copy(key.array()) : same.keyAddress();
     long hash = same == null ? KeyHash.of(address, key.length(), keyspace.hashSeed()) : same.hash();
-    return noted(find(space, slot, address, key.length(), hash, withValue));
+    Entry entry = noted(find(space, slot, address, key.length(), hash, withValue));
+    return same == null ? owning(entry, address) : entry;
+  }
+
+  /// An entry that was met before has its key already, so the new copy of that goes.
+  private Entry owning(Entry entry, long keyCopy) {
+    if (entry.keyAddress() != keyCopy) {
+      keys.giveBack(keyCopy, entry.keyLength());
+    }
+    return entry;
   }
 
   private Entry entry(Space space, int slot, long key, int keyLength) {

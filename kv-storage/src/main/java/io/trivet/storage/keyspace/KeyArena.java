@@ -33,6 +33,13 @@ final class KeyArena implements AutoCloseable {
     return block + used - bytes;
   }
 
+  /// A copy is not needed any more. Its room is used again if nothing was taken behind it.
+  void giveBack(long address, int bytes) {
+    if (bytes <= used && address + bytes == block + used) {
+      used -= bytes;
+    }
+  }
+
   void reset() {
     if (!more.isEmpty()) {
       more.forEach(extra -> Native.free(extra[0], extra[1]));

@@ -8,6 +8,7 @@ import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogListener;
 import io.trivet.storage.log.LogOptions;
+import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.StreamChange;
 import io.trivet.storage.value.StreamId;
@@ -101,6 +102,23 @@ class HeldHeapTest {
   void keysThatAreMetNeedRoom() {
     leaveNoRoom();
     refuse(1000, i -> txn.exists(key(i)));
+  }
+
+  @Test
+  void aKeyThatIsMetAgainTakesNothingMore() {
+    List<Bytes> keys = IntStream.range(0, 3).mapToObj(i -> Bytes.of(new byte[1000 + i])).toList();
+    attempt(
+        1,
+        _ -> {
+          long before = Native.allocatedBytes();
+          for (int i = 0; i < 10_000; i++) {
+            Bytes key = keys.get(i % keys.size());
+            txn.putString(key, key(i));
+            assertThat(txn.lookup().met(key)).isNotNull();
+            assertThat(txn.string(key)).isEqualTo(key(i));
+          }
+          assertThat(Native.allocatedBytes() - before).isLessThan(1 << 20);
+        });
   }
 
   @Test
