@@ -11,11 +11,17 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
@@ -27,6 +33,13 @@ import org.jspecify.annotations.Nullable;
 final class S3Store implements ObjectStore {
   private static final int CONNECT_SECONDS = 10;
   private static final int READ_SECONDS = 60;
+
+  /// Of a whole request, for sending has no timeout of its own: a chunk at 50 kB a second.
+  private static final Duration DEADLINE = Duration.ofSeconds(170);
+
+  /// An interrupt closes the socket on which a virtual thread waits, also beneath TLS. What a
+  /// request throws goes to its caller.
+  private static final ExecutorService REQUESTS = Executors.newVirtualThreadPerTaskExecutor();
 
   /// A store that says it is busy gets 43 s of pauses; a wrong endpoint is told after 1.5 s.
   private static final int MOST_ATTEMPTS = 11;
@@ -41,14 +54,21 @@ final class S3Store implements ObjectStore {
   private final Client client;
   private final String bucket;
   private final String prefix;
+  private final Duration deadline;
   private final LongConsumer pause;
 
   S3Store(String bucket, String prefix, S3Account account) {
-    this(bucket, prefix, account, ms -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ms)));
+    this(
+        bucket,
+        prefix,
+        account,
+        DEADLINE,
+        ms -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ms)));
   }
 
   /// @param pause waits for so many milliseconds
-  S3Store(String bucket, String prefix, S3Account account, LongConsumer pause) {
+  S3Store(String bucket, String prefix, S3Account account, Duration deadline, LongConsumer pause) {
+    this.deadline = deadline;
     this.pause = pause;
     this.bucket = bucket;
     this.prefix =
@@ -147,15 +167,29 @@ final class S3Store implements ObjectStore {
 
   /// The library tells of every failure by an unchecked exception.
   private Response sendOnce(Request request) throws IOException {
+    Future<Response> answer = REQUESTS.submit(() -> request.response());
     try {
-      return request.response();
-    } catch (RuntimeException e) {
+      return answer.get(deadline.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      throw new IOException(
+          "%s does not answer: a request took more than %d s"
+              .formatted(place(), deadline.toSeconds()),
+          e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException(place() + ": interrupted", e);
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
       Throwable cause = e;
       while (cause.getCause() != null) {
         cause = cause.getCause();
       }
       String why = cause instanceof UnknownHostException ? "no such host: " : "";
       throw new IOException(place() + " does not answer: " + why + cause.getMessage(), e);
+    } finally {
+      answer.cancel(true);
     }
   }
 

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.trivet.storage.repository.Chunk;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -17,6 +20,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// What is asked again, of a store on the loopback that answers as it is told.
 final class S3StoreTest {
@@ -40,8 +44,12 @@ final class S3StoreTest {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", this::answer);
     server.start();
-    String endpoint = "http://127.0.0.1:" + server.getAddress().getPort();
-    store = new S3Store("b", "", new S3Account(endpoint, "here", "id", "key", ""), pausesMs::add);
+    store = store(server.getAddress().getPort(), Duration.ofMinutes(1));
+  }
+
+  private S3Store store(int port, Duration deadline) {
+    S3Account account = new S3Account("http://127.0.0.1:" + port, "here", "id", "key", "");
+    return new S3Store("b", "", account, deadline, pausesMs::add);
   }
 
   @AfterEach
@@ -70,6 +78,17 @@ final class S3StoreTest {
     answers.addAll(List.of(Answer.error(400, "RequestTimeout"), WHOLE));
     store.put("key", "chunk".getBytes(StandardCharsets.UTF_8));
     assertThat(received).containsExactly("/b/key chunk", "/b/key chunk");
+  }
+
+  @Test
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void uploadThatNobodyReadsIsGivenUp() throws IOException {
+    try (ServerSocket deaf = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+      S3Store stalled = store(deaf.getLocalPort(), Duration.ofMillis(100));
+      assertThatThrownBy(() -> stalled.put("key", new byte[Chunk.BYTES]))
+          .hasMessageContaining("s3://b does not answer: a request took more than");
+      assertThat(pausesMs).isNotEmpty();
+    }
   }
 
   @Test
