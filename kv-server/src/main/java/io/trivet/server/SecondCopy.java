@@ -12,4 +12,9 @@ public final class SecondCopy {
   public static void make(Path folder) throws IOException {
     GroupNode.awaitData(folder);
   }
+
+  /// Whether a folder is such a one, and has got nothing yet.
+  public static boolean awaitsData(Path folder) {
+    return GroupNode.awaitsData(folder);
+  }
 }

@@ -173,6 +173,29 @@ final class ExportTest {
     assertThat(loaded()).isEqualTo(original);
     assertThatThrownBy(() -> export("--dir", cluster.folder().resolve("n1").toString()))
         .hasMessageContaining("no copy of the shards");
+    checkMissingCopies(cluster.folder());
+  }
+
+  /// The first two nodes have both copies of shard 1, and one of each other shard.
+  private static void checkMissingCopies(Path cluster) throws IOException {
+    String first = "--dir=" + cluster.resolve("n1");
+    String second = "--dir=" + cluster.resolve("n2");
+    assertThatThrownBy(() -> export(first, second, second))
+        .hasMessageContainingAll("shard 2 on n3", "shard 3 on n3", "--accept-stale")
+        .hasMessageNotContaining("shard 1");
+    assertThat(export(first, second, "--accept-stale")).contains("may lack", "shard 2 on n3");
+
+    assertThatThrownBy(() -> export(first + "/data/shard-1")).hasMessageContaining("shard 1 on n2");
+    Path group = Files.createDirectory(folder.resolve("group"));
+    for (String member : List.of("n1", "n2")) {
+      Files.move(cluster.resolve(member + "/data/shard-1"), group.resolve(member));
+    }
+    assertThatThrownBy(() -> export("--dir=" + group.resolve("n1")))
+        .hasMessageContaining("the other data member");
+    Files.createFile(group.resolve("n1/group/awaits-data"));
+    assertThat(export("--dir=" + group)).contains("n2 as of sequence");
+    assertThatThrownBy(() -> export("--dir=" + group.resolve("n1"), "--accept-stale"))
+        .hasMessageContaining("no data");
   }
 
   /// The first node has the primary of one shard, the standby of another and the voter of a third.

@@ -75,7 +75,8 @@ public final class Export implements Callable<Integer> {
     try (SnapshotFolder beside = new SnapshotFolder(folder);
         SnapshotFolder scratch =
             new SnapshotFolder(Objects.requireNonNullElse(scratchParent, folder))) {
-      List<Snapshot> snapshots = source.snapshots(scratch, this::tell);
+      List<Snapshot> snapshots =
+          source.snapshots(scratch, this::tell, text -> Printing.warn(spec, text));
       Path unfinished = beside.next();
       String summary = write(snapshots, unfinished);
       Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);

@@ -33,9 +33,15 @@ final class ExportSource {
       names = "--dir",
       paramLabel = "DIR",
       description =
-          "The data folder of a stopped node. For a cluster the folder of each node, or the one of"
+          "The data folder of a stopped node. For a group or cluster the folder of each node with data, or the one of"
               + " kv cluster start.")
   private List<Path> dirs = new ArrayList<>();
+
+  @Option(
+      names = "--accept-stale",
+      description =
+          "With --dir: take a copy without the other data member's, though it may lack acknowledged writes.")
+  private boolean acceptsStale;
 
   @Option(
       names = "--repository",
@@ -51,6 +57,9 @@ final class ExportSource {
     if ((address == null ? 0 : 1) + (dirs.isEmpty() ? 0 : 1) + (repository == null ? 0 : 1) > 1) {
       throw new ParameterException(line, "give only one of --from, --dir and --repository");
     }
+    if (acceptsStale && dirs.isEmpty()) {
+      throw new ParameterException(line, "--accept-stale needs --dir");
+    }
     for (String option :
         List.of("--backup", "--to-time", "--to-sequence", "--to-latest", "--history")) {
       if (repository == null && line.getParseResult().hasMatchedOption(option)) {
@@ -62,9 +71,11 @@ final class ExportSource {
   /// A snapshot of each shard, all of one moment.
   ///
   /// @param lines hears how far it is
-  List<Snapshot> snapshots(SnapshotFolder scratch, Consumer<String> lines) throws IOException {
+  List<Snapshot> snapshots(
+      SnapshotFolder scratch, Consumer<String> lines, Consumer<String> warnings)
+      throws IOException {
     if (!dirs.isEmpty()) {
-      return StoppedFolders.snapshots(dirs, scratch, lines);
+      return StoppedFolders.snapshots(dirs, acceptsStale, scratch, lines, warnings);
     }
     if (repository != null) {
       return scratch.unpack(moment.choose(repository).shards(), lines);

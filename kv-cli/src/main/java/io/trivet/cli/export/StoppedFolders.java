@@ -1,9 +1,12 @@
 package io.trivet.cli.export;
 
 import io.trivet.cli.backup.SnapshotFolder;
+import io.trivet.raft.NodeId;
 import io.trivet.raft.jraft.MapFile;
+import io.trivet.raft.jraft.RaftDirectory;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapShard;
+import io.trivet.server.SecondCopy;
 import io.trivet.storage.disk.DirectoryLockedException;
 import io.trivet.storage.member.DataDirectory;
 import io.trivet.storage.member.UnfinishedRestore;
@@ -20,25 +23,23 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The data that lies in folders on which no node runs: that of one member, or of a whole cluster
-/// in the folders of its nodes.
+/// The data that lies in folders on which no node runs: that of a single node, or of a group or a
+/// cluster in the folders of its nodes.
 final class StoppedFolders {
 
   /// As deep as the data of a shard lies in the folder of `kv cluster start`.
   private static final int DEPTH = 3;
-
-  private static final Pattern SHARD = Pattern.compile("shard-(\\d{1,9})");
 
   private static final Comparator<Snapshot> BY_PROGRESS =
       Comparator.comparingInt(Snapshot::epoch).thenComparingLong(Snapshot::sequence);
@@ -47,12 +48,48 @@ final class StoppedFolders {
 
   /// Snapshots of all that is there; of a shard with two copies, of the one that is further.
   ///
+  /// @param acceptsStale whether the folder of a data member may be missing
   /// @param lines hears which folders are taken
   /// @throws IOException if a node runs there, or the folders are not the whole of one thing
-  static List<Snapshot> snapshots(List<Path> given, SnapshotFolder scratch, Consumer<String> lines)
+  static List<Snapshot> snapshots(
+      List<Path> given,
+      boolean acceptsStale,
+      SnapshotFolder scratch,
+      Consumer<String> lines,
+      Consumer<String> warnings)
       throws IOException {
+    List<List<Path>> shards = new ArrayList<>();
+    List<String> absent = new ArrayList<>();
+    for (List<MemberFolder> folders : shards(given)) {
+      shards.add(copies(folders));
+      absent.addAll(absent(folders));
+    }
+    if (!absent.isEmpty()) {
+      String risk =
+          "the export may lack acknowledged writes without the folder of "
+              + String.join(", ", absent);
+      if (!acceptsStale) {
+        throw new IOException(risk + ": add it with --dir or, if it is lost, say --accept-stale");
+      }
+      warnings.accept(risk);
+    }
+    return furthest(shards, scratch, lines);
+  }
+
+  private static List<Path> copies(List<MemberFolder> folders) throws IOException {
+    List<Path> copies = paths(folders.stream().filter(each -> !each.awaitsData()).toList());
+    if (copies.isEmpty()) {
+      throw new IOException(
+          folders.getFirst().path()
+              + " has no data since its restore: add the folder of the other data member with --dir");
+    }
+    return copies;
+  }
+
+  private static List<Snapshot> furthest(
+      List<List<Path>> shards, SnapshotFolder scratch, Consumer<String> lines) throws IOException {
     List<Snapshot> snapshots = new ArrayList<>();
-    for (List<Path> copies : shards(given)) {
+    for (List<Path> copies : shards) {
       Map<Path, Snapshot> made = new LinkedHashMap<>();
       for (Path copy : copies) {
         made.put(copy, scratch.keep(snapshot(copy, scratch.next())));
@@ -78,22 +115,25 @@ final class StoppedFolders {
     }
   }
 
-  /// The copies of each shard. The folder of one shard gives that shard only if it is named itself.
-  static Collection<List<Path>> shards(List<Path> given) throws IOException {
-    List<Path> found = new ArrayList<>();
+  /// The folders of each shard. Folders of one shard give that alone only if they are named
+  /// themselves.
+  private static Collection<List<MemberFolder>> shards(List<Path> given) throws IOException {
+    List<MemberFolder> found = new ArrayList<>();
     for (Path folder : given) {
-      found.addAll(members(folder));
+      for (Path member : members(folder)) {
+        found.add(MemberFolder.read(member));
+      }
     }
-    if (found.size() == 1 && (found.equals(given) || shard(found.getFirst()) == 0)) {
-      return List.of(found);
-    }
-    SortedMap<Integer, List<Path>> shards = new TreeMap<>();
-    found.forEach(each -> shards.computeIfAbsent(shard(each), _ -> new ArrayList<>()).add(each));
+    SortedMap<Integer, List<MemberFolder>> shards = new TreeMap<>();
+    found.forEach(each -> shards.computeIfAbsent(each.shard(), _ -> new ArrayList<>()).add(each));
     if (shards.containsKey(0)) {
-      throw new IOException(
-          "these are not the shards of one cluster, give one of them (of a group, that of its last"
-              + " primary): "
-              + found);
+      if (found.size() > 1 && (shards.size() > 1 || !areOfOneGroup(found))) {
+        throw new IOException("these are not the folders of one group or cluster: " + paths(found));
+      }
+      return shards.values();
+    }
+    if (shards.size() == 1 && paths(found).equals(given)) {
+      return shards.values();
     }
     List<Integer> missing =
         map(found).shards().stream()
@@ -108,16 +148,54 @@ final class StoppedFolders {
     return shards.values();
   }
 
+  private static boolean areOfOneGroup(List<MemberFolder> folders) {
+    Set<String> groups = new HashSet<>();
+    for (MemberFolder folder : folders) {
+      RaftDirectory.Owner owner = folder.owner();
+      if (owner == null) {
+        return false;
+      }
+      groups.add(owner.groupId());
+    }
+    return groups.size() == 1;
+  }
+
+  /// The data members of a shard or group whose folders are not among these, in words. No folder
+  /// can tell that it is in sync: the others may have gone on without it.
+  private static List<String> absent(List<MemberFolder> folders) throws IOException {
+    MemberFolder any = folders.getFirst();
+    if (any.shard() == 0 || Files.notExists(any.path().resolveSibling("map"))) {
+      long owners =
+          folders.stream().map(MemberFolder::owner).filter(Objects::nonNull).distinct().count();
+      return owners == 1 ? List.of("the other data member of the group") : List.of();
+    }
+    ClusterMap map = map(folders);
+    List<String> absent = new ArrayList<>();
+    for (MapShard shard : map.shards()) {
+      for (NodeId node : List.of(shard.first(), shard.second())) {
+        if (shard.number() == any.shard()
+            && folders.stream().noneMatch(folder -> folder.isOf(node, shard, map))) {
+          absent.add("shard %d on %s".formatted(shard.number(), node.text()));
+        }
+      }
+    }
+    return absent;
+  }
+
+  private static List<Path> paths(List<MemberFolder> folders) {
+    return folders.stream().map(MemberFolder::path).toList();
+  }
+
   private static List<Path> members(Path folder) throws IOException {
     UnfinishedRestore.requireNoneIn(folder);
-    if (DataDirectory.hasData(folder)) {
+    if (isMember(folder)) {
       return List.of(folder);
     }
     try (Stream<Path> below =
         Files.find(
             folder,
             DEPTH,
-            (path, file) -> file.isDirectory() && DataDirectory.hasData(path),
+            (path, file) -> file.isDirectory() && isMember(path),
             FileVisitOption.FOLLOW_LINKS)) {
       List<Path> members = below.sorted().toList();
       if (members.isEmpty()) {
@@ -133,15 +211,13 @@ final class StoppedFolders {
     }
   }
 
-  /// The number of the shard that a folder is named for; 0 if it is for none.
-  private static int shard(Path member) {
-    Matcher name = SHARD.matcher(String.valueOf(member.getFileName()));
-    return name.matches() ? Integer.parseInt(name.group(1)) : 0;
+  private static boolean isMember(Path folder) {
+    return DataDirectory.hasData(folder) || SecondCopy.awaitsData(folder);
   }
 
-  private static ClusterMap map(List<Path> members) throws IOException {
+  private static ClusterMap map(List<MemberFolder> members) throws IOException {
     ClusterMap last = null;
-    for (Path member : members) {
+    for (Path member : paths(members)) {
       ClusterMap map = new MapFile(member.resolveSibling("map")).read();
       if (map == null || (last != null && !map.clusterId().equals(last.clusterId()))) {
         throw new IOException(member + " does not lie beside the map of the others' cluster");

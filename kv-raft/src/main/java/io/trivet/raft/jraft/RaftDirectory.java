@@ -1,5 +1,6 @@
 package io.trivet.raft.jraft;
 
+import io.trivet.raft.NodeAddress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -9,6 +10,8 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,9 +37,15 @@ public final class RaftDirectory implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(RaftDirectory.class);
   private static final int MEMBER_KIND = 2;
+  private static final Pattern IDENTITY = Pattern.compile("(.+) (\\S+):(\\d{1,5}):\\d+");
 
   private final Path path;
   private final FileChannel lock;
+
+  /// Whose a directory is, in whichever generation.
+  ///
+  /// @param peer where the other members reach it
+  public record Owner(String groupId, NodeAddress peer) {}
 
   private RaftDirectory(Path path, FileChannel lock) {
     this.path = path;
@@ -84,6 +93,17 @@ public final class RaftDirectory implements AutoCloseable {
     }
     throw new CorruptRaftFileException(
         path.resolve("member"), 0, "belongs to %s, not to %s".formatted(found, self));
+  }
+
+  /// Reads whose the directory is, and changes nothing.
+  public static Owner owner(Path path) throws IOException {
+    String found = StandardCharsets.UTF_8.decode(member(path).read()).toString();
+    Matcher parts = IDENTITY.matcher(found);
+    if (!parts.matches()) {
+      throw new CorruptRaftFileException(path.resolve("member"), 0, "names no member: " + found);
+    }
+    return new Owner(
+        parts.group(1), new NodeAddress(parts.group(2), Integer.parseInt(parts.group(3))));
   }
 
   /// Opens the directory of a member that ran before, or was just made.

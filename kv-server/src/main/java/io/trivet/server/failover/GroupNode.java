@@ -124,6 +124,11 @@ public final class GroupNode implements AutoCloseable {
     MemberFiles.awaitData(RealDisk.at(directory.resolve(MEMBER)));
   }
 
+  /// Whether the directory is one of [#awaitData] that has got nothing yet.
+  public static boolean awaitsData(Path directory) {
+    return MemberFiles.awaitsData(directory.resolve(MEMBER));
+  }
+
   /// Refuses the directory of a member to a node without a group: its frames would get epochs that
   /// the group gives to others (I1).
   ///

@@ -13,6 +13,8 @@ import io.trivet.storage.member.ImageOutcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -170,6 +172,11 @@ final class MemberFiles {
   static void awaitData(Disk disk) throws IOException {
     disk.create(AWAITS_DATA).close();
     disk.syncDirectory();
+  }
+
+  /// Whether a directory has that note.
+  static boolean awaitsData(Path directory) {
+    return Files.exists(directory.resolve(AWAITS_DATA));
   }
 
   /// Whether the group must not begin empty, since the other copy is to bring restored data.
