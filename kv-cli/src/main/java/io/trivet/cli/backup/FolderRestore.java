@@ -8,6 +8,7 @@ import io.trivet.raft.map.MapShard;
 import io.trivet.raft.map.MapText;
 import io.trivet.server.SecondCopy;
 import io.trivet.storage.disk.RealDisk;
+import io.trivet.storage.member.DataDirectory;
 import io.trivet.storage.member.UnfinishedRestore;
 import io.trivet.storage.repository.RestorePlan;
 import io.trivet.storage.repository.ShardCopy;
@@ -46,6 +47,7 @@ final class FolderRestore {
     }
     requireEmpty();
     out.println(Words.plan(plan));
+    DataDirectory.prepare(dir);
     RealDisk disk = RealDisk.at(dir);
     Path made = Files.createTempDirectory(dir, UnfinishedRestore.PREFIX);
     disk.syncDirectory();
@@ -106,8 +108,10 @@ final class FolderRestore {
       List<MapShard> listed =
           map.shards().stream().filter(each -> each.number() == shard.number()).toList();
       if (listed.stream().anyMatch(each -> each.first().equals(node))) {
+        DataDirectory.prepare(own);
         unpack(shard, own);
       } else if (listed.stream().anyMatch(each -> each.isCopy(node)) && isWritten(shard)) {
+        DataDirectory.prepare(own);
         SecondCopy.make(own);
       }
     }

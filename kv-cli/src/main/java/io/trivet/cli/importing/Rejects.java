@@ -7,12 +7,14 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The file of what could not be taken. It is there only if there is something.
+/// The file of what could not be taken. It is there only if there is something, and its owner's
+/// alone, for it has keys.
 ///
 /// ```
 /// DATABASE <tab> "KEY, quoted as redis-cli reads it" <tab> REASON
@@ -62,7 +64,12 @@ final class Rejects implements Closeable {
     }
     if (out == null) {
       Files.createDirectories(file.toAbsolutePath().getParent());
-      out = Files.newBufferedWriter(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+      if (Files.notExists(file)) {
+        Files.createFile(
+            file,
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+      }
+      out = Files.newBufferedWriter(file, StandardOpenOption.APPEND);
     }
     out.append(line).append('\n').flush();
     count++;

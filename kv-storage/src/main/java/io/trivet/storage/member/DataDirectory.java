@@ -182,6 +182,14 @@ public final class DataDirectory implements Folders, ImagePlace {
     lock.close();
   }
 
+  /// Makes the directory at `path` if need be, and its owner's alone, before a tool puts data
+  /// there.
+  ///
+  /// @throws StoreException if it is open to others and not this process's
+  public static void prepare(Path path) throws IOException {
+    prepare(path, new StorageListener() {});
+  }
+
   private static void prepare(Path path, StorageListener listener) throws IOException {
     if (Files.exists(path, LinkOption.NOFOLLOW_LINKS) && !Files.isDirectory(path)) {
       throw new StoreException("data directory " + path + " is not a directory", null);
