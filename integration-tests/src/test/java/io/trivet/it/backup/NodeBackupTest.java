@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -134,6 +135,8 @@ final class NodeBackupTest {
     Path dir = folder.resolve("data");
     assertThat(Tool.restore(place, "--dir", dir).failure()).contains(chunk + " is damaged");
     assertThat(dir).isEmptyDirectory();
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(dir)))
+        .isEqualTo("rwx------");
     Tool.backup(place, "--from", address(), "--no-digests", "--full").success();
     Tool.restore(place, "--dir", dir).success();
     assertThat(Tool.restore(place, "--dir", dir).failure()).contains("overwrites nothing");
@@ -152,6 +155,26 @@ final class NodeBackupTest {
     assertThat(Tool.backup(words).failure()).contains("NOPERM");
     call("ACL", "SETUSER", "keeper", "resetkeys", "-@all", "+backup");
     Tool.backup(words).success();
+  }
+
+  @Test
+  void clientWithACopyIsNotIdle() throws IOException {
+    try (Wire taker = Wire.connect(node.port());
+        Wire idle = Wire.connect(node.port())) {
+      taker.call("BACKUP", "OPEN");
+      String id = idle.call("CLIENT", "ID").text();
+      call("CONFIG", "SET", "timeout", "1");
+      Patience.until(
+          () -> "the end of the idle client",
+          () -> {
+            try (Wire wire = Wire.connect(node.port())) {
+              return wire.call("CLIENT", "LIST", "ID", id).text().isEmpty();
+            }
+          });
+      assertThat(taker.call("BACKUP", "CUT").children()).hasSize(3);
+    } finally {
+      call("CONFIG", "SET", "timeout", "0");
+    }
   }
 
   @Test

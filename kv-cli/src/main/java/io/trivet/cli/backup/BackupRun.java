@@ -5,7 +5,6 @@ import io.trivet.cli.node.SideBySide;
 import io.trivet.server.BackupPlace;
 import io.trivet.storage.disk.FileFailure;
 import io.trivet.storage.image.ImageFile;
-import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.repository.BackupManifest;
 import io.trivet.storage.repository.Chunk;
 import io.trivet.storage.repository.ObjectStore;
@@ -108,8 +107,7 @@ public final class BackupRun {
       if (!options.isFull) {
         stored.addAll(repository.chunks());
       }
-      Cut.Digested digested =
-          slots -> goOn(lock, "digests of %d of %d slots".formatted(slots, Slot.COUNT));
+      Cut.Digested digested = howFar -> goOn(lock, howFar);
       for (int attempt = 1; ; attempt++) {
         try (Cut cut = Cut.take(port, pace, options.withDigests ? digested : null)) {
           return new Result(store(cut, lock), newBytes.get());

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A node, a group or a cluster at one moment: no write is in it without all that were acknowledged
@@ -17,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The primaries keep their copies until it is closed. If one loses its role, reading fails.
 public final class Cut implements AutoCloseable {
+  /// What is told while a primary has not got to the digests.
+  static final String WAITING =
+      "waiting for digests: a primary is busy with them, or with a VERIFY";
+
   private static final int TIMEOUT_MS = 5_000;
   private static final int SLOTS_A_DIGEST = 256;
 
@@ -26,10 +31,10 @@ public final class Cut implements AutoCloseable {
   private final List<LiveShard> shards = new ArrayList<>();
   private final String map;
 
-  /// Hears how many slots of each shard have their digests.
+  /// Hears how far the digests are, in words; once a minute at least.
   @FunctionalInterface
   interface Digested {
-    void slots(int count) throws IOException;
+    void tell(String howFar) throws IOException;
   }
 
   private Cut(String map) {
@@ -108,15 +113,28 @@ public final class Cut implements AutoCloseable {
   }
 
   private void digest(Pace pace, Digested digested) throws IOException {
-    for (int slot = 0; slot < Slot.COUNT; slot += SLOTS_A_DIGEST) {
-      int first = slot;
-      long startNs = pace.nowNs();
-      List<Long> keys =
-          SideBySide.require(shards, shard -> shard.digest(first, first + SLOTS_A_DIGEST - 1));
-      if (Collections.max(keys) >= MANY_KEYS) {
-        pace.restSince(startNs);
+    for (int first = 0; first < Slot.COUNT; first += SLOTS_A_DIGEST) {
+      List<LiveShard> waiting = digest(shards, first, pace);
+      while (!waiting.isEmpty()) {
+        digested.tell(WAITING);
+        waiting = digest(waiting, first, pace);
       }
-      digested.slots(first + SLOTS_A_DIGEST);
+      digested.tell("digests of %d of %d slots".formatted(first + SLOTS_A_DIGEST, Slot.COUNT));
     }
+  }
+
+  /// Returns the shards that still wait.
+  private static List<LiveShard> digest(List<LiveShard> asked, int first, Pace pace)
+      throws IOException {
+    long startNs = pace.nowNs();
+    List<Long> keys =
+        SideBySide.require(asked, shard -> shard.digest(first, first + SLOTS_A_DIGEST - 1));
+    if (Collections.max(keys) >= MANY_KEYS) {
+      pace.restSince(startNs);
+    }
+    return IntStream.range(0, asked.size())
+        .filter(i -> keys.get(i) < 0)
+        .mapToObj(asked::get)
+        .toList();
   }
 }

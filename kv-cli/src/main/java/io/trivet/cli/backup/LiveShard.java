@@ -57,7 +57,8 @@ public final class LiveShard implements ShardCopy, AutoCloseable {
     return this;
   }
 
-  /// Has the digests of slots put into the log; returns their keys.
+  /// Has the digests of slots put into the log; returns their keys, or a negative number if they
+  /// still wait and are to be asked for again.
   long digest(int firstSlot, int lastSlot) throws IOException {
     return Long.parseLong(call("DIGEST", firstSlot, lastSlot).text());
   }

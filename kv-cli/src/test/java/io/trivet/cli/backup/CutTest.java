@@ -8,6 +8,7 @@ import io.trivet.cli.node.Login;
 import io.trivet.cli.resp.ServerAddress;
 import io.trivet.storage.image.ImageManifest;
 import io.trivet.storage.log.EpochTable;
+import io.trivet.storage.time.SystemClock;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -16,6 +17,8 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -66,6 +69,16 @@ class CutTest {
     assertThatThrownBy(() -> take(2)).hasMessageContaining("too late");
   }
 
+  @Test
+  void digestsAreAskedForAgainWhileThePrimarySaysThatTheyWait() throws IOException {
+    shards = 1;
+    List<String> told = new ArrayList<>();
+    Cut.take(new ClientPort(address, Login.NONE), new Pace(0, new SystemClock()), told::add)
+        .close();
+    assertThat(told.subList(0, 3))
+        .containsExactly(Cut.WAITING, Cut.WAITING, "digests of 256 of 16384 slots");
+  }
+
   private Cut take(int count) throws IOException {
     shards = count;
     return Cut.take(new ClientPort(address, Login.NONE));
@@ -107,6 +120,7 @@ class CutTest {
         ByteBuffer image = new ImageManifest(0, 0, 0, 0, EpochTable.empty(), List.of()).encode();
         yield bulk(new String(image.array(), StandardCharsets.ISO_8859_1));
       }
+      case "DIGEST" -> Collections.frequency(answered, step) < 2 ? ":-1\r\n" : ":0\r\n";
       case "HOLD" -> {
         boolean isLate =
             holds.incrementAndGet() == shards && firstCut.await(SLOW_MS, TimeUnit.MILLISECONDS);

@@ -156,6 +156,11 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
   }
 
   @Override
+  public boolean hasCopy(long client) {
+    return copies.containsKey(client);
+  }
+
+  @Override
   public int copies() {
     return copies.size();
   }

@@ -14,7 +14,6 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The copy that one client takes of a primary: an image, and the log from there to a cut.
@@ -31,12 +30,15 @@ final class OpenCopy implements BackupControl.Copy, AutoCloseable {
 
   private static final int SUM_BUFFER_BYTES = 64 << 10;
 
+  private record Digests(int firstSlot, int lastSlot, Verification work) {}
+
   private final long client;
   private final MemberBackups member;
   private final Primacy primacy;
   private final Storage storage;
   private final int epoch;
   private volatile @Nullable ImageSource image;
+  private @Nullable Digests digests;
   private @Nullable LogTap tap;
   private BackupControl.@Nullable Cut cut;
   private boolean isHolding;
@@ -63,21 +65,37 @@ final class OpenCopy implements BackupControl.Copy, AutoCloseable {
   @Override
   public long digest(int firstSlot, int lastSlot) throws IOException {
     requireUsable();
-    Verification work = storage.verify(firstSlot, lastSlot);
-    while (work.isActive()) {
-      long before = storage.digestedSequence(); // it may wait behind a long VERIFY
-      BooleanSupplier hasMoved =
-          () -> isAbandoned || !work.isActive() || storage.digestedSequence() != before;
-      if (!primacy.await(epoch, DIGEST_STANDSTILL_MS, hasMoved) || isAbandoned) {
-        work.cancel();
-        requireUsable();
-      }
+    Verification work = digests(firstSlot, lastSlot);
+    long before = storage.digestedSequence(); // it may wait behind a long VERIFY
+    primacy.await(epoch, DIGEST_STANDSTILL_MS, () -> isAbandoned || !work.isActive());
+    requireUsable();
+    if (storage.digestedSequence() != before && work.isActive()) {
+      return STILL_WAITING;
     }
+    dropDigests();
     if (!work.isDone()) {
       String why = Objects.requireNonNullElse(work.failure(), "this primary writes nothing now");
       throw new IOException("no digests: " + why);
     }
     return work.keys();
+  }
+
+  /// Those that are asked for again keep their place in the queue.
+  private Verification digests(int firstSlot, int lastSlot) {
+    Digests asked = digests;
+    if (asked == null || asked.firstSlot != firstSlot || asked.lastSlot != lastSlot) {
+      dropDigests();
+      asked = new Digests(firstSlot, lastSlot, storage.verify(firstSlot, lastSlot));
+      digests = asked;
+    }
+    return asked.work;
+  }
+
+  private void dropDigests() {
+    if (digests != null) {
+      digests.work.cancel();
+      digests = null;
+    }
   }
 
   @Override
@@ -167,6 +185,7 @@ final class OpenCopy implements BackupControl.Copy, AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    dropDigests();
     member.hold().end(client);
     try (ImageSource _ = image;
         LogTap _ = tap) {

@@ -75,7 +75,7 @@ public final class NetworkOptions {
           .byDefault(0)
           .means(
               "Seconds without a command after which a client is closed; 0 is never. Blocked and"
-                  + " subscribed clients are not closed.");
+                  + " subscribed clients are not closed, nor those that take a backup.");
   public static final Option<Long> MAX_CLIENTS =
       longInteger("maxclients", 1, 4_294_967_295L)
           .atRunTime()

@@ -698,9 +698,10 @@ public final class Session implements SessionAccess, Subscriber {
     return server.clock().monotonicNs() - activity.atNs();
   }
 
-  /// Whether it may be closed for doing nothing.
+  /// Whether it may be closed for doing nothing. The copy of a backup waits for its turn, and has a
+  /// bound of its own.
   boolean mayIdle() {
-    return !isMonitor && kind() == ClientKind.NORMAL;
+    return !isMonitor && kind() == ClientKind.NORMAL && !server.backups().hasCopy(id);
   }
 
   /// Closes the client if it does nothing for longer than this, and waits for nothing.

@@ -39,6 +39,11 @@ public interface BackupControl {
         }
 
         @Override
+        public boolean hasCopy(long client) {
+          return false;
+        }
+
+        @Override
         public int copies() {
           return 0;
         }
@@ -52,10 +57,14 @@ public interface BackupControl {
   /// What one client takes, in the order of these methods. Each throws once this member is no
   /// longer the primary that it was at the beginning.
   interface Copy {
+    /// What [#digest] returns if it is to be asked the same again. Persistent: never change.
+    long STILL_WAITING = -1;
+
     /// Makes an image, and keeps the log behind it.
     ImageManifest open() throws IOException;
 
-    /// Puts the digests of the slots `[firstSlot, lastSlot]` into the log; returns their keys.
+    /// Puts the digests of the slots `[firstSlot, lastSlot]` into the log; returns their keys, or
+    /// after a minute in which digests went on, as those of a VERIFY before them, [#STILL_WAITING].
     long digest(int firstSlot, int lastSlot) throws IOException;
 
     /// Holds writes back until [#cut], for a second at most.
@@ -132,6 +141,9 @@ public interface BackupControl {
 
   /// The moment of the last backup that was taken from this member; 0 if there was none.
   long lastBackupMs();
+
+  /// Whether a copy is open for that client.
+  boolean hasCopy(long client);
 
   /// Copies that are open.
   int copies();

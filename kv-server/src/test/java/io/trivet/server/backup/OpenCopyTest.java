@@ -36,7 +36,12 @@ final class OpenCopyTest {
       Primacy primacy = new Primacy(storage, null, ReleasePermit.ALWAYS, () -> true, clock);
       OpenCopy copy = new OpenCopy(1, null, primacy);
       Verification ahead = storage.verify(0, 2_000);
-      assertThat(copy.digest(0, 0)).isZero();
+      long keys = copy.digest(0, 0);
+      assertThat(keys).as("the client hears of it in time").isEqualTo(OpenCopy.STILL_WAITING);
+      while (keys == OpenCopy.STILL_WAITING) {
+        keys = copy.digest(0, 0);
+      }
+      assertThat(keys).isZero();
       assertThat(ahead.isDone()).isTrue();
     }
   }

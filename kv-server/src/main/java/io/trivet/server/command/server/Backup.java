@@ -31,6 +31,8 @@ import java.util.List;
 /// and ends with it.
 ///
 ///     PRIMARIES   OPEN   DIGEST...   [HOLD]   CUT   FRAMES...   (SUM [READ...])...   DONE
+///
+/// No step takes much more than a minute: a DIGEST that answers -1 still waits, and is sent again.
 final class Backup {
   private static final int MOST_BYTES = 1 << 20;
 
