@@ -107,7 +107,8 @@ groups:
         annotations:
           summary: A primary was replaced without a hand-over.
           description: >-
-            Unless somebody stopped the former primary, read its log. If it only paused, give it more processor time
+            If the former primary was stopped or restarted, as by systemctl or an upgrade, nothing is broken: next time
+            run upgrade-check --hand-over first. Else read its log. If it only paused, give it more processor time
             or raise group-promise-ms. docs/failover.md#what-to-set
 
       - alert: TrivetCopiesDiffer

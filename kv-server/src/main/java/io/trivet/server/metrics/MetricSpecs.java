@@ -169,8 +169,8 @@ public final class MetricSpecs {
   public static final MetricSpec GROUP_FAILOVERS =
       counter(
               "trivet_group_failovers_total",
-              "Tenures seen to begin after another one: planned, unplanned, or forced by an"
-                  + " operator.")
+              "Tenures seen to begin after another one: planned (handed over), unplanned (the"
+                  + " primary was lost, or stopped without a hand-over), or forced by an operator.")
           .by("kind");
   public static final MetricSpec TLS_FAILURES =
       counter(
