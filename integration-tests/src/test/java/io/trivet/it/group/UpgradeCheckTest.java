@@ -21,14 +21,16 @@ final class UpgradeCheckTest {
     String node = "--node=n" + primary;
     Patience.until(
         () -> check(group).output(), () -> check(group).output().contains("in force: 2"));
-    assertThat(check(group, "--wait=60").output())
+    KvCommand all = check(group, "--wait=60");
+    assertThat(all.exitCode()).as(all.output()).isZero();
+    assertThat(all.output())
         .endsWith("order: n%d n3 n%d\n".formatted(LiveGroup.other(primary), primary));
     assertThat(check(group, node, "--wait=60").exitCode()).isEqualTo(3);
     try (WriteLoad load = new WriteLoad(group, "upgrade", 2)) {
       KvCommand handOver = check(group, node, "--hand-over", "--wait=60");
       assertThat(handOver.output())
           .contains("n" + LiveGroup.other(primary) + " is primary of epoch")
-          .contains("not checked, for they do not tell")
+          .doesNotContain("not checked")
           .endsWith("n" + primary + " may be stopped now\n");
       assertThat(handOver.exitCode()).isZero();
       assertThat(load.lost()).isEmpty();

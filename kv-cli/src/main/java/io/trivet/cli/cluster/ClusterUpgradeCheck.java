@@ -7,11 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /// `kv cluster upgrade-check`: whether a node may be stopped, and the hand-over before.
-@Command(
-    name = "upgrade-check",
-    mixinStandardHelpOptions = true,
-    description = UpgradeCheck.DESCRIPTION,
-    footer = {"", UpgradeCheck.EXIT_CODES})
+@Command(name = "upgrade-check")
 final class ClusterUpgradeCheck implements Callable<Integer> {
   @Mixin private ClusterTarget target = new ClusterTarget();
   @Mixin private UpgradeCheck check = new UpgradeCheck();

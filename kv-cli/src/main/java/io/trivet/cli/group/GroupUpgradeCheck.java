@@ -6,11 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /// `kv group upgrade-check`: whether a node may be stopped, and the hand-over before.
-@Command(
-    name = "upgrade-check",
-    mixinStandardHelpOptions = true,
-    description = UpgradeCheck.DESCRIPTION,
-    footer = {"", UpgradeCheck.EXIT_CODES})
+@Command(name = "upgrade-check")
 final class GroupUpgradeCheck implements Callable<Integer> {
   @Mixin private GroupTarget target = new GroupTarget();
   @Mixin private UpgradeCheck check = new UpgradeCheck();

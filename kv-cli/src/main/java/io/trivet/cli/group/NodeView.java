@@ -10,8 +10,8 @@ import java.util.Objects;
 
 /// What a node says of itself on its own port.
 ///
-/// A node of peer version 1 tells neither where it votes nor whom it hears, and nor does the member
-/// of a group by itself: that it answers is all that is known then.
+/// A node of the first release tells neither where it votes nor whom it hears: that it answers is
+/// all that is known then. The member of a group by itself answers only once it votes.
 public record NodeView(String id, ClientPort port, NodeInfo info) {
   /// Older software first.
   static final Comparator<NodeView> BY_AGE =
@@ -43,12 +43,12 @@ public record NodeView(String id, ClientPort port, NodeInfo info) {
 
   /// Whether it hears another node.
   public boolean hears(NodeView other) {
-    return lists("cluster_hears", other.id);
+    return lists("cluster_hears", other.id) && lists("group_hears", other.id);
   }
 
   /// Whether [#hears] is its word, and not just taken for granted.
   boolean tellsWhomItHears() {
-    return info.fields().containsKey("cluster_hears");
+    return info.fields().containsKey("cluster_hears") || info.fields().containsKey("group_hears");
   }
 
   private boolean lists(String field, String word) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -17,17 +18,19 @@ import picocli.CommandLine.Spec;
 
 /// What `kv cluster upgrade-check` and `kv group upgrade-check` have in common: all but the way to
 /// the nodes.
-public final class UpgradeCheck {
-  /// For the help of both.
-  public static final String DESCRIPTION =
-      "Shows the versions of the nodes, which of them may be stopped now, and the order of an upgrade.";
-
-  /// For the help of both.
-  public static final String EXIT_CODES =
+@Command(
+    mixinStandardHelpOptions = true,
+    description =
+        "Shows the versions of the nodes, which of them may be stopped now, and the order of an upgrade.",
+    footer = {
+      "",
       "Exit code: 0 the node may be stopped, or without --node any one after its hand-over; 1 not now;"
-          + " 3 the node has primaries, and nothing else stands in the way.";
-
+          + " 3 the node has primaries, and nothing else stands in the way; 4 nothing is known to"
+          + " stand in the way, but not all nodes tell whom they hear."
+    })
+public final class UpgradeCheck {
   private static final int HAS_PRIMARIES = 3;
+  private static final int NOT_CHECKED = 4;
   private static final int HAND_OVER_MS = 30_000;
 
   @Spec(Spec.Target.MIXEE)
@@ -64,7 +67,7 @@ public final class UpgradeCheck {
     if (id == null) {
       UpgradePlan plan = Polling.await(plans, UpgradePlan::isClear, waitMs);
       out.print(plan.picture());
-      code = plan.isClear() ? ExitCode.OK : ExitCode.SOFTWARE;
+      code = plan.isClear() ? codeOfClear(plan) : ExitCode.SOFTWARE;
     } else {
       UpgradePlan plan =
           Polling.await(plans, now -> now.obstacles(known(now, id)).isEmpty(), waitMs);
@@ -75,6 +78,10 @@ public final class UpgradeCheck {
     }
     out.flush();
     return code;
+  }
+
+  private static int codeOfClear(UpgradePlan plan) {
+    return plan.caveat(null).isEmpty() ? ExitCode.OK : NOT_CHECKED;
   }
 
   private String known(UpgradePlan plan, String id) {
@@ -112,16 +119,17 @@ public final class UpgradeCheck {
       obstacles.forEach(obstacle -> out.println("  " + obstacle));
       return ExitCode.SOFTWARE;
     }
-    if (!plan.caveat().isEmpty()) {
-      out.println(plan.caveat());
+    String caveat = plan.caveat(id);
+    if (!caveat.isEmpty()) {
+      out.println(caveat);
     }
     if (!plan.primaries(id).isEmpty()) {
       out.println(
           id + " is primary of " + plan.primaries(id) + ": it may be stopped after --hand-over");
       return HAS_PRIMARIES;
     }
-    out.println(id + " may be stopped now");
-    return ExitCode.OK;
+    out.println(id + " may be stopped " + (caveat.isEmpty() ? "now" : "if they do"));
+    return caveat.isEmpty() ? ExitCode.OK : NOT_CHECKED;
   }
 
   private ParameterException misuse(String text) {

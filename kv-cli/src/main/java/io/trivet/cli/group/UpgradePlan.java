@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Which node may be stopped now, and in which order an upgrade takes them. A function of what the
 /// nodes say.
@@ -73,9 +74,12 @@ record UpgradePlan(Overview view) {
   }
 
   /// What [#obstacles] takes for granted, as a sentence; empty if nothing.
-  String caveat() {
+  ///
+  /// @param stopped the node that is to be stopped; null for any one
+  String caveat(@Nullable String stopped) {
     String silent =
         view.nodes().stream()
+            .filter(node -> !node.id().equals(stopped))
             .filter(node -> node.isUp() && !node.tellsWhomItHears())
             .map(NodeView::id)
             .collect(Collectors.joining(", "));
@@ -115,8 +119,8 @@ record UpgradePlan(Overview view) {
         notes.add(node.id() + ": " + node.info().problem());
       }
     }
-    if (!caveat().isEmpty()) {
-      notes.add(caveat());
+    if (!caveat(null).isEmpty()) {
+      notes.add(caveat(null));
     }
     notes.add("peer version in force: " + inForce());
     notes.add(order().stream().map(NodeView::id).collect(Collectors.joining(" ", "order: ", "\n")));

@@ -2,9 +2,16 @@ package io.trivet.cli.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 
 final class UpgradePlanTest {
   private final FakeOverview cluster = new FakeOverview(3, 3);
@@ -84,6 +91,33 @@ final class UpgradePlanTest {
   }
 
   @Test
+  void voterOfAGroupThatIsCutOffKeepsBothCopies() {
+    FakeOverview group =
+        new FakeOverview(3, 1)
+            .node("n1", "group_hears", "n2")
+            .node("n2", "group_hears", "n1")
+            .node("n3", "group_hears", "");
+    UpgradePlan plan = new UpgradePlan(group.view());
+    assertThat(plan.obstacles("n2"))
+        .containsExactly("shard 1 would have no majority: n1 and n3 do not hear each other");
+    assertThat(plan.obstacles("n1")).isNotEmpty();
+    assertThat(plan.obstacles("n3")).isEmpty();
+    assertThat(plan.caveat(null)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"--wait=0, 4", "--node=n2, 4", "--node=n3, 0"})
+  void exitCodeIsZeroOnlyIfThoseThatAreLeftWereChecked(String option, int code) throws IOException {
+    FakeOverview group =
+        new FakeOverview(3, 1)
+            .node("n1", "group_hears", "n2,n3")
+            .node("n2", "group_hears", "n1,n3");
+    Checking command = new Checking();
+    new CommandLine(command).setOut(new PrintWriter(new StringWriter())).parseArgs(option);
+    assertThat(command.check.run(group::view)).isEqualTo(code);
+  }
+
+  @Test
   void onlyCopyInSyncStaysAndItsStandbyMayGo() {
     cluster.member(1, "n1", "in_sync", "n1");
     assertThat(obstacles("n1"))
@@ -122,5 +156,10 @@ final class UpgradePlanTest {
 
   private UpgradePlan plan() {
     return new UpgradePlan(cluster.view());
+  }
+
+  /// The command, without its way to the nodes.
+  private static final class Checking {
+    @Mixin final UpgradeCheck check = new UpgradeCheck();
   }
 }

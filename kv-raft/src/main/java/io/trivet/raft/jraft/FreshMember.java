@@ -60,6 +60,11 @@ public final class FreshMember implements JoinProcessor.Door {
     this.peers = peers;
   }
 
+  /// Whether [#enter] has to wait for the other members.
+  public static boolean asksOthers(Path directory) {
+    return !Files.exists(directory);
+  }
+
   /// The identity of this member, with its directory: the one that is there, or a new one.
   ///
   /// @param self this member, generation 0
@@ -76,7 +81,7 @@ public final class FreshMember implements JoinProcessor.Door {
       RaftPort port,
       RandomGenerator random)
       throws IOException {
-    if (Files.exists(directory)) {
+    if (!asksOthers(directory)) {
       return RaftDirectory.identity(directory, groupId, self);
     }
     UnfinishedDirectory unfinished = UnfinishedDirectory.open(directory, random);

@@ -2,6 +2,7 @@ package io.trivet.raft.jraft;
 
 import io.trivet.raft.ConfigQuorum;
 import io.trivet.raft.GroupConfig;
+import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.Outcome;
 import io.trivet.raft.PeerVersions;
@@ -9,6 +10,7 @@ import io.trivet.raft.Proposal;
 import io.trivet.raft.ProposalCodec;
 import java.io.IOException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// The quorum that decides on a group's configuration: this member's part of it.
 ///
@@ -17,11 +19,13 @@ public final class JRaftConfigQuorum implements ConfigQuorum {
 
   private final RaftQuorum<GroupConfig, Outcome> raft;
   private final MemberVersions versions;
+  private final MemberPings pings;
 
   private JRaftConfigQuorum(
       QuorumSettings settings, PeerVersions own, RaftQuorum<GroupConfig, Outcome> raft) {
     this.raft = raft;
     this.versions = new MemberVersions(settings, own, raft.peers(), raft.callbacks());
+    this.pings = new MemberPings(settings, raft.peers(), raft.callbacks());
   }
 
   /// Takes part in a group.
@@ -74,6 +78,20 @@ public final class JRaftConfigQuorum implements ConfigQuorum {
     return versions.shared(agreed);
   }
 
+  /// Begins to ping the other members; called once at most.
+  ///
+  /// @return tells, without waiting, whether the member with a peer port answers; up to a few
+  ///   seconds late
+  public Predicate<NodeAddress> pingMembers() {
+    pings.start();
+    return pings::answers;
+  }
+
+  /// Whether [#awaitAdmission] would return at once.
+  public boolean isAdmitted() {
+    return raft.isAdmitted();
+  }
+
   /// Waits, as long as it takes, until a member that was never in a membership is taken in. So what
   /// this node says of itself while it waits, and after, shows whether another one can be spared.
   public void awaitAdmission() throws InterruptedException {
@@ -82,6 +100,7 @@ public final class JRaftConfigQuorum implements ConfigQuorum {
 
   @Override
   public void close() {
+    pings.close();
     raft.close();
   }
 }

@@ -3,6 +3,7 @@ package io.trivet.raft.jraft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.GroupConfig;
+import io.trivet.raft.NodeAddress;
 import io.trivet.raft.Outcome;
 import io.trivet.raft.peer.PeerPulse.State;
 import java.io.Closeable;
@@ -12,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,6 +88,23 @@ class LeaderFailoverTest {
         assertThat(outcome.get(LIMIT_MS, TimeUnit.MILLISECONDS))
             .isInstanceOf(Outcome.Committed.class);
       }
+    }
+  }
+
+  /// Raft alone would not show it: a follower says nothing to the other one.
+  @Test
+  void followerKnowsWhetherTheOtherOneAnswers() throws Exception {
+    try (ThreePeers peers = ThreePeers.create(parent, ELECTION_TIMEOUT_MS, 60_000).startAll()) {
+      QuorumPeer leader = peers.leading();
+      List<QuorumPeer> followers =
+          peers.running.values().stream().filter(peer -> peer != leader).toList();
+      Predicate<NodeAddress> answers = followers.getFirst().quorum.pingMembers();
+      NodeAddress other = followers.getLast().settings.self().node();
+      Await.until("it answers", () -> answers.test(other));
+      followers.getLast().reach(false);
+      Await.until("it is cut off", () -> !answers.test(other));
+      followers.getLast().reach(true);
+      Await.until("it is back", () -> answers.test(other));
     }
   }
 

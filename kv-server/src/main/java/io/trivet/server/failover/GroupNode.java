@@ -235,8 +235,16 @@ public final class GroupNode implements AutoCloseable {
     RealDisk.at(directory); // durably: it is to hold votes
     JRaftConfigQuorum joined =
         QuorumMember.start(
-            settings, directory.resolve("raft"), peers.raft(), node.random(), node.onFailure());
+            settings,
+            directory.resolve("raft"),
+            peers.raft(),
+            node.random(),
+            node.waiting(),
+            node.onFailure());
     quorum = joined;
+    if (!peers.raft().pulse().isKept()) {
+      view.pings(joined.pingMembers());
+    }
     if (data == null) {
       new VoterWatch(joined, group, view::observed).start();
       return;

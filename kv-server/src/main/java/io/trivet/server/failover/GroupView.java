@@ -3,6 +3,7 @@ package io.trivet.server.failover;
 import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.Member;
+import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.agent.PolicyOutcome;
 import io.trivet.server.commit.StandbyCopies;
@@ -24,6 +25,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +60,7 @@ final class GroupView implements GroupAccess {
   private volatile JoinCounts joins = new JoinCounts();
   private final AskedFailover failovers;
   private volatile @Nullable ForceControl forces;
+  private volatile @Nullable Predicate<NodeAddress> answers;
   private volatile PolicyControl policies =
       new PolicyWishes((policy, told) -> told.accept(PolicyOutcome.NOT_PRIMARY));
 
@@ -90,6 +93,13 @@ final class GroupView implements GroupAccess {
     policies = new PolicyWishes(policy);
     forces = force;
     failovers.own(control);
+  }
+
+  /// This member pings the others.
+  ///
+  /// @param answered tells whether the one with a peer port answers
+  void pings(Predicate<NodeAddress> answered) {
+    answers = answered;
   }
 
   RoleState roles() {
@@ -194,6 +204,17 @@ final class GroupView implements GroupAccess {
   @Override
   public int peerVersion() {
     return config.peerVersion();
+  }
+
+  @Override
+  public @Nullable List<NodeId> heard() {
+    Predicate<NodeAddress> known = answers;
+    return known == null
+        ? null
+        : roles.settings().members().stream()
+            .filter(member -> known.test(member.peer()))
+            .map(GroupMember::id)
+            .toList();
   }
 
   @Override

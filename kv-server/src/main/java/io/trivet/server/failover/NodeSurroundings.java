@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @param random for delays and for the name of a new copy
 /// @param threads makes threads
 /// @param restart has the member begin anew on what is on the disk then, without waiting for it
+/// @param waiting told before the start waits for other nodes
 /// @param onFailure told of what must end the process
 public record NodeSurroundings(
     PeerIo io,
@@ -38,4 +39,5 @@ public record NodeSurroundings(
     RandomGenerator random,
     ThreadFactory threads,
     Runnable restart,
+    Waiting waiting,
     Consumer<Throwable> onFailure) {}

@@ -27,6 +27,7 @@ final class QuorumMember {
   ///
   /// @param directory of the quorum's files
   /// @param random names this node's identity in the quorum
+  /// @param waiting told before each of these waits
   /// @param onFailure told when this member cannot go on: the node must stop
   /// @throws IOException if the directory is damaged or in use
   static JRaftConfigQuorum start(
@@ -34,9 +35,13 @@ final class QuorumMember {
       Path directory,
       RaftPort port,
       RandomGenerator random,
+      Waiting waiting,
       Consumer<Throwable> onFailure)
       throws IOException {
     List<PeerAddress> members = settings.members().stream().map(QuorumMember::address).toList();
+    if (FreshMember.asksOthers(directory)) {
+      waiting.begins();
+    }
     PeerAddress self =
         FreshMember.enter(
             settings.groupId(), address(settings.self()), members, directory, port, random);
@@ -48,13 +53,21 @@ final class QuorumMember {
             directory,
             settings.electionTimeoutMs(),
             ANSWER_ELECTIONS * settings.electionTimeoutMs());
-    return admitted(JRaftConfigQuorum.start(quorum, settings.self().id(), port, onFailure));
+    return admitted(
+        JRaftConfigQuorum.start(quorum, settings.self().id(), port, onFailure), waiting);
   }
 
-  private static JRaftConfigQuorum admitted(JRaftConfigQuorum quorum) throws IOException {
+  private static JRaftConfigQuorum admitted(JRaftConfigQuorum quorum, Waiting waiting)
+      throws IOException {
     try {
+      if (!quorum.isAdmitted()) {
+        waiting.begins();
+      }
       quorum.awaitAdmission();
       return quorum;
+    } catch (IOException e) {
+      quorum.close();
+      throw e;
     } catch (InterruptedException e) {
       quorum.close();
       Thread.currentThread().interrupt();

@@ -50,6 +50,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +88,7 @@ final class ClusterNode implements ServingPart, MapAccess {
   private final ForwardPort forwards;
   private final List<HostedMember> members = new CopyOnWriteArrayList<>();
   private final HostedMember attendant;
+  private final AtomicBoolean isAttended = new AtomicBoolean();
   private final ExecutorService maps =
       Executors.newSingleThreadExecutor(Server.THREADS.daemons("map"));
   private final ScheduledExecutorService seeking =
@@ -117,6 +119,7 @@ final class ClusterNode implements ServingPart, MapAccess {
                 List::of,
                 seenFrom(ClusterAccess.NO_SHARD),
                 (listener, _) -> node.ports().openForNode(listener, null),
+                () -> {},
                 () -> {}),
             null);
   }
@@ -150,15 +153,12 @@ final class ClusterNode implements ServingPart, MapAccess {
     try {
       if (map == null) {
         LOG.info("waits for its map: {}", opened.wayToMap());
-        opened.attendant.start();
+        opened.attend();
         opened.seek();
       } else {
         opened.requireFit(map);
         Settings.requireFreePort(config); // now, before its groups count on it
         opened.users.follow(map);
-        if (opened.awaitsGroup(map)) {
-          opened.attendant.start();
-        }
         opened.begin(map);
       }
       isWhole = true;
@@ -187,11 +187,12 @@ final class ClusterNode implements ServingPart, MapAccess {
     }
   }
 
-  /// Whether the home member has no vote yet, and so opens no port before the others have the map.
-  /// Whoever brings it to them asks this node for it.
-  private boolean awaitsGroup(ClusterMap map) {
-    int home = homeShard(map.shardsOf(self));
-    return home != ClusterAccess.NO_SHARD && !Files.exists(directory(home).resolve("raft"));
+  /// Has the attendant open the node's own port, once. A home member without a vote opens none
+  /// before the others have the map, and whoever brings it to them asks this node for it.
+  private void attend() throws IOException {
+    if (!isOwnPortOpen && isAttended.compareAndSet(false, true)) {
+      attendant.start();
+    }
   }
 
   private Path directory(int shard) {
@@ -258,7 +259,7 @@ final class ClusterNode implements ServingPart, MapAccess {
       isLeaving = true;
     }
     seeking.shutdown();
-    attendant.leave();
+    attendant.leave(); // first: its start, on the home's thread, would swallow the home's interrupt
     NodeTalk talking = talk;
     if (talking != null) {
       talking.close();
@@ -589,6 +590,7 @@ final class ClusterNode implements ServingPart, MapAccess {
             openOwnPort(listener, seen);
           }
         },
+        isHome ? this::attend : () -> {},
         this::tell);
   }
 
@@ -619,6 +621,7 @@ final class ClusterNode implements ServingPart, MapAccess {
               table.opens();
               openOwnPort(listener, seen);
             },
+            () -> {},
             () -> {});
     add(new HostedMember(node, plan, null), false);
   }

@@ -38,6 +38,7 @@ final class HostedMember implements ServingPart {
 
   private volatile @Nullable MemberRun run;
   private volatile boolean isRecovered;
+  private volatile boolean hasWaited;
 
   /// Why no clients are served now; empty if they are.
   private volatile String absence = RECOVERING;
@@ -105,7 +106,7 @@ final class HostedMember implements ServingPart {
 
   @Override
   public boolean hasStarted() {
-    return run != null || (peers != null && isJoining());
+    return run != null || (hasWaited && isJoining());
   }
 
   private boolean isJoining() {
@@ -251,13 +252,18 @@ final class HostedMember implements ServingPart {
       joining = Thread.currentThread();
     }
     try {
-      begun.join(peers);
+      begun.join(peers, this::waits);
     } finally {
       synchronized (joins) {
         joining = null;
         var _ = Thread.interrupted();
       }
     }
+  }
+
+  private void waits() throws IOException {
+    plan.waiting().begins();
+    hasWaited = true;
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.trivet.server.node;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupOptions;
+import io.trivet.server.failover.Waiting;
 import io.trivet.server.net.Listener;
 import io.trivet.server.view.ClusterAccess;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param members of its group, where clients reach them now; none without a group
 /// @param cluster as clients of its port see it; null without one
 /// @param doors opens the ports of its clients
+/// @param waiting told before its start waits for other nodes, with those ports closed
 /// @param roleChanged told when it may serve something else than before; must not block
 record MemberPlan(
     int shard,
@@ -24,6 +26,7 @@ record MemberPlan(
     Supplier<List<GroupMember>> members,
     @Nullable ClusterAccess cluster,
     Doors doors,
+    Waiting waiting,
     Runnable roleChanged) {
 
   /// Where clients of a member come in.
@@ -36,13 +39,14 @@ record MemberPlan(
   }
 
   /// The only member of a node, which goes by all that the node's file says.
-  static MemberPlan alone(Config node, ClientPorts ports) {
+  static MemberPlan alone(Config node, ClientPorts ports, Waiting waiting) {
     return new MemberPlan(
         0,
         node::ofMember,
         () -> node.get(GroupOptions.GROUP_MEMBER),
         null,
         (listener, _) -> ports.openForNode(listener, null),
+        waiting,
         () -> {});
   }
 

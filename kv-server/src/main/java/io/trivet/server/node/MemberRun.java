@@ -18,6 +18,7 @@ import io.trivet.server.failover.MemberData;
 import io.trivet.server.failover.NodeSurroundings;
 import io.trivet.server.failover.PeerSide;
 import io.trivet.server.failover.RoleGate;
+import io.trivet.server.failover.Waiting;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.net.Listener;
 import io.trivet.server.process.FatalError;
@@ -172,10 +173,12 @@ final class MemberRun {
   /// Begins to commit: alone, or as the group decides.
   ///
   /// @param peers null if there is no group
-  void join(@Nullable PeerSide peers) throws IOException {
+  /// @param waiting told before it waits for other nodes
+  void join(@Nullable PeerSide peers, Waiting waiting) throws IOException {
     MemberBackups made = data instanceof StoredData stored ? backups(stored) : null;
     backups = made;
-    GroupAccess access = settings == null || peers == null ? alone() : inGroup(settings, peers);
+    GroupAccess access =
+        settings == null || peers == null ? alone() : inGroup(settings, peers, waiting);
     services.begin(
         facts(),
         data,
@@ -215,14 +218,15 @@ final class MemberRun {
     return new SingleNode();
   }
 
-  private GroupAccess inGroup(GroupSettings settings, PeerSide peers) throws IOException {
+  private GroupAccess inGroup(GroupSettings settings, PeerSide peers, Waiting waiting)
+      throws IOException {
     StoredData stored = data instanceof StoredData copy ? copy : null;
     GroupNode joined =
         GroupNode.start(
             settings,
             config.get(DurabilityOptions.DIR),
             peers,
-            surroundings(),
+            surroundings(waiting),
             stored == null ? null : new MemberData(stored.storage(), stored.watermark(), gate));
     group = joined;
     joined.listen(plan.roleChanged());
@@ -235,7 +239,7 @@ final class MemberRun {
     return joined.access();
   }
 
-  private NodeSurroundings surroundings() {
+  private NodeSurroundings surroundings(Waiting waiting) {
     return new NodeSurroundings(
         node.transport().peerIo(),
         node.tls(),
@@ -256,6 +260,7 @@ final class MemberRun {
         new SecureRandom(),
         Server.THREADS,
         restart,
+        waiting,
         this::failed);
   }
 

@@ -34,7 +34,6 @@ import io.trivet.storage.time.Clock;
 import io.trivet.storage.time.SystemClock;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.security.Security;
 import java.util.List;
 import java.util.Objects;
@@ -206,17 +205,18 @@ public final class Server {
     HostedMember only =
         new HostedMember(
             open == null ? node : node.with(open.tls(), node.shares()),
-            MemberPlan.alone(config, node.ports()),
+            MemberPlan.alone(config, node.ports(), this::awaitsGroup),
             open == null ? null : open.side());
     only.bind(health);
     serving = only;
-    if (group != null && !Files.exists(config.get(DurabilityOptions.DIR).resolve("raft"))) {
-      // Without a vote it opens no port before the others run, and whoever starts them is not to
-      // wait for that.
-      Settings.requireFreePort(config);
-      beginWatch();
-    }
     only.start();
+  }
+
+  /// Without a vote the member opens no port before the others run, and whoever starts them is not
+  /// to wait for that.
+  private void awaitsGroup() throws IOException {
+    Settings.requireFreePort(config);
+    beginWatch();
   }
 
   /// The addresses on which clients are served.

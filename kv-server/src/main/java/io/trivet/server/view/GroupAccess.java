@@ -1,8 +1,10 @@
 package io.trivet.server.view;
 
+import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
 import io.trivet.server.commit.StandbyCopies;
 import io.trivet.server.replication.JoinCounts;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What commands may see and ask of the node's replication group.
@@ -27,6 +29,12 @@ public interface GroupAccess {
   /// newest.
   default int peerVersion() {
     return PeerVersions.KNOWN.newest();
+  }
+
+  /// The other members that answer this one on their peer ports; null for a single node, and in a
+  /// cluster, whose nodes tell that.
+  default @Nullable List<NodeId> heard() {
+    return null;
   }
 
   /// What the standbys have acknowledged, for those who wait for it.

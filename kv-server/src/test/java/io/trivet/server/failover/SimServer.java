@@ -527,6 +527,7 @@ final class SimServer implements StorageListener, AgentScheduler {
         random,
         Thread::new,
         () -> group.machines.broken(machine + " wants to start over from an image", null),
+        () -> {},
         this::failed);
   }
 

@@ -9,6 +9,7 @@ import io.netty.handler.ssl.SslProvider;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.jraft.MapFile;
+import io.trivet.raft.jraft.Newcomer;
 import io.trivet.raft.jraft.TestAuthority;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
@@ -16,6 +17,7 @@ import io.trivet.raft.map.MapText;
 import io.trivet.server.cluster.Maps;
 import io.trivet.server.cluster.Seeds;
 import io.trivet.server.config.Config;
+import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.redis.RedisTalk;
 import io.trivet.server.tls.SocketTls;
 import java.io.IOException;
@@ -116,6 +118,7 @@ final class ClusterNodeTest {
     byte[] stored = Base64.getDecoder().decode(mapFile(2).read().settings().get("users"));
     assertThat(stored).asString().contains("app on").doesNotContain("sesame");
     try (RunningServer alone = start(2, "user ofTheFile")) {
+      RunningServer.await(alone.server().serving()::hasStarted);
       assertThat(answer(alone, "ACL", "USERS")).isEqualTo("[app, default]");
       assertThat(answer(alone, "AUTH", "app", "sesame")).isEqualTo("OK");
     }
@@ -206,7 +209,20 @@ final class ClusterNodeTest {
   void aNodeThatStartsWithAMapThatTheOthersLackTellsIt() throws Exception {
     mapFile(1).write(map);
     try (RunningServer first = start(1)) {
+      RunningServer.await(first.server().serving()::hasStarted);
       assertThat(answer(first, "CLUSTER", "MAP")).isEqualTo(MapText.encode(map));
+    }
+  }
+
+  @Test
+  void aNodeThatWasStoppedWhileItWaitedForItsGroupOpensItsPortAgain() throws Exception {
+    mapFile(1).write(map);
+    Newcomer.leave(
+        config(1).get(DurabilityOptions.DIR).resolve("shard-1/raft"),
+        map.groupId(map.shards().getFirst()),
+        nodes.getFirst().peer());
+    try (RunningServer first = start(1)) {
+      RunningServer.await(() -> answer(first, "PING").equals("PONG"));
     }
   }
 

@@ -3,7 +3,10 @@ package io.trivet.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.trivet.raft.NodeAddress;
+import io.trivet.raft.jraft.Newcomer;
 import io.trivet.server.Main;
+import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.process.NotifySocket;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,17 +18,25 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// The first member of a new group waits for the others, and whoever started it does not.
+/// A member without a vote waits for the others, and whoever started it does not.
 @Timeout(60)
 final class FirstMemberTest {
   private final int port = RunningServer.freePort();
+  private final int peerPort = RunningServer.freePort();
 
   @TempDir Path folder;
 
   /// In a process of its own: the socket of the service manager is named by the environment.
-  @Test
-  void serviceManagerHearsThatItIsReadyAndLives() throws Throwable {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void serviceManagerHearsThatItIsReadyAndLives(boolean hasWaitedBefore) throws Throwable {
+    if (hasWaitedBefore) {
+      Path directory = RunningServer.load(file()).get(DurabilityOptions.DIR);
+      Newcomer.leave(directory.resolve("raft"), "main", new NodeAddress("127.0.0.1", peerPort));
+    }
     Path output = folder.resolve("output");
     String path = folder.resolve("notify").toString();
     ProcessBuilder builder =
@@ -73,14 +84,14 @@ final class FirstMemberTest {
         port,
         "supervised systemd",
         "node-id n1",
-        member("n1 data", port),
-        member("n2 data", RunningServer.freePort()),
-        member("n3 voter", RunningServer.freePort()));
+        "group-member n1 data 127.0.0.1:%d 127.0.0.1:%d".formatted(port, peerPort),
+        member("n2 data"),
+        member("n3 voter"));
   }
 
-  private static String member(String who, int port) {
+  private static String member(String who) {
     return "group-member %s 127.0.0.1:%d 127.0.0.1:%d"
-        .formatted(who, port, RunningServer.freePort());
+        .formatted(who, RunningServer.freePort(), RunningServer.freePort());
   }
 
   /// Starts a node, which waits until it is killed.

@@ -52,6 +52,10 @@ final class InfoReplication {
     backlog(text, server, log.keptFrom(), log.appended());
     ownFields(text, group, server.config());
     text.field("peer_version", server.group().peerVersion());
+    List<NodeId> heard = server.group().heard();
+    if (heard != null) {
+      text.field("group_hears", heard.stream().map(NodeId::text).collect(Collectors.joining(",")));
+    }
   }
 
   private static void role(InfoText text, GroupFacts group) {
