@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 
 /// The end of a live import. All keys are compared while the source works; then, round after round,
 /// those that were written meanwhile. Only when a round is short are writes stopped for a last one.
@@ -26,6 +25,7 @@ final class CutOver {
   private final List<WriteFence> fences;
   private final Comparison comparison;
   private final Suspects suspects;
+  private final Evictions evictions;
   private final Progress progress;
 
   CutOver(
@@ -33,12 +33,14 @@ final class CutOver {
       List<Follower> followers,
       List<WriteFence> fences,
       Comparison comparison,
+      Evictions evictions,
       Progress progress) {
     this.entry = entry;
     this.followers = followers;
     this.fences = fences;
     this.comparison = comparison;
     this.suspects = comparison.suspects();
+    this.evictions = evictions;
     this.progress = progress;
   }
 
@@ -47,6 +49,7 @@ final class CutOver {
     comparison.compareAll();
     if (!plan.isWanted().getAsBoolean()) {
       progress.say(comparison.summary());
+      checkEvictions();
       if (comparison.rejects().count() > 0) {
         progress.say(comparison.rejects().summary());
       }
@@ -61,7 +64,8 @@ final class CutOver {
       approach(plan.maxPauseMs());
       if (attempt == 0) {
         progress.say(
-            "Cutting over. If this is killed and the source takes no writes, give" + waysBack());
+            "Cutting over. If this is killed and the source takes no writes, give"
+                + WriteFence.waysBack(fences));
       }
       long beganNs = System.nanoTime();
       if (attempt(beganNs, plan.maxPauseMs())) {
@@ -100,6 +104,7 @@ final class CutOver {
       isThorough &= ms < before * 0.9;
       progress.status("cutting over  a round takes %,d ms, too long for --max-pause".formatted(ms));
     }
+    checkEvictions();
     requireNoRejects();
     for (WriteFence fence : fences) {
       fence.requireTight();
@@ -112,6 +117,12 @@ final class CutOver {
         throw followed.failure("slots of it have moved: when that is over, begin again");
       }
     }
+    catchUp(); // the questions took their time
+  }
+
+  private void checkEvictions() throws IOException {
+    evictions.check((_, reason) -> suspects.keyless().add(reason));
+    comparison.rejects();
   }
 
   private void requireNoRejects() throws IOException {
@@ -158,12 +169,13 @@ final class CutOver {
       for (Follower follower : followers) {
         follower.finish();
       }
+      checkEvictions();
     } catch (IOException e) {
       throw new IOException(
           e.getMessage()
               + ". The cut-over is made all the same: do not import again, but delete the keys"
               + " trivet-import:* of the target. To go back, give"
-              + waysBack(),
+              + WriteFence.waysBack(fences),
           e);
     }
   }
@@ -184,11 +196,7 @@ final class CutOver {
     text.append(
         "%nCut over in %d ms: point the clients to the target now. The source takes no writes; to go back, give"
             .formatted(pausedMs));
-    return text + waysBack();
-  }
-
-  private String waysBack() {
-    return fences.stream().map(fence -> "\n  " + fence.wayBack()).collect(Collectors.joining());
+    return text + WriteFence.waysBack(fences);
   }
 
   private static long msSince(long beganNs) {

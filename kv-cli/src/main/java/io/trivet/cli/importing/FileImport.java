@@ -19,12 +19,15 @@ final class FileImport {
   private final DataFiles data;
   private final Target target;
   private final Rejects rejects;
+  private final Evictions evictions;
   private final Progress progress;
 
-  FileImport(DataFiles data, Target target, Rejects rejects, Progress progress) {
+  FileImport(
+      DataFiles data, Target target, Rejects rejects, Evictions evictions, Progress progress) {
     this.data = data;
     this.target = target;
     this.rejects = rejects;
+    this.evictions = evictions;
     this.progress = progress;
   }
 
@@ -34,12 +37,15 @@ final class FileImport {
     TargetWriter writer = target.writer(target.bookmark(data.identity(), 0), rejects::add);
     if (writer.resume()) {
       rejects.resume();
+      evictions.resume();
       progress.say(
           "Going on from byte %,d of %,d.".formatted(writer.done().position(), data.bytes()));
     } else {
       target.requireRoom();
       target.clear();
       rejects.clear();
+      evictions.begin();
+      evictions.save();
       writer.begin();
     }
     ExpiryHold hold = new ExpiryHold(data.haveCommands());
@@ -63,7 +69,9 @@ final class FileImport {
     writer.drain();
     double seconds = progress.seconds();
     hold.release(target, progress);
+    evictions.check(rejects::add);
     writer.finish();
+    evictions.forget();
     return "Read %s in %.1f s.".formatted(replay.tally(), seconds);
   }
 

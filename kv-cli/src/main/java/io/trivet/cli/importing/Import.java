@@ -103,10 +103,12 @@ public final class Import implements Callable<Integer> {
           flushes ? Target.Mode.FLUSH : merges ? Target.Mode.MERGE : Target.Mode.EMPTY;
       String summary;
       try (Target into = new Target(Shards.of(target), mode, 1000L * patienceSeconds, progress)) {
+        Evictions evictions = new Evictions(target, into, workDir.resolve("evictions"), progress);
         summary =
             files != null
-                ? new FileImport(files, into, rejects, progress).run()
-                : new LiveImport(Objects.requireNonNull(running), into, rejects, progress)
+                ? new FileImport(files, into, rejects, evictions, progress).run()
+                : new LiveImport(
+                        Objects.requireNonNull(running), into, rejects, evictions, progress)
                     .run(workDir, live.cutOver(isTerminal));
       }
       progress.end();

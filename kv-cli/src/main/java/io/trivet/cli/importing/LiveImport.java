@@ -16,15 +16,18 @@ final class LiveImport {
   private final ClientPort entry;
   private final Target target;
   private final Rejects rejects;
+  private final Evictions evictions;
   private final Progress progress;
   private final Suspects suspects;
   private final List<Follower> followers = new ArrayList<>();
   private final List<WriteFence> fences = new ArrayList<>();
 
-  LiveImport(ClientPort entry, Target target, Rejects rejects, Progress progress) {
+  LiveImport(
+      ClientPort entry, Target target, Rejects rejects, Evictions evictions, Progress progress) {
     this.entry = entry;
     this.target = target;
     this.rejects = rejects;
+    this.evictions = evictions;
     this.progress = progress;
     suspects = new Suspects(target.isShared());
   }
@@ -49,11 +52,13 @@ final class LiveImport {
         begin();
       }
       rejects.clear(); // the comparison meets them all again
+      evictions.begin(); // and copies what was evicted before
       for (Follower follower : followers) {
         follower.load();
       }
       Comparison comparison = new Comparison(followers, target, suspects, rejects, progress);
-      String summary = new CutOver(entry, followers, fences, comparison, progress).run(plan);
+      String summary =
+          new CutOver(entry, followers, fences, comparison, evictions, progress).run(plan);
       for (Follower follower : followers) {
         follower.tidy();
       }
@@ -96,15 +101,27 @@ final class LiveImport {
 
   /// The target is flushed only when all snapshots are here.
   private void begin() throws IOException {
-    target.requireRoom();
+    requireRoom();
     for (Follower follower : followers) {
       follower.fetch();
     }
-    target.requireRoom();
+    requireRoom();
     target.clear();
     for (Follower follower : followers) {
       follower.begin();
     }
+  }
+
+  /// After a cut-over the target's keys are the newer ones, whatever the mode says of them.
+  private void requireRoom() throws IOException {
+    long keys = fences.stream().anyMatch(WriteFence::wasSet) ? target.keys() : 0;
+    if (keys > 0) {
+      throw new IOException(
+          ("the source takes no writes, so its cut-over was made, and the %,d keys of %s may be"
+                  + " newer than its own. Nothing was changed. To import again all the same, first give%s")
+              .formatted(keys, target.shards().address(), WriteFence.waysBack(fences)));
+    }
+    target.requireRoom();
   }
 
   private void closeFollowers() throws IOException {

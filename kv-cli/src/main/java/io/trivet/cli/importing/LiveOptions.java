@@ -37,7 +37,7 @@ final class LiveOptions {
   @Option(
       names = "--cut-over-when",
       paramLabel = "FILE",
-      description = "Follow the source until this file exists, then cut over.")
+      description = "Follow the source until this file is made, then cut over.")
   private @Nullable Path signal;
 
   @Option(
@@ -105,6 +105,10 @@ final class LiveOptions {
       return new CutOver.Plan("", () -> true, maxPauseMs);
     }
     if (file != null) {
+      if (Files.exists(file)) {
+        throw new IOException(
+            file + " is there already, and would cut over at once: delete it, or give --cut-over");
+      }
       return new CutOver.Plan(
           "Make " + file + " to cut over.", () -> Files.exists(file), maxPauseMs);
     }

@@ -2,6 +2,7 @@ package io.trivet.cli.importing;
 
 import io.trivet.cli.ingest.Words;
 import io.trivet.cli.node.ClientPort;
+import io.trivet.cli.node.Polling;
 import io.trivet.cli.resp.RespClient;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.cli.resp.ServerAddress;
@@ -106,6 +107,28 @@ final class SourceNode implements Closeable {
   void requirePrimary() throws IOException {
     if (!ask("INFO", "replication").text().contains("role:master")) {
       throw failure("it is a replica: name its primary");
+    }
+  }
+
+  /// Whether CLIENT PAUSE holds its writes. INFO does not tell; but a pause also holds PFCOUNT,
+  /// which writes nothing for a key that is absent.
+  boolean isPaused() throws IOException {
+    int number = 0;
+    while (!scope.has(Bytes.utf8("trivet-import:" + number))) {
+      number++;
+    }
+    try (RespClient probe = connect()) {
+      if (!(probe.call("CLIENT", "ID") instanceof RespValue.Int(long id))) {
+        return false;
+      }
+      probe.send("PFCOUNT", "trivet-import:" + number);
+      probe.flush();
+      RespValue listed =
+          Polling.await(
+              () -> attempt("CLIENT", "LIST", "ID", id),
+              line -> !(line instanceof RespValue.Bulk && line.text().contains(" cmd=client")),
+              TIMEOUT_MS);
+      return listed instanceof RespValue.Bulk && listed.text().contains(" flags=b");
     }
   }
 

@@ -3,10 +3,14 @@ package io.trivet.cli.importing;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /// The keys that were written since the comparison began, and must be looked at again.
@@ -19,6 +23,12 @@ import java.util.stream.IntStream;
 final class Suspects implements Replay.Witness {
   /// More are counted, and not kept.
   private static final int MOST_WRITTEN = 1 << 20;
+
+  /// So often one unknown command has all keys compared: if it keeps coming, that would never end.
+  private static final int MOST_UPSETS = 3;
+
+  /// One with a dot is a module's, and concerns the key behind its name.
+  private static final Pattern UNKNOWN = Pattern.compile("([^.]+): ERR unknown command .*");
 
   private static final int TIMED_BITS = 1 << 27;
   private static final Set<String> TIMING =
@@ -40,6 +50,7 @@ final class Suspects implements Replay.Witness {
   private final BitSet read = new BitSet();
 
   private final List<String> keyless = new ArrayList<>();
+  private final Map<String, Integer> upsets = new HashMap<>();
   private final boolean isMerge;
   private boolean isWatching;
   private boolean areTimesKnown;
@@ -66,7 +77,7 @@ final class Suspects implements Replay.Witness {
     areTimesKnown = true;
   }
 
-  /// Whether databases were flushed or swapped since.
+  /// Whether databases were flushed or swapped since, or may have been.
   boolean isUpset() {
     return isUpset;
   }
@@ -134,6 +145,20 @@ final class Suspects implements Replay.Witness {
     }
     if (isWatching) {
       doubt(place);
+      Matcher unknown = UNKNOWN.matcher(reason);
+      if (!isUpset && unknown.matches()) {
+        missed(unknown.group(1));
+      }
+    }
+  }
+
+  /// It may be any command under another name.
+  private void missed(String command) {
+    int count = upsets.merge(command, 1, (sum, one) -> Math.min(MOST_UPSETS + 2, sum + one));
+    if (count <= MOST_UPSETS) {
+      wroteAll();
+    } else if (count == MOST_UPSETS + 1) {
+      keyless.add(command + " is unknown and keeps coming: keys but the first it names may differ");
     }
   }
 

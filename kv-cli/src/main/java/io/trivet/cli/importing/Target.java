@@ -111,19 +111,22 @@ final class Target implements Closeable {
 
   /// Refuses to begin where keys are that nobody has spoken of.
   void requireRoom() throws IOException {
-    if (mode != Mode.EMPTY) {
-      return;
-    }
-    long keys = 0;
-    for (int database = 0; database < shards.databases(); database++) {
-      keys += Words.number(ask(database, Words.of("DBSIZE")));
-    }
+    long keys = mode == Mode.EMPTY ? keys() : 0;
     if (keys > 0) {
       throw new IOException(
           ("%s holds %,d keys, and no import of this source to go on with. Give --flush to delete"
                   + " them first, or --merge to keep them")
               .formatted(shards.address(), keys));
     }
+  }
+
+  /// How many it has, in all databases.
+  long keys() throws IOException {
+    long keys = 0;
+    for (int database = 0; database < shards.databases(); database++) {
+      keys += Words.number(ask(database, Words.of("DBSIZE")));
+    }
+    return keys;
   }
 
   /// Deletes what is there, if that was asked for.

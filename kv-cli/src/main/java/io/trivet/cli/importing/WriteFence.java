@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// Stops the writes of a primary of the source.
 ///
@@ -35,7 +36,7 @@ final class WriteFence implements Closeable {
   private final long scriptsAtFirst;
 
   private final boolean canRefuse;
-  private final boolean wasRefusing;
+  private final boolean wasSet;
 
   /// As they were before any import.
   private final int replicas;
@@ -52,7 +53,7 @@ final class WriteFence implements Closeable {
       int foundReplicas = canPause && letsScriptsWrite ? -1 : setting(REPLICAS);
       int foundLag = setting(LAG);
       canRefuse = foundReplicas >= 0 && foundLag >= 0;
-      wasRefusing = foundReplicas >= RAISE;
+      wasSet = canRefuse ? foundReplicas >= RAISE : canPause && source.isPaused();
       replicas = foundReplicas % RAISE;
       lag = foundLag == RAISE ? 0 : foundLag;
       if (!canPause && !canRefuse) {
@@ -73,9 +74,14 @@ final class WriteFence implements Closeable {
         : -1;
   }
 
+  /// Whether it was there before this run.
+  boolean wasSet() {
+    return wasSet;
+  }
+
   /// Tells what the operator should know; before the import has become a replica itself.
   void warn(Progress progress) throws IOException {
-    if (wasRefusing) {
+    if (wasSet) {
       progress.say(
           "The source refuses writes since an earlier import. To end that, give\n  " + wayBack());
     }
@@ -154,6 +160,11 @@ final class WriteFence implements Closeable {
             REPLICAS,
             replicas,
             lag == 0 ? ", then CONFIG SET " + LAG + " 0" : "");
+  }
+
+  /// The same for several, each behind a line break.
+  static String waysBack(List<WriteFence> fences) {
+    return fences.stream().map(fence -> "\n  " + fence.wayBack()).collect(Collectors.joining());
   }
 
   @Override

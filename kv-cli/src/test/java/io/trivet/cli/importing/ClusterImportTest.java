@@ -83,6 +83,34 @@ final class ClusterImportTest {
     }
   }
 
+  @Test
+  void tellsOfKeysThatAnyShardHasEvictedBeforeItWasResumed() throws IOException {
+    Path data = folder.resolve("redis");
+    try (Server redis = Server.redis(data, "--appendonly", "yes")) {
+      redis.say("SET first 1", "SET second 1", "SET third 1", "SET fourth 1");
+      configure("maxmemory-policy volatile-lru");
+      assertThat(runFor(3, data)).isFalse();
+      cluster.say("SET a 1 EX 9000", "SET b 1 EX 9000", "SET c 1 EX 9000");
+      configure("maxmemory 1");
+      Server.await(() -> cluster.say("EXISTS a b c").equals("0"));
+      configure("maxmemory 0 maxmemory-policy noeviction");
+
+      assertThat(Run.of(data, cluster.port(), folder).failure()).contains("Going on");
+      assertThat(folder.resolve("rejects.txt")).content().contains("has evicted 3 keys");
+      configure("maxmemory-policy volatile-lru");
+      Run.of(data, cluster.port(), folder, "--flush").success();
+    } finally {
+      configure("maxmemory 0 maxmemory-policy noeviction");
+      cluster.say("FLUSHALL");
+    }
+  }
+
+  private static void configure(String directives) throws IOException {
+    for (int node = 0; node < 3; node++) {
+      assertThat(cluster.member(node, -1).say("CONFIG SET " + directives)).isEqualTo("OK");
+    }
+  }
+
   /// The progress looks at its clock after each record.
   private boolean runFor(int records, Path data) throws IOException {
     AtomicLong left = new AtomicLong(records);
@@ -96,10 +124,11 @@ final class ClusterImportTest {
               }
               return 0;
             });
-    Shards shards = Shards.of(new ClientPort(ServerAddress.parse("" + cluster.port()), Login.NONE));
-    try (Target target = new Target(shards, Target.Mode.FLUSH, 60_000, progress);
+    ClientPort port = new ClientPort(ServerAddress.parse("" + cluster.port()), Login.NONE);
+    try (Target target = new Target(Shards.of(port), Target.Mode.FLUSH, 60_000, progress);
         Rejects rejects = new Rejects(folder.resolve("rejects.txt"), false)) {
-      new FileImport(DataFiles.at(data), target, rejects, progress).run();
+      Evictions evictions = new Evictions(port, target, folder.resolve("evictions"), progress);
+      new FileImport(DataFiles.at(data), target, rejects, evictions, progress).run();
       assertThat(folder.resolve("rejects.txt")).doesNotExist();
       return true;
     } catch (Crash _) {

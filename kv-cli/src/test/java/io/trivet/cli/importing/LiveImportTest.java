@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A redis-server that runs, into a single node.
@@ -170,6 +171,56 @@ final class LiveImportTest {
       assertThat(redis.say("GET a")).isEqualTo("1");
       redis.say("CLIENT UNPAUSE");
       assertThat(writer.read().text()).isEqualTo("2");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"--flush, +config, min-slaves-to-write 0", "--merge, -config, CLIENT UNPAUSE"})
+  void sameCommandAfterTheCutOverLeavesTheTargetsWritesAlone(
+      String mode, String right, String wayBack) throws IOException {
+    redis.say("SET a old", "ACL SETUSER default " + right);
+    Run.of(redis.url(), node.port(), folder, "--cut-over", mode).success();
+    node.say("SET a new");
+
+    assertThat(Run.of(redis.url(), node.port(), folder, "--cut-over", mode).failure())
+        .containsSubsequence("cut-over was made", wayBack);
+    assertThat(node.contents(0)).isEqualTo(Map.of("a", "-1 new"));
+  }
+
+  @Test
+  void signalThatIsLeftOverIsRefused() throws IOException {
+    Path signal = Files.createFile(folder.resolve("now"));
+    assertThat(Run.of(redis.url(), node.port(), folder, "--cut-over-when", "" + signal).failure())
+        .contains(signal + " is there already");
+    assertThat(redis.say("SET a 1")).isEqualTo("OK");
+  }
+
+  @Test
+  void targetThatHasEvictedIsCutOverOnlyWhenTheKeysAreCopiedAgain() throws IOException {
+    redis.say("SET a 1 EX 9000");
+    try {
+      node.say("CONFIG SET maxmemory-policy volatile-lru");
+      Following run = new Following(redis, node, folder);
+      node.say("CONFIG SET maxmemory 1");
+      Server.await(() -> node.say("EXISTS a").equals("0"));
+      node.say("CONFIG SET maxmemory 0");
+      assertThat(run.cutOver().failure()).contains("has evicted 1 keys", "No cut-over was made");
+      assertThat(redis.say("SET b 1")).isEqualTo("OK");
+      Run.of(redis.url(), node.port(), folder, "--cut-over").success();
+    } finally {
+      node.say("CONFIG SET maxmemory 0 maxmemory-policy noeviction");
+    }
+    assertThat(node.contents(0)).isEqualTo(redis.contents(0));
+  }
+
+  @Test
+  void commandThatTheTargetDoesNotKnowHasAllKeysCompared() throws IOException {
+    try (Server odd = Server.redis(folder.resolve("odd"), "--rename-command", "FLUSHDB", "WIPE")) {
+      odd.say("SET gone 1");
+      Following run = new Following(odd, node, folder, "--accept-rejects");
+      odd.say("WIPE", "SET kept 1");
+      run.cutOver().success();
+      assertThat(node.contents(0)).containsOnlyKeys("kept");
     }
   }
 

@@ -117,7 +117,7 @@ final class Server implements AutoCloseable {
     return "redis://127.0.0.1:" + port;
   }
 
-  /// Of a cluster: the port of a node's member of a shard, both from 0.
+  /// Of a cluster: the port of a node's member of a shard, both from 0; its own port for -1.
   Server member(int node, int shard) {
     return new Server(port + node * PORTS_OF_A_NODE + 1 + shard, List.of());
   }

@@ -42,6 +42,20 @@ final class SuspectsTest {
   }
 
   @Test
+  void unknownCommandUpsetsAllButNotForEverAndNotThatOfAModule() {
+    Place place = new Place(0, Bytes.utf8("a"));
+    suspects.watch();
+    suspects.refused(place, "JSON.SET: ERR unknown command 'JSON.SET'");
+    assertThat(suspects.isUpset()).isFalse();
+    for (int time = 1; time <= 4; time++) {
+      suspects.watch();
+      suspects.refused(place, "ZAP: ERR unknown command 'ZAP'");
+      assertThat(suspects.isUpset()).isEqualTo(time < 4);
+    }
+    assertThat(suspects.keyless()).singleElement().asString().contains("ZAP", "may differ");
+  }
+
+  @Test
   void largeKeyIsFetchedAgainOnlyIfTheTargetHasRefusedAWrite() {
     Place queue = new Place(0, Bytes.utf8("queue"));
     suspects.watch();
