@@ -207,6 +207,7 @@ final class NodeBackupTest {
       info().await("trivet_archive_status", "err");
       assertThat(info().number("trivet_archive_lag_bytes")).isGreaterThan(12 << 20);
       assertThat(info().field("trivet_archive_last_error")).contains(archive().toString());
+      assertThat(Tool.doctor(address())).contains("fails to archive", archive().toString());
       Patience.until(() -> "a pruned log", () -> logFiles() < 8);
     } finally {
       Files.move(folder.resolve("unmounted"), archive());
@@ -218,8 +219,10 @@ final class NodeBackupTest {
     assertThat(info().number("trivet_archive_breaks")).isPositive();
     assertThat(Tool.restore(archive(), "--dir", folder.resolve("no"), "--to-latest").failure())
         .contains("is broken, by a gap");
+    assertThat(Tool.doctor(address())).contains("began anew");
     assertThat(restore("--to-time", Instant.ofEpochMilli(beforeMs))).containsEntry("key", "before");
     quickBackup(archive());
+    assertThat(Tool.doctor(address())).doesNotContain("began anew");
     call("APPEND", "key", " the gap");
     awaitArchive();
     assertThat(restore("--to-latest")).containsEntry("key", "after the gap");

@@ -4,19 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.cli.backup.Backup;
 import io.trivet.cli.backup.Restore;
+import io.trivet.cli.doctor.Doctor;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/// `kv backup` or `kv restore`, run to its end without a process of its own.
+/// `kv backup`, `kv restore` or `kv doctor`, run to its end without a process of its own.
 ///
 /// @param output all it printed
 record Tool(int exitCode, String output) {
 
   static Tool backup(Object... words) {
     return run(new Backup(), words);
+  }
+
+  /// The page of `kv doctor`.
+  static String doctor(String address) {
+    return run(new Doctor(), address).output();
   }
 
   static Tool restore(Object... words) {

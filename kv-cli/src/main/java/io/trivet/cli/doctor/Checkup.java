@@ -29,7 +29,8 @@ record Checkup(
             nodes.stream().flatMap(node -> NodeChecks.of(node).stream()).toList(),
             ClockChecks.of(nodes),
             SettingChecks.of(nodes),
-            BackupChecks.of(nodes, nowSeconds))
+            BackupChecks.of(nodes, nowSeconds),
+            BackupChecks.ofFailures(nodes, view))
         .flatMap(List::stream)
         .distinct()
         .sorted(Comparator.comparing(finding -> !finding.isProblem()))

@@ -42,6 +42,7 @@ final class CheckupTest {
       trivet_log_sync_duration_seconds_bucket{shard="1",le="+Inf"} 1000
       trivet_log_sync_duration_seconds_count{shard="1"} 1000
       trivet_archive_lag_seconds{shard="1"} 0.0
+      trivet_archive_last_break_timestamp_seconds{shard="1"} 0.0
       """;
 
   private static final String BACKUP = "trivet_backup_last_success_timestamp_seconds{shard=\"1\"}";
@@ -119,6 +120,8 @@ final class CheckupTest {
           node    | cluster_hears                               | n2,n3   | n2      | PROBLEM  placement: n1 does not hear n3
           node    | cluster_votes                           | map,1,2,3   | 1,3     | PROBLEM  placement: n1 has no vote in shard 2, the map
           metric  | trivet_archive_lag_seconds{shard="1"}       | 300     | 301     | PROBLEM  backup: n1 has not archived its log for 5 min
+          metric  | trivet_archive_last_break_timestamp_seconds{shard="1"} | 1.7999927E9 | 1.7999929E9 | PROBLEM  backup: n1 has an archive that began anew
+          primary | trivet_archive_status                       | ok      | err     | warning  backup: n1 fails to archive shard 1
           metric  | trivet_backup_last_success_timestamp_seconds{shard="1"} | 1.7999064E9 | 1.7999063E9 | warning  backup: the last one is 26 h old
           metric  | trivet_backup_last_success_timestamp_seconds{shard="1"} | 1.8E9       | 0.0         | warning  backup: there are keys, and none was ever taken
           """)

@@ -77,6 +77,7 @@ final class Archiver {
   private String publishedId = "";
   private final AtomicLong failures = new AtomicLong();
   private final AtomicLong breaks = new AtomicLong();
+  private volatile long lastBreakMs;
   private volatile long sequence;
   private volatile long currentMs;
   private volatile String error = "";
@@ -130,6 +131,11 @@ final class Archiver {
         failures.get(),
         breaks.get(),
         why);
+  }
+
+  /// When the shard's present history began, if it has had another; else 0.
+  long lastBreakMs() {
+    return lastBreakMs;
   }
 
   /// Nothing is acknowledged any more: a last turn archives what was. Does not wait.
@@ -244,6 +250,7 @@ final class Archiver {
     List<History> histories = archive.histories(shard);
     for (History each : histories.reversed()) {
       if (endsInThisLog(each.last(), end.epoch()) && hasUnpublished(archive, each, end)) {
+        lastBreakMs = each.equals(histories.getFirst()) ? 0 : each.begunMs();
         LogTap tap = new LogTap(storage, end.epoch(), each.last().sequence());
         return new Stint(archive, end.epoch(), each.id(), each.begunMs(), tap, each, false);
       }
@@ -311,6 +318,7 @@ final class Archiver {
 
   private void tell(Stint present) {
     if (present.isBreak) {
+      lastBreakMs = present.begunMs;
       breaks.incrementAndGet();
       LOG.error(
           "archive begins anew history={}: this log does not go on from the last one, after a gap,"

@@ -118,6 +118,8 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
     metrics.bind(MetricSpecs.ARCHIVE_LAG_BYTES, () -> archive().lagBytes());
     metrics.bind(MetricSpecs.ARCHIVE_FAILURES, () -> archive().failures());
     metrics.bind(MetricSpecs.ARCHIVE_BREAKS, () -> archive().breaks());
+    metrics.bind(
+        MetricSpecs.ARCHIVE_LAST_BREAK, () -> archiver == null ? 0 : archiver.lastBreakMs() / 1e3);
     if (archiver != null) {
       archiver.start(threads);
     }

@@ -111,6 +111,10 @@ public final class MetricSpecs {
       counter(
           "trivet_archive_breaks_total",
           "Times that the archive began anew, after a gap or a fork: each wants a new backup.");
+  public static final MetricSpec ARCHIVE_LAST_BREAK =
+      gauge(
+          "trivet_archive_last_break_timestamp_seconds",
+          "Moment at which the archive last began anew, as its primary knows; 0 for never.");
 
   public static final MetricSpec CHECKPOINT_SEQUENCE =
       gauge("trivet_checkpoint_sequence", "Position of the log that the last checkpoint covers.");
@@ -377,7 +381,8 @@ public final class MetricSpecs {
                 ARCHIVE_LAG,
                 ARCHIVE_LAG_BYTES,
                 ARCHIVE_FAILURES,
-                ARCHIVE_BREAKS)),
+                ARCHIVE_BREAKS,
+                ARCHIVE_LAST_BREAK)),
         new Section(
             "Memory",
             Scope.DATA,
