@@ -18,6 +18,7 @@ import io.trivet.server.command.WholeKeyspaceHandler;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.resp.KeysAhead;
 import io.trivet.server.resp.Request;
 import io.trivet.server.script.LongRun;
 import io.trivet.server.session.BlockedCall;
@@ -59,7 +60,9 @@ public final class Dispatcher implements AutoCloseable {
   private final Retries retries;
   private final Offload offload;
   private final Scripting scripting;
-  private final Lookahead lookahead;
+  private final Prefetcher prefetcher;
+  private final KeysAhead.Visitor toPrefetch;
+  private final KeysAhead keysAhead = new KeysAhead();
   private final KeyPositions positions = new KeyPositions();
   private @Nullable Call reusedCall;
 
@@ -75,8 +78,9 @@ public final class Dispatcher implements AutoCloseable {
     this.errands = new Errands(shared);
     this.blocking = new Blocking(shared, this);
     QueueExecution exec = new QueueExecution(shared, blocking);
-    this.lookahead = new Lookahead(new Prefetcher(txn.keyspace()));
-    this.keyed = new KeyedExecution(shared, txn, time, blocking, exec, errands, lookahead);
+    this.prefetcher = new Prefetcher(txn.keyspace());
+    this.toPrefetch = prefetcher::add;
+    this.keyed = new KeyedExecution(shared, txn, time, blocking, exec, errands);
     this.retries = new Retries(shared, txn, time, blocking, keyed, residence);
     this.offload = new Offload(shared, exec, refusals);
     this.scripting = new Scripting(shared, txn, exec, offload, coldWaits);
@@ -102,7 +106,9 @@ public final class Dispatcher implements AutoCloseable {
   ///
   /// @return for how many requests
   public int prefetch(Client client, long address, int length) {
-    return lookahead.requests(address, length, client.session().databaseIndex());
+    int requests = keysAhead.show(address, length, Prefetcher.MOST_KEYS, toPrefetch);
+    prefetcher.fetch(client.session().databaseIndex());
+    return requests;
   }
 
   /// Executes one request. Its words need to be valid only during the call.

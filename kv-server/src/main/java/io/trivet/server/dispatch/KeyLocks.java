@@ -4,28 +4,37 @@ import io.trivet.server.command.KeyPositions;
 import io.trivet.server.resp.Request;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.Prefetcher;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// The slots of the keys of one or several requests, collected and then locked together.
 ///
-/// Threads: the owner's. Reused from request to request.
+/// Threads: the owner's. Reused from request to request, in one keyspace.
 final class KeyLocks {
 
   /// What a key takes here beside its bytes, about.
   static final int KEY_BYTES = 72;
 
-  private record Key(int database, Bytes key, boolean withValue) {}
+  /// Fewer gain nothing by being prefetched; more would push the first out of the cache again.
+  private static final int LEAST_PREFETCHED = 3;
+
+  private static final int MOST_PREFETCHED = 4096;
+
+  private record Key(int database, int slot, Bytes key, boolean withValue) {}
 
   private final List<Key> keys = new ArrayList<>();
   private int[] slots = new int[8];
   private int count;
   private long heapBytes;
+  private @Nullable Prefetcher prefetcher;
 
   void clear() {
     keys.clear();
@@ -41,8 +50,9 @@ final class KeyLocks {
   }
 
   void add(int database, Bytes key, boolean withValue) {
-    addSlot(Slot.of(key.array()));
-    keys.add(new Key(database, key, withValue));
+    int slot = Slot.of(key.array());
+    addSlot(slot);
+    keys.add(new Key(database, slot, key, withValue));
     heapBytes += KEY_BYTES + key.length();
   }
 
@@ -74,7 +84,23 @@ final class KeyLocks {
 
   void lock(KeyspaceTxn txn) {
     if (count > 0 && !txn.holdsAll()) {
+      if (keys.size() >= LEAST_PREFETCHED) {
+        prefetch(txn.keyspace());
+      }
       txn.lock(slots, count);
+    }
+  }
+
+  private void prefetch(Keyspace keyspace) {
+    if (prefetcher == null) {
+      prefetcher = new Prefetcher(keyspace);
+    }
+    int end = Math.min(keys.size(), MOST_PREFETCHED);
+    for (int from = 0; from < end; from += Prefetcher.MOST_KEYS) {
+      for (int i = from; i < Math.min(end, from + Prefetcher.MOST_KEYS); i++) {
+        prefetcher.add(keys.get(i).slot(), keys.get(i).key().array());
+      }
+      prefetcher.fetch(keys.get(from).database());
     }
   }
 

@@ -36,7 +36,6 @@ final class KeyedExecution {
   private final Blocking blocking;
   private final QueueExecution exec;
   private final Errands errands;
-  private final Lookahead lookahead;
   private final KeyPositions positions = new KeyPositions();
   private final KeyLocks locks = new KeyLocks();
 
@@ -46,15 +45,13 @@ final class KeyedExecution {
       BatchClock time,
       Blocking blocking,
       QueueExecution exec,
-      Errands errands,
-      Lookahead lookahead) {
+      Errands errands) {
     this.shared = shared;
     this.txn = txn;
     this.time = time;
     this.blocking = blocking;
     this.exec = exec;
     this.errands = errands;
-    this.lookahead = lookahead;
   }
 
   /// Executes a request where it lies; false if it has to go the plain way.
@@ -199,9 +196,6 @@ final class KeyedExecution {
     long wordBytes = (long) WORD_BYTES * call.request().count();
     txn.heap().hold(wordBytes + (long) KeyLocks.KEY_BYTES * positions.count());
     locks.add(call.request(), positions, call.databaseIndex(), needsValues(call.spec()));
-    if (positions.count() > 2) {
-      lookahead.keys(call.request(), positions, call.databaseIndex());
-    }
     if (client.session().traits().leavesAccessClock()
         && !call.spec().has(CommandFlag.ALWAYS_TOUCHES)) {
       txn.keepAccessClock();

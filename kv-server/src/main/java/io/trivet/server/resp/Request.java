@@ -149,7 +149,18 @@ public final class Request {
 
   /// A request of its own with the words from `from` on, on the heap: the command inside a command.
   public Request tail(int from) {
-    return of(words(from, count));
+    int total = 0;
+    for (int word = from; word < count; word++) {
+      total = Math.addExact(total, length(word));
+    }
+    byte[] array = new byte[total];
+    Request tail = new Request(2 * (count - from));
+    for (int word = from, at = 0; word < count; at += length(word++)) {
+      Octets.copy(heap, place(word), array, at, length(word));
+      tail.add(at, length(word));
+    }
+    tail.heap = array;
+    return tail;
   }
 
   /// The words as ISO-8859-1, for tests.

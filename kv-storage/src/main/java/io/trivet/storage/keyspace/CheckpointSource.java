@@ -32,6 +32,7 @@ public final class CheckpointSource {
   private static final int POSITION_SHIFT = 33;
   private static final long ORDER_MASK = (1L << POSITION_SHIFT) - 1;
   private static final int CELLS_AT_ONCE = 1 << 14;
+  private static final int CELLS_TOUCHED = 1 << 10;
 
   /// How often a collection that keeps changing is written before the rest comes at one time.
   private static final long MOST_ROUNDS = 8;
@@ -211,7 +212,11 @@ public final class CheckpointSource {
       // Counted from here, so that the walk comes past an entry which is changed all the time.
       long enough = sink.bytes() + lockBytes;
       int stop = Math.min(cell + CELLS_AT_ONCE, table.cellCount());
-      for (; cell < stop && sink.bytes() < enough; cell++) {
+      for (int touched = cell; cell < stop && sink.bytes() < enough; cell++) {
+        if (cell == touched) {
+          touched = Math.min(cell + CELLS_TOUCHED, stop);
+          table.touchRecords(cell, touched, true);
+        }
         drainInOrder(cell, fromOrder);
         if (open != null) {
           return open.order; // what is before it has been shown

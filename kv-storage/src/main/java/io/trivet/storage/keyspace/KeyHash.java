@@ -1,6 +1,9 @@
 package io.trivet.storage.keyspace;
 
 import io.trivet.storage.memory.Native;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 
 /// The 64-bit hash of a key, by which the slot tables and SCAN order keys.
 ///
@@ -13,6 +16,9 @@ public final class KeyHash {
 
   private static final long K0 = 0x9E3779B97F4A7C15L;
   private static final long K1 = 0xD6E8FEB86659FD93L;
+
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   private KeyHash() {}
 
@@ -32,6 +38,17 @@ public final class KeyHash {
     return fold(fold(hash ^ tail, K0), K1);
   }
 
+  /// The same of a key on the heap.
+  static long of(byte[] key, long seed) {
+    long hash = seed ^ (key.length * K0);
+    for (int i = 0; i + Long.BYTES < key.length; i += Long.BYTES) {
+      hash = fold(hash ^ (long) LONGS.get(key, i), K1);
+    }
+    long tail =
+        key.length >= Long.BYTES ? (long) LONGS.get(key, key.length - Long.BYTES) : shortTail(key);
+    return fold(fold(hash ^ tail, K0), K1);
+  }
+
   /// The part of a hash that orders keys within a slot, as an unsigned 32-bit number.
   static long order(long hash) {
     return hash >>> 32;
@@ -46,6 +63,14 @@ public final class KeyHash {
     long tail = 0;
     for (int i = 0; i < length; i++) {
       tail |= (Native.getByte(address + i) & 0xFFL) << (8 * i);
+    }
+    return tail;
+  }
+
+  private static long shortTail(byte[] key) {
+    long tail = 0;
+    for (int i = 0; i < (key.length < Integer.BYTES ? key.length : Long.BYTES); i++) {
+      tail |= (key[i < Integer.BYTES ? i : key.length - Long.BYTES + i] & 0xFFL) << (8 * i);
     }
     return tail;
   }

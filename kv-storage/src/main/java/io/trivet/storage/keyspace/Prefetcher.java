@@ -35,6 +35,12 @@ public final class Prefetcher {
     hashes[count++] = KeyHash.of(key, keyLength, keyspace.hashSeed());
   }
 
+  /// The same for one on the heap, whose slot is known.
+  public void add(int slot, byte[] key) {
+    slots[count] = slot;
+    hashes[count++] = KeyHash.of(key, keyspace.hashSeed());
+  }
+
   /// Reads what a numbered database has of the noted keys, and forgets them.
   public void fetch(int database) {
     SlotLocks locks = keyspace.locks();

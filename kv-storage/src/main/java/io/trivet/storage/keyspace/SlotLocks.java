@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// One lock for each slot.
 ///
 /// A slot is held for well under a microsecond, by a digest for well under a millisecond, and
-/// without input or output, so a thread that finds it taken spins first, then sleeps in short steps
-/// (the holder may have lost its processor). Not reentrant. Several slots are locked in ascending
-/// order only.
+/// without input or output, so a thread that finds it taken spins first, then sleeps in growing
+/// steps (the holder may have lost its processor, or have a long transaction). Not reentrant.
+/// Several slots are locked in ascending order only.
 ///
 /// The exception is the one *lasting* transaction, which may hold slots for as long as a script
 /// runs. Nobody waits for one of those while holding another, so it takes them in any order.
@@ -82,7 +82,7 @@ final class SlotLocks {
       if (round < SPINS) {
         Thread.onSpinWait();
       } else {
-        LockSupport.parkNanos(SLEEP_NS);
+        LockSupport.parkNanos(Math.min(SLEEP_NS * (round - SPINS + 1), LONG_SLEEP_NS));
       }
       if (tryLock(slot)) {
         return true;

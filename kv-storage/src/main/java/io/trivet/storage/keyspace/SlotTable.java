@@ -59,6 +59,10 @@ final class SlotTable {
   private boolean isUnflushed;
   private long lastSequence;
 
+  /// Of what was read, so that the compiler cannot leave the reads out.
+  @SuppressWarnings("UnusedVariable")
+  private int touched;
+
   SlotTable(int slot, Space space, long hashSeed, StoredKeys stored, long recoveredSequence) {
     this.slot = slot;
     this.space = space;
@@ -268,6 +272,19 @@ final class SlotTable {
         return RecordDescriptor.touch(word & ADDRESS_MASK);
       }
     }
+  }
+
+  /// Reads the records in the cells `[from, to)`, all or the dirty ones, before a walk that works
+  /// on each: here the waits for memory overlap, there they would follow one another.
+  void touchRecords(int from, int to, boolean onlyDirty) {
+    int read = 0;
+    for (int cell = from; cell < to; cell++) {
+      long word = word(cell);
+      if (onlyDirty ? word < 0 : word != 0) {
+        read += RecordDescriptor.touch(word & ADDRESS_MASK);
+      }
+    }
+    touched = read;
   }
 
   /// Whether the store must be asked for a key, or for the collection that it holds.
@@ -485,6 +502,7 @@ final class SlotTable {
 
   /// A larger array, or parts if it would be too large to be filled at once.
   private void grow() {
+    touchRecords(0, cellCount, false);
     if (capacity < TablePart.CAPACITY) {
       resize(Math.min(capacity + capacity / 2, TablePart.CAPACITY));
     } else {

@@ -5,10 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.storage.checkpoint.SimCheckpoint;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PrefetcherTest {
+
+  /// Else it would fetch the wrong cells, and nothing but time would tell.
+  @Test
+  void aKeyOnTheHeapHasTheHashOfItsBytes() {
+    SplittableRandom random = new SplittableRandom(1);
+    try (KeyArena arena = new KeyArena()) {
+      for (int length = 0; length < 40; length++) {
+        byte[] key = new byte[length];
+        random.nextBytes(key);
+        assertThat(KeyHash.of(key, 4711)).isEqualTo(KeyHash.of(arena.copy(key), length, 4711));
+      }
+    }
+  }
 
   @Test
   void leavesLocksAndCountersAsTheyWere() throws IOException {
