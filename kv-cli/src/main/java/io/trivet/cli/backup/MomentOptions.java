@@ -43,7 +43,7 @@ public final class MomentOptions {
       description = "Replay it to the last frame at or below a sequence; not of several shards.")
   private @Nullable Long sequence;
 
-  @Option(names = "--to-latest", description = "Replay it as far as it goes.")
+  @Option(names = "--to-latest", description = "Replay all of it, of each shard.")
   private boolean isLatest;
 
   @Option(

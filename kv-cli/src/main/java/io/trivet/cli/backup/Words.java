@@ -7,6 +7,7 @@ import io.trivet.storage.repository.ShardCopy;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.LongSummaryStatistics;
 
 /// How backups are spoken of to people.
 final class Words {
@@ -49,10 +50,19 @@ final class Words {
       case Moment.AtTime(long timeMs) ->
           backup + ", and the log to " + Instant.ofEpochMilli(timeMs);
       case Moment.AtSequence(long sequence) -> backup + ", and the log to sequence " + sequence;
-      case Moment.Latest _ ->
-          backup
-              + ", and the log to "
-              + Instant.ofEpochMilli(plan.histories().getFirst().reachMs());
+      case Moment.Latest _ -> backup + ", and the log to " + ends(plan);
     };
+  }
+
+  private static String ends(RestorePlan plan) {
+    LongSummaryStatistics reach =
+        plan.histories().stream()
+            .mapToLong(each -> Math.max(each.reachMs(), plan.backup().timeMs()))
+            .summaryStatistics();
+    Instant first = Instant.ofEpochMilli(reach.getMin());
+    return reach.getMin() == reach.getMax()
+        ? first.toString()
+        : "the end of each shard, between %s and %s"
+            .formatted(first, Instant.ofEpochMilli(reach.getMax()));
   }
 }

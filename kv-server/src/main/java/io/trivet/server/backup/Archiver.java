@@ -81,7 +81,11 @@ final class Archiver {
   private volatile long sequence;
   private volatile long currentMs;
   private volatile String error = "";
-  private volatile Primacy.@Nullable End lastEnd;
+  private volatile @Nullable Interlude<IOException> lastTurn;
+
+  /// The last epoch in which this member has archived.
+  private volatile int ownEpoch;
+
   private volatile boolean isFinishing;
   private volatile @Nullable Thread thread;
 
@@ -144,7 +148,11 @@ final class Archiver {
       Primacy.End end = primacy.end();
       long committed = Math.min(end.sequence(), primacy.watermark().committedSequence());
       Primacy.End last = new Primacy.End(end.epoch(), committed, end.timeMs(), end.asked());
-      lastEnd = primacy.isConfirmed(last) ? last : null;
+      if (primacy.isConfirmed(last)) {
+        lastTurn = () -> write(last);
+      } else if (last.epoch() == ownEpoch && committed > sequence) {
+        lastTurn = () -> writeRest(last);
+      }
       isFinishing = true;
       LockSupport.unpark(thread);
     }
@@ -177,9 +185,9 @@ final class Archiver {
         LockSupport.parkNanos(Math.min(restNs, TimeUnit.SECONDS.toNanos(1)));
       }
     }
-    Primacy.End end = lastEnd;
-    if (end != null) {
-      attempt(() -> write(end));
+    Interlude<IOException> last = lastTurn;
+    if (last != null) {
+      attempt(last);
     }
     endStint();
     pin.close();
@@ -222,6 +230,7 @@ final class Archiver {
       endStint();
       present = locate(end);
       stint = present;
+      ownEpoch = end.epoch();
     }
     LogTap tap = present.tap;
     do {
@@ -231,6 +240,20 @@ final class Archiver {
       }
       publish(present, end);
     } while (tap.position() < end.sequence());
+  }
+
+  /// The last turn of a primary that has lost its majority, as the last node of a cluster to stop.
+  /// It may have a successor, so it only adds to the history as it is, and vouches for no time
+  /// behind its last frame.
+  private void writeRest(Primacy.End end) throws IOException {
+    endStint();
+    Stint found = locate(end);
+    stint = found;
+    FrameMark last = LogTap.frameEndingAt(primacy.storage(), end.epoch(), end.sequence());
+    if (found.before != null && last != null && found.before.last().sequence() < end.sequence()) {
+      long reachMs = Math.max(found.before.reachMs(), last.timeMs() - 1);
+      write(new Primacy.End(end.epoch(), end.sequence(), reachMs, end.asked()));
+    }
   }
 
   /// What a power cut may take from this node must not be in the archive: that would be a fork.

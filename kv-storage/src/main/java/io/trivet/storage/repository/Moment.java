@@ -13,7 +13,8 @@ public sealed interface Moment {
   /// To the last frame that ends at or below a sequence.
   record AtSequence(long sequence) implements Moment {}
 
-  /// As far as the archive goes, in a cluster that of all shards.
+  /// As far as the archive goes, in a cluster for each shard by itself: one moment for all would
+  /// leave out acknowledged writes that are there.
   record Latest() implements Moment {}
 
   /// Whether a frame belongs to the moment, if all before it do.

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// its last frame and was that of the shard at the moment.
 ///
 /// @param histories one for each shard of the backup, in its order; none if it is taken as it is
-/// @param moment as it was asked for, but that the latest one of a cluster has become a time
+/// @param moment as it was asked for, but that the latest one may be that of the backup
 public record RestorePlan(
     Repository repository, BackupManifest backup, List<History> histories, Moment moment) {
 
@@ -43,13 +43,16 @@ public record RestorePlan(
     for (BackupManifest.Shard shard : newest.shards()) {
       histories.add(history(repository, shard.number(), moment, historyIds));
     }
-    long reachMs = histories.stream().mapToLong(History::reachMs).min().orElseThrow();
-    boolean isLatest = moment instanceof Moment.Latest;
-    if (isLatest && reachMs < newest.timeMs()) {
+    if (histories.stream().allMatch(each -> isOvertaken(each, newest, moment))) {
       return new RestorePlan(repository, newest, List.of(), new Moment.OfBackup());
     }
-    Moment end = isLatest && histories.size() > 1 ? new Moment.AtTime(reachMs) : moment;
-    return base(repository, backups, histories, end);
+    boolean needsNewest = histories.stream().anyMatch(each -> isOvertaken(each, newest, moment));
+    return base(repository, needsNewest ? List.of(newest) : backups, histories, moment);
+  }
+
+  /// Whether the latest that there is of a shard is in a backup, and not in its archive.
+  private static boolean isOvertaken(History history, BackupManifest backup, Moment moment) {
+    return moment instanceof Moment.Latest && history.reachMs() < backup.timeMs();
   }
 
   /// The shards, each at the moment.
@@ -101,7 +104,7 @@ public record RestorePlan(
           backups.getFirst().id());
     }
     for (BackupManifest backup : before.reversed()) {
-      if (leadsOn(repository.archive(), backup, histories)) {
+      if (leadsOn(repository.archive(), backup, histories, moment)) {
         return new RestorePlan(repository, backup, histories, moment);
       }
     }
@@ -120,12 +123,15 @@ public record RestorePlan(
     };
   }
 
-  private static boolean leadsOn(LogArchive archive, BackupManifest backup, List<History> histories)
+  private static boolean leadsOn(
+      LogArchive archive, BackupManifest backup, List<History> histories, Moment moment)
       throws IOException {
     boolean leadsOn = backup.shards().size() == histories.size();
     for (int i = 0; leadsOn && i < histories.size(); i++) {
       FrameMark last = backup.shards().get(i).last();
-      leadsOn = last != null && archive.has(histories.get(i), last);
+      leadsOn =
+          isOvertaken(histories.get(i), backup, moment)
+              || (last != null && archive.has(histories.get(i), last));
     }
     return leadsOn;
   }
@@ -154,7 +160,7 @@ public record RestorePlan(
     @Override
     public InputStream frames() throws IOException {
       InputStream own = plan.repository.read(shard.log());
-      if (history == null) {
+      if (history == null || isOvertaken(history, plan.backup, plan.moment)) {
         return own;
       }
       InputStream archived = plan.repository.archive().read(history, shard.sequence());

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -171,6 +172,28 @@ class RepositoryTest {
   }
 
   @Test
+  void latestOfAClusterIsAllThatThereIsOfEachShard() throws IOException {
+    List<BackupManifest.Shard> shards = new ArrayList<>();
+    int[] archivedFrames = {2, 7, 20};
+    for (int frames : archivedFrames) {
+      shards.add(shard(shards.size() + 1, log, 3));
+      byte[] archived = Arrays.copyOf(log, frames * FRAME_BYTES);
+      String id = History.newId(shards.size(), 0, random);
+      History history = new History(id, 0, frames * 10L, last(archived));
+      repository.archive().publish(history);
+      part(history, log, 0, archived.length);
+    }
+    repository.commit(new BackupManifest(Repository.newId(0, random), 30, "map", false, shards));
+
+    List<Integer> frames = new ArrayList<>();
+    for (ShardCopy shard :
+        RestorePlan.choose(repository, new Moment.Latest(), null, Set.of()).shards()) {
+      frames.add(shard.frames().readAllBytes().length / FRAME_BYTES);
+    }
+    assertThat(frames).containsExactly(3, 7, 20);
+  }
+
+  @Test
   void pruneKeepsAllThatTheRemainingBackupsLeadTo() throws IOException {
     byte[] earlier = frames(new byte[0], 1);
     part(history(earlier, 0, 10), earlier, 0, 100);
@@ -248,16 +271,20 @@ class RepositoryTest {
   }
 
   private BackupManifest backup(byte[] of, int frames) throws IOException {
-    byte[] bytes = Arrays.copyOf(of, frames * FRAME_BYTES);
-    repository.put(Chunk.of(bytes), bytes);
-    FrameMark last = last(bytes);
-    ImageManifest image = new ImageManifest(0, 0, 0, 0, EpochTable.empty(), List.of());
-    BackupManifest.Shard shard =
-        new BackupManifest.Shard(0, image, List.of(), List.of(Chunk.of(bytes)), bytes.length, last);
+    BackupManifest.Shard shard = shard(0, of, frames);
     BackupManifest backup =
-        new BackupManifest(Repository.newId(0, random), last.timeMs(), "", false, List.of(shard));
+        new BackupManifest(
+            Repository.newId(0, random), shard.last().timeMs(), "", false, List.of(shard));
     repository.commit(backup);
     return backup;
+  }
+
+  private BackupManifest.Shard shard(int number, byte[] of, int frames) throws IOException {
+    byte[] bytes = Arrays.copyOf(of, frames * FRAME_BYTES);
+    repository.put(Chunk.of(bytes), bytes);
+    ImageManifest image = new ImageManifest(0, 0, 0, 0, EpochTable.empty(), List.of());
+    return new BackupManifest.Shard(
+        number, image, List.of(), List.of(Chunk.of(bytes)), bytes.length, last(bytes));
   }
 
   private History history(byte[] of, long begunMs, long reachMs) throws IOException {

@@ -1,0 +1,105 @@
+package io.trivet.server.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.server.commit.CommitWatermark;
+import io.trivet.server.commit.ReleasePermit;
+import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.member.Storage;
+import io.trivet.storage.member.StorageListener;
+import io.trivet.storage.member.StorageOptions;
+import io.trivet.storage.repository.FolderStore;
+import io.trivet.storage.repository.History;
+import io.trivet.storage.repository.LogArchive;
+import io.trivet.storage.time.SystemClock;
+import io.trivet.storage.value.Bytes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Random;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The stop of a primary that has lost its majority.
+@Timeout(60)
+final class ArchiverTest {
+  private static final ThreadFactory THREADS = Thread.ofPlatform().daemon().factory();
+
+  private final SystemClock clock = new SystemClock();
+  private final AtomicBoolean isPrimary = new AtomicBoolean(true);
+  private final CommitWatermark watermark = new CommitWatermark(0, ReleasePermit.ALWAYS);
+  private Storage storage;
+  private FolderStore store;
+  private Archiver archiver;
+
+  @BeforeEach
+  void archiveOneWrite(@TempDir Path data, @TempDir Path place) throws IOException {
+    storage =
+        Storage.open(
+            data, StorageOptions.defaults(), clock, new Random(1), new StorageListener() {});
+    storage.beginEpoch(storage.nextEpoch());
+    storage.start(watermark::committedSequence, () -> true, THREADS);
+    store = new FolderStore(place);
+    archiver = archiver(watermark);
+    watermark.advance(write());
+    archiver.turn();
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    storage.close();
+  }
+
+  @Test
+  void whatWasCommittedIsArchivedAndNoMore() throws IOException {
+    long committed = write();
+    watermark.advance(committed);
+    write();
+    stopWithoutMajority(archiver);
+    assertThat(history().last().sequence()).isEqualTo(committed);
+  }
+
+  @Test
+  void historyThatASuccessorHasLedOnStaysAsItIs() throws IOException {
+    watermark.advance(write());
+    Archiver successor = archiver(new CommitWatermark(write(), ReleasePermit.ALWAYS));
+    successor.turn();
+    History led = history();
+    stopWithoutMajority(archiver);
+    stopWithoutMajority(successor);
+    assertThat(history()).isEqualTo(led);
+  }
+
+  private Archiver archiver(CommitWatermark committed) {
+    Primacy primacy = new Primacy(storage, committed, ReleasePermit.ALWAYS, isPrimary::get, clock);
+    return new Archiver(() -> store, 0, primacy, () -> 60_000, () -> Long.MAX_VALUE / 2);
+  }
+
+  private void stopWithoutMajority(Archiver stopped) {
+    isPrimary.set(false);
+    stopped.finish();
+    stopped.start(THREADS);
+    stopped.close();
+  }
+
+  private History history() throws IOException {
+    assertThat(new LogArchive(store).histories()).hasSize(1);
+    return new LogArchive(store).histories().getFirst();
+  }
+
+  private long write() throws IOException {
+    try (KeyspaceTxn txn = storage.transaction()) {
+      txn.begin(0, clock.wallMs());
+      txn.lockAll();
+      txn.putString(Bytes.utf8("key"), Bytes.utf8("value"));
+      long sequence = txn.commit();
+      txn.unlock();
+      storage.log().flush();
+      return sequence;
+    }
+  }
+}
