@@ -1,5 +1,6 @@
 package io.trivet.storage.repository;
 
+import io.trivet.storage.disk.FileFailure;
 import io.trivet.storage.disk.RealDisk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -44,6 +45,8 @@ public final class FolderStore implements ObjectStore {
         channel.force(false);
       }
       Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      throw new IOException("%s takes no %s: %s".formatted(root, key, FileFailure.text(e)), e);
     } finally {
       Files.deleteIfExists(unfinished);
     }

@@ -6,12 +6,15 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Keeps a prune from deleting chunks on which a backup counts that has no manifest yet.
 ///
 /// Each side puts an object into `locks/` and then looks for one of the other side, so that at
 /// least one of two sees the other. Backups may run side by side. A lock that was not renewed for
-/// [#STALE_MS] is that of a process that died.
+/// [#STALE_MS] is that of a process that died. Until it is first renewed it is empty, with its time
+/// in its name, so that a prune can begin on a disk that is full.
 ///
 /// Threads: any.
 public final class RepositoryLock implements AutoCloseable {
@@ -31,13 +34,15 @@ public final class RepositoryLock implements AutoCloseable {
   private static final long RENEW_MS = TimeUnit.MINUTES.toMillis(1);
   private static final String LOCKS = "locks";
   private static final String KIND = "lock";
+  private static final Pattern NAME = Pattern.compile("[a-z]+-(\\d{1,18})-\\p{XDigit}+");
 
   private final ObjectStore store;
   private final Clock clock;
   private final String key;
   private long renewedMs; // under this
 
-  private RepositoryLock(ObjectStore store, Clock clock, String key) {
+  private RepositoryLock(ObjectStore store, Clock clock, String key, long takenMs) {
+    this.renewedMs = takenMs;
     this.store = store;
     this.clock = clock;
     this.key = key;
@@ -48,9 +53,10 @@ public final class RepositoryLock implements AutoCloseable {
   /// @throws RepositoryException if the other side has one
   public static RepositoryLock take(
       ObjectStore store, Purpose purpose, Clock clock, RandomGenerator random) throws IOException {
-    String name = purpose.word() + "-" + Repository.newId(clock.wallMs(), random);
-    RepositoryLock lock = new RepositoryLock(store, clock, LOCKS + "/" + name);
-    lock.write();
+    long nowMs = clock.wallMs();
+    String name = "%s-%d-%08x".formatted(purpose.word(), nowMs, random.nextInt());
+    RepositoryLock lock = new RepositoryLock(store, clock, LOCKS + "/" + name, nowMs);
+    store.put(lock.key, new byte[0]);
     try {
       lock.requireNone(purpose == Purpose.BACKUP ? Purpose.PRUNE : Purpose.BACKUP);
       return lock;
@@ -90,9 +96,12 @@ public final class RepositoryLock implements AutoCloseable {
       if (bytes == null) {
         continue;
       }
+      Matcher named = NAME.matcher(name);
       Instant renewed =
-          SealedText.read(
-              KIND, otherKey, bytes, lines -> Instant.parse(SealedText.word(lines, "time")));
+          bytes.length == 0 && named.matches()
+              ? Instant.ofEpochMilli(Long.parseLong(named.group(1)))
+              : SealedText.read(
+                  KIND, otherKey, bytes, lines -> Instant.parse(SealedText.word(lines, "time")));
       if (clock.wallMs() - renewed.toEpochMilli() <= STALE_MS) {
         throw new RepositoryException(
             "a %s is at work in %s, last seen at %s: try again later, or delete %s if it has died",

@@ -9,8 +9,18 @@ import org.jspecify.annotations.Nullable;
 final class MemoryStore implements ObjectStore {
   private final NavigableMap<String, byte[]> objects = new TreeMap<>();
 
+  private boolean isFull;
+
+  /// From now on it takes no more bytes.
+  void fill() {
+    isFull = true;
+  }
+
   @Override
   public void put(String key, byte[] bytes) {
+    if (isFull && bytes.length > 0) {
+      throw new IllegalStateException("no space left for " + key);
+    }
     objects.put(key, bytes.clone());
   }
 

@@ -230,6 +230,18 @@ class RepositoryTest {
   }
 
   @Test
+  void fullPlaceIsPrunedOnceALockThatWasNeverRenewedIsStale() throws IOException {
+    backup(log, 3);
+    backup(log, 5);
+    RepositoryLock.take(store, RepositoryLock.Purpose.BACKUP, clock, random);
+    store.fill();
+    assertThatThrownBy(() -> Pruning.run(repository, 1, Long.MAX_VALUE, clock, random))
+        .hasMessageContaining("a backup is at work");
+    clock.advanceMs(RepositoryLock.STALE_MS + 1);
+    assertThat(Pruning.run(repository, 1, Long.MAX_VALUE, clock, random).backups()).hasSize(1);
+  }
+
+  @Test
   void backupWithoutOneOfItsChunksGetsNoManifest() throws IOException {
     BackupManifest backup = backup(log, 3);
     repository.delete(backup);
