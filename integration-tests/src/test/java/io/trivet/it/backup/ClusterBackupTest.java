@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.cli.backup.BackupRun;
 import io.trivet.cli.backup.Cut;
+import io.trivet.cli.backup.Origin;
 import io.trivet.cli.backup.Unpacking;
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.Login;
@@ -86,13 +87,7 @@ final class ClusterBackupTest {
     try (Counter counter = new Counter()) {
       for (int i = 0; i < Integer.getInteger("trivet.cuts", 3); i++) {
         counter.awaitMore();
-        List<Long> counts = new ArrayList<>();
-        try (Cut cut = Cut.take(port())) {
-          for (ShardCopy shard : cut.shards()) {
-            counts.add(count(shard));
-          }
-        }
-        assertInOrder(counts);
+        assertInOrder(Origin.at(port(), _ -> {}).read(this::counts));
       }
     }
   }
@@ -166,6 +161,14 @@ final class ClusterBackupTest {
   private static void assertInOrder(List<Long> counts) {
     assertThat(counts).hasSameSizeAs(KEYS).isSortedAccordingTo(Comparator.reverseOrder());
     assertThat(counts.getFirst() - counts.getLast()).as("%s", counts).isLessThanOrEqualTo(1);
+  }
+
+  private List<Long> counts(Cut cut) throws IOException {
+    List<Long> counts = new ArrayList<>();
+    for (ShardCopy shard : cut.shards()) {
+      counts.add(count(shard));
+    }
+    return counts;
   }
 
   private long count(ShardCopy shard) throws IOException {

@@ -31,8 +31,6 @@ import java.util.random.RandomGenerator;
 /// An attempt that fails, as at a failover, is followed by another with a cut of its own; the
 /// chunks that were stored serve that one too.
 public final class BackupRun {
-  private static final int ATTEMPTS = 4;
-
   /// Each holds a chunk in memory.
   private static final int SHARDS_AT_ONCE = 4;
 
@@ -96,28 +94,25 @@ public final class BackupRun {
   public static Result take(
       ClientPort port, ObjectStore store, Options options, Consumer<String> progress)
       throws IOException {
-    Cut.primaries(port); // a wrong address or password is not tried again
+    Origin origin = Origin.at(port, progress);
     store.make();
-    return new BackupRun(new Repository(store), options, progress).run(port);
+    return new BackupRun(new Repository(store), options, progress).run(origin);
   }
 
-  private Result run(ClientPort port) throws IOException {
+  private Result run(Origin origin) throws IOException {
     try (RepositoryLock lock =
         RepositoryLock.take(repository.store(), RepositoryLock.Purpose.BACKUP, clock, random)) {
       if (!options.isFull) {
         stored.addAll(repository.chunks());
       }
       Cut.Digested digested = howFar -> goOn(lock, howFar);
-      for (int attempt = 1; ; attempt++) {
-        try (Cut cut = Cut.take(port, pace, options.withDigests ? digested : null)) {
-          return new Result(store(cut, lock), newBytes.get());
-        } catch (IOException e) {
-          if (attempt == ATTEMPTS || Thread.currentThread().isInterrupted()) {
-            throw new IOException("no backup was made: " + FileFailure.text(e), e);
-          }
-          progress.accept(FileFailure.text(e) + "; trying again");
-          Pace.sleep(TimeUnit.SECONDS.toNanos(attempt));
-        }
+      try {
+        return origin.read(
+            pace,
+            options.withDigests ? digested : null,
+            cut -> new Result(store(cut, lock), newBytes.get()));
+      } catch (IOException e) {
+        throw new IOException("no backup was made: " + FileFailure.text(e), e);
       }
     }
   }

@@ -2,14 +2,12 @@ package io.trivet.cli.backup;
 
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.SideBySide;
-import io.trivet.cli.resp.RespValue;
-import io.trivet.cli.resp.ServerAddress;
 import io.trivet.storage.keyspace.Slot;
-import io.trivet.storage.time.SystemClock;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +20,6 @@ public final class Cut implements AutoCloseable {
   static final String WAITING =
       "waiting for digests: a primary is busy with them, or with a VERIFY";
 
-  private static final int TIMEOUT_MS = 5_000;
   private static final int SLOTS_A_DIGEST = 256;
 
   /// With fewer in those slots there was no work to rest from.
@@ -41,21 +38,12 @@ public final class Cut implements AutoCloseable {
     this.map = map;
   }
 
-  /// Cuts what a port belongs to, for reading at full speed.
-  ///
-  /// @param port of any node or member
-  public static Cut take(ClientPort port) throws IOException {
-    return take(port, new Pace(0, new SystemClock()), null);
-  }
-
   /// @param digested null if the logs of the copies are to have no digests
-  static Cut take(ClientPort port, Pace pace, @Nullable Digested digested) throws IOException {
-    List<RespValue> primaries = primaries(port);
-    Cut cut = new Cut(primaries.getFirst().text());
+  static Cut take(Primaries primaries, Pace pace, @Nullable Digested digested) throws IOException {
+    Cut cut = new Cut(primaries.map());
     try {
-      for (int i = 1; i + 1 < primaries.size(); i += 2) {
-        int number = Integer.parseInt(primaries.get(i).text());
-        cut.shards.add(new LiveShard(number, port(port, primaries.get(i + 1).text()), pace));
+      for (Map.Entry<Integer, ClientPort> shard : primaries.ports().entrySet()) {
+        cut.shards.add(new LiveShard(shard.getKey(), shard.getValue(), pace));
       }
       SideBySide.require(cut.shards, LiveShard::open);
       if (digested != null) {
@@ -70,19 +58,6 @@ public final class Cut implements AutoCloseable {
       cut.close();
       throw e;
     }
-  }
-
-  /// The cluster's map or nothing, then the number and the primary of each shard.
-  static List<RespValue> primaries(ClientPort port) throws IOException {
-    RespValue reply = port.call(TIMEOUT_MS, "BACKUP", "PRIMARIES");
-    if (reply instanceof RespValue.Array(List<RespValue> words)) {
-      return words;
-    }
-    String answer = reply instanceof RespValue.Failure(String message) ? message : "no list";
-    throw new IOException(
-        answer.startsWith("ERR unknown command")
-            ? port.address() + " does not know BACKUP: it is no Trivet, or an older one"
-            : port.address() + " answers: " + answer);
   }
 
   /// By their numbers.
@@ -105,11 +80,6 @@ public final class Cut implements AutoCloseable {
     for (LiveShard shard : shards) {
       shard.close();
     }
-  }
-
-  /// The addresses that a node names are those for the way that the client came by.
-  private static ClientPort port(ClientPort asked, String address) {
-    return address.isEmpty() ? asked : new ClientPort(ServerAddress.parse(address), asked.login());
   }
 
   private void digest(Pace pace, Digested digested) throws IOException {

@@ -51,11 +51,12 @@ final class Pouring implements Listener {
     try (TargetWriter writer = new TargetWriter(Shards.of(target), null, PATIENCE_MS, this);
         SnapshotFolder scratch = new SnapshotFolder(scratchParent)) {
       requireEmpty(writer);
-      Cut.primaries(target); // who may not compare is told so before anything is written
+      // Who may not compare is told so before anything is written.
+      Origin origin = Origin.at(target, lines);
       List<Snapshot> snapshots = scratch.unpack(source, lines);
       requireDatabases(snapshots, writer.shards().databases());
       pour(snapshots, writer);
-      return compare(snapshots, scratch);
+      return compare(snapshots, origin, scratch);
     }
   }
 
@@ -148,16 +149,15 @@ final class Pouring implements Listener {
   }
 
   /// What has expired on either side by then is left out on both.
-  private String compare(List<Snapshot> source, SnapshotFolder scratch) throws IOException {
+  private String compare(List<Snapshot> source, Origin origin, SnapshotFolder scratch)
+      throws IOException {
     lines.accept("all is written; comparing");
-    List<Snapshot> poured;
-    long nowMs;
-    try (Cut cut = Cut.take(target)) {
-      nowMs = Math.max(System.currentTimeMillis(), cut.timeMs());
-      poured = scratch.unpack(cut.shards(), _ -> {});
-    }
+    record Poured(long timeMs, List<Snapshot> snapshots) {}
+    Poured poured =
+        origin.read(cut -> new Poured(cut.timeMs(), scratch.unpack(cut.shards(), _ -> {})));
+    long nowMs = Math.max(System.currentTimeMillis(), poured.timeMs);
     ContentDigest expected = digest(source, nowMs);
-    ContentDigest found = digest(poured, nowMs);
+    ContentDigest found = digest(poured.snapshots, nowMs);
     if (found.sum() != expected.sum()) {
       throw new IOException(
           "%s has %,d keys with digest %s, the backup %,d with %s: did others write, or were keys evicted?"

@@ -44,18 +44,28 @@ public final class SnapshotFolder implements AutoCloseable {
     return snapshot;
   }
 
-  /// Makes a snapshot of each copy in it.
+  /// Makes a snapshot of each copy in it. A failure leaves nothing, so that another attempt has the
+  /// space.
   ///
   /// @param lines hears of each before it is fetched
   public List<Snapshot> unpack(List<? extends ShardCopy> copies, Consumer<String> lines)
       throws IOException {
+    Path all = next();
+    List<Path> folders = new ArrayList<>();
+    try {
+      for (ShardCopy copy : copies) {
+        lines.accept(
+            "%sfetching %s and the log behind it"
+                .formatted(Words.heading(copy), Words.size(copy.image().totalBytes())));
+        folders.add(all.resolve(Integer.toString(folders.size())));
+        Unpacking.unpack(copy, folders.getLast());
+      }
+    } catch (IOException e) {
+      RealDisk.deleteAt(all);
+      throw e;
+    }
     List<Snapshot> made = new ArrayList<>();
-    for (ShardCopy copy : copies) {
-      lines.accept(
-          "%sfetching %s and the log behind it"
-              .formatted(Words.heading(copy), Words.size(copy.image().totalBytes())));
-      Path folder = next();
-      Unpacking.unpack(copy, folder);
+    for (Path folder : folders) {
       made.add(keep(Snapshot.open(folder)));
     }
     return made;

@@ -1,8 +1,8 @@
 package io.trivet.cli.export;
 
 import io.trivet.cli.backup.Backup;
-import io.trivet.cli.backup.Cut;
 import io.trivet.cli.backup.MomentOptions;
+import io.trivet.cli.backup.Origin;
 import io.trivet.cli.backup.SnapshotFolder;
 import io.trivet.cli.node.LoginOptions;
 import io.trivet.cli.resp.ServerAddress;
@@ -80,8 +80,7 @@ final class ExportSource {
     if (repository != null) {
       return scratch.unpack(moment.choose(repository).shards(), lines);
     }
-    try (Cut cut = Cut.take(Backup.port(Objects.requireNonNullElse(address, HERE), login))) {
-      return scratch.unpack(cut.shards(), lines);
-    }
+    return Origin.at(Backup.port(Objects.requireNonNullElse(address, HERE), login), lines)
+        .read(cut -> scratch.unpack(cut.shards(), lines));
   }
 }

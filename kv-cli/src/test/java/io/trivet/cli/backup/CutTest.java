@@ -38,6 +38,9 @@ class CutTest {
   private final List<String> answered = new CopyOnWriteArrayList<>();
   private final AtomicInteger holds = new AtomicInteger();
   private final CountDownLatch firstCut = new CountDownLatch(1);
+  private final AtomicInteger elections = new AtomicInteger();
+  private volatile String identity = "ours";
+  private volatile ServerAddress other = address;
   private volatile int shards;
   private volatile String cutAnswer = "*3\r\n:7\r\n:1000\r\n$0\r\n\r\n";
 
@@ -73,15 +76,52 @@ class CutTest {
   void digestsAreAskedForAgainWhileThePrimarySaysThatTheyWait() throws IOException {
     shards = 1;
     List<String> told = new ArrayList<>();
-    Cut.take(new ClientPort(address, Login.NONE), new Pace(0, new SystemClock()), told::add)
-        .close();
+    Cut.take(Primaries.ask(port()), new Pace(0, new SystemClock()), told::add).close();
     assertThat(told.subList(0, 3))
         .containsExactly(Cut.WAITING, Cut.WAITING, "digests of 256 of 16384 slots");
   }
 
+  @Test
+  void electionIsWaitedFor() throws IOException {
+    shards = 1;
+    elections.set(1);
+    List<String> told = new ArrayList<>();
+    assertThat(Origin.at(port(), told::add).read(Cut::timeMs)).isEqualTo(1000);
+    assertThat(told).singleElement().asString().contains("waiting", "CLUSTERDOWN");
+  }
+
+  @Test
+  void anotherMemberIsAskedWhenTheFirstHasGoneButOnlyOneOfTheSameIdentity() throws IOException {
+    CutTest second = new CutTest();
+    try {
+      shards = 1;
+      second.shards = 2;
+      second.identity = "theirs";
+      other = second.address;
+      List<String> told = new ArrayList<>();
+      Origin origin =
+          Origin.at(
+              port(),
+              line -> {
+                told.add(line);
+                second.identity = "ours";
+              });
+      elections.set(Integer.MAX_VALUE);
+      stop();
+      assertThat(origin.<List<LiveShard>>read(Cut::shards)).hasSize(2);
+      assertThat(told).singleElement().asString().contains("is no part of");
+    } finally {
+      second.stop();
+    }
+  }
+
   private Cut take(int count) throws IOException {
     shards = count;
-    return Cut.take(new ClientPort(address, Login.NONE));
+    return Cut.take(Primaries.ask(port()), new Pace(0, new SystemClock()), null);
+  }
+
+  private ClientPort port() {
+    return new ClientPort(address, Login.NONE);
   }
 
   private void accept() {
@@ -114,8 +154,7 @@ class CutTest {
 
   private String answer(String step) throws IOException, InterruptedException {
     return switch (step) {
-      case "PRIMARIES" ->
-          "*" + (1 + 2 * shards) + "\r\n" + bulk("") + (":1\r\n" + bulk("")).repeat(shards);
+      case "PRIMARIES" -> elections.getAndDecrement() > 0 ? "-CLUSTERDOWN down\r\n" : primaries();
       case "OPEN" -> {
         ByteBuffer image = new ImageManifest(0, 0, 0, 0, EpochTable.empty(), List.of()).encode();
         yield bulk(new String(image.array(), StandardCharsets.ISO_8859_1));
@@ -131,6 +170,14 @@ class CutTest {
         yield cutAnswer;
       }
     };
+  }
+
+  private String primaries() {
+    StringBuilder answer = new StringBuilder("*" + (2 + 2 * shards) + "\r\n" + bulk("map"));
+    for (int shard = 1; shard <= shards; shard++) {
+      answer.append(":" + shard + "\r\n" + bulk(""));
+    }
+    return answer + "*3\r\n" + bulk(identity) + bulk("run") + bulk(other.toString());
   }
 
   private static String bulk(String text) {

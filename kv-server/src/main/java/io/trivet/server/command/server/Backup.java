@@ -107,7 +107,8 @@ final class Backup {
             (_, _) -> Reply.error(ErrorText.NOT_IN_MULTI));
   }
 
-  /// The map, or nothing; then for each shard its number and its primary, or nothing for this node.
+  /// The map, or nothing; then for each shard its number and its primary, or nothing for this node;
+  /// then [#members].
   private static Reply primaries(SessionAccess session) {
     ClusterAccess cluster = session.server().cluster();
     if (cluster == null) {
@@ -118,7 +119,14 @@ final class Backup {
         throw new CommandError(ErrorText.CLUSTER_DOWN);
       }
       String address = isHere || primary == null ? "" : primary.client().toString();
-      return Reply.array(Reply.bulk(""), Reply.integer(0), Reply.bulk(address));
+      List<String> all =
+          group == null
+              ? List.of()
+              : group.settings().members().stream().map(each -> each.client().toString()).toList();
+      String identity =
+          group == null ? "" : group.settings().groupId() + all.stream().sorted().toList();
+      return Reply.array(
+          Reply.bulk(""), Reply.integer(0), Reply.bulk(address), members(session, identity, all));
     }
     ClusterFacts facts = cluster.facts();
     ClusterMap map = facts.map();
@@ -127,9 +135,24 @@ final class Backup {
     }
     List<Reply> words = new ArrayList<>(List.of(Reply.bulk(MapText.encode(map))));
     for (ShardFacts shard : facts.shards()) {
+      if (!shard.isServed() && !shard.isReported()) {
+        throw new CommandError(ErrorText.CLUSTER_DOWN);
+      }
       words.add(Reply.integer(shard.number()));
       words.add(Reply.bulk(session.reachable(shard.address()).toString()));
     }
+    List<String> all =
+        map.nodes().stream().map(node -> session.reachable(node.client()).toString()).toList();
+    words.add(members(session, map.clusterId(), all));
+    return Reply.array(words);
+  }
+
+  /// What all of a group or cluster say alike, the run id of this one, and where each can be asked.
+  private static Reply members(SessionAccess session, String identity, List<String> addresses) {
+    List<Reply> words = new ArrayList<>();
+    words.add(Reply.bulk(identity));
+    words.add(Reply.bulk(session.server().facts().runId()));
+    addresses.forEach(address -> words.add(Reply.bulk(address)));
     return Reply.array(words);
   }
 

@@ -1,0 +1,68 @@
+package io.trivet.cli.backup;
+
+import io.trivet.cli.node.ClientPort;
+import io.trivet.cli.resp.RespValue;
+import io.trivet.cli.resp.ServerAddress;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// What a node answers to BACKUP PRIMARIES.
+///
+/// @param map of the cluster as text; empty without one
+/// @param ports of the primaries, by the numbers of their shards
+/// @param identity the same at all nodes of a cluster, and at the members of groups that are set up
+///   alike
+/// @param runId of the node that answered
+/// @param members all who can be asked; none of a single node
+record Primaries(
+    String map,
+    SortedMap<Integer, ClientPort> ports,
+    String identity,
+    String runId,
+    List<ClientPort> members) {
+  private static final int TIMEOUT_MS = 5_000;
+
+  /// The node answers that a shard has no primary now.
+  static final class DownException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    DownException(String message) {
+      super(message);
+    }
+  }
+
+  static Primaries ask(ClientPort port) throws IOException {
+    RespValue reply = port.call(TIMEOUT_MS, "BACKUP", "PRIMARIES");
+    if (reply instanceof RespValue.Array(List<RespValue> words)
+        && words.getLast() instanceof RespValue.Array(List<RespValue> who)) {
+      SortedMap<Integer, ClientPort> ports = new TreeMap<>();
+      for (int i = 1; i + 1 < words.size(); i += 2) {
+        ports.put(Integer.parseInt(words.get(i).text()), port(port, words.get(i + 1)));
+      }
+      List<ClientPort> members = new ArrayList<>();
+      for (RespValue address : who.subList(2, who.size())) {
+        members.add(port(port, address));
+      }
+      return new Primaries(
+          words.getFirst().text(), ports, who.get(0).text(), who.get(1).text(), members);
+    }
+    String answer = reply instanceof RespValue.Failure(String message) ? message : "no list";
+    if (answer.startsWith("CLUSTERDOWN")) {
+      throw new DownException(port.address() + " answers: " + answer);
+    }
+    throw new IOException(
+        answer.startsWith("ERR unknown command")
+            ? port.address() + " does not know BACKUP: it is no Trivet, or an older one"
+            : port.address() + " answers: " + answer);
+  }
+
+  /// The addresses that a node names are those for the way that the client came by.
+  private static ClientPort port(ClientPort asked, RespValue address) throws IOException {
+    return address.text().isEmpty()
+        ? asked
+        : new ClientPort(ServerAddress.parse(address.text()), asked.login());
+  }
+}
