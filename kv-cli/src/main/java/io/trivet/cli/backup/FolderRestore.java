@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -47,11 +48,12 @@ final class FolderRestore {
     }
     requireEmpty();
     out.println(Words.plan(plan));
-    DataDirectory.prepare(dir);
     RealDisk disk = RealDisk.at(dir);
     Path made = Files.createTempDirectory(dir, UnfinishedRestore.PREFIX);
     disk.syncDirectory();
     try {
+      requireOwn(made);
+      DataDirectory.prepare(dir);
       if (map == null || node == null) {
         unpack(plan.shards().getFirst(), made);
       } else {
@@ -97,6 +99,16 @@ final class FolderRestore {
             "%s is not empty, it has %s: a restore overwrites nothing. Move that away"
                 .formatted(dir, other.get().getFileName()));
       }
+    }
+  }
+
+  /// A server that runs as the owner of `dir` could not use the files of another user, as of root.
+  private void requireOwn(Path made) throws IOException {
+    UserPrincipal owner = Files.getOwner(dir);
+    if (!owner.equals(Files.getOwner(made))) {
+      throw new IOException(
+          "%1$s belongs to %2$s, who could not use what this user writes: restore with sudo -u %2$s, or give the folder to the user of the server"
+              .formatted(dir, owner.getName()));
     }
   }
 
