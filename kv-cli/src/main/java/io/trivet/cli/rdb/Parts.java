@@ -5,6 +5,7 @@ import com.moilioncircle.redis.replicator.rdb.RdbValueVisitor;
 import com.moilioncircle.redis.replicator.rdb.datatype.TTLValue;
 import com.moilioncircle.redis.replicator.rdb.datatype.ZSetEntry;
 import com.moilioncircle.redis.replicator.rdb.iterable.ValueIterableRdbValueVisitor;
+import io.trivet.server.PackedElements;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,9 +14,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Takes a value apart.
+/// Takes a value apart. Ziplists and listpacks are read as the server reads them, to their end
+/// mark: the library goes by the count in their head, which it misreads above 32,767.
 public final class Parts {
   private static final int STRING_PART_BYTES = 512 << 10;
+  private static final long NO_EXPIRY = 0;
   private static final Bytes FIELDS = Bytes.utf8("FIELDS");
   private static final Bytes ONE = Bytes.utf8("1");
 
@@ -54,41 +57,81 @@ public final class Parts {
       new StreamParts(input, type, sink).read();
       return;
     }
-    if (type == Constants.RDB_TYPE_STRING) {
-      of(new Value.Text(input.string()), sink);
-      return;
-    }
-    // A packed sorted set is read as the pairs that it is: the library knows no score "inf".
-    int layout =
-        switch (type) {
-          case Constants.RDB_TYPE_ZSET_ZIPLIST -> Constants.RDB_TYPE_HASH_ZIPLIST;
-          case Constants.RDB_TYPE_ZSET_LISTPACK -> Constants.RDB_TYPE_HASH_LISTPACK;
-          default -> type;
-        };
-    Object elements = visit(layout, new ValueIterableRdbValueVisitor(null), input);
-    for (Iterator<?> each = (Iterator<?>) Objects.requireNonNull(elements); each.hasNext(); ) {
-      switch (each.next()) {
-        case byte[] element ->
-            sink.take(Part.of(isSet(type) ? Part.Kind.SADD : Part.Kind.RPUSH, Bytes.of(element)));
-        case ZSetEntry member ->
-            sink.take(
-                Part.of(Part.Kind.ZADD, score(member.getScore()), Bytes.of(member.getElement())));
-        case Map.Entry<?, ?> member when layout != type -> {
-          String digits = Bytes.of((byte[]) member.getValue()).toString();
-          Bytes score = score(Double.parseDouble(digits.replace("inf", "Infinity")));
-          sink.take(Part.of(Part.Kind.ZADD, score, Bytes.of((byte[]) member.getKey())));
+    switch (type) {
+      case Constants.RDB_TYPE_STRING -> of(new Value.Text(input.string()), sink);
+      case Constants.RDB_TYPE_LIST_ZIPLIST ->
+          each(Part.Kind.RPUSH, PackedElements.ziplist(input.string()), sink);
+      case Constants.RDB_TYPE_LIST_QUICKLIST -> {
+        for (long nodes = input.length(); nodes > 0; nodes--) {
+          each(Part.Kind.RPUSH, PackedElements.ziplist(input.string()), sink);
         }
-        case Map.Entry<?, ?> field ->
-            field(Bytes.of((byte[]) field.getKey()), field.getValue(), sink);
-        default -> throw input.damage("an element of an unknown kind");
       }
+      case Constants.RDB_TYPE_LIST_QUICKLIST_2 -> {
+        for (long nodes = input.length(); nodes > 0; nodes--) {
+          if (input.length() == Constants.QUICKLIST_NODE_CONTAINER_PLAIN) {
+            sink.take(Part.of(Part.Kind.RPUSH, input.string()));
+          } else {
+            each(Part.Kind.RPUSH, PackedElements.listpack(input.string()), sink);
+          }
+        }
+      }
+      case Constants.RDB_TYPE_SET_LISTPACK ->
+          each(Part.Kind.SADD, PackedElements.listpack(input.string()), sink);
+      case Constants.RDB_TYPE_ZSET_ZIPLIST -> members(PackedElements.ziplist(input.string()), sink);
+      case Constants.RDB_TYPE_ZSET_LISTPACK ->
+          members(PackedElements.listpack(input.string()), sink);
+      case Constants.RDB_TYPE_HASH_ZIPLIST -> fields(PackedElements.ziplist(input.string()), sink);
+      case Constants.RDB_TYPE_HASH_LISTPACK ->
+          fields(PackedElements.listpack(input.string()), sink);
+      case Constants.RDB_TYPE_HASH_LISTPACK_EX -> {
+        var _ = input.skip(Long.BYTES); // the earliest of the times
+        for (PackedElements packed = PackedElements.listpack(input.string()); packed.hasNext(); ) {
+          field(packed.next(), packed.next(), Long.parseLong(packed.next().toString()), sink);
+        }
+      }
+      default -> byLibrary(type, input, sink);
     }
   }
 
-  private static boolean isSet(int type) {
-    return type == Constants.RDB_TYPE_SET
-        || type == Constants.RDB_TYPE_SET_INTSET
-        || type == Constants.RDB_TYPE_SET_LISTPACK;
+  private static void each(Part.Kind kind, PackedElements packed, Part.Sink sink)
+      throws IOException {
+    while (packed.hasNext()) {
+      sink.take(Part.of(kind, packed.next()));
+    }
+  }
+
+  private static void members(PackedElements packed, Part.Sink sink) throws IOException {
+    while (packed.hasNext()) {
+      Bytes member = packed.next();
+      double score = Double.parseDouble(packed.next().toString().replace("inf", "Infinity"));
+      sink.take(Part.of(Part.Kind.ZADD, score(score), member));
+    }
+  }
+
+  private static void fields(PackedElements packed, Part.Sink sink) throws IOException {
+    while (packed.hasNext()) {
+      field(packed.next(), packed.next(), NO_EXPIRY, sink);
+    }
+  }
+
+  private static void byLibrary(int type, RedisInput input, Part.Sink sink) throws IOException {
+    Part.Kind adding = type == Constants.RDB_TYPE_LIST ? Part.Kind.RPUSH : Part.Kind.SADD;
+    Object elements = visit(type, new ValueIterableRdbValueVisitor(null), input);
+    for (Iterator<?> each = (Iterator<?>) Objects.requireNonNull(elements); each.hasNext(); ) {
+      switch (each.next()) {
+        case byte[] element -> sink.take(Part.of(adding, Bytes.of(element)));
+        case ZSetEntry member ->
+            sink.take(
+                Part.of(Part.Kind.ZADD, score(member.getScore()), Bytes.of(member.getElement())));
+        case Map.Entry<?, ?> field -> {
+          Object held = field.getValue();
+          TTLValue value = held instanceof TTLValue timed ? timed : new TTLValue((byte[]) held);
+          long expiresAtMs = Objects.requireNonNullElse(value.getExpires(), NO_EXPIRY);
+          field(Bytes.of((byte[]) field.getKey()), Bytes.of(value.getValue()), expiresAtMs, sink);
+        }
+        default -> throw input.damage("an element of an unknown kind");
+      }
+    }
   }
 
   /// Redis drops the sign of zero while a sorted set is small.
@@ -96,11 +139,11 @@ public final class Parts {
     return Bytes.utf8(Double.toString(score + 0.0).replace("Infinity", "inf"));
   }
 
-  private static void field(Bytes name, Object held, Part.Sink sink) throws IOException {
-    TTLValue value = held instanceof TTLValue timed ? timed : new TTLValue((byte[]) held);
-    sink.take(Part.of(Part.Kind.HSET, name, Bytes.of(value.getValue())));
-    if (value.getExpires() != null) {
-      Bytes time = Bytes.utf8(value.getExpires().toString());
+  private static void field(Bytes name, Bytes value, long expiresAtMs, Part.Sink sink)
+      throws IOException {
+    sink.take(Part.of(Part.Kind.HSET, name, value));
+    if (expiresAtMs != NO_EXPIRY) {
+      Bytes time = Bytes.utf8(Long.toString(expiresAtMs));
       sink.take(Part.of(Part.Kind.HPEXPIREAT, time, FIELDS, ONE, name));
     }
   }

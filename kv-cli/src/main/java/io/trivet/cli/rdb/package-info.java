@@ -1,7 +1,8 @@
 /// What a Redis writes, read from the outside: snapshots, payloads of DUMP, and logs of commands.
-/// The layouts of values are known to redis-replicator, which no other package sees (ADR-0029).
+/// The layouts of values are known to redis-replicator, which no other package sees (ADR-0029);
+/// ziplists and listpacks are read by [io.trivet.server.PackedElements].
 ///
-/// It knows no server and no file names.
+/// It knows no connection and no file names.
 ///
 /// Main types: [io.trivet.cli.rdb.RedisInput], from which [io.trivet.cli.rdb.SnapshotReader] and
 /// [io.trivet.cli.rdb.CommandReader] read; [io.trivet.cli.rdb.Value], and its

@@ -11,6 +11,8 @@ import io.trivet.cli.ingest.Words;
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.Login;
 import io.trivet.cli.rdb.DamagedInputException;
+import io.trivet.cli.rdb.Part;
+import io.trivet.cli.rdb.Parts;
 import io.trivet.cli.rdb.RedisInput;
 import io.trivet.cli.rdb.SnapshotReader;
 import io.trivet.cli.rdb.Value;
@@ -22,8 +24,11 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -105,6 +110,53 @@ final class FileImportTest {
       redis.say("DEL huge");
       assertThat(node.contents(0).equals(redis.contents(0))).isTrue();
     }
+  }
+
+  /// The count in the head of a packed value has 16 bits, and 65535 stands for more.
+  @ParameterizedTest
+  @ValueSource(ints = {40_000, 70_000})
+  void takesPackedValuesApartToTheirEndMark(int elements) throws IOException {
+    Map<Integer, Integer> partsByType =
+        Map.of(
+            10,
+            elements,
+            12,
+            elements / 2,
+            13,
+            elements / 2,
+            14,
+            elements,
+            16,
+            elements / 2,
+            17,
+            elements / 2,
+            18,
+            elements,
+            20,
+            elements);
+    for (int type : partsByType.keySet()) {
+      List<Part> parts = new ArrayList<>();
+      Parts.of(packedOnes(type, elements), parts::add);
+      assertThat(parts.size()).as("type %d", type).isEqualTo(partsByType.get(type));
+    }
+  }
+
+  /// Types below 16 hold a ziplist, the others a listpack; 14 and 18 are lists of such.
+  private static Value packedOnes(int type, int elements) {
+    boolean isZiplist = type < 16;
+    int bytes = (isZiplist ? 11 : 7) + 2 * elements;
+    ByteBuffer payload = ByteBuffer.allocate(bytes + 20).put((byte) type);
+    payload.put(type == 14 ? new byte[] {1} : type == 18 ? new byte[] {1, 2} : new byte[0]);
+    payload.put((byte) 0x80).putInt(bytes).order(ByteOrder.LITTLE_ENDIAN).putInt(bytes);
+    if (isZiplist) {
+      payload.putInt(bytes - 3);
+    }
+    payload.putShort((short) Math.min(elements, 0xFFFF));
+    for (int i = 0; i < elements; i++) {
+      payload.put(
+          isZiplist ? new byte[] {(byte) (i == 0 ? 0 : 2), (byte) 0xF2} : new byte[] {1, 1});
+    }
+    return new Value.Payload(Bytes.of(payload.put((byte) 0xFF).array()));
   }
 
   @Test

@@ -15,7 +15,7 @@ import io.trivet.storage.value.Bytes;
 /// ```
 ///
 /// All else is little endian.
-final class Ziplist implements Elements {
+public final class Ziplist implements Elements {
   private static final int END = 0xFF;
   private static final int WIDE_SIZE = 0xFE;
   private static final int UNKNOWN_COUNT = 0xFFFF;
@@ -28,7 +28,8 @@ final class Ziplist implements Elements {
   private int last;
   private int taken;
 
-  Ziplist(Bytes ziplist) {
+  /// Over all of `ziplist`.
+  public Ziplist(Bytes ziplist) {
     input = new ByteCursor(ziplist);
     Payload.require(input.littleEndian(Integer.BYTES) == ziplist.length());
     promisedLast = input.littleEndian(Integer.BYTES);
