@@ -4,10 +4,10 @@ import io.trivet.cli.resp.RespClient;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.cli.resp.ServerAddress;
 import io.trivet.cli.resp.Tls;
+import io.trivet.server.SecretFile;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -76,12 +76,11 @@ public record Login(
     return port < 1 || port > LAST_PORT ? address : new ServerAddress(address.host(), port);
   }
 
-  /// The first line of a file.
+  /// The first line of a file, read as the server reads its `requirepass-file`.
   ///
   /// @throws IOException if there is none
   public static Login ofFile(Path file) throws IOException {
-    String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-    String password = text.lines().findFirst().orElse("");
+    String password = SecretFile.read(file).lines().findFirst().orElse("");
     if (password.isEmpty()) {
       throw new IOException("the first line of " + file + " is empty: it has no password");
     }

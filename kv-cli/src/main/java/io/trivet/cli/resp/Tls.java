@@ -3,8 +3,12 @@ package io.trivet.cli.resp;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.trivet.server.SecretFile;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -37,17 +41,27 @@ public final class Tls {
   public static Tls of(@Nullable Path authorities, @Nullable Path certificate, @Nullable Path key)
       throws IOException {
     SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
-    try {
-      if (authorities != null) {
-        builder.trustManager(authorities.toFile());
+    if (authorities != null) {
+      try {
+        builder.trustManager(text(authorities));
+      } catch (IllegalArgumentException e) {
+        throw new IOException(authorities + " holds no valid certificates", e);
       }
-      if (certificate != null) {
-        builder.keyManager(certificate.toFile(), (key == null ? certificate : key).toFile());
+    }
+    if (certificate != null) {
+      Path keyFile = key == null ? certificate : key;
+      try {
+        builder.keyManager(text(certificate), text(keyFile));
+      } catch (IllegalArgumentException e) {
+        throw new IOException(
+            "%s with the key in %s: %s".formatted(certificate, keyFile, e.getMessage()), e);
       }
-    } catch (IllegalArgumentException e) {
-      throw new IOException(e.getMessage(), e);
     }
     return new Tls(((JdkSslContext) builder.build()).context(), "");
+  }
+
+  private static InputStream text(Path file) throws IOException {
+    return new ByteArrayInputStream(SecretFile.read(file).getBytes(StandardCharsets.ISO_8859_1));
   }
 
   /// The engine of one connection.

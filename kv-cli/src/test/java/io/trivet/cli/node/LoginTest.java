@@ -92,6 +92,10 @@ final class LoginTest {
     Path secret = folder.resolve("secret");
     Files.writeString(secret, "open sesame\n");
     assertThat(Login.ofFile(secret)).isEqualTo(SESAME).hasToString("a password");
+    for (String encoding : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
+      Files.write(secret, "\uFEFFs\u00e9same\r\n".getBytes(encoding));
+      assertThat(Login.ofFile(secret)).as(encoding).isEqualTo(new Login(Bytes.utf8("s\u00e9same")));
+    }
     Files.writeString(secret, "\n");
     assertThatThrownBy(() -> Login.ofFile(secret)).hasMessageContaining("has no password");
   }

@@ -1,7 +1,8 @@
 package io.trivet.server.backup;
 
+import io.trivet.server.config.DirectiveText;
+import io.trivet.server.config.FileText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -99,10 +100,7 @@ record S3Account(
     if (file.isEmpty() || !Files.exists(file.get())) {
       return new HashMap<>();
     }
-    byte[] bytes = Files.readAllBytes(file.get());
-    boolean isWide = bytes.length > 1 && (bytes[0] & 0xFE) == 0xFE; // as PowerShell saves
-    String text = new String(bytes, isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-    return settings(text.replace("\uFEFF", ""), section);
+    return settings(DirectiveText.unicode(FileText.read(file.get())), section);
   }
 
   /// What is indented below `s3 =` is called `s3.NAME`.

@@ -1,5 +1,6 @@
 package io.trivet.server.tls;
 
+import io.trivet.server.config.FileText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -64,7 +65,7 @@ final class Pem {
   /// @param algorithm of its public key
   /// @param password of an encrypted one; empty for none
   static PrivateKey privateKey(Path file, String algorithm, String password) throws IOException {
-    String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+    String text = FileText.read(file);
     Matcher key = KEY.matcher(text);
     if (!key.find()) {
       throw new IOException(
