@@ -7,6 +7,7 @@ import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupOptions;
+import io.trivet.server.config.Options;
 import io.trivet.server.process.Machine;
 import io.trivet.server.tls.CertificateEnd;
 import java.io.IOException;
@@ -53,7 +54,7 @@ public record ConfiguredNode(
     return new ConfiguredNode(
         config.get(DurabilityOptions.DIR),
         config.show(List.of("*"), ConfigAccess.REMOTE),
-        config.warnings(),
+        config.warnings().stream().filter(warning -> !Options.isHarmless(warning)).toList(),
         GroupOptions.peerVersions(config),
         config.get(GroupOptions.GROUP_MEMBER).stream().map(member -> member.peer().host()).toList(),
         endMs,

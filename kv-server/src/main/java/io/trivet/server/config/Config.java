@@ -209,7 +209,8 @@ public final class Config {
         changes.subList(0, told).forEach(change -> change.tellBack(options));
         throw ConfigSetException.failed(nameOf(refused.option(), settings), refused.reason());
       }
-      Options.missed(options, after).forEach(sentence -> LOG.warn("configuration {}", sentence));
+      Options.missed(options, Set.of(), after)
+          .forEach(sentence -> LOG.warn("configuration {}", sentence));
     }
   }
 

@@ -42,6 +42,7 @@ public final class ConfigLoader {
   private final Set<Option<?>> onCommandLine = new HashSet<>();
   private final Set<Path> filesWithSecrets = new LinkedHashSet<>();
   private final Set<List<Object>> usersByFile = new HashSet<>();
+  private final Set<String> withoutEffect = new HashSet<>();
   private final List<String> warnings = new ArrayList<>();
   private ConfigValues values = ConfigValues.defaults();
 
@@ -88,7 +89,7 @@ public final class ConfigLoader {
     warnings.addAll(ClusterOptions.warnings(values));
     Set<Option<?>> given = new HashSet<>(inFile);
     given.addAll(onCommandLine);
-    warnings.addAll(Options.missed(given, values));
+    warnings.addAll(Options.missed(given, withoutEffect, values));
     return new Config(values, unwritten, file, warnings);
   }
 
@@ -99,7 +100,12 @@ public final class ConfigLoader {
       problems.add(where, directive.name() + ": " + REFUSED.get(directive.name()));
     } else if (option != null) {
       apply(option, directive);
-    } else if (!IGNORED.contains(directive.name())) {
+      if (!option.hasEffect()) {
+        withoutEffect.add(option.name());
+      }
+    } else if (IGNORED.contains(directive.name())) {
+      withoutEffect.add(directive.name());
+    } else {
       String hint = NearestName.hint(directive.name(), Options.names().keySet());
       problems.add(where, "unknown directive " + directive.name() + hint);
     }

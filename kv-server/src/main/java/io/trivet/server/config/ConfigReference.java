@@ -34,9 +34,9 @@ final class ConfigReference {
       ## Accepted without effect
 
       These directives of Redis are read, checked, kept and shown by CONFIG GET, so that existing files and tools
-      work; they change nothing, for the reason that stands with them. The log warns of a value that asks for
-      something, at the start and at CONFIG SET. Some values are refused, because the server would not do what
-      they ask for.
+      work; they change nothing, for the reason that stands with them. One line of the log names them at the
+      start, with the reason where a value asks for something; CONFIG SET warns of such a value too. Some values
+      are refused, because the server would not do what they ask for.
       """;
 
   private ConfigReference() {}

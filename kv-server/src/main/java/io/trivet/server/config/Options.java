@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// All options there are, by section and by name.
@@ -44,6 +45,9 @@ public final class Options {
       SECTIONS.stream().<Option<?>>flatMap(section -> section.options().stream()).toList();
   private static final Map<String, Option<?>> BY_NAME = byName();
 
+  private static final String WITHOUT_EFFECT = "without effect: ";
+  private static final String NOT_MISSED = "at no loss, ";
+
   private Options() {}
 
   /// The sections in the order of the reference.
@@ -61,18 +65,32 @@ public final class Options {
     return BY_NAME.get(name.toLowerCase(Locale.ROOT));
   }
 
-  /// One sentence for each reason why options that were set, and ask for something, do nothing.
-  static List<String> missed(Set<Option<?>> set, ConfigValues values) {
+  /// One line about the options that were set, ask for something and do nothing, with the reasons;
+  /// no line if there is nothing to name.
+  ///
+  /// @param idle directives without effect that are named too, though nobody will miss them
+  static List<String> missed(Set<Option<?>> set, Set<String> idle, ConfigValues values) {
     Map<String, List<String>> names = new LinkedHashMap<>();
+    Set<String> harmless = new TreeSet<>(idle);
     for (Option<?> option : ALL) {
       if (set.contains(option) && option.isMissed(values)) {
         names.computeIfAbsent(option.meaning(), _ -> new ArrayList<>()).add(option.name());
+        harmless.remove(option.name());
       }
     }
-    return names.entrySet().stream()
-        .map(entry ->
-            "without effect: " + String.join(", ", entry.getValue()) + ". " + entry.getKey())
-        .toList();
+    List<String> parts = new ArrayList<>();
+    names.forEach((reason, some) -> parts.add(String.join(", ", some) + " (" + reason + ")"));
+    if (!harmless.isEmpty()) {
+      parts.add(NOT_MISSED + String.join(", ", harmless));
+    }
+    return parts.isEmpty()
+        ? List.of()
+        : List.of(WITHOUT_EFFECT + String.join("; ", parts) + "; see docs/config.md");
+  }
+
+  /// Whether a warning is that line, and names nothing that somebody will miss.
+  public static boolean isHarmless(String warning) {
+    return warning.startsWith(WITHOUT_EFFECT + NOT_MISSED);
   }
 
   /// Every name and alias with its option, in the order of the reference.

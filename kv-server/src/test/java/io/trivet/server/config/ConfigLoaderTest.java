@@ -231,7 +231,8 @@ final class ConfigLoaderTest {
 
   @Test
   void readsADirectiveThatRedisReadsWithoutUse() throws Exception {
-    assertThat(load("lua-replicate-commands yes\n").warnings()).isEmpty();
+    assertThat(warning("lua-replicate-commands yes"))
+        .contains("at no loss, lua-replicate-commands");
   }
 
   @ParameterizedTest
@@ -321,12 +322,11 @@ final class ConfigLoaderTest {
             + "disable-thp yes\n"
             + "oom-score-adj yes\n";
     assertThat(load(text, "--enable-module-command", "no").warnings())
-        .satisfiesExactly(
-            first -> assertThat(first).startsWith("without effect: appendonly. The log is always"),
-            second ->
-                assertThat(second)
-                    .startsWith(
-                        "without effect: daemonize, oom-score-adj. The server runs in the"));
+        .singleElement()
+        .asString()
+        .startsWith("without effect: appendonly (The log is always")
+        .contains("; daemonize, oom-score-adj (The server runs in the", "disable-thp")
+        .endsWith("; see docs/config.md");
     assertThatThrownBy(() -> load(text))
         .hasMessageEndingWith(
             "kv.conf:1: enable-module-command: modules cannot be loaded: leave it at no");
@@ -374,8 +374,10 @@ final class ConfigLoaderTest {
   @Test
   void ofRedisClustersDirectivesThoseAreWarnedOfThatWouldBeMissed() throws Exception {
     String granted = "cluster-require-full-coverage no\ncluster-allow-replica-migration no\n";
-    assertThat(load(granted).warnings()).isEmpty();
-    assertThat(warning("cluster-require-full-coverage yes")).contains("stops no other");
+    assertThat(warning(granted)).matches(Options::isHarmless);
+    assertThat(warning("cluster-require-full-coverage yes"))
+        .contains("stops no other")
+        .matches(line -> !Options.isHarmless(line));
     assertThat(warning("cluster-node-timeout 15000")).contains("group-promise-ms");
     assertThat(warning("cluster-announce-human-nodename a")).contains("node-id");
     assertThat(warning("tls-cluster yes")).contains("tls-replication");
