@@ -156,6 +156,17 @@ test('no page can frame it', async () => {
   await other.close();
 });
 
+test('the fullest node is shown against its own limit, and refused writes are the verdict', async () => {
+  const [node] = await primaries();
+  const limit = (size) => call(port + 100 * (node.slice(1) - 1), 'CONFIG', 'SET', 'maxmemory', size);
+  await limit('64mb');
+  await shown('#figures', new RegExp(`fullest node ${node}: .* of 64\\sMiB`));
+  await limit('1');
+  await shown('#verdict.bad', `on ${node} refuses writes: its memory is full`);
+  await limit('0');
+  await whole();
+});
+
 test('nodes that die are shown, the one that serves the page too', async () => {
   const kill = async (at) => process.kill(Number((await call(at, 'INFO', 'server')).match(/process_id:(\d+)/)[1]), 'SIGKILL');
   await kill(port + 200);

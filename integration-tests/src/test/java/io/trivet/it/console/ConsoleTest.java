@@ -70,6 +70,11 @@ final class ConsoleTest {
       assertThat(console.ask("POST api/backup")).startsWith("409").contains("backup-to");
       assertThat(console.ask("GET api/drill")).startsWith("404");
 
+      console.await("GET api/picture", "\"writeRefusal\": \"\"");
+      call(node, "CONFIG", "SET", "maxmemory", "1");
+      console.await("GET api/picture", "\"writeRefusal\": \"its memory is full");
+      call(node, "CONFIG", "SET", "maxmemory", "0");
+
       call(node, "ACL", "SETUSER", "watcher", "off");
       assertThat(console.ask("GET api/slow")).startsWith("401");
     }

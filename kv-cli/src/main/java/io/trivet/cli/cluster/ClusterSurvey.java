@@ -65,6 +65,9 @@ public record ClusterSurvey(ClusterMap map, List<NodeInfo> nodes, List<ShardView
         "cluster %s, map %d%n%d of %d slots served, %d of %d standbys in sync%n%n"
             .formatted(
                 map.clusterId(), map.version(), slots, SlotRange.SLOTS, whole, shards.size()));
+    if (shards.stream().anyMatch(shard -> shard.group().hidesPrimary())) {
+      text.append("That is what this user sees: nodes that refuse it may serve more.\n\n");
+    }
     text.append(nodeTable()).append('\n').append(shardTable());
     for (ShardView shard : shards) {
       if (!shard.wayOut().isEmpty()) {
@@ -104,7 +107,7 @@ public record ClusterSurvey(ClusterMap map, List<NodeInfo> nodes, List<ShardView
               node.id().text(),
               node.client().toString(),
               node.zone().isEmpty() ? "-" : node.zone(),
-              info.isAnswer() ? info.field("process_id") : "down",
+              info.isAnswer() ? info.field("process_id") : info.absence(),
               numbers(shard -> shard.isPrimary(node)),
               numbers(shard -> shard.isStandby(node)),
               numbers(shard -> info.isAnswer() && shard.shard().voter().equals(node.id()))));

@@ -108,7 +108,7 @@ final class Census {
 
   private Census count(@Nullable MemberView primary) {
     if (primary == null) {
-      problem = "shard " + shard + " is left out: no primary serves it";
+      problem = "shard " + shard + " is left out: no primary of it is seen";
       return this;
     }
     Map<Integer, Long> databases = keysByDatabase(primary);

@@ -92,11 +92,7 @@ record Picture(String kind, List<Node> nodes, List<Part> shards) {
   private static List<Node> nodes(GroupSurvey group) {
     return group.members().stream()
         .map(view ->
-            new Node(
-                view.member().id(),
-                view.member().client().toString(),
-                "",
-                new NodeInfo(view.fields(), view.problem())))
+            new Node(view.member().id(), view.member().client().toString(), "", view.info()))
         .toList();
   }
 }

@@ -25,6 +25,7 @@ final class PictureJson {
     json.put("address", node.address());
     json.put("zone", node.zone());
     json.put("isUp", info.isAnswer());
+    json.put("refusesUser", info.refusesUser());
     json.put("problem", Viewer.plain(info.problem()));
     json.put("version", info.field("trivet_version"));
     put(json, "uptimeSeconds", info.field("uptime_in_seconds"));
@@ -51,6 +52,7 @@ final class PictureJson {
     json.put("node", view.member().id());
     json.put("role", role(part, view));
     json.put("isInSync", part.group().inSync(view).equals("yes"));
+    json.put("writeRefusal", writeRefusal(part, view));
     json.put(
         "keys", Census.keysByDatabase(view).values().stream().mapToLong(Long::longValue).sum());
     put(json, "epoch", view.field("epoch"));
@@ -63,15 +65,28 @@ final class PictureJson {
     return json;
   }
 
-  /// A copy is `waiting` while it has no primary to follow, whatever it takes itself for.
+  /// A copy is `waiting` while it has no primary to follow, whatever it takes itself for. It is
+  /// `unknown` if it refuses the user, or the one that may be its primary does.
   private static String role(Picture.Part part, MemberView view) {
     if (!view.answers()) {
-      return "down";
+      return view.info().refusesUser() ? "unknown" : "down";
+    }
+    if (part.group().hidesPrimary()) {
+      return "unknown";
     }
     if (part.primary() == null) {
       return "waiting";
     }
     return view.equals(part.primary()) ? "primary" : "standby";
+  }
+
+  /// One that waits for a second copy is asked too: it may not count as serving.
+  private static String writeRefusal(Picture.Part part, MemberView view) {
+    boolean leads =
+        part.primary() == null
+            ? view.field("member_role").equals("primary")
+            : view.equals(part.primary());
+    return leads ? view.writeRefusal() : "";
   }
 
   /// Leaves out a number that the node did not tell.

@@ -118,6 +118,9 @@ final class GroupChecks {
         ofHosts(
             part.name(),
             part.members().stream().map(id -> view.node(id).port().address().host()).toList()));
+    if (part.survey().hidesPrimary()) {
+      return; // that a node refuses the user is a finding of its own
+    }
     MemberView primary = part.survey().primary();
     if (primary == null) {
       found.add(

@@ -73,7 +73,9 @@ final class LiveExam {
         Finding.problem(
             "node",
             node.id() + " cannot be examined: " + problem,
-            "If it does not run, start it; kv doctor FILE on its machine looks at its files."));
+            node.info().refusesUser()
+                ? "It runs. Give a user and a password that it knows: in a group each member has its own users."
+                : "If it does not run, start it; kv doctor FILE on its machine looks at its files."));
   }
 
   private static Patient examine(NodeView node, RespClient client) throws IOException {

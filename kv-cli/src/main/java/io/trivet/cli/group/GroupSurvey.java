@@ -57,6 +57,12 @@ public record GroupSurvey(List<MemberView> members) {
     return newest;
   }
 
+  /// Whether no primary is seen, and a member that refuses the user may be it.
+  public boolean hidesPrimary() {
+    return primary() == null
+        && members.stream().anyMatch(view -> !view.member().isVoter() && view.info().refusesUser());
+  }
+
   /// Whether a primary serves and every member with data is in sync.
   public boolean isWhole() {
     MemberView primary = primary();
@@ -107,7 +113,7 @@ public record GroupSurvey(List<MemberView> members) {
           List.of(
               view.member().id(),
               view.member().kind(),
-              view.answers() ? orDash(view.field("member_role")) : "down",
+              view.answers() ? orDash(view.field("member_role")) : view.info().absence(),
               orDash(view.field("epoch")),
               view.member().isVoter() ? "-" : inSync(view),
               lag(view),

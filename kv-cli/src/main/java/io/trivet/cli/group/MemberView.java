@@ -30,6 +30,22 @@ public record MemberView(GroupMember member, Map<String, String> fields, String 
     return field("member_role").equals("primary") && field("primary_serves").equals("1");
   }
 
+  /// Why it refuses writes though it is the primary; empty if it takes them.
+  public String writeRefusal() {
+    if (field("min_in_sync").equals("2") && inSync().size() == 1) {
+      return "too few copies are in sync for min-in-sync 2";
+    }
+    if (field("aof_last_write_status").equals("err")) {
+      return "its disk is full or has failed";
+    }
+    return field("trivet_memory_full").equals("1") ? "its memory is full" : "";
+  }
+
+  /// The same as what a node says.
+  public NodeInfo info() {
+    return new NodeInfo(fields, problem);
+  }
+
   /// The members whose copies count, as this member knows them.
   public List<String> inSync() {
     return field("in_sync").isEmpty() ? List.of() : List.of(field("in_sync").split(",", -1));

@@ -1,7 +1,6 @@
 package io.trivet.cli.group;
 
 import io.trivet.cli.node.ClientPort;
-import io.trivet.cli.node.NodeInfo;
 import io.trivet.raft.PeerVersions;
 import java.util.List;
 import java.util.stream.Stream;
@@ -76,10 +75,7 @@ public record Overview(
 
   private static NodeView node(MemberView view) {
     GroupMember member = view.member();
-    return new NodeView(
-        member.id(),
-        new ClientPort(member.client(), member.login()),
-        new NodeInfo(view.fields(), view.problem()));
+    return new NodeView(member.id(), new ClientPort(member.client(), member.login()), view.info());
   }
 
   /// The node of that name, which is one of these.

@@ -24,6 +24,17 @@ public record NodeInfo(Map<String, String> fields, String problem) {
     return !fields.isEmpty();
   }
 
+  /// Whether it runs, and tells this user nothing: what it does is unknown then.
+  public boolean refusesUser() {
+    return !isAnswer()
+        && (problem.contains(Login.MISSING) || problem.contains(PasswordRefusedException.WORDS));
+  }
+
+  /// What stands in a table for a node that tells nothing.
+  public String absence() {
+    return refusesUser() ? "refuses this user" : "down";
+  }
+
   /// A field; empty if it is not there.
   public String field(String name) {
     return fields.getOrDefault(name, "");

@@ -14,6 +14,8 @@ const PAST = 60;
 const primaryOf = (shard) => shard.copies.find((copy) => copy.role === 'primary');
 const standbyOf = (shard) => primaryOf(shard) && shard.copies.find((copy) => copy.role !== 'primary');
 const isWhole = (shard) => standbyOf(shard)?.role === 'standby' && standbyOf(shard).isInSync;
+const isUnknown = (shard) => !primaryOf(shard) && shard.copies.some((copy) => copy.role === 'unknown');
+const isBehind = (shard) => primaryOf(shard) && (standbyOf(shard).role === 'down' || !standbyOf(shard).isInSync);
 const lag = (ms) => (ms === 0 ? '0 ms' : duration(ms / 1000));
 const load = (shards) => sum(shards.flatMap((shard) => shard.copies), (copy) => copy.commandsPerSecond);
 
@@ -38,26 +40,37 @@ export function drawPicture(picture) {
       el('div.nodes', nodes.map(nodeCard)),
       shards.map((shard) => shardRow(picture, shard))));
   patch(byId('troubles'),
-    nodes.filter((node) => node.problem).map((node) => el('p.note.bad', el('b', node.id), ' ', node.problem)),
+    writeRefusals(kind, shards).map((refusal) => el('p.note.bad', refusal)),
+    nodes.filter((node) => node.problem).map((node) => el(`p.note.${node.refusesUser ? 'warn' : 'bad'}`, el('b', node.id), ' ', node.problem)),
     shards.filter((shard) => shard.advice).map((shard) => el('p.note.warn', shard.advice)));
 }
 
 function verdict({kind, nodes, shards}) {
-  const unserved = shards.filter((shard) => !primaryOf(shard));
-  const down = nodes.filter((node) => !node.isUp).map((node) => node.id);
-  const behind = shards.filter((shard) => !isWhole(shard)).length;
-  if (kind === 'single') return unserved.length ? ['bad', 'Not serving'] : ['good', 'Serving'];
-  if (unserved.length && kind === 'group') return ['bad', 'No primary serves'];
-  if (unserved.length) {
+  const unserved = shards.filter((shard) => !primaryOf(shard) && !isUnknown(shard));
+  if (unserved.length && kind === 'single') return ['bad', 'Not serving'];
+  const refusals = writeRefusals(kind, shards);
+  if (unserved.some((shard) => !shard.copies.some((copy) => copy.writeRefusal))) {
     const slots = sum(unserved.flatMap((shard) => shard.slots), ([first, last]) => last - first + 1);
-    return ['bad', `${count(slots)} of ${count(SLOTS)} slots are not served`];
+    return ['bad', kind === 'group' ? 'No primary serves' : `${count(slots)} of ${count(SLOTS)} slots are not served`];
   }
+  if (refusals.length) return ['bad', refusals[0] + (refusals.length > 1 ? `; ${count(refusals.length - 1)} more below` : '')];
+  const down = nodes.filter((node) => !node.isUp && !node.refusesUser).map((node) => node.id);
+  const closed = nodes.filter((node) => node.refusesUser).map((node) => node.id);
+  const behind = kind !== 'single' && shards.filter(isBehind).length;
   const worries = [
     down.length && `${down.join(', ')} ${down.length === 1 ? 'is' : 'are'} down`,
+    closed.length && `${closed.join(', ')} ${closed.length === 1 ? 'refuses' : 'refuse'} this user`,
     behind && `${some(behind, 'standby')} ${behind === 1 ? 'is' : 'are'} not in sync`,
-  ].filter(Boolean);
-  if (worries.length) return ['warn', `Serving, but ${worries.join(' and ')}`];
-  return ['good', kind === 'group' ? 'Serving, the standby in sync' : 'All slots served, all standbys in sync'];
+  ].filter(Boolean).join(' and ');
+  if (shards.some(isUnknown)) return ['warn', `Not all can be seen${worries && `: ${worries}`}`];
+  if (worries) return ['warn', `Serving, but ${worries}`];
+  return ['good', {single: 'Serving', group: 'Serving, the standby in sync', cluster: 'All slots served, all standbys in sync'}[kind]];
+}
+
+/** A sentence for each primary that refuses writes. */
+function writeRefusals(kind, shards) {
+  return shards.flatMap(({number, copies}) => copies.filter((copy) => copy.writeRefusal).map(({node, writeRefusal}) =>
+    `${{single: 'The node', group: node, cluster: `Shard ${number} on ${node}`}[kind]} refuses writes: ${writeRefusal}`));
 }
 
 function actions(picture) {
@@ -89,17 +102,17 @@ function button(picture, text, isPossible, {path, question, consequence, label =
   }, text);
 }
 
-function figures({kind, shards}) {
+function figures({kind, nodes, shards}) {
   const primaries = shards.map(primaryOf).filter(Boolean);
   const used = sum(primaries, (copy) => copy.usedBytes);
-  const limit = sum(primaries, (copy) => copy.limitBytes);
+  const limit = kind === 'cluster' ? fullest(nodes, shards) : primaries[0]?.limitBytes > 0 && `of ${bytes(primaries[0].limitBytes)}`;
   const lags = shards.map(standbyOf).map((copy) => copy?.lagMs).filter((ms) => ms !== undefined);
   const part = () => primaries.length < shards.length && el('small', 'of what is served');
   const figure = (name, ...value) => el('div.card', el('dt', name), el('dd', value));
   return [
     figure('Commands a second', count(load(shards)), sparkline(past.map((each) => load(each.shards)))),
     figure('Keys', count(sum(primaries, (copy) => copy.keys)), part()),
-    figure('Memory of keys', bytes(used), part() || (limit > 0 && el('small', `of ${bytes(limit)}`))),
+    figure('Memory of keys', bytes(used), part() || (limit && el('small', limit))),
     kind === 'single'
       ? figure('Clients', count(sum(primaries, (copy) => copy.clients)))
       : figure('Longest lag', lags.length ? lag(Math.max(...lags)) : '–',
@@ -107,9 +120,20 @@ function figures({kind, shards}) {
   ];
 }
 
+/** The copies on a node share its limit: each tells what the others leave of it. */
+function fullest(nodes, shards) {
+  const [top] = nodes.flatMap(({id}) => {
+    const copies = shards.flatMap((shard) => shard.copies).filter((copy) => copy.node === id && copy.limitBytes > 0);
+    const used = sum(copies, (copy) => copy.usedBytes);
+    return copies.length ? [{id, used, limit: used + Math.min(...copies.map((copy) => copy.limitBytes - copy.usedBytes))}] : [];
+  }).sort((one, other) => other.used / other.limit - one.used / one.limit);
+  return top && `fullest node ${top.id}: ${bytes(top.used)} of ${bytes(top.limit)}`;
+}
+
 function nodeCard(node) {
   const head = el('h3', node.id, node.zone && el('span.zone', node.zone));
   const address = el('p.quiet', node.address);
+  if (node.refusesUser) return el('div.node.warn', {'data-node': node.id}, head, address, el('p', el('b.warn', 'refuses this user')));
   if (!node.isUp) return el('div.node.bad', {'data-node': node.id}, head, address, el('p', el('b', 'down')));
   const cores = coresUsed(node);
   return el('div.node.good', {'data-node': node.id}, head, address,
@@ -130,7 +154,8 @@ function shardRow(picture, shard) {
   const place = (id) => ({style: `--column: ${column(id)}`, 'data-node': id});
   const [primary, standby] = [primaryOf(shard), standbyOf(shard)];
   const [first, second] = primary ? [primary, standby] : shard.copies;
-  const isVoterUp = picture.nodes[column(shard.voter)]?.isUp;
+  const voter = picture.nodes[column(shard.voter)];
+  const isVoterUp = voter?.isUp || voter?.refusesUser;
   return el('div.shard', {'data-shard': shard.number},
     shardHead(picture, shard),
     member(first, place(first.node), shard),
@@ -173,6 +198,8 @@ function member(copy, attributes, shard) {
       return box(el('p.rate', el(`b.${copy.isInSync ? '' : 'warn'}`, copy.isInSync ? 'in sync' : 'catching up')), holds);
     case 'waiting':
       return box(el('p.rate', el('b.warn', 'no primary')), holds);
+    case 'unknown':
+      return box(el('p.quiet', 'has a copy; this user cannot see its role'));
     default:
       return box(el('p.quiet', 'has a copy, does not answer'));
   }
@@ -184,7 +211,7 @@ function role(name, node) {
 
 /** The arrow from a primary to its standby. */
 function link(standby, from, to) {
-  const isFlowing = standby.role === 'standby' && standby.lagBytes !== undefined;
+  const isFlowing = standby.role !== 'down' && standby.lagBytes !== undefined;
   const tone = !isFlowing ? 'bad' : standby.isInSync ? 'good' : 'warn';
   return el(`div.link.${tone}.${from < to ? 'right' : 'left'}`,
     {style: `--from: ${Math.min(from, to)}; --to: ${Math.max(from, to)}`},

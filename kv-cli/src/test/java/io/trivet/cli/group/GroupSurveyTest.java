@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.trivet.cli.node.Login;
 import io.trivet.cli.resp.ScriptedServer;
 import io.trivet.cli.resp.ServerAddress;
+import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,27 @@ final class GroupSurveyTest {
     GroupSurvey group = new GroupSurvey(List.of(primary("n1"), down, VOTER));
     assertThat(group.isWhole()).isFalse();
     assertThat(group.table()).contains("n2      data   down     -      no ");
+  }
+
+  @Test
+  void memberThatRefusesTheUserIsNotDown() throws IOException {
+    for (String refusal : List.of("-WRONGPASS invalid\r\n", "-NOAUTH\r\n", "-NOPERM\r\n")) {
+      try (ScriptedServer server = new ScriptedServer(_ -> refusal)) {
+        GroupMember member =
+            member("n1", false, server.port()).withLogin(new Login(Bytes.utf8("x")));
+        assertThat(GroupSurvey.of(List.of(member)).table())
+            .contains("n1      data  refuses this user");
+      }
+    }
+  }
+
+  @Test
+  void primaryTellsWhyItRefusesWrites() {
+    assertThat(primary("n1").writeRefusal()).isEmpty();
+    assertThat(view(N1, Map.of("aof_last_write_status", "err")).writeRefusal()).contains("disk");
+    assertThat(view(N1, Map.of("min_in_sync", "2", "in_sync", "n1")).writeRefusal())
+        .contains("too few copies");
+    assertThat(view(N1, Map.of("min_in_sync", "2", "in_sync", "n1,n2")).writeRefusal()).isEmpty();
   }
 
   @Test

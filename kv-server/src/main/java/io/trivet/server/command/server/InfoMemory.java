@@ -39,6 +39,7 @@ final class InfoMemory {
     scripts(text, server.scripts());
     text.bytes("maxmemory", storage.keyspaceLimitBytes());
     text.field("maxmemory_policy", shown(server, "maxmemory-policy"));
+    text.flag("trivet_memory_full", storage.isMemoryFull());
     double ratio = used == 0 ? 0 : (double) resident / used;
     text.field("allocator_frag_ratio", ratio, 2);
     text.field("allocator_frag_bytes", resident - used);
