@@ -115,6 +115,7 @@ final class Lane implements Closeable {
 
   /// Sends what was added, as soon as what was sent before is executed.
   void send(Mark upTo) throws IOException {
+    Transaction next = transaction(gathered, upTo); // while the target works
     settle();
     if (gathered.isEmpty() && (bookmark == null || has(upTo.position()))) {
       return;
@@ -125,7 +126,7 @@ final class Lane implements Closeable {
     gatheredBytes = 0;
     if (client != null && (sent.isEmpty() || !has(sent.getFirst().position()))) {
       try {
-        unanswered = begin(client, sent, upTo);
+        unanswered = begin(client, next);
       } catch (IOException _) {
         close(); // settle() sees to it
       }
@@ -159,7 +160,7 @@ final class Lane implements Closeable {
           count = boundary(most);
           Write last = count < sent.size() ? sent.get(count - 1) : null;
           upTo = last == null ? upTo : new Mark(last.position(), last.database());
-          unanswered = begin(open, sent.subList(0, count), upTo);
+          unanswered = begin(open, transaction(sent.subList(0, count), upTo));
         }
         outcome = unanswered.receive(open);
         unanswered = null;
@@ -231,10 +232,12 @@ final class Lane implements Closeable {
     }
   }
 
-  private Transaction begin(RespClient open, List<Write> writes, Mark upTo) throws IOException {
-    Transaction transaction =
-        new Transaction(
-            writes, bookmark == null ? null : Words.of("SET", bookmarkKey, bookmark.text(upTo)));
+  private Transaction transaction(List<Write> writes, Mark upTo) {
+    return new Transaction(
+        writes, bookmark == null ? null : Words.of("SET", bookmarkKey, bookmark.text(upTo)));
+  }
+
+  private Transaction begin(RespClient open, Transaction transaction) throws IOException {
     transaction.send(open);
     watchBookmark(open);
     open.flush();

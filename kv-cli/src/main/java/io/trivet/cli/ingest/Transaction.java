@@ -45,8 +45,11 @@ final class Transaction {
   /// @param bookmark the command that moves it; null without one
   Transaction(List<Write> given, @Nullable List<Bytes> bookmark) {
     List<Write> writes = new ArrayList<>(given.size());
-    given.stream().filter(Write::isPair).forEach(writes::add);
-    given.stream().filter(write -> !write.isPair()).forEach(writes::add);
+    List<Write> others = new ArrayList<>();
+    for (Write write : given) {
+      (write.isPair() ? writes : others).add(write);
+    }
+    writes.addAll(others);
     int database = 0;
     for (int from = 0, to; from < writes.size(); from = to) {
       Write first = writes.get(from);

@@ -324,6 +324,7 @@ public final class Checkpointer {
         position = 0;
       }
     }
+    batch.end();
     return next(Phase.WRITE);
   }
 

@@ -22,6 +22,11 @@ import org.jspecify.annotations.Nullable;
 final class DirtyBatch implements DirtySink {
 
   private final StoreBatch rows = new StoreBatch();
+
+  /// Kept apart until [#end]: RocksDB takes a row several times faster right behind the last one.
+  private final StoreBatch counts = new StoreBatch();
+
+  private final StoreBatch expiries = new StoreBatch();
   private final LargeStrings strings = new LargeStrings();
   private final StoreKey key = new StoreKey();
   private long version;
@@ -31,6 +36,12 @@ final class DirtyBatch implements DirtySink {
     return rows;
   }
 
+  /// Nothing more is taken: [#rows] has all from now on.
+  void end() {
+    rows.take(expiries);
+    rows.take(counts);
+  }
+
   /// What is to be written before the rows.
   LargeStrings strings() {
     return strings;
@@ -38,7 +49,7 @@ final class DirtyBatch implements DirtySink {
 
   @Override
   public long bytes() {
-    return rows.size() + strings.bytes();
+    return (long) rows.size() + expiries.size() + counts.size() + strings.bytes();
   }
 
   /// The highest version of what was taken.
@@ -53,6 +64,8 @@ final class DirtyBatch implements DirtySink {
 
   void clear() {
     rows.clear();
+    expiries.clear();
+    counts.clear();
     version = 0;
     entries = 0;
   }
@@ -121,10 +134,10 @@ final class DirtyBatch implements DirtySink {
     version = Math.max(version, sequence);
     key.count(space, slot);
     if (keys.all() == 0) {
-      rows.delete(key.array(), key.length());
+      counts.delete(key.array(), key.length());
     } else {
-      int at = rows.put(key.array(), key.length(), SlotCount.BYTES);
-      SlotCount.write(rows.array(), at, keys, sequence);
+      int at = counts.put(key.array(), key.length(), SlotCount.BYTES);
+      SlotCount.write(counts.array(), at, keys, sequence);
     }
   }
 
@@ -141,11 +154,11 @@ final class DirtyBatch implements DirtySink {
     }
     if (place.listedMs() != 0) {
       expiry(place, place.listedMs());
-      rows.delete(key.array(), key.length());
+      expiries.delete(key.array(), key.length());
     }
     if (place.dueMs() != 0) {
       expiry(place, place.dueMs());
-      rows.put(key.array(), key.length(), 0);
+      expiries.put(key.array(), key.length(), 0);
     }
   }
 

@@ -215,7 +215,7 @@ public final class CheckpointSource {
       for (int touched = cell; cell < stop && sink.bytes() < enough; cell++) {
         if (cell == touched) {
           touched = Math.min(cell + CELLS_TOUCHED, stop);
-          table.touchRecords(cell, touched, true);
+          table.touchDirty(cell, touched);
         }
         drainInOrder(cell, fromOrder);
         if (open != null) {

@@ -3,15 +3,11 @@ package io.trivet.storage.keyspace;
 import io.trivet.storage.memory.Native;
 import org.jspecify.annotations.Nullable;
 
-/// The entries of one slot in one space: an open-addressing table of record addresses.
+/// The entries of one slot in one space: an open-addressing table of record addresses ([Cell]).
 ///
-/// ```
-///  cell:  63 dirty | 62..48 tag: low 15 bits of the hash | 47..0 record address; 0 = empty
-/// ```
-///
-/// The bucket of a hash is its upper 32 bits scaled to the capacity, and displaced entries lie to
-/// the right of their bucket without wrapping round: some cells behind the last bucket take them.
-/// So the table is ordered by hash up to small runs, whatever its capacity, and a hash prefix is a
+/// The bucket of a hash is its upper bits scaled to the capacity, and displaced entries lie to the
+/// right of their bucket without wrapping round: some cells behind the last bucket take them. So
+/// the table is ordered by hash up to small runs, whatever its capacity, and a hash prefix is a
 /// cursor which survives growth and shrinking (see [KeyspaceScan]). A table of more than some
 /// thousand entries has its cells in [TableParts], which grow and shrink one by one.
 ///
@@ -24,10 +20,6 @@ final class SlotTable {
   /// No sequence.
   static final long UNKNOWN = 0;
 
-  private static final long DIRTY = 1L << 63;
-  private static final long ADDRESS_MASK = (1L << 48) - 1;
-  private static final int TAG_SHIFT = 48;
-  private static final long TAG_MASK = 0x7FFF;
   private static final int START_CAPACITY = 6;
 
   /// The most cells behind the last bucket but the one that stays empty.
@@ -237,15 +229,15 @@ final class SlotTable {
 
   /// The cell of a key, or [#ABSENT].
   int find(long keyAddress, int keyLength, long hash) {
-    long tag = hash & TAG_MASK;
+    int tag = tag(hash);
     int cell = bucket(hash);
     for (long at = address(cell); ; cell++, at += Long.BYTES) { // a run ends in its array
       long word = Native.getLong(at);
       if (word == 0) {
         return ABSENT;
       }
-      if (((word >>> TAG_SHIFT) & TAG_MASK) == tag
-          && RecordDescriptor.hasKey(word & ADDRESS_MASK, keyAddress, keyLength)) {
+      if (Cell.tag(word) == tag
+          && RecordDescriptor.hasKey(Cell.record(word), keyAddress, keyLength)) {
         return cell;
       }
     }
@@ -263,25 +255,26 @@ final class SlotTable {
 
   /// Reads the record that the search for a hash looks at first.
   long touchRecord(long hash) {
+    int tag = tag(hash);
     for (long at = address(bucket(hash)); ; at += Long.BYTES) {
       long word = Native.getLong(at);
       if (word == 0) {
         return 0;
       }
-      if (((word >>> TAG_SHIFT) & TAG_MASK) == (hash & TAG_MASK)) {
-        return RecordDescriptor.touch(word & ADDRESS_MASK);
+      if (Cell.tag(word) == tag) {
+        return RecordDescriptor.touch(Cell.record(word));
       }
     }
   }
 
-  /// Reads the records in the cells `[from, to)`, all or the dirty ones, before a walk that works
-  /// on each: here the waits for memory overlap, there they would follow one another.
-  void touchRecords(int from, int to, boolean onlyDirty) {
+  /// Reads the dirty records in the cells `[from, to)` before a walk that works on each: here the
+  /// waits for memory overlap, there they would follow one another.
+  void touchDirty(int from, int to) {
     int read = 0;
     for (int cell = from; cell < to; cell++) {
       long word = word(cell);
-      if (onlyDirty ? word < 0 : word != 0) {
-        read += RecordDescriptor.touch(word & ADDRESS_MASK);
+      if (word < 0) {
+        read += RecordDescriptor.touch(Cell.record(word));
       }
     }
     touched = read;
@@ -297,7 +290,7 @@ final class SlotTable {
 
   /// The record in a cell, or 0 if the cell is empty.
   long record(int cell) {
-    return word(cell) & ADDRESS_MASK;
+    return Cell.record(word(cell));
   }
 
   boolean isDirty(int cell) {
@@ -307,7 +300,7 @@ final class SlotTable {
   void markDirty(int cell) {
     long word = word(cell);
     if (word > 0) {
-      word(cell, word | DIRTY);
+      word(cell, word | Cell.DIRTY);
       dirty++;
     }
   }
@@ -315,7 +308,7 @@ final class SlotTable {
   void markClean(int cell) {
     long word = word(cell);
     if (word < 0) {
-      word(cell, word & ~DIRTY);
+      word(cell, word & ~Cell.DIRTY);
       dirty--;
     }
   }
@@ -326,18 +319,17 @@ final class SlotTable {
     if (moreBytes != 0) {
       addNativeBytes(moreBytes);
     }
-    word(cell, (word(cell) & ~ADDRESS_MASK) | record);
+    word(cell, Cell.withRecord(word(cell), record));
   }
 
   /// Adds a record whose key is not in the table; returns its cell.
   int insert(long hash, long record) {
-    long word = ((hash & TAG_MASK) << TAG_SHIFT) | record;
-    int cell = parts == null && used < capacity - capacity / 5 ? place(hash, word) : ABSENT;
+    int cell = parts == null && used < capacity - capacity / 5 ? place(hash, record) : ABSENT;
     while (cell == ABSENT) {
       if (parts == null) {
         grow();
       }
-      cell = place(hash, word);
+      cell = place(hash, record);
     }
     used++;
     layoutChanges++;
@@ -351,7 +343,7 @@ final class SlotTable {
     addNativeBytes(-blockBytes(record(cell)));
     int hole = cell;
     for (int next = cell + 1; word(next) != 0; next++) {
-      if (bucket(hashOf(record(next))) <= hole) {
+      if (bucketOfCell(next) <= hole) {
         word(hole, word(next));
         hole = next;
       }
@@ -401,14 +393,16 @@ final class SlotTable {
   /// The first bucket that holds keys of this hash order or above.
   int bucketOfOrder(long order) {
     TableParts all = parts;
-    return all == null ? (int) ((order * capacity) >>> 32) : all.bucket(order);
+    return all == null
+        ? Cell.bucket(Cell.tagAt(order, Cell.WHOLE_SHIFT), capacity)
+        : all.bucket(order);
   }
 
   /// The lowest hash order of a bucket.
   long orderOfBucket(int bucket) {
     TableParts all = parts;
     return all == null
-        ? (((long) bucket << 32) + capacity - 1) / capacity
+        ? Cell.offsetOfBucket(bucket, capacity, Cell.WHOLE_SHIFT)
         : all.orderOfBucket(bucket);
   }
 
@@ -435,10 +429,10 @@ final class SlotTable {
     }
   }
 
-  /// Puts a word into the first empty cell from a bucket on; returns the cell, or [#ABSENT] if only
-  /// the last one is left.
-  static int place(long cells, int cellCount, int bucket, long word) {
-    int cell = bucket;
+  /// Puts a word into the first empty cell from its bucket on; returns the cell, or [#ABSENT] if
+  /// only the last one is left.
+  static int place(long cells, int cellCount, int capacity, long word) {
+    int cell = Cell.bucket(Cell.tag(word), capacity);
     while (Native.getLong(cells + (long) cell * Long.BYTES) != 0) {
       cell++;
     }
@@ -447,11 +441,6 @@ final class SlotTable {
     }
     Native.putLong(cells + (long) cell * Long.BYTES, word);
     return cell;
-  }
-
-  /// The record that a cell's content refers to.
-  static long recordOf(long word) {
-    return word & ADDRESS_MASK;
   }
 
   private void countResident(long record, int keys) {
@@ -490,19 +479,32 @@ final class SlotTable {
     return bucketOfOrder(KeyHash.order(hash));
   }
 
-  private int place(long hash, long word) {
+  private int tag(long hash) {
+    TableParts all = parts;
+    long order = KeyHash.order(hash);
+    return all == null ? Cell.tagAt(order, Cell.WHOLE_SHIFT) : all.tag(order);
+  }
+
+  /// The bucket of what a cell holds.
+  private int bucketOfCell(int cell) {
+    int tag = Cell.tag(word(cell));
+    return parts == null
+        ? Cell.bucket(tag, capacity)
+        : (cell & -TablePart.CELLS) + Cell.bucket(tag, TablePart.CAPACITY);
+  }
+
+  private int place(long hash, long record) {
     TableParts all = parts;
     if (all == null) {
-      return place(cells, cellCount, bucket(hash), word);
+      return place(cells, cellCount, capacity, Cell.withTag(record, tag(hash)));
     }
-    int cell = all.insert(KeyHash.order(hash), word);
+    int cell = all.insert(KeyHash.order(hash), record);
     measure(all);
     return cell;
   }
 
   /// A larger array, or parts if it would be too large to be filled at once.
   private void grow() {
-    touchRecords(0, cellCount, false);
     if (capacity < TablePart.CAPACITY) {
       resize(Math.min(capacity + capacity / 2, TablePart.CAPACITY));
     } else {
@@ -559,7 +561,7 @@ final class SlotTable {
   private boolean placeAll(long oldCells, int oldCount) {
     for (int cell = 0; cell < oldCount; cell++) {
       long word = Native.getLong(oldCells + (long) cell * Long.BYTES);
-      if (word != 0 && place(cells, cellCount, bucket(hashOf(recordOf(word))), word) == ABSENT) {
+      if (word != 0 && place(cells, cellCount, capacity, word) == ABSENT) {
         return false;
       }
     }

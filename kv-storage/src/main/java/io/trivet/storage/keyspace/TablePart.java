@@ -57,21 +57,24 @@ final class TablePart {
     used--;
   }
 
+  int tag(long order) {
+    return Cell.tagAt(order - from, widthShift);
+  }
+
   int bucket(long order) {
-    return (int) (((order - from) * CAPACITY) >>> widthShift);
+    return Cell.bucket(tag(order), CAPACITY);
   }
 
   /// The lowest order of a bucket; behind the last one, where displaced entries lie, the order that
   /// follows the range.
   long orderOfBucket(int bucket) {
-    long buckets = Math.min(bucket, CAPACITY);
-    return from + ((buckets << widthShift) + CAPACITY - 1) / CAPACITY;
+    return from + Cell.offsetOfBucket(Math.min(bucket, CAPACITY), CAPACITY, widthShift);
   }
 
   /// Adds the word of an order in its range; returns its cell, or [SlotTable#ABSENT] if there is no
   /// room behind its bucket.
   int place(long order, long word) {
-    int cell = SlotTable.place(cells, CELLS, bucket(order), word);
+    int cell = SlotTable.place(cells, CELLS, CAPACITY, Cell.withTag(word, tag(order)));
     used += cell == SlotTable.ABSENT ? 0 : 1;
     return cell;
   }

@@ -18,8 +18,6 @@ import java.util.List;
 /// cover all orders.
 final class TableParts {
 
-  private static final int WHOLE_SHIFT = 32;
-
   private final SlotTable table;
   private TablePart[] parts;
 
@@ -27,7 +25,7 @@ final class TableParts {
   TableParts(SlotTable table, long cells, int cellCount) {
     this.table = table;
     List<TablePart> halves = new ArrayList<>(2);
-    addHalves(halves, 0, WHOLE_SHIFT, words(cells, cellCount));
+    addHalves(halves, 0, Cell.WHOLE_SHIFT, words(cells, cellCount));
     this.parts = halves.toArray(TablePart[]::new);
   }
 
@@ -42,6 +40,10 @@ final class TableParts {
   long address(int cell) {
     long cells = parts[cell >>> TablePart.CELL_SHIFT].cells();
     return cells + (long) (cell & TablePart.CELLS - 1) * Long.BYTES;
+  }
+
+  int tag(long order) {
+    return parts[partOf(order)].tag(order);
   }
 
   int bucket(long order) {
@@ -93,7 +95,7 @@ final class TableParts {
 
   /// Hashes are spread evenly, so the part is close to where it would be if all were of one size.
   private int partOf(long order) {
-    int part = (int) ((order * parts.length) >>> WHOLE_SHIFT);
+    int part = (int) ((order * parts.length) >>> Cell.WHOLE_SHIFT);
     while (parts[part].from() > order) {
       part--;
     }
@@ -163,7 +165,7 @@ final class TableParts {
   }
 
   private long order(long word) {
-    return KeyHash.order(table.hashOf(SlotTable.recordOf(word)));
+    return KeyHash.order(table.hashOf(Cell.record(word)));
   }
 
   private static long[] words(long cells, int cellCount) {

@@ -111,6 +111,16 @@ public final class StoreBatch {
     putBytes(to, to.length);
   }
 
+  /// Adds all changes of another batch, which is empty then.
+  public void take(StoreBatch other) {
+    int otherBytes = other.size - HEADER_BYTES;
+    reserve(otherBytes);
+    System.arraycopy(other.bytes, HEADER_BYTES, bytes, size, otherBytes);
+    size += otherBytes;
+    count += other.count;
+    other.clear();
+  }
+
   /// The backing array; see [#put(byte[],int,int)].
   public byte[] array() {
     return bytes;
@@ -144,7 +154,13 @@ public final class StoreBatch {
   }
 
   private void start(byte tag, long contentBytes) {
-    long needed = size + 1 + 2 * MAX_VARINT_BYTES + contentBytes;
+    reserve(1 + 2 * MAX_VARINT_BYTES + contentBytes);
+    bytes[size++] = tag;
+    count++;
+  }
+
+  private void reserve(long moreBytes) {
+    long needed = size + moreBytes;
     if (needed > Integer.MAX_VALUE - Long.BYTES) {
       throw new IllegalStateException("a batch of " + needed + " bytes");
     }
@@ -152,8 +168,6 @@ public final class StoreBatch {
       long doubled = Math.min(2L * bytes.length, Integer.MAX_VALUE - Long.BYTES);
       bytes = Arrays.copyOf(bytes, (int) Math.max(needed, doubled));
     }
-    bytes[size++] = tag;
-    count++;
   }
 
   private void putBytes(byte[] source, int length) {
