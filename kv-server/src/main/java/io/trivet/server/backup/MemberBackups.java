@@ -12,6 +12,7 @@ import io.trivet.server.view.BackupControl;
 import io.trivet.server.view.PauseControl;
 import io.trivet.storage.disk.FileFailure;
 import io.trivet.storage.repository.FolderStore;
+import io.trivet.storage.thread.Background;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -134,7 +135,12 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
       throw new CommandError(ErrorText.BACKUP_BUSY);
     }
     OpenCopy copy = new OpenCopy(client, this, primacy);
-    copies.put(client, new Taken(copy, Executors.newSingleThreadExecutor(threads), nowNs()));
+    copies.put(
+        client,
+        new Taken(
+            copy,
+            Executors.newSingleThreadExecutor(life -> threads.newThread(Background.of(life))),
+            nowNs()));
   }
 
   @Override

@@ -49,6 +49,11 @@ public interface DiskFile extends AutoCloseable {
     }
   }
 
+  /// [#writeFully] in a file that has only zeroes from `position` to its end, `fileBytes`.
+  default void append(ByteBuffer source, long position, long fileBytes) throws IOException {
+    writeFully(source, position);
+  }
+
   /// Reads until `target` is full or the file ends; returns the bytes read.
   default int readFully(ByteBuffer target, long position) throws IOException {
     int bytes = 0;

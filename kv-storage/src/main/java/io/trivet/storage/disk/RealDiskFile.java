@@ -11,6 +11,8 @@ import java.nio.channels.FileChannel;
 final class RealDiskFile implements DiskFile {
 
   private static final int ZEROES_BYTES = 1 << 20;
+  private static final int PAGE_BYTES = 1 << 12;
+  private static final ByteBuffer ZERO_PAGE = ByteBuffer.allocateDirect(PAGE_BYTES);
 
   private final String name;
   private final FileChannel channel;
@@ -37,6 +39,18 @@ final class RealDiskFile implements DiskFile {
     } catch (IOException e) {
       throw DiskFullException.orSame(e);
     }
+  }
+
+  /// Before a part of a page is written, the system reads that page from the disk, if it has
+  /// dropped it for other files since the preallocation. So a new last page is written whole first.
+  @Override
+  public void append(ByteBuffer source, long position, long fileBytes) throws IOException {
+    long end = position + source.remaining();
+    long lastPage = end & -PAGE_BYTES;
+    if (position <= lastPage && lastPage < end) {
+      writeFully(ZERO_PAGE.slice(0, (int) Math.min(PAGE_BYTES, fileBytes - lastPage)), lastPage);
+    }
+    writeFully(source, position);
   }
 
   @Override

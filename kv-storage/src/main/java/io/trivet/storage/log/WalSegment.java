@@ -80,7 +80,11 @@ final class WalSegment {
         "write outside the segment",
         sequence,
         limitSequence);
-    file.writeFully(bytes, sequence - firstSequence + SegmentDescriptor.HEADER_BYTES);
+    file.append(bytes, position(sequence), position(limitSequence));
+  }
+
+  private long position(long sequence) {
+    return sequence - firstSequence + SegmentDescriptor.HEADER_BYTES;
   }
 
   void advance(long newEndSequence) {

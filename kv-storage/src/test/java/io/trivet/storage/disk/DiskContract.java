@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /// What every [Disk] does, the real one and the simulated one alike.
@@ -41,6 +42,23 @@ abstract class DiskContract {
       assertThat(all.array()).containsOnly(0);
       file.sync(true);
       file.sync(false);
+    }
+  }
+
+  @Test
+  void appendsLeaveWhatIsBeforeThemAndTheLength() throws IOException {
+    SplittableRandom random = new SplittableRandom(1);
+    byte[] all = new byte[100_001];
+    random.nextBytes(all);
+    try (DiskFile file = disk().create("a")) {
+      file.preallocate(all.length);
+      for (int at = 0, length; at < all.length; at += length) {
+        length = Math.min(all.length - at, at == 0 ? 4096 : random.nextInt(1, 6000));
+        file.append(ByteBuffer.wrap(all, at, length), at, all.length);
+      }
+      ByteBuffer read = ByteBuffer.allocate(all.length + 1);
+      assertThat(file.readFully(read, 0)).isEqualTo(all.length);
+      assertThat(read.flip()).isEqualTo(ByteBuffer.wrap(all));
     }
   }
 
