@@ -53,6 +53,9 @@ public final class Listpack implements Elements {
     Bytes element = element(input.octet());
     int size = input.position() - from;
     int width = backLengthBytes(size);
+    if (width > 2 && input.peek() != 0) {
+      width = Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(size), 7);
+    }
     Payload.require(input.bigEndian(width) == backLength(size, width));
     taken++;
     return element;
@@ -89,7 +92,8 @@ public final class Listpack implements Elements {
     };
   }
 
-  /// From two bytes on, the format takes another byte one size earlier than it would have to.
+  /// From two bytes on, the format takes another byte one size earlier than it would have to. That
+  /// byte is 0, and the newest Redis and Valkey leave it out.
   static int backLengthBytes(int size) {
     int width = size < 1 << 7 ? 1 : 2;
     while (width > 1 && size >= (1L << (7 * width)) - 1) {

@@ -10,6 +10,8 @@ import io.trivet.server.resp.Request;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -52,6 +54,18 @@ final class PayloadExchangeTest {
       }
       streamsGoBothWays(ours);
       listpacksAreReadByRedis();
+    }
+  }
+
+  @Test
+  void backLengthOfTheLargestElementWithTwoBytesIsReadInBothForms() {
+    for (byte[] back : new byte[][] {{0, -1, -1}, {0x7F, -1}}) {
+      ByteBuffer pack = ByteBuffer.allocate(6 + 16_383 + back.length + 1);
+      pack.order(ByteOrder.LITTLE_ENDIAN).putInt(pack.capacity()).putShort((short) 1);
+      pack.put((byte) 0xF0).putInt(16_378).put(new byte[16_378]).put(back).put((byte) -1);
+      Listpack elements = new Listpack(Bytes.of(pack.array()));
+      assertThat(elements.next().length()).isEqualTo(16_378);
+      assertThat(elements.hasNext()).isFalse();
     }
   }
 
