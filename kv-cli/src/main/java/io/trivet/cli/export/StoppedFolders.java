@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -148,16 +149,23 @@ final class StoppedFolders {
     return shards.values();
   }
 
-  private static boolean areOfOneGroup(List<MemberFolder> folders) {
+  /// Most groups have the default name, so their founders must agree too.
+  private static boolean areOfOneGroup(List<MemberFolder> folders) throws IOException {
     Set<String> groups = new HashSet<>();
+    Set<UUID> founders = new HashSet<>();
     for (MemberFolder folder : folders) {
       RaftDirectory.Owner owner = folder.owner();
       if (owner == null) {
         return false;
       }
       groups.add(owner.groupId());
+      Set<UUID> own = RaftDirectory.founding(folder.path().resolve("raft"));
+      if (!own.isEmpty() && !founders.isEmpty() && Collections.disjoint(own, founders)) {
+        return false;
+      }
+      founders.addAll(own);
     }
-    return groups.size() == 1;
+    return groups.size() == 1 && folders.stream().map(MemberFolder::owner).distinct().count() <= 2;
   }
 
   /// The data members of a shard or group whose folders are not among these, in words. No folder

@@ -10,6 +10,9 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -104,6 +107,13 @@ public final class RaftDirectory implements AutoCloseable {
     }
     return new Owner(
         parts.group(1), new NodeAddress(parts.group(2), Integer.parseInt(parts.group(3))));
+  }
+
+  /// What the founders of a group have in common, and those of no other; empty for a member that
+  /// came later.
+  public static Set<UUID> founding(Path path) throws IOException {
+    Map<String, UUID> attempts = Founders.read(path.resolve("founders")).attempts();
+    return attempts.size() > 1 ? Set.copyOf(attempts.values()) : Set.of();
   }
 
   /// Opens the directory of a member that ran before, or was just made.
