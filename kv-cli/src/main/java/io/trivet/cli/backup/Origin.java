@@ -42,6 +42,9 @@ public final class Origin {
   /// Null before the first answer.
   private @Nullable String identity;
 
+  /// Whether the addresses that it announces lead to its own members from here.
+  private boolean isAsAnnounced = true;
+
   private Origin(ClientPort entry, Consumer<String> lines) {
     this.lines = lines;
     members.add(entry);
@@ -83,7 +86,8 @@ public final class Origin {
       try {
         return askInTurn();
       } catch (IOException e) {
-        boolean mayPass = identity != null || e instanceof Primaries.DownException;
+        boolean mayPass =
+            (identity != null && isAsAnnounced) || e instanceof Primaries.DownException;
         if (!mayPass || clock.monotonicNs() - startNs > PATIENCE_NS) {
           throw e;
         }
@@ -111,10 +115,16 @@ public final class Origin {
   }
 
   private Primaries ask(ClientPort port) throws IOException {
+    if (!isAsAnnounced && !port.equals(members.getFirst())) {
+      throw new IOException(
+          "%s names %s as its primary, which from here is not of its group: name the primary itself"
+              .formatted(members.getFirst().address(), port.address()));
+    }
     Primaries answer = Primaries.ask(port);
     if (identity == null) {
       identity = answer.identity();
-      if (!answer.map().isEmpty() || isAmongItsMembers(answer)) {
+      isAsAnnounced = !answer.map().isEmpty() || isAmongItsMembers(answer);
+      if (isAsAnnounced) {
         answer.members().stream().filter(each -> !each.equals(port)).forEach(members::add);
       }
     } else if (!identity.equals(answer.identity())) {

@@ -41,6 +41,9 @@ class CutTest {
   private final AtomicInteger elections = new AtomicInteger();
   private volatile String identity = "ours";
   private volatile ServerAddress other = address;
+  private volatile String map = "map";
+  private volatile String runId = "run";
+  private volatile String primary = "";
   private volatile int shards;
   private volatile String cutAnswer = "*3\r\n:7\r\n:1000\r\n$0\r\n\r\n";
 
@@ -115,6 +118,23 @@ class CutTest {
     }
   }
 
+  @Test
+  void primaryOfAGroupThatOnlyLooksAlikeIsNotRead() throws IOException {
+    CutTest alike = new CutTest();
+    try {
+      alike.shards = 1;
+      alike.runId = "another";
+      shards = 1;
+      map = "";
+      other = alike.address;
+      primary = alike.address.toString();
+      assertThatThrownBy(() -> Origin.at(port(), _ -> {}))
+          .hasMessageContaining("name the primary itself");
+    } finally {
+      alike.stop();
+    }
+  }
+
   private Cut take(int count) throws IOException {
     shards = count;
     return Cut.take(Primaries.ask(port()), new Pace(0, new SystemClock()), null);
@@ -173,11 +193,11 @@ class CutTest {
   }
 
   private String primaries() {
-    StringBuilder answer = new StringBuilder("*" + (2 + 2 * shards) + "\r\n" + bulk("map"));
+    StringBuilder answer = new StringBuilder("*" + (2 + 2 * shards) + "\r\n" + bulk(map));
     for (int shard = 1; shard <= shards; shard++) {
-      answer.append(":" + shard + "\r\n" + bulk(""));
+      answer.append(":" + shard + "\r\n" + bulk(primary));
     }
-    return answer + "*3\r\n" + bulk(identity) + bulk("run") + bulk(other.toString());
+    return answer + "*3\r\n" + bulk(identity) + bulk(runId) + bulk(other.toString());
   }
 
   private static String bulk(String text) {
