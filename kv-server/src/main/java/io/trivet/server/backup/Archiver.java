@@ -82,10 +82,6 @@ final class Archiver {
   private volatile long currentMs;
   private volatile String error = "";
   private volatile @Nullable Interlude<IOException> lastTurn;
-
-  /// The last epoch in which this member has archived.
-  private volatile int ownEpoch;
-
   private volatile boolean isFinishing;
   private volatile @Nullable Thread thread;
 
@@ -150,7 +146,7 @@ final class Archiver {
       Primacy.End last = new Primacy.End(end.epoch(), committed, end.timeMs(), end.asked());
       if (primacy.isConfirmed(last)) {
         lastTurn = () -> write(last);
-      } else if (last.epoch() == ownEpoch && committed > sequence) {
+      } else if (log.epochs().isOwn(last.epoch()) && committed > sequence) {
         lastTurn = () -> writeRest(last);
       }
       isFinishing = true;
@@ -230,7 +226,6 @@ final class Archiver {
       endStint();
       present = locate(end);
       stint = present;
-      ownEpoch = end.epoch();
     }
     LogTap tap = present.tap;
     do {

@@ -64,6 +64,14 @@ final class ArchiverTest {
   }
 
   @Test
+  void soIsThatOfAPrimaryWhichHasHadNoTurnYet() throws IOException {
+    long committed = write();
+    watermark.advance(committed);
+    stopWithoutMajority(archiver(watermark));
+    assertThat(history().last().sequence()).isEqualTo(committed);
+  }
+
+  @Test
   void historyThatASuccessorHasLedOnStaysAsItIs() throws IOException {
     watermark.advance(write());
     Archiver successor = archiver(new CommitWatermark(write(), ReleasePermit.ALWAYS));

@@ -43,16 +43,38 @@ public record RestorePlan(
     for (BackupManifest.Shard shard : newest.shards()) {
       histories.add(history(repository, shard.number(), moment, historyIds));
     }
-    if (histories.stream().allMatch(each -> isOvertaken(each, newest, moment))) {
+    int overtaken = 0;
+    for (int i = 0; i < histories.size(); i++) {
+      overtaken +=
+          isOvertaken(
+                  repository.archive(), histories.get(i), newest, newest.shards().get(i), moment)
+              ? 1
+              : 0;
+    }
+    if (overtaken == histories.size()) {
       return new RestorePlan(repository, newest, List.of(), new Moment.OfBackup());
     }
-    boolean needsNewest = histories.stream().anyMatch(each -> isOvertaken(each, newest, moment));
-    return base(repository, needsNewest ? List.of(newest) : backups, histories, moment);
+    return base(repository, overtaken > 0 ? List.of(newest) : backups, histories, moment);
   }
 
-  /// Whether the latest that there is of a shard is in a backup, and not in its archive.
-  private static boolean isOvertaken(History history, BackupManifest backup, Moment moment) {
-    return moment instanceof Moment.Latest && history.reachMs() < backup.timeMs();
+  /// Whether the latest that there is of a shard is in a backup, and not in its archive. The times
+  /// alone do not tell: that of the backup may be another shard's.
+  private static boolean isOvertaken(
+      LogArchive archive,
+      History history,
+      BackupManifest backup,
+      BackupManifest.Shard shard,
+      Moment moment)
+      throws IOException {
+    return moment instanceof Moment.Latest
+        && history.reachMs() < backup.timeMs()
+        && !goesOn(archive, history, shard);
+  }
+
+  private static boolean goesOn(LogArchive archive, History history, BackupManifest.Shard shard)
+      throws IOException {
+    FrameMark last = shard.last();
+    return last != null && archive.has(history, last);
   }
 
   /// The shards, each at the moment.
@@ -128,10 +150,10 @@ public record RestorePlan(
       throws IOException {
     boolean leadsOn = backup.shards().size() == histories.size();
     for (int i = 0; leadsOn && i < histories.size(); i++) {
-      FrameMark last = backup.shards().get(i).last();
+      BackupManifest.Shard shard = backup.shards().get(i);
       leadsOn =
-          isOvertaken(histories.get(i), backup, moment)
-              || (last != null && archive.has(histories.get(i), last));
+          goesOn(archive, histories.get(i), shard)
+              || isOvertaken(archive, histories.get(i), backup, shard, moment);
     }
     return leadsOn;
   }
@@ -160,7 +182,8 @@ public record RestorePlan(
     @Override
     public InputStream frames() throws IOException {
       InputStream own = plan.repository.read(shard.log());
-      if (history == null || isOvertaken(history, plan.backup, plan.moment)) {
+      if (history == null
+          || isOvertaken(plan.repository.archive(), history, plan.backup, shard, plan.moment)) {
         return own;
       }
       InputStream archived = plan.repository.archive().read(history, shard.sequence());

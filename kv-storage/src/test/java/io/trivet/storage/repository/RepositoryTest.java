@@ -174,7 +174,7 @@ class RepositoryTest {
   @Test
   void latestOfAClusterIsAllThatThereIsOfEachShard() throws IOException {
     List<BackupManifest.Shard> shards = new ArrayList<>();
-    int[] archivedFrames = {2, 7, 20};
+    int[] archivedFrames = {2, 7, 20}; // by its own clock the second ends before the backup
     for (int frames : archivedFrames) {
       shards.add(shard(shards.size() + 1, log, 3));
       byte[] archived = Arrays.copyOf(log, frames * FRAME_BYTES);
@@ -183,7 +183,7 @@ class RepositoryTest {
       repository.archive().publish(history);
       part(history, log, 0, archived.length);
     }
-    repository.commit(new BackupManifest(Repository.newId(0, random), 30, "map", false, shards));
+    repository.commit(new BackupManifest(Repository.newId(0, random), 100, "map", false, shards));
 
     List<Integer> frames = new ArrayList<>();
     for (ShardCopy shard :
