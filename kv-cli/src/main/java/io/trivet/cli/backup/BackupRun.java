@@ -172,7 +172,8 @@ public final class BackupRun {
       if (stored.contains(chunk)) {
         pace.restSince(startNs);
       } else {
-        byte[] bytes = shard.file(file, from, to).readAllBytes();
+        byte[] bytes = new byte[(int) (to - from)];
+        shard.file(file, from, to).readNBytes(bytes, 0, bytes.length);
         if (!Chunk.of(bytes).equals(chunk)) {
           throw new IOException(named.name() + " has changed on its way from the primary's disk");
         }
