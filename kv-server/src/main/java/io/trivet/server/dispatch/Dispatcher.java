@@ -106,6 +106,9 @@ public final class Dispatcher implements AutoCloseable {
   ///
   /// @return for how many requests
   public int prefetch(Client client, long address, int length) {
+    if (client.session().inTransaction()) {
+      return 1; // EXEC does that
+    }
     int requests = keysAhead.show(address, length, Prefetcher.MOST_KEYS, toPrefetch);
     prefetcher.fetch(client.session().databaseIndex());
     return requests;
