@@ -56,7 +56,8 @@ final class BackupChecks {
         found.add(
             Finding.problem(
                 "backup",
-                node.id() + " has an archive that began anew, and no backup was taken since",
+                node.id()
+                    + " has an archive that began anew, and no member that answers knows of a backup since",
                 "Older ones may lead to no moment since. Take one now, with kv backup."));
       }
     }

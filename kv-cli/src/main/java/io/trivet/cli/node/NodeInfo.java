@@ -32,7 +32,7 @@ public record NodeInfo(Map<String, String> fields, String problem) {
 
   /// What stands in a table for a node that tells nothing.
   public String absence() {
-    return refusesUser() ? "refuses this user" : "down";
+    return refusesUser() ? "refuses-user" : "down";
   }
 
   /// A field; empty if it is not there.

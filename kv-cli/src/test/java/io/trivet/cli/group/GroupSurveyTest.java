@@ -50,8 +50,7 @@ final class GroupSurveyTest {
       try (ScriptedServer server = new ScriptedServer(_ -> refusal)) {
         GroupMember member =
             member("n1", false, server.port()).withLogin(new Login(Bytes.utf8("x")));
-        assertThat(GroupSurvey.of(List.of(member)).table())
-            .contains("n1      data  refuses this user");
+        assertThat(GroupSurvey.of(List.of(member)).table()).contains("n1      data  refuses-user");
       }
     }
   }
