@@ -193,10 +193,9 @@ final class ExportTest {
     assertThatThrownBy(() -> export("--dir=" + group.resolve("n1")))
         .hasMessageContaining("the other data member");
     Path founders = group.resolve("n2/raft/founders");
-    byte[] own = Files.readAllBytes(founders);
     Files.write(founders, Files.readAllBytes(cluster.resolve("n2/data/shard-2/raft/founders")));
     assertThatThrownBy(() -> export("--dir=" + group)).hasMessageContaining("of one group");
-    Files.write(founders, own);
+    Files.delete(founders); // which keeps nobody from the data
     Files.createFile(group.resolve("n1/group/awaits-data"));
     assertThat(export("--dir=" + group)).contains("n2 as of sequence");
     assertThatThrownBy(() -> export("--dir=" + group.resolve("n1"), "--accept-stale"))

@@ -45,6 +45,9 @@ public final class Origin {
   /// Whether the addresses that it announces lead to its own members from here.
   private boolean isAsAnnounced = true;
 
+  /// It has named a primary at such an address: waiting does not help.
+  private volatile boolean leadsElsewhere;
+
   private Origin(ClientPort entry, Consumer<String> lines) {
     this.lines = lines;
     members.add(entry);
@@ -87,7 +90,7 @@ public final class Origin {
         return askInTurn();
       } catch (IOException e) {
         boolean mayPass =
-            (identity != null && isAsAnnounced) || e instanceof Primaries.DownException;
+            (identity != null && !leadsElsewhere) || e instanceof Primaries.DownException;
         if (!mayPass || clock.monotonicNs() - startNs > PATIENCE_NS) {
           throw e;
         }
@@ -116,6 +119,7 @@ public final class Origin {
 
   private Primaries ask(ClientPort port) throws IOException {
     if (!isAsAnnounced && !port.equals(members.getFirst())) {
+      leadsElsewhere = true;
       throw new IOException(
           "%s names %s as its primary, which from here is not of its group: name the primary itself"
               .formatted(members.getFirst().address(), port.address()));

@@ -135,6 +135,16 @@ class CutTest {
     }
   }
 
+  @Test
+  void singleNodeThatAnswersNoMoreIsWaitedFor() throws IOException {
+    shards = 1;
+    map = "";
+    other = null;
+    Origin origin = Origin.at(port(), _ -> identity = "ours");
+    identity = "not yet";
+    assertThat(origin.read(Cut::timeMs)).isEqualTo(1000);
+  }
+
   private Cut take(int count) throws IOException {
     shards = count;
     return Cut.take(Primaries.ask(port()), new Pace(0, new SystemClock()), null);
@@ -197,7 +207,8 @@ class CutTest {
     for (int shard = 1; shard <= shards; shard++) {
       answer.append(":" + shard + "\r\n" + bulk(primary));
     }
-    return answer + "*3\r\n" + bulk(identity) + bulk(runId) + bulk(other.toString());
+    String who = bulk(identity) + bulk(runId);
+    return answer + (other == null ? "*2\r\n" + who : "*3\r\n" + who + bulk(other.toString()));
   }
 
   private static String bulk(String text) {

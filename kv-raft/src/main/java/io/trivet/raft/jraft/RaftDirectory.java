@@ -110,10 +110,14 @@ public final class RaftDirectory implements AutoCloseable {
   }
 
   /// What the founders of a group have in common, and those of no other; empty for a member that
-  /// came later.
+  /// came later, and if the file is damaged.
   public static Set<UUID> founding(Path path) throws IOException {
-    Map<String, UUID> attempts = Founders.read(path.resolve("founders")).attempts();
-    return attempts.size() > 1 ? Set.copyOf(attempts.values()) : Set.of();
+    try {
+      Map<String, UUID> attempts = Founders.read(path.resolve("founders")).attempts();
+      return attempts.size() > 1 ? Set.copyOf(attempts.values()) : Set.of();
+    } catch (CorruptRaftFileException _) {
+      return Set.of();
+    }
   }
 
   /// Opens the directory of a member that ran before, or was just made.

@@ -62,7 +62,7 @@ final class RocksSettings implements AutoCloseable {
   }
 
   /// All stores of a process share them. RocksDB would start them itself, beside a quarter of the
-  /// jobs for flushes, but as equals of the event loops; and nobody waits for a compaction.
+  /// jobs for flushes, but as equals of the event loops. A checkpoint waits for them only from 40 files of level 0 on, and so leaves them its processor.
   private static synchronized void startCompactionThreads(int jobs) {
     int threads = Math.max(1, jobs - Math.max(1, jobs / 4));
     if (threads > compactionThreads) {
