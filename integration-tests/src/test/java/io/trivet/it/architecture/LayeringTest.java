@@ -235,15 +235,13 @@ final class LayeringTest {
   }
 
   /// So that none has another handler than the one that ends the process. The threads on which
-  /// [io.trivet.storage.member.Storage] loads, and from which a library starts its own, hand what
-  /// is thrown to whoever waits for them.
+  /// [io.trivet.storage.member.Storage] loads hand what is thrown to whoever waits for them.
   @Test
   void onlyOneClassOfANodeMakesThreads() {
     check(
         noClasses()
             .that()
-            .resideOutsideOfPackages(
-                "io.trivet.server.thread..", "io.trivet.storage.thread..", "io.trivet.cli..")
+            .resideOutsideOfPackages("io.trivet.server.thread..", "io.trivet.cli..")
             .and()
             .doNotHaveFullyQualifiedName("io.trivet.storage.member.Storage")
             .should()

@@ -1,16 +1,13 @@
 package io.trivet.storage.store;
 
-import io.trivet.storage.thread.Background;
 import java.util.List;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.CompressionType;
-import org.rocksdb.Env;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
-import org.rocksdb.Priority;
 import org.rocksdb.RocksObject;
 import org.rocksdb.WriteBufferManager;
 
@@ -34,15 +31,12 @@ final class RocksSettings implements AutoCloseable {
   private static final long MANIFEST_BYTES = 16 << 20;
   private static final int MEMTABLES = 3;
 
-  private static int compactionThreads;
-
   private final BlockCache cache;
   private final WriteBufferManager writeBuffers;
   private final BloomFilter filter;
   private final Options options;
 
   RocksSettings(RocksOptions wanted, boolean isNew) {
-    startCompactionThreads(wanted.backgroundJobs());
     cache = wanted.cache();
     Cache blocks = cache.join(this);
     writeBuffers = new WriteBufferManager(MEMTABLES * wanted.writeBufferBytes(), blocks);
@@ -59,16 +53,6 @@ final class RocksSettings implements AutoCloseable {
         .setTableFormatConfig(tables(blocks));
     shapeLevels(wanted);
     beStrict();
-  }
-
-  /// All stores of a process share them. RocksDB would start them itself, beside a quarter of the
-  /// jobs for flushes, but as equals of the event loops. A checkpoint waits for them only from 40 files of level 0 on, and so leaves them its processor.
-  private static synchronized void startCompactionThreads(int jobs) {
-    int threads = Math.max(1, jobs - Math.max(1, jobs / 4));
-    if (threads > compactionThreads) {
-      Background.startThreads(() -> Env.getDefault().setBackgroundThreads(threads, Priority.LOW));
-      compactionThreads = threads;
-    }
   }
 
   Options options() {

@@ -5,7 +5,6 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
-import java.util.concurrent.CompletableFuture;
 
 /// Work that gives way to clients where both want a processor, and then has about a tenth of it.
 /// Not for work that holds a slot: whoever waits for that would wait for the processor too.
@@ -32,11 +31,6 @@ public final class Background {
       }
       life.run();
     };
-  }
-
-  /// Has a library start threads of its own, which stay in the background with the one that does.
-  public static void startThreads(Runnable start) {
-    CompletableFuture.runAsync(of(start), Thread.ofPlatform()::start).join();
   }
 
   private static void enter() {
