@@ -16,6 +16,7 @@ final class RealDiskFile implements DiskFile {
 
   private final String name;
   private final FileChannel channel;
+  private final ByteBuffer zeroPage = ZERO_PAGE.duplicate(); // Threads: the one that appends
 
   RealDiskFile(String name, FileChannel channel) {
     this.name = name;
@@ -48,7 +49,8 @@ final class RealDiskFile implements DiskFile {
     long end = position + source.remaining();
     long lastPage = end & -PAGE_BYTES;
     if (position <= lastPage && lastPage < end) {
-      writeFully(ZERO_PAGE.slice(0, (int) Math.min(PAGE_BYTES, fileBytes - lastPage)), lastPage);
+      zeroPage.clear().limit((int) Math.min(PAGE_BYTES, fileBytes - lastPage));
+      writeFully(zeroPage, lastPage);
     }
     writeFully(source, position);
   }
