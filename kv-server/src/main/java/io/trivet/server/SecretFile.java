@@ -14,4 +14,9 @@ public final class SecretFile {
   public static String read(Path file) throws IOException {
     return FileText.read(file);
   }
+
+  /// The same for a file in the PEM format, in which anything may surround the blocks, NULs too.
+  public static String readPem(Path file) throws IOException {
+    return FileText.readPem(file);
+  }
 }

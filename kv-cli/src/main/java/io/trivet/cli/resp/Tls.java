@@ -61,7 +61,7 @@ public final class Tls {
   }
 
   private static InputStream text(Path file) throws IOException {
-    return new ByteArrayInputStream(SecretFile.read(file).getBytes(StandardCharsets.ISO_8859_1));
+    return new ByteArrayInputStream(SecretFile.readPem(file).getBytes(StandardCharsets.ISO_8859_1));
   }
 
   /// The engine of one connection.

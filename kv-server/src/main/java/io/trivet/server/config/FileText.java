@@ -38,6 +38,13 @@ public final class FileText {
     return of(Files.readAllBytes(file), file.toString());
   }
 
+  /// The text of a file in the PEM format, in which anything may surround the blocks, NULs too.
+  public static String readPem(Path file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    String raw = new String(bytes, StandardCharsets.ISO_8859_1);
+    return raw.contains("-----BEGIN") ? raw : of(bytes, file.toString());
+  }
+
   /// The text that some bytes write.
   ///
   /// @param name for messages: whose bytes they are

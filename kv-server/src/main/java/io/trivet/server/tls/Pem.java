@@ -65,8 +65,7 @@ final class Pem {
   /// @param algorithm of its public key
   /// @param password of an encrypted one; empty for none
   static PrivateKey privateKey(Path file, String algorithm, String password) throws IOException {
-    String raw = Files.readString(file, StandardCharsets.ISO_8859_1);
-    String text = raw.contains("-----BEGIN") ? raw : FileText.read(file); // NULs may surround it
+    String text = FileText.readPem(file);
     Matcher key = KEY.matcher(text);
     if (!key.find()) {
       throw new IOException(
