@@ -1,5 +1,6 @@
 package io.trivet.cli.ingest;
 
+import io.trivet.cli.resp.CommandEncoder;
 import io.trivet.cli.resp.RespClient;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.storage.value.Bytes;
@@ -10,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The connection to one shard, and the writes on their way there.
@@ -33,6 +35,7 @@ final class Lane implements Closeable {
   private final Bytes bookmarkKey;
   private final Listener listener;
   private final Patience patience;
+  private final CommandEncoder ahead = new CommandEncoder();
 
   private @Nullable Bookmark bookmark;
   private @Nullable RespClient client;
@@ -115,7 +118,11 @@ final class Lane implements Closeable {
 
   /// Sends what was added, as soon as what was sent before is executed.
   void send(Mark upTo) throws IOException {
-    Transaction next = transaction(gathered, upTo); // while the target works
+    Transaction next = transaction(gathered, upTo);
+    RespClient open = client;
+    if (open != null) {
+      encode(open, next, ahead); // while the target works
+    }
     settle();
     if (gathered.isEmpty() && (bookmark == null || has(upTo.position()))) {
       return;
@@ -124,9 +131,10 @@ final class Lane implements Closeable {
     sentUpTo = upTo;
     gathered = new ArrayList<>(sent.size());
     gatheredBytes = 0;
-    if (client != null && (sent.isEmpty() || !has(sent.getFirst().position()))) {
+    if (open != null && open == client && (sent.isEmpty() || !has(sent.getFirst().position()))) {
       try {
-        unanswered = begin(client, next);
+        open.flush(ahead);
+        unanswered = next;
       } catch (IOException _) {
         close(); // settle() sees to it
       }
@@ -238,10 +246,16 @@ final class Lane implements Closeable {
   }
 
   private Transaction begin(RespClient open, Transaction transaction) throws IOException {
-    transaction.send(open);
-    watchBookmark(open);
-    open.flush();
+    CommandEncoder encoded = new CommandEncoder();
+    encode(open, transaction, encoded);
+    open.flush(encoded);
     return transaction;
+  }
+
+  private void encode(RespClient open, Transaction transaction, CommandEncoder target) {
+    target.clear();
+    transaction.forEach(command -> open.encode(command, target));
+    watchBookmark(command -> open.encode(command, target));
   }
 
   private RespClient connected() throws IOException {
@@ -249,17 +263,17 @@ final class Lane implements Closeable {
     if (open == null) {
       open = shards.connect(shard);
       client = open;
-      watchBookmark(open);
+      watchBookmark(open::send);
       open.flush();
       readBookmark(open);
     }
     return open;
   }
 
-  private void watchBookmark(RespClient open) {
+  private void watchBookmark(Consumer<List<Bytes>> commands) {
     if (bookmark != null) {
-      open.send(Words.of("WATCH", bookmarkKey));
-      open.send(Words.of("GET", bookmarkKey));
+      commands.accept(Words.of("WATCH", bookmarkKey));
+      commands.accept(Words.of("GET", bookmarkKey));
     }
   }
 

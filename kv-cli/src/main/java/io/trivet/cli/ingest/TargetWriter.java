@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// Threads: one.
 public final class TargetWriter implements Closeable {
   /// Long enough to hide a round trip, short enough not to hold up other clients of the target.
-  private static final int BATCH_BYTES = 512 << 10;
+  private static final int BATCH_BYTES = 128 << 10;
 
   /// A larger value is sent in parts: neither side needs room for all of it at once.
   private static final int MOST_WHOLE_BYTES = 16 << 20;

@@ -6,6 +6,7 @@ import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Writes as one MULTI ... EXEC, and what became of them.
@@ -96,11 +97,11 @@ final class Transaction {
     causes.add(cause);
   }
 
-  /// Puts it aside in a client, which is still to be flushed.
-  void send(RespClient client) {
-    client.send(MULTI);
-    commands.forEach(client::send);
-    client.send(EXEC);
+  /// Its commands, with MULTI and EXEC.
+  void forEach(Consumer<List<Bytes>> action) {
+    action.accept(MULTI);
+    commands.forEach(action);
+    action.accept(EXEC);
   }
 
   /// Reads all its replies.

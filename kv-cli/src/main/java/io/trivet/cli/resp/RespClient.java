@@ -86,14 +86,26 @@ public final class RespClient implements AutoCloseable {
 
   /// The same for words that are no text.
   public void send(List<Bytes> words) {
+    encode(words, unsent);
+  }
+
+  /// Appends a command as this client would send it.
+  public void encode(List<Bytes> words, CommandEncoder target) {
     String name =
         words.isEmpty() || renames.isEmpty()
             ? null
             : renames.get(words.getFirst().toString().toLowerCase(Locale.ROOT));
-    unsent.command(
+    target.command(
         name == null
             ? words
             : Stream.concat(Stream.of(Bytes.utf8(name)), words.stream().skip(1)).toList());
+  }
+
+  /// Sends the commands put aside, and then these, which are forgotten.
+  public void flush(CommandEncoder encoded) throws IOException {
+    unsent.drainTo(out);
+    encoded.drainTo(out);
+    out.flush();
   }
 
   /// Sends the commands put aside.
