@@ -1,10 +1,14 @@
 package io.trivet.storage.store;
 
 import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
+import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
@@ -26,6 +30,16 @@ final class RocksSettings implements AutoCloseable {
   /// they cost what four larger ones would.
   private static final int LEVEL_0_FILES = 8;
 
+  /// Of level 0, of the first level in use, and so on; the last for all others. In the upper levels
+  /// rows are soon written again, and zstd would be most of what that costs. Only a store of more
+  /// than a gigabyte has a third level in use, and most of its rows there.
+  private static final List<CompressionType> COMPRESSION =
+      List.of(
+          CompressionType.LZ4_COMPRESSION,
+          CompressionType.LZ4_COMPRESSION,
+          CompressionType.LZ4_COMPRESSION,
+          CompressionType.ZSTD_COMPRESSION);
+
   private static final long SYNC_STEP_BYTES = 1 << 20;
   private static final long LOG_FILE_BYTES = 4 << 20;
   private static final long MANIFEST_BYTES = 16 << 20;
@@ -41,7 +55,7 @@ final class RocksSettings implements AutoCloseable {
     Cache blocks = cache.join(this);
     writeBuffers = new WriteBufferManager(MEMTABLES * wanted.writeBufferBytes(), blocks);
     filter = new BloomFilter(BLOOM_BITS);
-    options = new Options();
+    options = withInsertHints();
     options
         .setCreateIfMissing(isNew)
         .setErrorIfExists(isNew)
@@ -71,6 +85,17 @@ final class RocksSettings implements AutoCloseable {
     cache.leave(this);
   }
 
+  /// The memtable remembers where the last row of each kind went, and looks near it first: a
+  /// checkpoint writes them nearly in order. The Java API has no setter for that.
+  private static Options withInsertHints() {
+    Properties hints = new Properties();
+    hints.setProperty("memtable_insert_with_hint_prefix_extractor", "fixed:1");
+    try (DBOptions database = new DBOptions();
+        ColumnFamilyOptions family = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(hints)) {
+      return new Options(database, Objects.requireNonNull(family));
+    }
+  }
+
   /// Index and filter of a file lie in small parts. The cache is divided, and keeps nothing larger
   /// than a division: the whole filter of a million rows would be read anew for each row.
   private BlockBasedTableConfig tables(Cache blocks) {
@@ -90,8 +115,7 @@ final class RocksSettings implements AutoCloseable {
 
   private void shapeLevels(RocksOptions wanted) {
     options
-        .setCompressionType(CompressionType.LZ4_COMPRESSION)
-        .setBottommostCompressionType(CompressionType.ZSTD_COMPRESSION)
+        .setCompressionPerLevel(COMPRESSION)
         .setLevelCompactionDynamicLevelBytes(true)
         .setLevel0FileNumCompactionTrigger(LEVEL_0_FILES)
         .setLevel0SlowdownWritesTrigger(5 * LEVEL_0_FILES)
