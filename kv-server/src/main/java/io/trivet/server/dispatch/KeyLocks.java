@@ -23,10 +23,8 @@ final class KeyLocks {
   /// What a key takes here beside its bytes, about.
   static final int KEY_BYTES = 72;
 
-  /// Fewer gain nothing by being prefetched; more would push the first out of the cache again.
+  /// Fewer gain nothing by being prefetched.
   private static final int LEAST_PREFETCHED = 3;
-
-  private static final int MOST_PREFETCHED = 4096;
 
   private record Key(int database, int slot, Bytes key, boolean withValue) {}
 
@@ -84,24 +82,19 @@ final class KeyLocks {
 
   void lock(KeyspaceTxn txn) {
     if (count > 0 && !txn.holdsAll()) {
-      if (keys.size() >= LEAST_PREFETCHED) {
-        prefetch(txn.keyspace());
-      }
       txn.lock(slots, count);
     }
   }
 
-  private void prefetch(Keyspace keyspace) {
+  /// Of some keys from an index on.
+  private void prefetch(Keyspace keyspace, int from) {
     if (prefetcher == null) {
       prefetcher = new Prefetcher(keyspace);
     }
-    int end = Math.min(keys.size(), MOST_PREFETCHED);
-    for (int from = 0; from < end; from += Prefetcher.MOST_KEYS) {
-      for (int i = from; i < Math.min(end, from + Prefetcher.MOST_KEYS); i++) {
-        prefetcher.add(keys.get(i).slot(), keys.get(i).key().array());
-      }
-      prefetcher.fetch(keys.get(from).database());
+    for (int i = from; i < Math.min(keys.size(), from + Prefetcher.MOST_KEYS); i++) {
+      prefetcher.add(keys.get(i).slot(), keys.get(i).key().array());
     }
+    prefetcher.fetchHeld(keys.get(from).database());
   }
 
   /// Has all that is to be known of the keys in memory; the slots are locked.
@@ -110,7 +103,11 @@ final class KeyLocks {
   void requireResident(KeyspaceTxn txn) {
     List<ColdKey> missing = new ArrayList<>(0);
     int database = txn.database();
-    for (Key key : keys) {
+    for (int i = 0; i < keys.size(); i++) {
+      if (i % Prefetcher.MOST_KEYS == 0 && keys.size() - i >= LEAST_PREFETCHED) {
+        prefetch(txn.keyspace(), i);
+      }
+      Key key = keys.get(i);
       txn.useDatabase(key.database());
       try {
         if (key.withValue()) {

@@ -32,12 +32,12 @@ public final class CheckpointSource {
   private static final int POSITION_SHIFT = 33;
   private static final long ORDER_MASK = (1L << POSITION_SHIFT) - 1;
   private static final int CELLS_AT_ONCE = 1 << 14;
-  private static final int CELLS_TOUCHED = 1 << 10;
 
   /// How often a collection that keeps changing is written before the rest comes at one time.
   private static final long MOST_ROUNDS = 8;
 
   private final Keyspace keyspace;
+  private final DirtyCells ahead = new DirtyCells();
   private @Nullable OpenEntry open;
   private long shownParts;
   private long mostParts; // of the open entry, by the largest size that it has had
@@ -212,14 +212,18 @@ public final class CheckpointSource {
       // Counted from here, so that the walk comes past an entry which is changed all the time.
       long enough = sink.bytes() + lockBytes;
       int stop = Math.min(cell + CELLS_AT_ONCE, table.cellCount());
-      for (int touched = cell; cell < stop && sink.bytes() < enough; cell++) {
-        if (cell == touched) {
-          touched = Math.min(cell + CELLS_TOUCHED, stop);
-          table.touchDirty(cell, touched);
-        }
-        drainInOrder(cell, fromOrder);
-        if (open != null) {
-          return open.order; // what is before it has been shown
+      while (cell < stop && sink.bytes() < enough) {
+        int count = ahead.gather(table, cell, stop);
+        cell = stop;
+        for (int i = 0; i < count; i++) {
+          drainInOrder(ahead.cell(i), fromOrder);
+          if (open != null) {
+            return open.order; // what is before it has been shown
+          }
+          if (sink.bytes() >= enough || i == DirtyCells.MOST - 1) {
+            cell = ahead.cell(i) + 1;
+            break;
+          }
         }
       }
       long next = cell < table.capacity() ? drainRun(cell, fromOrder) : drainRest(cell, fromOrder);

@@ -143,11 +143,13 @@ final class EntryLookup {
   /// @param withValue what to ask the store for, if it must be asked
   private Entry entry(Space space, Bytes key, boolean withValue) {
     Entry same = entries.recent(key.array());
-    int slot = same == null ? Slot.of(key.array()) : same.table().slot();
-    long address = same == null ? keys.copy(key.array()) : same.keyAddress();
-    long hash = same == null ? KeyHash.of(address, key.length(), keyspace.hashSeed()) : same.hash();
-    Entry entry = noted(find(space, slot, address, key.length(), hash, withValue));
-    return same == null ? owning(entry, address) : entry;
+    if (same != null && same.table().space() == space) {
+      return noted(again(same, withValue));
+    }
+    long address = keys.copy(key.array());
+    long hash = KeyHash.of(key.array(), keyspace.hashSeed());
+    int slot = Slot.of(key.array());
+    return owning(noted(find(space, slot, address, key.length(), hash, withValue)), address);
   }
 
   /// An entry that was met before has its key already, so the new copy of that goes.
@@ -173,11 +175,7 @@ final class EntryLookup {
     SlotTable table = keyspace.table(slot, space);
     Entry entry = entries.find(table, key, keyLength, hash);
     if (entry != null) {
-      if (entry.isMissed()) {
-        throw miss(entry, withValue);
-      }
-      changes.settle(entry);
-      return entry;
+      return again(entry, withValue);
     }
     txn.heap().addsEntry();
     entry = entries.add(table, key, keyLength, hash);
@@ -194,6 +192,14 @@ final class EntryLookup {
     if (entry.isLive() && !txn.isReplay()) {
       meet(entry);
     }
+    return entry;
+  }
+
+  private Entry again(Entry entry, boolean withValue) {
+    if (entry.isMissed()) {
+      throw miss(entry, withValue);
+    }
+    changes.settle(entry);
     return entry;
   }
 

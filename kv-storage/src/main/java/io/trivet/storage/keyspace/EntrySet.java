@@ -15,6 +15,7 @@ final class EntrySet {
   private @Nullable Entry[] entries = new Entry[LINEAR];
   private int[] index = new int[0];
   private int size;
+  private int last; // the index of the one that was found or added last
 
   int size() {
     return size;
@@ -34,6 +35,7 @@ final class EntrySet {
       for (int i = 0; i < size; i++) {
         Entry entry = get(i);
         if (entry.isKey(table, key, keyLength, hash)) {
+          last = i;
           return entry;
         }
       }
@@ -42,19 +44,27 @@ final class EntrySet {
     for (int at = place(hash); index[at] != 0; at = (at + 1) & (index.length - 1)) {
       Entry entry = get(index[at] - 1);
       if (entry.isKey(table, key, keyLength, hash)) {
+        last = index[at] - 1;
         return entry;
       }
     }
     return null;
   }
 
-  /// One of the two entries added last whose key has these bytes, or null.
+  /// An entry whose key has these bytes, if it is one that is likely to be asked for: the one of
+  /// last time, or the next, for a command goes through its keys in the order that it has required
+  /// them in. Else null.
   @Nullable Entry recent(byte[] key) {
-    for (int i = size - 1; i >= Math.max(0, size - 2); i--) {
-      Entry entry = get(i);
-      if (entry.isNamed(key)) {
-        return entry;
-      }
+    if (size == 0) {
+      return null;
+    }
+    if (get(last).isNamed(key)) {
+      return get(last);
+    }
+    int next = last + 1 == size ? 0 : last + 1;
+    if (next != last && get(next).isNamed(key)) {
+      last = next;
+      return get(next);
     }
     return null;
   }
@@ -70,7 +80,7 @@ final class EntrySet {
       entries[size] = entry;
     }
     entry.bind(table, key, keyLength, hash);
-    size++;
+    last = size++;
     if (size > LINEAR) {
       note(size - 1);
     }

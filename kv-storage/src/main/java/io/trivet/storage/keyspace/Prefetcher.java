@@ -1,5 +1,6 @@
 package io.trivet.storage.keyspace;
 
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// Brings the entries of keys that are about to be used into the processor's cache.
@@ -9,15 +10,16 @@ import org.jspecify.annotations.Nullable;
 /// that, so the memory is really read, which needs the slots: one that is not free is passed over.
 /// Nothing is changed and nothing is found out; whatever is not a key costs only the time.
 ///
-/// Threads: one, which holds no slot.
+/// Threads: one.
 public final class Prefetcher {
 
   /// About as many reads as a processor has under way at once.
-  public static final int MOST_KEYS = 16;
+  public static final int MOST_KEYS = 32;
 
   private final Keyspace keyspace;
   private final int[] slots = new int[MOST_KEYS];
   private final long[] hashes = new long[MOST_KEYS];
+  private final long[] records = new long[MOST_KEYS];
   private final boolean[] isLocked = new boolean[MOST_KEYS];
   private int count;
 
@@ -41,31 +43,52 @@ public final class Prefetcher {
     hashes[count++] = KeyHash.of(key, keyspace.hashSeed());
   }
 
-  /// Reads what a numbered database has of the noted keys, and forgets them.
+  /// Reads what a numbered database has of the noted keys, and forgets them. The thread holds no
+  /// slot.
   public void fetch(int database) {
     SlotLocks locks = keyspace.locks();
-    long read = 0;
-    for (int i = 0; i < count; i++) {
-      read += locks.touch(slots[i]) + keyspace.touchTable(slots[i]);
-    }
+    touchTables();
     for (int i = 0; i < count; i++) {
       isLocked[i] = locks.tryLock(slots[i]);
     }
-    for (int i = 0; i < count; i++) {
-      SlotTable table = table(i, database);
-      read += table == null ? 0 : table.touchCell(hashes[i]);
-    }
-    for (int i = 0; i < count; i++) {
-      SlotTable table = table(i, database);
-      read += table == null ? 0 : table.touchRecord(hashes[i]);
-    }
+    touchEntries(database);
     for (int i = 0; i < count; i++) {
       if (isLocked[i]) {
         locks.unlock(slots[i]);
       }
     }
-    sum = read;
     count = 0;
+  }
+
+  /// The same where it holds the slots of all.
+  public void fetchHeld(int database) {
+    touchTables();
+    Arrays.fill(isLocked, true);
+    touchEntries(database);
+    count = 0;
+  }
+
+  private void touchTables() {
+    long read = 0;
+    for (int i = 0; i < count; i++) {
+      read += keyspace.locks().touch(slots[i]) + keyspace.touchTable(slots[i]);
+    }
+    sum = read;
+  }
+
+  private void touchEntries(int database) {
+    long read = 0;
+    for (int i = 0; i < count; i++) {
+      SlotTable table = table(i, database);
+      read += table == null ? 0 : table.touchCells(hashes[i]);
+    }
+    int found = 0;
+    for (int i = 0; i < count; i++) {
+      SlotTable table = table(i, database);
+      records[found] = table == null ? 0 : table.firstRecord(hashes[i]);
+      found += Long.signum(records[found]);
+    }
+    sum += read + RecordDescriptor.touch(records, found);
   }
 
   private @Nullable SlotTable table(int i, int database) {

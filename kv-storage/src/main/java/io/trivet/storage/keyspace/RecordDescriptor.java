@@ -57,7 +57,7 @@ final class RecordDescriptor {
   private static final long VERSION_MASK = (1L << 56) - 1;
   private static final int ACCESS_MASK = 0xFFFFFF;
   private static final long EXACT_BYTES = 1024;
-  private static final long CACHE_LINE_BYTES = 64;
+  private static final int CACHE_LINE_BYTES = 64;
 
   private RecordDescriptor() {}
 
@@ -68,7 +68,7 @@ final class RecordDescriptor {
   static long allocationBytes(int keyLength, long valueLength, boolean isTimed) {
     long content = HEADER_BYTES + (isTimed ? TIMES_BYTES : 0) + keyLength + valueLength;
     if (content <= EXACT_BYTES) {
-      return Native.blockBytes(content) - Long.BYTES;
+      return Native.blockBytes(content);
     }
     long step = Long.highestOneBit(content) >> 3;
     return (content + step - 1) & -step;
@@ -115,12 +115,20 @@ final class RecordDescriptor {
     }
   }
 
-  /// Reads the first two or three cache lines of a record, as far as it has them.
-  static int touch(long record) {
-    long last = HEADER_BYTES - 1L + keyLength(record) + valueLength(record);
-    return Native.getByte(record)
-        + Native.getByte(record + Math.min(last, CACHE_LINE_BYTES))
-        + Native.getByte(record + Math.min(last, 2 * CACHE_LINE_BYTES));
+  /// Reads the first two or three cache lines of some records, as far as they have them. The loops
+  /// do nothing else, so that many waits for memory overlap.
+  static int touch(long[] records, int count) {
+    int read = 0;
+    for (int i = 0; i < count; i++) {
+      read += Native.getByte(records[i]) + valueLength(records[i]);
+    }
+    for (int i = 0; i < count; i++) {
+      long record = records[i];
+      int last = HEADER_BYTES - 1 + keyLength(record) + valueLength(record);
+      read += Native.getByte(record + Math.min(last, CACHE_LINE_BYTES));
+      read += Native.getByte(record + Math.min(last, 2 * CACHE_LINE_BYTES));
+    }
+    return read;
   }
 
   static long version(long record) {

@@ -21,6 +21,7 @@ final class SlotTable {
   static final long UNKNOWN = 0;
 
   private static final int START_CAPACITY = 6;
+  private static final int CELLS_OF_A_LINE = 8;
 
   /// The most cells behind the last bucket but the one that stays empty.
   static final int MOST_TAIL = 64;
@@ -50,10 +51,6 @@ final class SlotTable {
   private boolean beingCheckpointed;
   private boolean isUnflushed;
   private long lastSequence;
-
-  /// Of what was read, so that the compiler cannot leave the reads out.
-  @SuppressWarnings("UnusedVariable")
-  private int touched;
 
   SlotTable(int slot, Space space, long hashSeed, StoredKeys stored, long recoveredSequence) {
     this.slot = slot;
@@ -248,36 +245,33 @@ final class SlotTable {
     return cells + lastSequence + capacity + space.id();
   }
 
-  /// Reads the cell at which the search for a hash begins.
-  long touchCell(long hash) {
-    return Native.getLong(address(bucket(hash)));
+  /// Reads the cell at which the search for a hash begins, and one in the next cache line.
+  long touchCells(long hash) {
+    int cell = bucket(hash);
+    return word(cell) + word(Math.min(cell + CELLS_OF_A_LINE - 1, cellCount - 1));
   }
 
-  /// Reads the record that the search for a hash looks at first.
-  long touchRecord(long hash) {
+  /// The record that the search for a hash looks at first, or 0.
+  long firstRecord(long hash) {
     int tag = tag(hash);
     for (long at = address(bucket(hash)); ; at += Long.BYTES) {
       long word = Native.getLong(at);
-      if (word == 0) {
-        return 0;
-      }
-      if (Cell.tag(word) == tag) {
-        return RecordDescriptor.touch(Cell.record(word));
+      if (word == 0 || Cell.tag(word) == tag) {
+        return Cell.record(word);
       }
     }
   }
 
-  /// Reads the dirty records in the cells `[from, to)` before a walk that works on each: here the
-  /// waits for memory overlap, there they would follow one another.
-  void touchDirty(int from, int to) {
-    int read = 0;
-    for (int cell = from; cell < to; cell++) {
-      long word = word(cell);
-      if (word < 0) {
-        read += RecordDescriptor.touch(Cell.record(word));
-      }
+  /// Puts the first dirty ones of the cells `[from, to)` into an array, as many as it takes;
+  /// returns how many. No branch depends on a cell, for the processor could not foresee it.
+  int dirtyCells(int from, int to, int[] found) {
+    int most = Math.min(found.length, dirty);
+    int count = 0;
+    for (int cell = from; cell < to && count < most; cell++) {
+      found[count] = cell;
+      count += (int) (word(cell) >>> 63);
     }
-    touched = read;
+    return count;
   }
 
   /// Whether the store must be asked for a key, or for the collection that it holds.
@@ -404,6 +398,20 @@ final class SlotTable {
     return all == null
         ? Cell.offsetOfBucket(bucket, capacity, Cell.WHOLE_SHIFT)
         : all.orderOfBucket(bucket);
+  }
+
+  /// Has the allocator move the records of the cells `[from, to)` where that frees memory, and with
+  /// the first of them the array.
+  void compact(int from, int to) {
+    if (from == 0 && parts == null) {
+      cells = Native.compact(cells);
+    }
+    for (int cell = from; cell < to; cell++) {
+      long record = record(cell);
+      if (record != 0 && !RecordDescriptor.isFlagged(record, RecordDescriptor.LENT)) {
+        word(cell, Cell.withRecord(word(cell), Native.compact(record)));
+      }
+    }
   }
 
   /// Frees all records and the table itself, which must not be used again.

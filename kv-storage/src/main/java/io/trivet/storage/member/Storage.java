@@ -14,6 +14,7 @@ import io.trivet.storage.digest.VerificationStep;
 import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.DiskFullException;
 import io.trivet.storage.disk.RealDisk;
+import io.trivet.storage.keyspace.Defragmenter;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.log.GroupLog;
@@ -434,6 +435,7 @@ public final class Storage implements AutoCloseable {
             new Deletions(keyspace(), txn, log(), evictor, made::redoSequence),
             new ExpiryCycle(keyspace(), txn, log(), recovery.store(), expiryReader),
             digests,
+            new Defragmenter(keyspace()),
             diskReserve,
             log(),
             clock,

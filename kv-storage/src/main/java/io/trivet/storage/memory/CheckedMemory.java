@@ -30,6 +30,10 @@ final class CheckedMemory {
     FREED.put(address, bytes);
   }
 
+  static long bytesOf(long address) {
+    return LIVING.getOrDefault(address, -1L);
+  }
+
   static void access(long address, long bytes) {
     Map.Entry<Long, Long> block = LIVING.floorEntry(address);
     if (block != null && address < block.getKey() + block.getValue()) {

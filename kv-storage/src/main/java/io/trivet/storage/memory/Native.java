@@ -1,24 +1,17 @@
 package io.trivet.storage.memory;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.SymbolLookup;
 import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.concurrent.atomic.LongAdder;
-import org.jspecify.annotations.Nullable;
 
-/// Native memory by address: the C library's malloc and free, and unaligned little-endian access.
+/// Native memory by address, with unaligned little-endian access. Small blocks come from [Slabs],
+/// large ones from the C library.
 ///
 /// Addresses are plain longs, so that an entry costs no Java object. The price is that nothing is
 /// checked: a wrong address ends the process. The system property `trivet.memory.checked=true`
@@ -27,24 +20,16 @@ import org.jspecify.annotations.Nullable;
 /// Threads: any; every method is safe to call concurrently on memory that the callers do not share.
 public final class Native {
 
-  /// What the allocator adds to a block, and the step to which it rounds (glibc, 64 bit).
+  /// For access that is never checked.
+  static final MemorySegment ALL = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
+
+  /// What the C library adds to a block, and the step to which it rounds (glibc, 64 bit).
   private static final int BLOCK_HEADER_BYTES = 8;
 
   private static final int BLOCK_STEP_BYTES = 16;
-  private static final int BLOCK_MIN_BYTES = 32;
-
-  /// Parameters of glibc's mallopt.
-  private static final int M_TRIM_THRESHOLD = -1;
-
-  private static final int M_MMAP_THRESHOLD = -3;
-  private static final int M_MMAP_MAX = -4;
-
-  private static final int LARGE_BLOCK_BYTES = 2 << 20;
-  private static final int MOST_LARGE_BLOCKS = 1 << 15; // half of what Linux lets a process map
-  private static final int KEPT_BYTES = 8 << 20;
+  private static final int MOST_SETS = 16;
 
   private static final boolean CHECKED = Boolean.getBoolean("trivet.memory.checked");
-  private static final MemorySegment ALL = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
   private static final ValueLayout.OfInt INT =
       ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final ValueLayout.OfShort SHORT =
@@ -54,74 +39,25 @@ public final class Native {
 
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-  private static final MethodHandle MALLOC;
-  private static final MethodHandle FREE;
-  private static final MethodHandle REALLOC;
-  private static final @Nullable MethodHandle TRIM; // glibc has it, others have no need
+  private static final Slabs SLABS =
+      new Slabs(
+          Integer.highestOneBit(Math.min(MOST_SETS, Runtime.getRuntime().availableProcessors())));
   private static final LongAdder ALLOCATED_BYTES = new LongAdder();
-
-  static {
-    Linker linker = Linker.nativeLinker();
-    SymbolLookup libc = linker.defaultLookup();
-    MALLOC =
-        linker.downcallHandle(
-            libc.findOrThrow("malloc"),
-            FunctionDescriptor.of(JAVA_LONG, JAVA_LONG),
-            Linker.Option.critical(false));
-    FREE =
-        linker.downcallHandle(
-            libc.findOrThrow("free"),
-            FunctionDescriptor.ofVoid(JAVA_LONG),
-            Linker.Option.critical(false));
-    REALLOC =
-        linker.downcallHandle(
-            libc.findOrThrow("realloc"), FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG));
-    TRIM =
-        libc.find("malloc_trim")
-            .map(trim -> linker.downcallHandle(trim, FunctionDescriptor.of(JAVA_INT, JAVA_LONG)))
-            .orElse(null);
-    libc.find("mallopt")
-        .map(mallopt ->
-            linker.downcallHandle(mallopt, FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT)))
-        .ifPresent(Native::tune);
-    if (ADDRESS.byteSize() != Long.BYTES) {
-      throw new ExceptionInInitializerError("Trivet needs a 64-bit platform");
-    }
-  }
 
   private Native() {}
 
-  /// Has large blocks come from the system and go back to it one by one, of RocksDB as well. Left
-  /// to itself glibc keeps them once the first was freed, for each thread that had one.
-  private static void tune(MethodHandle mallopt) {
-    try {
-      int _ = (int) mallopt.invokeExact(M_MMAP_THRESHOLD, LARGE_BLOCK_BYTES);
-      int _ = (int) mallopt.invokeExact(M_MMAP_MAX, MOST_LARGE_BLOCKS);
-      int _ = (int) mallopt.invokeExact(M_TRIM_THRESHOLD, KEPT_BYTES);
-    } catch (Throwable e) {
-      throw new AssertionError("mallopt downcall", e);
-    }
-  }
-
-  /// Bytes that a block for `bytes` really takes from the allocator.
+  /// Bytes that a block for `bytes` really takes.
   public static long blockBytes(long bytes) {
-    long rounded = (bytes + BLOCK_HEADER_BYTES + BLOCK_STEP_BYTES - 1) & -BLOCK_STEP_BYTES;
-    return Math.max(rounded, BLOCK_MIN_BYTES);
+    return isSmall(bytes)
+        ? Slabs.blockBytes((int) bytes)
+        : (bytes + BLOCK_HEADER_BYTES + BLOCK_STEP_BYTES - 1) & -BLOCK_STEP_BYTES;
   }
 
   /// Allocates `bytes` of uninitialised memory. The caller owns it and gives it back with [#free].
   ///
   /// @throws OutOfMemoryError if the allocator has no more
   public static long allocate(long bytes) {
-    long address;
-    try {
-      address = (long) MALLOC.invokeExact(bytes);
-    } catch (Throwable e) {
-      throw new AssertionError("malloc downcall", e);
-    }
-    if (address == 0) {
-      throw new OutOfMemoryError("malloc of " + bytes + " bytes failed");
-    }
+    long address = isSmall(bytes) ? SLABS.allocate((int) bytes) : LibC.malloc(bytes);
     ALLOCATED_BYTES.add(blockBytes(bytes));
     if (CHECKED) {
       CheckedMemory.allocated(address, bytes);
@@ -135,15 +71,13 @@ public final class Native {
   /// @param bytes the size it was allocated with
   /// @throws OutOfMemoryError if the allocator has no more; the block is as it was then
   public static long reallocate(long address, long bytes, long newBytes) {
-    long moved;
-    try {
-      moved = (long) REALLOC.invokeExact(address, newBytes);
-    } catch (Throwable e) {
-      throw new AssertionError("realloc downcall", e);
+    if (isSmall(bytes) || isSmall(newBytes)) {
+      long other = allocate(newBytes);
+      copy(address, other, Math.min(bytes, newBytes));
+      free(address, bytes);
+      return other;
     }
-    if (moved == 0) {
-      throw new OutOfMemoryError("realloc to " + newBytes + " bytes failed");
-    }
+    long moved = LibC.realloc(address, newBytes);
     ALLOCATED_BYTES.add(blockBytes(newBytes) - blockBytes(bytes));
     if (CHECKED) {
       CheckedMemory.freed(address, bytes);
@@ -158,29 +92,44 @@ public final class Native {
       CheckedMemory.freed(address, bytes);
     }
     ALLOCATED_BYTES.add(-blockBytes(bytes));
-    try {
-      FREE.invokeExact(address);
-    } catch (Throwable e) {
-      throw new AssertionError("free downcall", e);
+    if (isSmall(bytes)) {
+      SLABS.free(address);
+    } else {
+      LibC.free(address);
     }
   }
 
-  /// Gives the pages of freed blocks back to the system, which the allocator keeps else. Whoever
+  /// Moves a block, if that helps to free the memory around it; returns where it lies then.
+  public static long compact(long address) {
+    if (!CHECKED) {
+      return SLABS.compact(address);
+    }
+    long bytes = CheckedMemory.bytesOf(address);
+    CheckedMemory.freed(address, bytes); // first: another thread may get the place at once
+    long moved = SLABS.compact(address);
+    CheckedMemory.allocated(moved, bytes);
+    return moved;
+  }
+
+  /// What would be freed if all blocks were compacted.
+  public static long fragmentedBytes() {
+    return SLABS.spareBytes();
+  }
+
+  /// Gives the pages of freed blocks back to the system, which the allocators keep else. Whoever
   /// allocates meanwhile may have to wait.
   static void trim() {
-    if (TRIM == null) {
-      return;
-    }
-    try {
-      int _ = (int) TRIM.invokeExact(0L);
-    } catch (Throwable e) {
-      throw new AssertionError("malloc_trim downcall", e);
-    }
+    SLABS.trim();
+    LibC.trim();
   }
 
   /// Bytes of all living blocks as the allocator counts them.
   public static long allocatedBytes() {
     return ALLOCATED_BYTES.sum();
+  }
+
+  private static boolean isSmall(long bytes) {
+    return bytes <= Slabs.MOST_BYTES;
   }
 
   public static byte getByte(long address) {

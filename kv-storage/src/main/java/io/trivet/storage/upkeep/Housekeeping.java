@@ -1,6 +1,7 @@
 package io.trivet.storage.upkeep;
 
 import io.trivet.storage.digest.VerificationStep;
+import io.trivet.storage.keyspace.Defragmenter;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogFailedException;
 import io.trivet.storage.store.StoreException;
@@ -8,8 +9,8 @@ import io.trivet.storage.time.Clock;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
-/// Regular work on the keyspace that no client waits for: eviction, expiry, and digests that were
-/// asked for, in bounded turns.
+/// Regular work on the keyspace that no client waits for: eviction, expiry, defragmentation, and
+/// digests that were asked for, in bounded turns.
 ///
 /// A node that may not write lets clean entries go, whatever the policy: the primary's deletions
 /// reach it through the log.
@@ -28,6 +29,7 @@ public final class Housekeeping {
   private final Deletions deletions;
   private final ExpiryCycle expiry;
   private final VerificationStep verification;
+  private final Defragmenter defragmenter;
   private final DiskReserve reserve;
   private final GroupLog log;
   private final Clock clock;
@@ -41,6 +43,7 @@ public final class Housekeeping {
       Deletions deletions,
       ExpiryCycle expiry,
       VerificationStep verification,
+      Defragmenter defragmenter,
       DiskReserve reserve,
       GroupLog log,
       Clock clock,
@@ -50,6 +53,7 @@ public final class Housekeeping {
     this.deletions = deletions;
     this.expiry = expiry;
     this.verification = verification;
+    this.defragmenter = defragmenter;
     this.reserve = reserve;
     this.log = log;
     this.clock = clock;
@@ -67,6 +71,7 @@ public final class Housekeeping {
     long nowMs = clock.wallMs();
     reserve.look();
     log.pins().spareBytes(reserve.spareBytes());
+    defragmenter.step();
     boolean isPrimary = mayWrite.getAsBoolean();
     boolean deletes = isPrimary && evictor.policy().deletes();
     boolean hasMore = !deletes && evictor.step(random, nowMs);
@@ -114,6 +119,6 @@ public final class Housekeeping {
 
   /// Whether memory is so full, or so much to do, that turns must follow each other quickly.
   boolean isHurried() {
-    return evictor.isNear() || verification.isActive();
+    return evictor.isNear() || verification.isActive() || defragmenter.isActive();
   }
 }

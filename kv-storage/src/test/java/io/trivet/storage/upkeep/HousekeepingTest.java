@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.storage.checkpoint.SimCheckpoint;
 import io.trivet.storage.digest.VerificationStep;
 import io.trivet.storage.disk.SimDisk;
+import io.trivet.storage.keyspace.Defragmenter;
 import io.trivet.storage.keyspace.EvictionPolicy;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.KeyspaceTxn;
@@ -185,6 +186,7 @@ class HousekeepingTest {
               new Deletions(keyspace(node), txn, node.log(), evictor, () -> 0),
               cycle,
               verification,
+              new Defragmenter(keyspace(node)),
               new DiskReserve(new SimDisk(new SplittableRandom(1)), 0, node.clock, (_, _) -> {}),
               node.log(),
               clock,

@@ -1,0 +1,95 @@
+package io.trivet.storage.keyspace;
+
+import io.trivet.storage.memory.Native;
+
+/// Moves records out of slabs that hold little else. Where few keys of one size outlive many, they
+/// would keep memory that keys of other sizes cannot use.
+///
+/// A round over all slots begins when an eighth of what they take could be freed so. The allocator
+/// is that of the process, and what a round leaves may be another member's: the next one waits
+/// until there is more, unless this one has helped.
+///
+/// Threads: one, which holds no slot.
+public final class Defragmenter {
+
+  private static final long LEAST_BYTES = 4 << 20;
+  private static final int SHARE = 8;
+  private static final int CELLS_OF_A_LOCK = 512;
+  private static final int CELLS_OF_A_STEP = 16 * CELLS_OF_A_LOCK;
+
+  private final Keyspace keyspace;
+
+  /// What could be freed when the round began, or, between two, what the last one could not free.
+  private long knownBytes;
+
+  private int slot = Slot.COUNT;
+  private int table;
+  private int cell;
+
+  public Defragmenter(Keyspace keyspace) {
+    this.keyspace = keyspace;
+  }
+
+  /// Whether a round is under way.
+  public boolean isActive() {
+    return slot < Slot.COUNT;
+  }
+
+  /// Goes on with the round, or begins one if it is worth it.
+  public void step() {
+    if (!isActive() && !begins()) {
+      return;
+    }
+    for (int cells = 0; cells < CELLS_OF_A_STEP && isActive(); ) {
+      cells += 1 + compactSome();
+    }
+    if (!isActive()) {
+      long left = Native.fragmentedBytes();
+      knownBytes = left < knownBytes - knownBytes / SHARE ? 0 : left;
+    }
+  }
+
+  private boolean begins() {
+    long bytes = Native.fragmentedBytes();
+    knownBytes = Math.min(knownBytes, bytes);
+    if (bytes - knownBytes > Math.max(LEAST_BYTES, keyspace.nativeBytes() / SHARE)) {
+      knownBytes = bytes;
+      slot = 0;
+    }
+    return isActive();
+  }
+
+  /// Returns how many cells it has looked at. Those that move meanwhile, and a slot that is taken,
+  /// are left for the next round.
+  private int compactSome() {
+    int locked = slot;
+    if (!keyspace.locks().tryLock(locked)) {
+      nextSlot();
+      return 0;
+    }
+    try {
+      SlotTable[] tables = keyspace.tables(slot);
+      if (table >= tables.length) {
+        nextSlot();
+        return 0;
+      }
+      int from = cell;
+      cell = Math.min(from + CELLS_OF_A_LOCK, tables[table].cellCount());
+      tables[table].compact(from, cell);
+      int count = Math.max(0, cell - from);
+      if (cell == tables[table].cellCount()) {
+        table++;
+        cell = 0;
+      }
+      return count;
+    } finally {
+      keyspace.locks().unlock(locked);
+    }
+  }
+
+  private void nextSlot() {
+    slot++;
+    table = 0;
+    cell = 0;
+  }
+}

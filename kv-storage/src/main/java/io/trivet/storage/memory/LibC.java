@@ -1,0 +1,152 @@
+package io.trivet.storage.memory;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.SymbolLookup;
+import java.lang.invoke.MethodHandle;
+import org.jspecify.annotations.Nullable;
+
+/// The C library's functions for memory. Where it has none to give they throw [OutOfMemoryError].
+///
+/// Threads: any.
+final class LibC {
+
+  /// For [#advise]. A system that does not know one passes over it.
+  static final int MADV_DONTNEED = 4;
+
+  static final int MADV_HUGEPAGE = 14;
+  static final int MADV_NOHUGEPAGE = 15;
+
+  /// Parameters of glibc's mallopt.
+  private static final int M_TRIM_THRESHOLD = -1;
+
+  private static final int M_MMAP_THRESHOLD = -3;
+  private static final int M_MMAP_MAX = -4;
+
+  private static final int LARGE_BLOCK_BYTES = 2 << 20;
+  private static final int MOST_LARGE_BLOCKS = 1 << 15; // half of what Linux lets a process map
+  private static final int KEPT_BYTES = 8 << 20;
+
+  private static final MethodHandle MALLOC;
+  private static final MethodHandle FREE;
+  private static final MethodHandle REALLOC;
+  private static final MethodHandle ALIGNED_ALLOC;
+  private static final MethodHandle MADVISE;
+  private static final @Nullable MethodHandle TRIM; // glibc has it, others have no need
+
+  static {
+    Linker linker = Linker.nativeLinker();
+    SymbolLookup libc = linker.defaultLookup();
+    FunctionDescriptor ofTwo = FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG);
+    MALLOC =
+        linker.downcallHandle(
+            libc.findOrThrow("malloc"),
+            FunctionDescriptor.of(JAVA_LONG, JAVA_LONG),
+            Linker.Option.critical(false));
+    FREE =
+        linker.downcallHandle(
+            libc.findOrThrow("free"),
+            FunctionDescriptor.ofVoid(JAVA_LONG),
+            Linker.Option.critical(false));
+    REALLOC = linker.downcallHandle(libc.findOrThrow("realloc"), ofTwo);
+    ALIGNED_ALLOC = linker.downcallHandle(libc.findOrThrow("aligned_alloc"), ofTwo);
+    MADVISE =
+        linker.downcallHandle(
+            libc.findOrThrow("madvise"),
+            FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
+    TRIM =
+        libc.find("malloc_trim")
+            .map(trim -> linker.downcallHandle(trim, FunctionDescriptor.of(JAVA_INT, JAVA_LONG)))
+            .orElse(null);
+    libc.find("mallopt")
+        .map(mallopt ->
+            linker.downcallHandle(mallopt, FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT)))
+        .ifPresent(LibC::tune);
+    if (ADDRESS.byteSize() != Long.BYTES) {
+      throw new ExceptionInInitializerError("Trivet needs a 64-bit platform");
+    }
+  }
+
+  private LibC() {}
+
+  /// Has large blocks come from the system and go back to it one by one, of RocksDB as well. Left
+  /// to itself glibc keeps them once the first was freed, for each thread that had one.
+  private static void tune(MethodHandle mallopt) {
+    try {
+      int _ = (int) mallopt.invokeExact(M_MMAP_THRESHOLD, LARGE_BLOCK_BYTES);
+      int _ = (int) mallopt.invokeExact(M_MMAP_MAX, MOST_LARGE_BLOCKS);
+      int _ = (int) mallopt.invokeExact(M_TRIM_THRESHOLD, KEPT_BYTES);
+    } catch (Throwable e) {
+      throw new AssertionError("mallopt downcall", e);
+    }
+  }
+
+  static long malloc(long bytes) {
+    long address;
+    try {
+      address = (long) MALLOC.invokeExact(bytes);
+    } catch (Throwable e) {
+      throw new AssertionError("malloc downcall", e);
+    }
+    return given(address, bytes);
+  }
+
+  /// A block that begins at a multiple of its size, a power of two.
+  static long allocateAligned(long bytes) {
+    long address;
+    try {
+      address = (long) ALIGNED_ALLOC.invokeExact(bytes, bytes);
+    } catch (Throwable e) {
+      throw new AssertionError("aligned_alloc downcall", e);
+    }
+    return given(address, bytes);
+  }
+
+  static long realloc(long address, long bytes) {
+    long moved;
+    try {
+      moved = (long) REALLOC.invokeExact(address, bytes);
+    } catch (Throwable e) {
+      throw new AssertionError("realloc downcall", e);
+    }
+    return given(moved, bytes);
+  }
+
+  static void free(long address) {
+    try {
+      FREE.invokeExact(address);
+    } catch (Throwable e) {
+      throw new AssertionError("free downcall", e);
+    }
+  }
+
+  static void advise(long address, long bytes, int advice) {
+    try {
+      int _ = (int) MADVISE.invokeExact(address, bytes, advice);
+    } catch (Throwable e) {
+      throw new AssertionError("madvise downcall", e);
+    }
+  }
+
+  static void trim() {
+    if (TRIM == null) {
+      return;
+    }
+    try {
+      int _ = (int) TRIM.invokeExact(0L);
+    } catch (Throwable e) {
+      throw new AssertionError("malloc_trim downcall", e);
+    }
+  }
+
+  private static long given(long address, long bytes) {
+    if (address == 0) {
+      throw new OutOfMemoryError("malloc of " + bytes + " bytes failed");
+    }
+    return address;
+  }
+}
