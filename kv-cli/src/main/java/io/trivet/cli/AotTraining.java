@@ -62,9 +62,19 @@ final class AotTraining implements Callable<Integer> {
     }
     try (Closeable _ = start(port, directory)) {
       bench(port, "--populate=200000", "--populate-only", "--keys=200000", "--pipeline=16");
+      exportAndImport(port, directory.resolveSibling(""));
       stopWithoutCheckpoint(port);
     }
     start(port, directory).close();
+  }
+
+  /// That has transactions, and commands with many keys.
+  private static void exportAndImport(int port, Path directory) throws IOException {
+    String file = directory.resolve("dump.rdb").toString();
+    kv("export", file, "--from=127.0.0.1:" + port, "--scratch=" + directory);
+    String work = "--work-dir=" + directory.resolve("import");
+    kv("import", file, work, "--flush", "--to=" + port);
+    kv("import", file, work, "--dir=" + directory.resolve("imported"));
   }
 
   /// Three nodes in this process become a cluster.

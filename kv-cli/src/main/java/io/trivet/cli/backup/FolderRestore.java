@@ -1,5 +1,6 @@
 package io.trivet.cli.backup;
 
+import io.trivet.cli.node.EmptyDir;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.jraft.MapFile;
 import io.trivet.raft.map.ClusterMap;
@@ -7,23 +8,16 @@ import io.trivet.raft.map.MalformedMapException;
 import io.trivet.raft.map.MapShard;
 import io.trivet.raft.map.MapText;
 import io.trivet.server.SecondCopy;
-import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.member.DataDirectory;
-import io.trivet.storage.member.UnfinishedRestore;
 import io.trivet.storage.repository.RestorePlan;
 import io.trivet.storage.repository.ShardCopy;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Restores into the `dir` of a node that is stopped. All is made in a folder within and moved up
-/// at the end. That folder goes last, so that no node starts on a part ([UnfinishedRestore]).
+/// Restores into the `dir` of a node that is stopped.
 final class FolderRestore {
   private final RestorePlan plan;
   private final Path dir;
@@ -46,27 +40,15 @@ final class FolderRestore {
           "the backup is of a cluster: restore each of its nodes, with --node and one of "
               + names(map));
     }
-    requireEmpty();
+    EmptyDir target = EmptyDir.at(dir, "restore");
     out.println(Words.plan(plan));
-    RealDisk disk = RealDisk.at(dir);
-    Path made = Files.createTempDirectory(dir, UnfinishedRestore.PREFIX);
-    disk.syncDirectory();
-    try {
-      requireOwn(made);
-      DataDirectory.prepare(dir);
+    target.fill(made -> {
       if (map == null || node == null) {
         unpack(plan.shards().getFirst(), made);
       } else {
         unpackNode(map, new NodeId(node), made);
       }
-    } catch (IOException e) {
-      RealDisk.deleteAt(made);
-      throw e;
-    }
-    moveUp(made);
-    disk.syncDirectory();
-    Files.delete(made);
-    disk.syncDirectory();
+    });
     out.println("restored into " + dir);
     if (map != null) {
       out.println(
@@ -85,31 +67,6 @@ final class FolderRestore {
 
   private static List<String> names(ClusterMap map) {
     return map.nodes().stream().map(each -> each.id().text()).toList();
-  }
-
-  private void requireEmpty() throws IOException {
-    UnfinishedRestore.requireNoneIn(dir);
-    if (Files.notExists(dir)) {
-      return;
-    }
-    try (Stream<Path> found = Files.list(dir)) {
-      Optional<Path> other = found.filter(each -> !each.endsWith("lost+found")).findFirst();
-      if (other.isPresent()) {
-        throw new IOException(
-            "%s is not empty, it has %s: a restore overwrites nothing. Move that away"
-                .formatted(dir, other.get().getFileName()));
-      }
-    }
-  }
-
-  /// A server that runs as the owner of `dir` could not use the files of another user, as of root.
-  private void requireOwn(Path made) throws IOException {
-    UserPrincipal owner = Files.getOwner(dir);
-    if (!owner.equals(Files.getOwner(made))) {
-      throw new IOException(
-          "%1$s belongs to %2$s, who could not use what this user writes: restore with sudo -u %2$s, or give the folder to the user of the server"
-              .formatted(dir, owner.getName()));
-    }
   }
 
   /// A shard goes to its first member, which founds the group and gives the other a copy. The other
@@ -137,13 +94,5 @@ final class FolderRestore {
 
   private void unpack(ShardCopy shard, Path folder) throws IOException {
     out.println(Words.heading(shard) + Unpacking.unpack(shard, folder).describe());
-  }
-
-  private void moveUp(Path made) throws IOException {
-    try (Stream<Path> found = Files.list(made)) {
-      for (Path each : found.toList()) {
-        Files.move(each, dir.resolve(each.getFileName()));
-      }
-    }
   }
 }

@@ -49,6 +49,14 @@ public final class Import implements Callable<Integer> {
       description = "A node, a member of a group, or a cluster's node; ${DEFAULT-VALUE}.")
   private String to = "";
 
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description =
+          "In place of --to, and faster: the empty dir of a single node that is stopped. For a"
+              + " dump.rdb only; if it is cut off, empty DIR and begin again.")
+  private @Nullable Path dir;
+
   @Option(names = "--flush", description = "Delete all keys and functions of the target first.")
   private boolean flushes;
 
@@ -92,6 +100,14 @@ public final class Import implements Callable<Integer> {
       }
       target = new ClientPort(ServerAddress.parse(to), login.login().or(Login.ofEnvironment()));
       running = live.source(source);
+      if (dir != null
+          && (running != null
+              || flushes
+              || merges
+              || line.getParseResult().hasMatchedOption("--to"))) {
+        throw new IllegalArgumentException(
+            "--dir takes a dump.rdb, and goes with none of --to, --flush and --merge");
+      }
     } catch (IllegalArgumentException e) {
       throw new ParameterException(line, e.getMessage(), e);
     }
@@ -99,18 +115,10 @@ public final class Import implements Callable<Integer> {
     boolean isTerminal = Stream.ofNullable(System.console()).anyMatch(Console::isTerminal);
     try (Progress progress = new Progress(line.getErr(), isTerminal, System::nanoTime);
         Rejects rejects = new Rejects(workDir.resolve("rejects.txt"), acceptsRejects)) {
-      Target.Mode mode =
-          flushes ? Target.Mode.FLUSH : merges ? Target.Mode.MERGE : Target.Mode.EMPTY;
-      String summary;
-      try (Target into = new Target(Shards.of(target), mode, 1000L * patienceSeconds, progress)) {
-        Evictions evictions = new Evictions(target, into, workDir.resolve("evictions"), progress);
-        summary =
-            files != null
-                ? new FileImport(files, into, rejects, evictions, progress).run()
-                : new LiveImport(
-                        Objects.requireNonNull(running), into, rejects, evictions, progress)
-                    .run(workDir, live.cutOver(isTerminal));
-      }
+      String summary =
+          dir != null
+              ? new FolderImport(Objects.requireNonNull(files), rejects, progress).run(dir)
+              : intoRunning(target, files, running, rejects, progress, isTerminal);
       progress.end();
       line.getOut().println(summary);
       if (rejects.count() > 0) {
@@ -118,6 +126,25 @@ public final class Import implements Callable<Integer> {
       }
       line.getOut().flush();
       return rejects.areInTheWay() ? ExitCode.SOFTWARE : ExitCode.OK;
+    }
+  }
+
+  /// @param files null if the source is `running`
+  private String intoRunning(
+      ClientPort target,
+      @Nullable DataFiles files,
+      @Nullable ClientPort running,
+      Rejects rejects,
+      Progress progress,
+      boolean isTerminal)
+      throws IOException {
+    Target.Mode mode = flushes ? Target.Mode.FLUSH : merges ? Target.Mode.MERGE : Target.Mode.EMPTY;
+    try (Target into = new Target(Shards.of(target), mode, 1000L * patienceSeconds, progress)) {
+      Evictions evictions = new Evictions(target, into, workDir.resolve("evictions"), progress);
+      return files != null
+          ? new FileImport(files, into, rejects, evictions, progress).run()
+          : new LiveImport(Objects.requireNonNull(running), into, rejects, evictions, progress)
+              .run(workDir, live.cutOver(isTerminal));
     }
   }
 }

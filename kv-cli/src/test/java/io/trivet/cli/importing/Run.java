@@ -25,6 +25,16 @@ record Run(int exitCode, String output) {
             List.of(source.toString(), "--to", "" + port, "--work-dir", workDir.toString()));
     words.addAll(List.of("--max-pause", "20000")); // the machine may be busy
     words.addAll(List.of(options));
+    return execute(printed, words);
+  }
+
+  static Run intoFolder(Path source, Path dir, Path workDir, String... options) {
+    List<String> words = new ArrayList<>(List.of(options));
+    words.addAll(List.of(source.toString(), "--dir=" + dir, "--work-dir=" + workDir));
+    return execute(new StringWriter(), words);
+  }
+
+  private static Run execute(StringWriter printed, List<String> words) {
     PrintWriter out = new PrintWriter(printed, true);
     int exitCode =
         new CommandLine(new Import())

@@ -41,6 +41,13 @@ public final class LongWords {
     }
   }
 
+  /// The same for a key.
+  public static void requireKey(int bytes) {
+    if (bytes > MOST_KEY_BYTES) {
+      throw tooLong();
+    }
+  }
+
   private static CommandError tooLong() {
     return new CommandError(ErrorText.WORD_TOO_LONG, MOST_KEY_BYTES, MOST_ELEMENT_BYTES);
   }

@@ -54,6 +54,12 @@ public final class ValueReader {
     return (key, expiresAtMs) -> txn.putCollection(key, collection, expiresAtMs);
   }
 
+  /// The same for a payload that holds a collection, for whoever has no key to put it at.
+  public static CollectionValue readCollection(Bytes payload, KeyspaceTxn txn) {
+    RdbReader input = Payload.open(payload);
+    return new ValueReader(input, txn).collection(input.octet());
+  }
+
   private CollectionValue collection(int type) {
     return switch (type) {
       case RdbType.LIST -> filled(append(ListValue.create(), strings(input.count())));

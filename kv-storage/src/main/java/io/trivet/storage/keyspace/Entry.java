@@ -434,7 +434,7 @@ final class Entry implements FrameKey {
   }
 
   private void placeValue(CollectionValue loaded, long expiresAtMs) {
-    RecordKind kind = RecordKind.of(loaded.type(), loaded.encoding());
+    RecordKind kind = RecordKind.of(loaded);
     if (kind.isExpanded()) {
       placeExpanded(loaded, kind, expiresAtMs);
     } else {

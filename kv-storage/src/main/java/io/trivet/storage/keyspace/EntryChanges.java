@@ -169,7 +169,7 @@ final class EntryChanges {
   /// The key holds this string from now on.
   void putString(Entry entry, Bytes value, long expiresAtMs) {
     int length = value.length();
-    RecordKind kind = kindOf(value);
+    RecordKind kind = RecordKind.of(value);
     txn.effects().putString(entry, replaced(entry), kind.encodingOrFail(), expiresAtMs, value);
     keep(entry);
     Native.copyIn(value.array(), 0, length, prepareString(entry, kind, length, expiresAtMs));
@@ -179,13 +179,6 @@ final class EntryChanges {
   /// The key holds this string from now on.
   void putString(Entry entry, long value, int valueLength, long expiresAtMs) {
     putString(entry, StringEncoding.kindOf(value, valueLength), value, valueLength, expiresAtMs);
-  }
-
-  private RecordKind kindOf(Bytes value) {
-    int length = value.length();
-    return length > StringEncoding.EMBSTR_MAX_BYTES
-        ? RecordKind.STRING_RAW
-        : StringEncoding.kindOf(txn.nativeCopy(value), length);
   }
 
   private void putString(Entry entry, Entry source) {

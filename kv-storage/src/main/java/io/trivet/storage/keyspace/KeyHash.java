@@ -39,7 +39,7 @@ public final class KeyHash {
   }
 
   /// The same of a key on the heap.
-  static long of(byte[] key, long seed) {
+  public static long of(byte[] key, long seed) {
     long hash = seed ^ (key.length * K0);
     for (int i = 0; i + Long.BYTES < key.length; i += Long.BYTES) {
       hash = fold(hash ^ (long) LONGS.get(key, i), K1);
@@ -50,7 +50,7 @@ public final class KeyHash {
   }
 
   /// The part of a hash that orders keys within a slot, as an unsigned 32-bit number.
-  static long order(long hash) {
+  public static long order(long hash) {
     return hash >>> 32;
   }
 

@@ -749,11 +749,6 @@ public final class KeyspaceTxn implements AutoCloseable {
     return undoLog;
   }
 
-  /// A native copy of bytes, valid until the commit.
-  long nativeCopy(Bytes bytes) {
-    return keys.copy(bytes.array());
-  }
-
   /// Notes an access to an entry.
   void touch(Entry entry) {
     if (touchesAccessClock) {

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.random.RandomGenerator;
 
 /// The code of the function libraries by their names, within a transaction that holds [#SLOT].
 ///
@@ -23,7 +24,7 @@ import java.util.TreeMap;
 /// Threads: the transaction's.
 public final class Libraries {
 
-  private static final Bytes KEY = Bytes.utf8("libraries");
+  public static final Bytes KEY = Bytes.utf8("libraries");
 
   public static final int SLOT = Slot.of(KEY.array());
 
@@ -89,14 +90,20 @@ public final class Libraries {
       var _ = txn.changes().remove(entry());
       return;
     }
+    Bytes string = encode(libraries, txn.random());
+    txn.changes().putString(entry(), string, KeyspaceTxn.NEVER);
+  }
+
+  /// The one string in [#SPACE], with a new stamp.
+  public static Bytes encode(Map<Bytes, Bytes> libraries, RandomGenerator random) {
     long length = Long.BYTES;
     for (Map.Entry<Bytes, Bytes> library : libraries.entrySet()) {
       length += 2L * Integer.BYTES + library.getKey().length() + library.getValue().length();
     }
     ByteBuffer bytes = ByteBuffer.wrap(HeapStrings.allocate(Math.toIntExact(length)));
-    bytes.putLong(txn.random().nextLong(1, Long.MAX_VALUE));
+    bytes.putLong(random.nextLong(1, Long.MAX_VALUE));
     libraries.forEach((name, code) -> write(write(bytes, name), code));
-    txn.changes().putString(entry(), Bytes.of(bytes.array()), KeyspaceTxn.NEVER);
+    return Bytes.of(bytes.array());
   }
 
   private Entry entry() {

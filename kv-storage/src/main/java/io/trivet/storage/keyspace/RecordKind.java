@@ -1,5 +1,7 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.Encoding;
 import io.trivet.storage.value.ValueType;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +100,16 @@ public enum RecordKind {
   /// The kind with a code; null if there is none.
   public static @Nullable RecordKind ofCode(int code) {
     return code >= 0 && code < BY_CODE.length ? BY_CODE[code] : null;
+  }
+
+  /// The kind of a collection as it is now.
+  public static RecordKind of(CollectionValue value) {
+    return of(value.type(), value.encoding());
+  }
+
+  /// The kind of a string.
+  public static RecordKind of(Bytes string) {
+    return StringEncoding.kindOf(string);
   }
 
   static RecordKind of(int code) {

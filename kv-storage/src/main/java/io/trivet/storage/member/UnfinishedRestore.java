@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 
-/// The folder in a node's directory in which a restore works. It is there, durably, from before the
-/// first file until all are in their place: beside it nothing is data.
+/// The folder in a node's directory in which a restore or an import works. It is there, durably,
+/// from before the first file until all are in their place: beside it nothing is data.
 public final class UnfinishedRestore {
 
   /// Begins its name. Persistent: never change, never reuse.
@@ -26,8 +26,8 @@ public final class UnfinishedRestore {
       Iterator<Path> left = found.iterator();
       if (left.hasNext()) {
         throw new IOException(
-            ("%s has %s: a restore runs there, or was interrupted. If none runs, delete all in"
-                    + " that dir and restore again")
+            ("%s has %s: a restore or an import runs there, or was interrupted. If none runs,"
+                    + " delete all in that dir and restore again, or import")
                 .formatted(directory.toAbsolutePath(), left.next().getFileName()));
       }
     }

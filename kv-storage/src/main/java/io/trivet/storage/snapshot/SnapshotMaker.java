@@ -75,7 +75,7 @@ public final class SnapshotMaker implements AutoCloseable {
     return begin(folder, mark, settings);
   }
 
-  private static SnapshotMaker begin(Path folder, ImageMark mark, SnapshotSettings settings)
+  static SnapshotMaker begin(Path folder, ImageMark mark, SnapshotSettings settings)
       throws IOException {
     CheckpointManifest stored = manifest(imageFolder(folder));
     if (stored.redoSequence() != mark.redoSequence()) {

@@ -5,8 +5,9 @@
 /// the store, and the folder is that of a single node. The package knows neither sockets nor the
 /// formats in which data leaves.
 ///
-/// Main types: [SnapshotMaker] (makes one), [Snapshot] (reads it), [SnapshotKey] and [StoredValue]
-/// (what a walk shows), [ContentDigest] (compares). Each is for one thread, which is no event loop.
+/// Main types: [SnapshotMaker] (makes one), [SnapshotBuilder] (makes one of keys from elsewhere),
+/// [Snapshot] (reads it), [SnapshotKey] and [StoredValue] (what a walk shows), [ContentDigest]
+/// (compares). Each is for one thread, which is no event loop.
 @NullMarked
 package io.trivet.storage.snapshot;
 

@@ -89,10 +89,17 @@ public final class StoreBatch {
   /// adds anything else.
   public int put(byte[] key, int keyLength, int valueLength) {
     start(PUT, (long) keyLength + valueLength);
-    putBytes(key, keyLength);
+    putBytes(key, 0, keyLength);
     putVarint(valueLength);
     size += valueLength;
     return size - valueLength;
+  }
+
+  /// Adds a put whose key and value lie one behind the other in an array, from an index on.
+  public void put(byte[] row, int from, int keyLength, int valueLength) {
+    start(PUT, (long) keyLength + valueLength);
+    putBytes(row, from, keyLength);
+    putBytes(row, from + keyLength, valueLength);
   }
 
   public void delete(byte[] key) {
@@ -101,14 +108,14 @@ public final class StoreBatch {
 
   public void delete(byte[] key, int keyLength) {
     start(DELETE, keyLength);
-    putBytes(key, keyLength);
+    putBytes(key, 0, keyLength);
   }
 
   /// Deletes the rows with keys in `[from, to)`.
   public void deleteRange(byte[] from, byte[] to) {
     start(DELETE_RANGE, (long) from.length + to.length);
-    putBytes(from, from.length);
-    putBytes(to, to.length);
+    putBytes(from, 0, from.length);
+    putBytes(to, 0, to.length);
   }
 
   /// Adds all changes of another batch, which is empty then.
@@ -170,9 +177,9 @@ public final class StoreBatch {
     }
   }
 
-  private void putBytes(byte[] source, int length) {
+  private void putBytes(byte[] source, int from, int length) {
     putVarint(length);
-    System.arraycopy(source, 0, bytes, size, length);
+    System.arraycopy(source, from, bytes, size, length);
     size += length;
   }
 

@@ -117,6 +117,11 @@ public final class StoreKey {
     return putInt(space).putShort(slot).putNative(keyAddress, keyLength);
   }
 
+  public StoreKey expiry(long expiresAtMs, int space, int slot, byte[] key) {
+    start(EXPIRY).putInt((int) (expiresAtMs >>> 32)).putInt((int) expiresAtMs);
+    return putInt(space).putShort(slot).put(key);
+  }
+
   public StoreKey count(int space, int slot) {
     return start(COUNT).putInt(space).putShort(slot);
   }

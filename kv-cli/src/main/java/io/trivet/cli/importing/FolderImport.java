@@ -1,0 +1,147 @@
+package io.trivet.cli.importing;
+
+import io.trivet.cli.node.EmptyDir;
+import io.trivet.cli.rdb.DamagedInputException;
+import io.trivet.cli.rdb.RedisInput;
+import io.trivet.cli.rdb.SnapshotReader;
+import io.trivet.cli.rdb.Value;
+import io.trivet.server.SnapshotValues;
+import io.trivet.storage.snapshot.KeyTwiceException;
+import io.trivet.storage.snapshot.SnapshotBuilder;
+import io.trivet.storage.snapshot.SnapshotSettings;
+import io.trivet.storage.time.SystemClock;
+import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.CollectionValue;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// An import of a snapshot into the empty `dir` of a node that is stopped (ADR 0036).
+///
+/// Threads: one.
+final class FolderImport {
+  /// What the directive `databases` may be.
+  private static final int MOST_DATABASES = 1_000_000;
+
+  /// So seldom the clock is looked at.
+  private static final int SHOW_MASK = 0x3FF;
+
+  private final Path file;
+  private final Rejects rejects;
+  private final Progress progress;
+  private final long nowMs = System.currentTimeMillis();
+  private final Map<Bytes, Bytes> libraries = new TreeMap<>();
+  private long keys;
+
+  /// @throws IOException if the files are more than a snapshot
+  FolderImport(DataFiles data, Rejects rejects, Progress progress) throws IOException {
+    this.file = data.files().getFirst();
+    this.rejects = rejects;
+    this.progress = progress;
+    if (data.files().size() > 1) {
+      throw hasCommands(data.files().getLast());
+    }
+  }
+
+  /// Returns what to tell the operator.
+  String run(Path dir) throws IOException {
+    EmptyDir target = EmptyDir.at(dir, "import");
+    rejects.clear();
+    progress.begin("loading", Files.size(file), "keys");
+    target.fill(this::build);
+    return "Read %,d keys and %,d libraries into %s in %.1f s."
+        .formatted(keys, libraries.size(), dir, progress.seconds());
+  }
+
+  private void build(Path folder) throws IOException {
+    SnapshotSettings settings =
+        new SnapshotSettings(
+            Runtime.getRuntime().maxMemory() / 8,
+            new SystemClock(),
+            Thread.ofPlatform().daemon().factory());
+    try (InputStream in = Files.newInputStream(file);
+        SnapshotValues values = new SnapshotValues(nowMs);
+        SnapshotBuilder builder = new SnapshotBuilder(folder, settings, new SecureRandom())) {
+      RedisInput input = new RedisInput(in, 0);
+      if (!SnapshotReader.isNext(input)) {
+        throw input.beginsWith("*") || input.beginsWith("#TS:")
+            ? hasCommands(file)
+            : new IOException(file + " is no snapshot of a Redis; if packed, unpack it");
+      }
+      SnapshotReader.read(input, new Sink(input, values, builder));
+      if (input.position() < Files.size(file)) {
+        throw hasCommands(file);
+      }
+      builder.putLibraries(libraries);
+      builder.finish().close();
+    } catch (DamagedInputException | EOFException e) {
+      throw new IOException(file + ": " + e.getMessage(), e);
+    } catch (KeyTwiceException e) {
+      throw new IOException(
+          file + " seems to have a key twice, which no Redis writes: import it with --to", e);
+    }
+  }
+
+  private static IOException hasCommands(Path file) {
+    return new IOException(
+        file + " holds commands, which only a running node executes: import it with --to");
+  }
+
+  /// Leaves out what has expired, as a Redis that loads the file does.
+  private final class Sink implements SnapshotReader.Sink {
+    private final RedisInput input;
+    private final SnapshotValues values;
+    private final SnapshotBuilder builder;
+
+    Sink(RedisInput input, SnapshotValues values, SnapshotBuilder builder) {
+      this.input = input;
+      this.values = values;
+      this.builder = builder;
+    }
+
+    @Override
+    public void key(int database, Bytes key, long expiresAtMs, Value value) throws IOException {
+      if ((++keys & SHOW_MASK) == 0 || keys < SHOW_MASK) {
+        progress.advance(input.position(), keys);
+      }
+      if (database >= MOST_DATABASES) {
+        rejects.add(new Place(database, key), "no node has a database " + database);
+      } else if (expiresAtMs == SnapshotReader.NEVER || expiresAtMs > nowMs) {
+        try {
+          put(database, key, expiresAtMs, value);
+        } catch (SnapshotValues.RefusedException e) {
+          rejects.add(new Place(database, key), String.valueOf(e.getMessage()));
+        }
+      }
+    }
+
+    private void put(int database, Bytes key, long expiresAtMs, Value value)
+        throws IOException, SnapshotValues.RefusedException {
+      values.requireKey(key);
+      switch (value) {
+        case Value.Text(Bytes text) -> builder.put(database, key, text, expiresAtMs);
+        case Value.Payload(Bytes dump) -> {
+          CollectionValue collection = values.collection(dump);
+          if (collection.size() > 0) {
+            builder.put(database, key, collection, expiresAtMs);
+          }
+        }
+        case Value.Foreign(String what) -> rejects.add(new Place(database, key), what);
+      }
+    }
+
+    @Override
+    public void library(Bytes code) throws IOException {
+      try {
+        libraries.put(values.libraryName(code), code);
+      } catch (SnapshotValues.RefusedException e) {
+        rejects.add(new Place(0, Bytes.EMPTY), "FUNCTION LOAD: " + e.getMessage());
+      }
+    }
+  }
+}
