@@ -1,6 +1,7 @@
 package io.trivet.storage.keyspace;
 
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.time.Clock;
 
 /// Moves records out of slabs that hold little else. Where few keys of one size outlive many, they
 /// would keep memory that keys of other sizes cannot use.
@@ -14,6 +15,7 @@ public final class Defragmenter {
 
   private static final long LEAST_BYTES = 4 << 20;
   private static final int SHARE = 8;
+  private static final long IDLE_NS = 5_000 * Clock.NS_PER_MS;
   private static final int CELLS_OF_A_LOCK = 512;
   private static final int CELLS_OF_A_STEP = 16 * CELLS_OF_A_LOCK;
 
@@ -22,6 +24,8 @@ public final class Defragmenter {
   /// What could be freed when the round began, or, between two, what the last one could not free.
   private long knownBytes;
 
+  private boolean isIdle;
+  private long idleSinceNs;
   private int slot = Slot.COUNT;
   private int table;
   private int cell;
@@ -36,7 +40,8 @@ public final class Defragmenter {
   }
 
   /// Goes on with the round, or begins one if it is worth it.
-  public void step() {
+  public void step(long nowNs) {
+    releaseIdle(nowNs);
     if (!isActive() && !begins()) {
       return;
     }
@@ -46,6 +51,19 @@ public final class Defragmenter {
     if (!isActive()) {
       long left = Native.fragmentedBytes();
       knownBytes = left < knownBytes - knownBytes / SHARE ? 0 : left;
+    }
+  }
+
+  /// Empty slabs go back to the system when much has lain idle for a while: that costs huge pages.
+  private void releaseIdle(long nowNs) {
+    if (Native.idleBytes() <= keyspace.nativeBytes() / SHARE) {
+      isIdle = false;
+    } else if (!isIdle) {
+      isIdle = true;
+      idleSinceNs = nowNs;
+    } else if (nowNs - idleSinceNs >= IDLE_NS) {
+      Native.releaseIdle();
+      isIdle = false;
     }
   }
 

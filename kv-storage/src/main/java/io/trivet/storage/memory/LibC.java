@@ -21,6 +21,13 @@ final class LibC {
   static final int MADV_HUGEPAGE = 14;
   static final int MADV_NOHUGEPAGE = 15;
 
+  private static final int PROT_READ_WRITE = 3;
+  private static final long MAP_FAILED = -1;
+
+  /// MAP_PRIVATE and MAP_ANONYMOUS, which macOS and the BSDs number otherwise.
+  private static final int MAP_FLAGS =
+      2 | ("Linux".equals(System.getProperty("os.name")) ? 0x20 : 0x1000);
+
   /// Parameters of glibc's mallopt.
   private static final int M_TRIM_THRESHOLD = -1;
 
@@ -34,14 +41,14 @@ final class LibC {
   private static final MethodHandle MALLOC;
   private static final MethodHandle FREE;
   private static final MethodHandle REALLOC;
-  private static final MethodHandle ALIGNED_ALLOC;
+  private static final MethodHandle MMAP;
+  private static final MethodHandle MUNMAP;
   private static final MethodHandle MADVISE;
   private static final @Nullable MethodHandle TRIM; // glibc has it, others have no need
 
   static {
     Linker linker = Linker.nativeLinker();
     SymbolLookup libc = linker.defaultLookup();
-    FunctionDescriptor ofTwo = FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG);
     MALLOC =
         linker.downcallHandle(
             libc.findOrThrow("malloc"),
@@ -52,8 +59,17 @@ final class LibC {
             libc.findOrThrow("free"),
             FunctionDescriptor.ofVoid(JAVA_LONG),
             Linker.Option.critical(false));
-    REALLOC = linker.downcallHandle(libc.findOrThrow("realloc"), ofTwo);
-    ALIGNED_ALLOC = linker.downcallHandle(libc.findOrThrow("aligned_alloc"), ofTwo);
+    REALLOC =
+        linker.downcallHandle(
+            libc.findOrThrow("realloc"), FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG));
+    MMAP =
+        linker.downcallHandle(
+            libc.findOrThrow("mmap"),
+            FunctionDescriptor.of(
+                JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG));
+    MUNMAP =
+        linker.downcallHandle(
+            libc.findOrThrow("munmap"), FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG));
     MADVISE =
         linker.downcallHandle(
             libc.findOrThrow("madvise"),
@@ -95,15 +111,20 @@ final class LibC {
     return given(address, bytes);
   }
 
-  /// A block that begins at a multiple of its size, a power of two.
-  static long allocateAligned(long bytes) {
-    long address;
+  /// Memory for good that begins at a multiple of its size, a power of two. From aligned_alloc it
+  /// would count twice against limits of address space.
+  static long mapAligned(long bytes) {
     try {
-      address = (long) ALIGNED_ALLOC.invokeExact(bytes, bytes);
+      long start = (long) MMAP.invokeExact(0L, 2 * bytes, PROT_READ_WRITE, MAP_FLAGS, -1, 0L);
+      long aligned = (given(start == MAP_FAILED ? 0 : start, bytes) + bytes) & -bytes;
+      int _ = (int) MUNMAP.invokeExact(start, aligned - start);
+      int _ = (int) MUNMAP.invokeExact(aligned + bytes, start + bytes - aligned); // may be nothing
+      return aligned;
+    } catch (OutOfMemoryError e) {
+      throw e;
     } catch (Throwable e) {
-      throw new AssertionError("aligned_alloc downcall", e);
+      throw new AssertionError("mmap downcall", e);
     }
-    return given(address, bytes);
   }
 
   static long realloc(long address, long bytes) {
@@ -145,7 +166,7 @@ final class LibC {
 
   private static long given(long address, long bytes) {
     if (address == 0) {
-      throw new OutOfMemoryError("malloc of " + bytes + " bytes failed");
+      throw new OutOfMemoryError("an allocation of " + bytes + " bytes failed");
     }
     return address;
   }

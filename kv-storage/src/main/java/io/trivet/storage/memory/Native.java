@@ -27,7 +27,6 @@ public final class Native {
   private static final int BLOCK_HEADER_BYTES = 8;
 
   private static final int BLOCK_STEP_BYTES = 16;
-  private static final int MOST_SETS = 16;
 
   private static final boolean CHECKED = Boolean.getBoolean("trivet.memory.checked");
   private static final ValueLayout.OfInt INT =
@@ -41,7 +40,8 @@ public final class Native {
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final Slabs SLABS =
       new Slabs(
-          Integer.highestOneBit(Math.min(MOST_SETS, Runtime.getRuntime().availableProcessors())));
+          Slabs.setsFor(
+              Runtime.getRuntime().availableProcessors(), Runtime.getRuntime().maxMemory()));
   private static final LongAdder ALLOCATED_BYTES = new LongAdder();
 
   private Native() {}
@@ -114,6 +114,16 @@ public final class Native {
   /// What would be freed if all blocks were compacted.
   public static long fragmentedBytes() {
     return SLABS.spareBytes();
+  }
+
+  /// Of empty slabs that stay in RAM because they share a huge page with others.
+  public static long idleBytes() {
+    return SLABS.idleBytes();
+  }
+
+  /// Gives those back to the system.
+  public static void releaseIdle() {
+    SLABS.trim();
   }
 
   /// Gives the pages of freed blocks back to the system, which the allocators keep else. Whoever

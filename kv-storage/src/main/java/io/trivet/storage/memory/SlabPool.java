@@ -61,6 +61,10 @@ final class SlabPool {
     }
     lowestFree = number;
     free.clear(number);
+    int first = number & -SLABS_OF_A_REGION;
+    if (number == first + SLABS_OF_A_REGION - 1) { // it is full, whatever gaps it has had
+      LibC.advise(slab(first).address, REGION_BYTES, LibC.MADV_HUGEPAGE);
+    }
     if (idle.get(number)) {
       idle.clear(number);
       idleCount--;
@@ -80,8 +84,13 @@ final class SlabPool {
     }
   }
 
-  /// Gives all free slabs back to the system. Regions that they lie in do without huge pages from
-  /// now on, or the system would fill the gaps again.
+  /// Bytes of free slabs in RAM that [#trim] would give back, beyond those that are meant to stay.
+  synchronized long idleBytes() {
+    return (long) Math.max(0, idleCount - KEPT_SLABS) * Slab.BYTES;
+  }
+
+  /// Gives all free slabs back to the system. Regions that they lie in do without huge pages until
+  /// they are full again, or the system would fill the gaps.
   synchronized void trim() {
     for (int from = idle.nextSetBit(0); from >= 0; from = idle.nextSetBit(from)) {
       int region = from & -SLABS_OF_A_REGION;
@@ -102,7 +111,7 @@ final class SlabPool {
 
   private void addRegion() {
     int first = regions.size() * SLABS_OF_A_REGION;
-    long address = LibC.allocateAligned(REGION_BYTES);
+    long address = LibC.mapAligned(REGION_BYTES);
     LibC.advise(address, REGION_BYTES, LibC.MADV_HUGEPAGE);
     Slab[] slabs = new Slab[SLABS_OF_A_REGION];
     for (int i = 0; i < slabs.length; i++) {

@@ -15,6 +15,10 @@ final class Slabs {
 
   private static final int LEAST_STEP = 8;
   private static final int STEPS_SHIFT = 4;
+  private static final int MOST_SETS = 16;
+
+  /// A set keeps a slab or two of each size for good, up to 12 MiB: a twentieth of such a heap.
+  private static final long HEAP_BYTES_OF_A_SET = 256L << 20;
 
   private final SlabPool pool = new SlabPool();
 
@@ -29,6 +33,12 @@ final class Slabs {
         bins[bytes / LEAST_STEP] = new SlabBin(pool, bytes);
       }
     }
+  }
+
+  /// How many sets a machine should have; its heap tells how large it is.
+  static int setsFor(int processors, long heapBytes) {
+    long wanted = Math.min(processors, heapBytes / HEAP_BYTES_OF_A_SET);
+    return Integer.highestOneBit(Math.clamp(wanted, 1, MOST_SETS));
   }
 
   /// The size of the block for so many bytes.
@@ -62,6 +72,11 @@ final class Slabs {
       }
     }
     return slabs * Slab.BYTES;
+  }
+
+  /// [SlabPool#idleBytes].
+  long idleBytes() {
+    return pool.idleBytes();
   }
 
   /// [SlabPool#trim].

@@ -71,7 +71,7 @@ public final class Housekeeping {
     long nowMs = clock.wallMs();
     reserve.look();
     log.pins().spareBytes(reserve.spareBytes());
-    defragmenter.step();
+    defragmenter.step(clock.monotonicNs());
     boolean isPrimary = mayWrite.getAsBoolean();
     boolean deletes = isPrimary && evictor.policy().deletes();
     boolean hasMore = !deletes && evictor.step(random, nowMs);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.storage.checkpoint.SimCheckpoint;
 import io.trivet.storage.memory.Native;
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class DefragmenterTest {
@@ -25,7 +26,7 @@ class DefragmenterTest {
 
       Defragmenter defragmenter = new Defragmenter(node.recovery.keyspace());
       for (int step = 0; step < 100; step++) {
-        defragmenter.step();
+        defragmenter.step(0);
       }
 
       assertThat(before - Native.fragmentedBytes()).isGreaterThan(15 << 20);
@@ -34,6 +35,26 @@ class DefragmenterTest {
       for (int i = 0; i < KEYS; i++) {
         assertThat(node.get(key(i))).isEqualTo(i % 9 > 0 ? null : value(i));
       }
+    }
+  }
+
+  @Test
+  void emptySlabsAmongOthersGoBackToTheSystemAfterAWhile() throws IOException {
+    try (SimCheckpoint node = new SimCheckpoint()) {
+      for (int i = 0; i < KEYS; i++) {
+        node.set(key(i), value(i));
+        node.set("small" + i, "v".repeat(200));
+      }
+      for (int i = 0; i < KEYS; i++) {
+        node.remove(key(i));
+      }
+      node.commit(); // frames that wait for the log lie in slabs, too
+      Defragmenter defragmenter = new Defragmenter(node.recovery.keyspace());
+      defragmenter.step(0);
+      defragmenter.step(TimeUnit.SECONDS.toNanos(1));
+      assertThat(Native.idleBytes()).isGreaterThan(4 << 20);
+      defragmenter.step(TimeUnit.SECONDS.toNanos(10));
+      assertThat(Native.idleBytes()).isZero();
     }
   }
 

@@ -39,6 +39,13 @@ class SlabsTest {
     }
   }
 
+  @Test
+  void aSmallContainerOnALargeHostHasOneSet() {
+    assertThat(Slabs.setsFor(64, 400L << 20)).isOne();
+    assertThat(Slabs.setsFor(6, 64L << 30)).isEqualTo(4);
+    assertThat(Slabs.setsFor(64, 64L << 30)).isEqualTo(16);
+  }
+
   /// Each thread frees and moves what any has allocated, in more than one region.
   @Test
   void noBlockIsGivenTwiceOrLosesItsBytes() {

@@ -19,6 +19,7 @@ import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.StorageFacts;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.MemoryCensus;
+import io.trivet.storage.memory.ProcessMemory;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +71,7 @@ final class Memory {
           .summary("Asks the allocator to give memory back; it does so by itself.")
           .complexity("O(1)")
           .hints("request_policy:all_shards", "response_policy:all_succeeded")
-          .handler((Call call, ServerAccess server) -> Reply.OK);
+          .handler(Memory::purge);
 
   static final CommandSpec SPEC =
       CommandSpec.named("MEMORY")
@@ -89,6 +90,11 @@ final class Memory {
           .container();
 
   private Memory() {}
+
+  private static Reply purge(Call call, ServerAccess server) {
+    ProcessMemory.OWN.trim();
+    return Reply.OK;
+  }
 
   private static CommandSpec.Builder subcommand(String name) {
     return CommandSpec.named("MEMORY|" + name)
