@@ -253,6 +253,34 @@ final class NodeBackupTest {
     assertThat(restore("--to-latest")).containsEntry("key", "good again!");
   }
 
+  /// Its log begins beside an image, without a frame by which a backup could be known.
+  @Test
+  void importedNodeIsRestoredToWritesBehindItsFirstBackup() throws IOException {
+    String lastDatabase = "REDIS0009\u00fe\17\0\1k\1v\u00ff" + "\0".repeat(8);
+    Path file = folder.resolve("dump.rdb");
+    Files.writeString(file, lastDatabase, StandardCharsets.ISO_8859_1);
+    Path data = Files.createDirectory(folder.resolve("node")).resolve("data");
+    Tool.importing(file, "--dir", data, "--work-dir", folder).success();
+    Path conf = Files.writeString(folder.resolve("kv.conf"), "dir " + data + "\n");
+    assertThat(Tool.doctor(conf.toString())).contains("files").doesNotContain("no log");
+    Path unfinished = Files.createDirectory(data.resolve("restoring-1"));
+    assertThat(Tool.doctor(conf.toString())).contains("was interrupted");
+    Files.delete(unfinished);
+    Path place = Files.createDirectory(folder.resolve("place"));
+
+    try (NodeProcess imported =
+            NodeProcess.start(
+                folder.resolve("node"), "--archive-log", "yes", "--backup-to", place.toString());
+        Wire wire = Wire.connect(imported.port())) {
+      Tool.backup(place, "--from", "127.0.0.1:" + imported.port(), "--no-digests").success();
+      wire.call("SET", "after", "it");
+      assertThat(imported.terminate()).isIn(0, 143);
+    }
+
+    Tool.restore(place, "--dir", folder.resolve("restored"), "--to-latest").success();
+    assertThat(Restored.in(folder.resolve("restored"))).isEqualTo(Map.of("k", "v", "after", "it"));
+  }
+
   private Map<String, String> restore(Object... moment) throws IOException {
     Path dir = folder.resolve("restored");
     Tool.restore(Stream.concat(Stream.of(archive(), "--dir", dir), Stream.of(moment)).toArray())

@@ -5,13 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.cli.backup.Backup;
 import io.trivet.cli.backup.Restore;
 import io.trivet.cli.doctor.Doctor;
+import io.trivet.cli.importing.Import;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/// `kv backup`, `kv restore` or `kv doctor`, run to its end without a process of its own.
+/// `kv backup`, `kv restore`, `kv import` or `kv doctor`, run to its end without a process of its
+/// own.
 ///
 /// @param output all it printed
 record Tool(int exitCode, String output) {
@@ -23,6 +25,10 @@ record Tool(int exitCode, String output) {
   /// The page of `kv doctor`.
   static String doctor(String address) {
     return run(new Doctor(), address).output();
+  }
+
+  static Tool importing(Object... words) {
+    return run(new Import(), words);
   }
 
   static Tool restore(Object... words) {

@@ -5,6 +5,9 @@ import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapShard;
 import io.trivet.server.ConfiguredNode;
 import io.trivet.storage.disk.FileFailure;
+import io.trivet.storage.disk.RealDisk;
+import io.trivet.storage.log.LogBeginning;
+import io.trivet.storage.member.UnfinishedRestore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -114,6 +117,11 @@ final class FileExam {
       warning("files", "has a dir that every user can read", "chmod o-rwx " + dir);
     }
     sample("trivet_disk_free_bytes", (double) Files.getFileStore(dir).getUsableSpace());
+    try {
+      UnfinishedRestore.requireNoneIn(dir);
+    } catch (IOException e) {
+      problem("files", "does not start: " + e.getMessage(), "Do so, or wait for its end.");
+    }
     kind();
     map();
     contents();
@@ -165,6 +173,11 @@ final class FileExam {
     }
   }
 
+  /// Such a log has no segment until its first frame, as after a restore or an import.
+  private static boolean beginsBehindImage(Path wal) throws IOException {
+    return Files.isDirectory(wal) && LogBeginning.read(RealDisk.at(wal)) != null;
+  }
+
   /// Of `DIR/wal` and `DIR/checkpoint`, and of the same in the folder of each shard.
   private void contents() throws IOException {
     long tableBytes = 0;
@@ -172,7 +185,7 @@ final class FileExam {
     for (Path data : Stream.concat(Stream.of(dir), list(dir, "shard-\\d+").stream()).toList()) {
       List<Path> tables = list(data.resolve("checkpoint"), ".*\\.sst");
       List<Path> segments = list(data.resolve("wal"), "\\d+\\.wal");
-      if (!tables.isEmpty() && segments.isEmpty()) {
+      if (!tables.isEmpty() && segments.isEmpty() && !beginsBehindImage(data.resolve("wal"))) {
         problem(
             "files",
             "has a checkpoint and no log in " + data,

@@ -6,6 +6,7 @@ import io.trivet.storage.effect.CorruptEffectException;
 import io.trivet.storage.effect.EffectDecoder;
 import io.trivet.storage.frame.CorruptFrameException;
 import io.trivet.storage.log.FrameFile;
+import io.trivet.storage.log.LogBeginning;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -101,7 +102,11 @@ final class Show implements Callable<Integer> {
     Disk disk = RealDisk.at(Files.isDirectory(inner) ? inner : directory);
     List<String> segments = FrameFile.segments(disk, from);
     if (segments.isEmpty()) {
-      throw new NoSuchFileException(path + ": there is no segment of a log");
+      LogBeginning beginning = LogBeginning.read(disk);
+      if (beginning == null) {
+        throw new NoSuchFileException(path + ": there is no segment of a log");
+      }
+      out().printf("the log begins at sequence %d, and has no frame yet%n", beginning.sequence());
     }
     for (int i = 0; i < segments.size() && shown < limit; i++) {
       show(disk, segments.get(i));

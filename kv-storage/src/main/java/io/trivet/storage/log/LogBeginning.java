@@ -4,6 +4,7 @@ import io.trivet.storage.disk.Disk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A log that begins behind the start of the group's log, because it lies beside a copy of another
 /// node's checkpoint: it has no frame at or below `sequence`, and the copy may show frames up to
@@ -35,6 +36,11 @@ public record LogBeginning(long sequence, long endSequence, int endEpoch) {
   /// One whose end epoch is unknown; [#replaceLog] looks it up.
   public LogBeginning(long sequence, long endSequence) {
     this(sequence, endSequence, 0);
+  }
+
+  /// That of the log in a directory; null if it has none.
+  public static @Nullable LogBeginning read(Disk wal) throws IOException {
+    return new LogFiles(wal).readBeginning();
   }
 
   /// Takes a whole log away and begins another in its place, without a frame. The bytes that were

@@ -18,6 +18,7 @@ import io.trivet.storage.keyspace.Defragmenter;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.log.GroupLog;
+import io.trivet.storage.log.LogAppender;
 import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.memory.MemoryShare;
 import io.trivet.storage.memory.Native;
@@ -299,6 +300,9 @@ public final class Storage implements AutoCloseable {
     isLogAnew = false;
     keyspace().epoch(epoch);
     placeNewDatabases();
+    if (log().firstSequence() == log().appendedSequence()) {
+      appendEmptyFrame(epoch);
+    }
     log().write();
     standby.promoted();
   }
@@ -319,6 +323,15 @@ public final class Storage implements AutoCloseable {
         txn.commit();
         txn.unlock();
       }
+    }
+  }
+
+  /// For a log that begins beside an image: only by its last frame can a backup tell which archived
+  /// log goes on from it.
+  private void appendEmptyFrame(int epoch) {
+    try (LogAppender appender = log().appender()) {
+      appender.begin(0);
+      appender.append(epoch, clock.wallMs());
     }
   }
 

@@ -27,7 +27,7 @@ class SnapshotBuilderTest {
       }
       try (Snapshot made = builder.finish()) {
         assertThat(made.keys()).isEqualTo(keys.size());
-        made.forEach(2, each -> assertThat(keys.remove(each.key())).isTrue());
+        made.forEach(2, 0, each -> assertThat(keys.remove(each.key())).isTrue());
       }
     }
     assertThat(keys).isEmpty();
