@@ -130,8 +130,16 @@ record DataFiles(List<Path> files) {
   /// Whether they are more than a snapshot, which ends in 0xFF and, but for the oldest, 8 bytes.
   boolean haveCommands() throws IOException {
     Path last = files.getLast();
-    byte[] end = sample(last, Files.size(last) - 9, 9);
+    byte[] end = sample(last, contentBytes(last) - 9, 9);
     return last.toString().endsWith(".aof") || (end[0] != -1 && end[end.length - 1] != -1);
+  }
+
+  /// The size of a file, without the mark that ends a snapshot on the wire: `redis-cli --rdb -`
+  /// cannot cut that off, and Redis does not mind it.
+  static long contentBytes(Path file) throws IOException {
+    long size = Files.size(file);
+    String end = new String(sample(file, size - 49, 49), StandardCharsets.ISO_8859_1);
+    return end.matches("(?s)\u00ff.{8}[0-9a-f]{40}") ? size - 40 : size;
   }
 
   private static byte[] sample(Path file, long from, int length) throws IOException {

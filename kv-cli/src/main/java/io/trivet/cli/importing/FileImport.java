@@ -54,7 +54,7 @@ final class FileImport {
     long position = 0;
     for (Path file : data.files()) {
       try (InputStream in = Files.newInputStream(file)) {
-        read(file, new RedisInput(in, position), position + Files.size(file), replay);
+        read(file, new RedisInput(in, position), position + DataFiles.contentBytes(file), replay);
       } catch (DamagedInputException | EOFException e) {
         throw new IOException(
             "%s: %s%s. The target has a part of it"

@@ -74,8 +74,15 @@ final class FolderImport {
             : new IOException(file + " is no snapshot of a Redis; if packed, unpack it");
       }
       SnapshotReader.read(input, new Sink(input, values, builder));
-      if (input.position() < Files.size(file)) {
-        throw hasCommands(file);
+      long rest = DataFiles.contentBytes(file) - input.position();
+      if (rest > 0) {
+        throw "*#".indexOf(input.read()) >= 0
+            ? hasCommands(file)
+            : new IOException("%s has %,d bytes behind its snapshot".formatted(file, rest));
+      }
+      if (rejects.areInTheWay()) {
+        throw new IOException(
+            rejects.summary() + ". The folder stays empty, unless you give --accept-rejects");
       }
       builder.putLibraries(libraries);
       builder.finish().close();

@@ -1,6 +1,7 @@
 package io.trivet.cli.importing;
 
 import io.trivet.cli.log.QuotedText;
+import io.trivet.storage.disk.FileFailure;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.Writer;
@@ -63,16 +64,26 @@ final class Rejects implements Closeable {
       return;
     }
     if (out == null) {
-      Files.createDirectories(file.toAbsolutePath().getParent());
-      if (Files.notExists(file)) {
-        Files.createFile(
-            file,
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+      try {
+        out = open();
+      } catch (IOException e) {
+        throw new IOException(
+            "%s: name another folder by --work-dir. This could not be taken: %s"
+                .formatted(FileFailure.text(e), line),
+            e);
       }
-      out = Files.newBufferedWriter(file, StandardOpenOption.APPEND);
     }
     out.append(line).append('\n').flush();
     count++;
+  }
+
+  private Writer open() throws IOException {
+    Files.createDirectories(file.toAbsolutePath().getParent());
+    if (Files.notExists(file)) {
+      Files.createFile(
+          file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    }
+    return Files.newBufferedWriter(file, StandardOpenOption.APPEND);
   }
 
   long count() {

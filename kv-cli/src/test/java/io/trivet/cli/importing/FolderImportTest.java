@@ -72,6 +72,10 @@ final class FolderImportTest {
   void takesFunctionsAndTimesOfFieldsAndNamesWhatItCannotTake() throws IOException {
     assertThat(Run.intoFolder(file(fixture()), dir(), folder).failure())
         .contains("2 could not be taken");
+    assertThat(dir()).isEmptyDirectory();
+    Path noFolder = Files.createSymbolicLink(folder.resolve("work"), folder.resolve("none"));
+    assertThat(Run.intoFolder(file(fixture()), dir(), noFolder).failure()).contains("--work-dir");
+    Run.intoFolder(file(fixture()), dir(), folder, "--accept-rejects").success();
     assertThat(Files.readAllLines(folder.resolve("rejects.txt")))
         .containsExactlyInAnyOrder(
             "0\t\"array\"\tan array", "0\t\"vectors\"\ta module's type, vectorset");
@@ -96,11 +100,23 @@ final class FolderImportTest {
             "a key twice", bytes("REDIS0009" + key + key + END),
             "holds commands", bytes("REDIS0009" + key + END + "*1\r\n$8\r\nFLUSHALL\r\n"),
             "only a running node", bytes("*1\r\n$8\r\nFLUSHALL\r\n"),
+            "3 bytes behind", bytes("REDIS0009" + key + END + "abc"),
             "is no snapshot", bytes("no data"));
     for (Map.Entry<String, byte[]> each : refused.entrySet()) {
       assertThat(Run.intoFolder(file(each.getValue()), dir(), folder).failure())
           .contains(each.getKey());
       assertThat(dir()).isEmptyDirectory();
+    }
+  }
+
+  @Test
+  void takesWhatRedisCliHasWrittenToAPipeEitherWay() throws IOException {
+    Path file = file(bytes("REDIS0009\0\1k\1v" + END + "0123456789abcdef0123".repeat(2)));
+    Run.intoFolder(file, dir(), folder).success();
+    try (Server node = Server.node(dir())) {
+      assertThat(node.contents(0)).isEqualTo(Map.of("k", "-1 v"));
+      Run.of(file, node.port(), folder, "--flush").success();
+      assertThat(node.contents(0)).isEqualTo(Map.of("k", "-1 v"));
     }
   }
 
