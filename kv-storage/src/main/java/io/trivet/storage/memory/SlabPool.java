@@ -32,6 +32,9 @@ final class SlabPool {
   /// Those of the free ones that are in RAM.
   private final BitSet idle = new BitSet();
 
+  /// The first slab of each region that does without huge pages.
+  private final BitSet trimmed = new BitSet();
+
   private int idleCount;
   private int lowestFree;
 
@@ -62,7 +65,8 @@ final class SlabPool {
     lowestFree = number;
     free.clear(number);
     int first = number & -SLABS_OF_A_REGION;
-    if (number == first + SLABS_OF_A_REGION - 1) { // it is full, whatever gaps it has had
+    if (trimmed.get(first) && free.get(number, first + SLABS_OF_A_REGION).isEmpty()) {
+      trimmed.clear(first);
       LibC.advise(slab(first).address, REGION_BYTES, LibC.MADV_HUGEPAGE);
     }
     if (idle.get(number)) {
@@ -91,12 +95,28 @@ final class SlabPool {
 
   /// Gives all free slabs back to the system. Regions that they lie in do without huge pages until
   /// they are full again, or the system would fill the gaps.
-  synchronized void trim() {
-    for (int from = idle.nextSetBit(0); from >= 0; from = idle.nextSetBit(from)) {
-      int region = from & -SLABS_OF_A_REGION;
-      LibC.advise(slab(region).address, REGION_BYTES, LibC.MADV_NOHUGEPAGE);
-      release(from, Math.min(idle.nextClearBit(from), region + SLABS_OF_A_REGION));
+  void trim() {
+    int from = 0;
+    while (from >= 0) {
+      from = trimRun(from);
     }
+  }
+
+  /// One run of idle slabs at a time, so that others get theirs in between. Returns where it ends,
+  /// or -1 if there is none.
+  private synchronized int trimRun(int lowest) {
+    int from = idle.nextSetBit(lowest);
+    if (from < 0) {
+      return -1;
+    }
+    int first = from & -SLABS_OF_A_REGION;
+    if (!trimmed.get(first)) {
+      trimmed.set(first);
+      LibC.advise(slab(first).address, REGION_BYTES, LibC.MADV_NOHUGEPAGE);
+    }
+    int to = Math.min(idle.nextClearBit(from), first + SLABS_OF_A_REGION);
+    release(from, to);
+    return to;
   }
 
   private void release(int from, int to) {
