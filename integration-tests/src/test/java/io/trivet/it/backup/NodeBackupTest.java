@@ -279,6 +279,12 @@ final class NodeBackupTest {
 
     Tool.restore(place, "--dir", folder.resolve("restored"), "--to-latest").success();
     assertThat(Restored.in(folder.resolve("restored"))).isEqualTo(Map.of("k", "v", "after", "it"));
+    try (Stream<Path> files = Files.list(data.resolve("wal"))) {
+      files
+          .filter(each -> each.toString().endsWith(".wal"))
+          .forEach(each -> each.toFile().delete());
+    }
+    assertThat(Tool.doctor(conf.toString())).contains("no log");
   }
 
   private Map<String, String> restore(Object... moment) throws IOException {

@@ -175,7 +175,7 @@ final class FileExam {
 
   /// Such a log has no segment until its first frame, as after a restore or an import.
   private static boolean beginsBehindImage(Path wal) throws IOException {
-    return Files.isDirectory(wal) && LogBeginning.read(RealDisk.at(wal)) != null;
+    return Files.isDirectory(wal) && LogBeginning.ofLogWithoutFrames(RealDisk.at(wal)) != null;
   }
 
   /// Of `DIR/wal` and `DIR/checkpoint`, and of the same in the folder of each shard.

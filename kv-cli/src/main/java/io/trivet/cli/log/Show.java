@@ -102,7 +102,7 @@ final class Show implements Callable<Integer> {
     Disk disk = RealDisk.at(Files.isDirectory(inner) ? inner : directory);
     List<String> segments = FrameFile.segments(disk, from);
     if (segments.isEmpty()) {
-      LogBeginning beginning = LogBeginning.read(disk);
+      LogBeginning beginning = LogBeginning.ofLogWithoutFrames(disk);
       if (beginning == null) {
         throw new NoSuchFileException(path + ": there is no segment of a log");
       }

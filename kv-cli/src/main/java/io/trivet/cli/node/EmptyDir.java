@@ -57,7 +57,7 @@ public final class EmptyDir {
       requireOwn(made);
       DataDirectory.prepare(dir);
       content.makeIn(made);
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException | OutOfMemoryError e) {
       RealDisk.deleteAt(made);
       throw e;
     }

@@ -38,9 +38,16 @@ public record LogBeginning(long sequence, long endSequence, int endEpoch) {
     this(sequence, endSequence, 0);
   }
 
-  /// That of the log in a directory; null if it has none.
-  public static @Nullable LogBeginning read(Disk wal) throws IOException {
-    return new LogFiles(wal).readBeginning();
+  /// That of the log in a directory, if nothing there tells that it has had a frame since; else
+  /// null. A reign of its own begins with one.
+  public static @Nullable LogBeginning ofLogWithoutFrames(Disk wal) throws IOException {
+    LogFiles files = new LogFiles(wal);
+    LogBeginning beginning = files.readBeginning();
+    EpochTable epochs = files.readEpochs();
+    boolean hasReigned = epochs != null && epochs.isOwn(epochs.lastEpoch());
+    return beginning == null || hasReigned || files.readCleanStop() > beginning.sequence()
+        ? null
+        : beginning;
   }
 
   /// Takes a whole log away and begins another in its place, without a frame. The bytes that were

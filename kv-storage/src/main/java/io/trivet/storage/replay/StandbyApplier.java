@@ -180,7 +180,7 @@ public final class StandbyApplier {
       return;
     }
     endReplay();
-    if (EffectType.isDigest(Native.getByte(payload))) {
+    if (payloadBytes > 0 && EffectType.isDigest(Native.getByte(payload))) {
       compare(sequence, payload, payloadBytes);
       return;
     }
