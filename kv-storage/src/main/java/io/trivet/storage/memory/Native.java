@@ -1,5 +1,6 @@
 package io.trivet.storage.memory;
 
+import static io.trivet.storage.memory.LibC.ALL;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
 import java.lang.foreign.MemorySegment;
@@ -19,9 +20,6 @@ import java.util.concurrent.atomic.LongAdder;
 ///
 /// Threads: any; every method is safe to call concurrently on memory that the callers do not share.
 public final class Native {
-
-  /// For access that is never checked.
-  static final MemorySegment ALL = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
 
   /// What the C library adds to a block, and the step to which it rounds (glibc, 64 bit).
   private static final int BLOCK_HEADER_BYTES = 8;

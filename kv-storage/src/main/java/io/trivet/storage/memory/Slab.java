@@ -45,7 +45,7 @@ final class Slab {
       offset = untouched;
       untouched += blockBytes;
     } else {
-      firstFree = Native.ALL.get(JAVA_INT_UNALIGNED, address + offset);
+      firstFree = LibC.ALL.get(JAVA_INT_UNALIGNED, address + offset);
     }
     used++;
     return address + offset;
@@ -56,7 +56,7 @@ final class Slab {
       firstFree = NONE;
       untouched = 0;
     } else {
-      Native.ALL.set(JAVA_INT_UNALIGNED, block, firstFree);
+      LibC.ALL.set(JAVA_INT_UNALIGNED, block, firstFree);
       firstFree = (int) (block - address);
     }
   }

@@ -64,7 +64,7 @@ final class SlabBin {
       return block;
     }
     long moved = allocate();
-    MemorySegment.copy(Native.ALL, block, Native.ALL, moved, blockBytes);
+    MemorySegment.copy(LibC.ALL, block, LibC.ALL, moved, blockBytes);
     free(slab, block);
     return moved;
   }

@@ -20,13 +20,13 @@ class SlabsTest {
   private record Block(long address, int bytes, long mark) {
     Block {
       for (int at = 0; at < bytes; at += Long.BYTES) {
-        Native.ALL.set(JAVA_LONG, address + at, mark);
+        LibC.ALL.set(JAVA_LONG, address + at, mark);
       }
     }
 
     boolean isWholeAt(long place) {
       return IntStream.range(0, Math.ceilDiv(bytes, Long.BYTES))
-          .allMatch(word -> Native.ALL.get(JAVA_LONG, place + (long) word * Long.BYTES) == mark);
+          .allMatch(word -> LibC.ALL.get(JAVA_LONG, place + (long) word * Long.BYTES) == mark);
     }
   }
 
@@ -111,7 +111,7 @@ class SlabsTest {
 
   private static long keptBytes(List<Block> freed) {
     return freed.stream()
-        .mapToLong(block -> block.bytes * Native.ALL.get(JAVA_LONG, block.address + Long.BYTES))
+        .mapToLong(block -> block.bytes * LibC.ALL.get(JAVA_LONG, block.address + Long.BYTES))
         .sum();
   }
 }
