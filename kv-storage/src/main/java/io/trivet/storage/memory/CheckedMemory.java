@@ -35,6 +35,9 @@ final class CheckedMemory {
   }
 
   static void access(long address, long bytes) {
+    if (bytes == 0) {
+      return; // the end of a block may be the beginning of the next
+    }
     Map.Entry<Long, Long> block = LIVING.floorEntry(address);
     if (block != null && address < block.getKey() + block.getValue()) {
       if (address + bytes > block.getKey() + block.getValue()) {

@@ -13,7 +13,8 @@ final class RecordDescriptorTest {
   @EnumSource(RecordKind.class)
   void aKindIsReadBackWithAndWithoutAnExpiry(RecordKind kind) {
     for (long expiresAtMs : new long[] {RecordDescriptor.NO_EXPIRY, 1_700_000_000_000L}) {
-      long bytes = RecordDescriptor.allocationBytes(3, 5, expiresAtMs != 0);
+      boolean isTimed = RecordDescriptor.needsTimes(kind, expiresAtMs, expiresAtMs);
+      long bytes = RecordDescriptor.allocationBytes(3, 5, isTimed);
       long record = Native.allocate(bytes);
       RecordDescriptor.initialize(record, kind, 3, 5, expiresAtMs, expiresAtMs);
       assertThat(RecordDescriptor.kind(record)).isEqualTo(kind);
