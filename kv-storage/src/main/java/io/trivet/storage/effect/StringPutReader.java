@@ -81,7 +81,7 @@ public final class StringPutReader {
   }
 
   private boolean readValue() {
-    if (at == end) {
+    if (at >= end) {
       return false;
     }
     both = Byte.toUnsignedInt(Native.getByte(at++));
