@@ -58,6 +58,7 @@ public final class GroupLog implements AutoCloseable {
   private final RingRoom room;
   private final LogPins pins = new LogPins();
   private List<Long> former; // under fileLock
+  private boolean hasBeginning; // under fileLock: the file of that name may be there
 
   private final AtomicBoolean isWriting = new AtomicBoolean();
   private final AtomicBoolean isSyncRequested = new AtomicBoolean();
@@ -99,6 +100,7 @@ public final class GroupLog implements AutoCloseable {
     this.cache = new CommandCache(options.ringBytes());
     this.segments = new SegmentIndex(recovered.segments());
     this.former = recovered.former();
+    this.hasBeginning = consistentFromSequence > 0 || (ringStart > 0 && recovered.last() == null);
     this.supply = new SegmentSupply(disk, options.segmentBytes());
     this.writer = new WalWriter(disk, cache, bypass, supply, segments, ringStart, recovered.last());
     this.syncs = new WalSyncs(writer, syncLock, failure, listener);
@@ -314,6 +316,17 @@ public final class GroupLog implements AutoCloseable {
     return written;
   }
 
+  /// Writes the few frames that a reign begins with, on a full disk into a segment of just their
+  /// size: reads would wait for them.
+  public void writeFirstFrames() throws IOException {
+    synchronized (prepareLock) {
+      if (write() < appendedSequence() && supply.isDiskFull()) {
+        supply.prepareSmall(appendedSequence() - writtenSequence());
+        write();
+      }
+    }
+  }
+
   /// Makes durable what was appended before the call, whatever the policy. Blocks on the disk.
   ///
   /// @return the durable sequence
@@ -396,8 +409,9 @@ public final class GroupLog implements AutoCloseable {
   public void pruneBefore(long sequence) throws IOException {
     synchronized (fileLock) {
       failure.throwIfFailed();
-      if (0 < consistentFromSequence && consistentFromSequence <= sequence) {
+      if (hasBeginning && sequence > recovery.endSequence() && sequence >= consistentFromSequence) {
         files.deleteBeginning();
+        hasBeginning = false;
         consistentFromSequence = 0;
       }
       long written = writtenSequence();

@@ -47,10 +47,10 @@ final class SegmentSupply {
   /// Hands out a file with space for a header and `frameBytes`; null if it is not ready: then it is
   /// what the next [#prepare] makes.
   synchronized @Nullable Spare take(long frameBytes) {
-    long needed = Math.max(segmentBytes, frameBytes + SegmentDescriptor.HEADER_BYTES);
+    long needed = frameBytes + SegmentDescriptor.HEADER_BYTES;
     Spare spare = ready;
     if (spare == null || spare.fileBytes < needed) {
-      wantedBytes = needed;
+      wantedBytes = Math.max(segmentBytes, needed);
       isWanting = true;
       return null;
     }
@@ -69,13 +69,20 @@ final class SegmentSupply {
       return;
     }
     long bytes = dropTooSmall();
-    String name = SPARE_PREFIX + spares++ + SPARE_SUFFIX;
     try {
-      offer(new Spare(prepared(name, bytes), bytes));
+      offer(prepared(bytes));
       isDiskFull = false;
     } catch (DiskFullException e) {
       isDiskFull = true;
     }
+  }
+
+  /// On a full disk, prepares a file for no more than `frameBytes`. The disk still counts as full,
+  /// and the next [#prepare] discards the file unless it is taken.
+  ///
+  /// @throws DiskFullException if even that is too much
+  void prepareSmall(long frameBytes) throws IOException {
+    offer(prepared(SegmentDescriptor.HEADER_BYTES + frameBytes));
   }
 
   void close() throws IOException {
@@ -89,14 +96,14 @@ final class SegmentSupply {
     return name.startsWith(SPARE_PREFIX) && name.endsWith(SPARE_SUFFIX);
   }
 
-  private DiskFile prepared(String name, long bytes) throws IOException {
-    DiskFile file = disk.create(name);
+  private Spare prepared(long bytes) throws IOException {
+    DiskFile file = disk.create(SPARE_PREFIX + spares++ + SPARE_SUFFIX);
     boolean isReady = false;
     try {
       file.preallocate(bytes);
       file.sync(false);
       isReady = true;
-      return file;
+      return new Spare(file, bytes);
     } finally {
       if (!isReady) {
         discard(file);

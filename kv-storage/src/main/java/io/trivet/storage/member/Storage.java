@@ -300,10 +300,10 @@ public final class Storage implements AutoCloseable {
     isLogAnew = false;
     keyspace().epoch(epoch);
     placeNewDatabases();
-    if (log().firstSequence() == log().appendedSequence() && !log().isDiskFull()) {
+    if (log().firstSequence() == log().appendedSequence()) {
       appendEmptyFrame(epoch);
     }
-    log().write();
+    log().writeFirstFrames();
     standby.promoted();
   }
 
@@ -327,7 +327,7 @@ public final class Storage implements AutoCloseable {
   }
 
   /// For a log that begins beside an image: only by its last frame can a backup tell which archived
-  /// log goes on from it. On a full disk reads would wait for that frame.
+  /// log goes on from it.
   private void appendEmptyFrame(int epoch) {
     try (LogAppender appender = log().appender()) {
       appender.begin(0);

@@ -107,6 +107,20 @@ class LogBeginningTest {
   }
 
   @Test
+  void aCheckpointOfItsOwnFramesShowsThatItHasSome() throws IOException {
+    SimDisk disk = new SimDisk(new SplittableRandom(1));
+    new LogBeginning(REDO, REDO).replaceLog(disk, EPOCHS);
+    GroupLog log = open(disk, REDO, REDO);
+    append(log, 1);
+    log.flush();
+    log.pruneBefore(REDO);
+    assertThat(disk.list()).contains(LogFiles.BEGINNING);
+    log.pruneBefore(log.durableSequence());
+    assertThat(disk.list()).doesNotContain(LogFiles.BEGINNING);
+    log.close();
+  }
+
+  @Test
   void withoutAFrameItStartsAsOftenAsOneLikes() throws IOException {
     SimDisk disk = new SimDisk(new SplittableRandom(1));
     new LogBeginning(REDO, REDO).replaceLog(disk, EPOCHS);

@@ -115,6 +115,26 @@ final class FoundersDatabasesTest {
     assertThat(sizes()).containsExactly(1L, 0L, 0L, 1L);
   }
 
+  /// DBSIZE waits for them, and a backup is known by them.
+  @Test
+  void theFirstFramesOfAReignAreWrittenOnAFullDisk() throws IOException {
+    disk.limitTo(1 << 16);
+    start(4);
+    storage.beginEpoch(1);
+    long end = storage.log().appendedSequence();
+
+    assertThat(storage.log().isDiskFull()).isTrue();
+    assertThat(storage.log().writtenSequence()).isPositive().isEqualTo(end);
+    restart(4);
+    assertThat(storage.log().appendedSequence()).isEqualTo(end);
+
+    disk.limitTo(1 << 30);
+    storage.beginEpoch(2);
+    put(3);
+    restart(4);
+    assertThat(sizes()).containsExactly(0L, 0L, 0L, 1L);
+  }
+
   private List<Long> sizes() {
     return IntStream.range(0, 4).mapToObj(storage.keyspace()::size).toList();
   }
