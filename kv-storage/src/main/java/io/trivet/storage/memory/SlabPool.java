@@ -1,5 +1,8 @@
 package io.trivet.storage.memory;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -17,7 +20,12 @@ final class SlabPool {
   private static final int REGION_SHIFT = 26;
   private static final long REGION_BYTES = 1L << REGION_SHIFT;
   private static final int SLABS_OF_A_REGION = 1 << (REGION_SHIFT - Slab.SHIFT);
-  private static final int SLABS_OF_A_PAGE = (2 << 20) / Slab.BYTES;
+  private static final int PAGE_BYTES = 2 << 20;
+  private static final int SLABS_OF_A_PAGE = PAGE_BYTES / Slab.BYTES;
+
+  /// Larger huge pages, as of arm64 with pages of 64 KiB, would take back what was given away.
+  private static final int PAGE_ADVICE =
+      hasPagesOfThatSize() ? LibC.MADV_HUGEPAGE : LibC.MADV_NOHUGEPAGE;
 
   /// Free slabs that stay in RAM, lest a size that goes up and down ask the system each time.
   private static final int KEPT_SLABS = 4 * SLABS_OF_A_PAGE;
@@ -67,7 +75,7 @@ final class SlabPool {
     int first = number & -SLABS_OF_A_REGION;
     if (trimmed.get(first) && free.get(number, first + SLABS_OF_A_REGION).isEmpty()) {
       trimmed.clear(first);
-      LibC.advise(slab(first).address, REGION_BYTES, LibC.MADV_HUGEPAGE);
+      LibC.advise(slab(first).address, REGION_BYTES, PAGE_ADVICE);
     }
     if (idle.get(number)) {
       idle.clear(number);
@@ -132,7 +140,7 @@ final class SlabPool {
   private void addRegion() {
     int first = regions.size() * SLABS_OF_A_REGION;
     long address = LibC.mapAligned(REGION_BYTES);
-    LibC.advise(address, REGION_BYTES, LibC.MADV_HUGEPAGE);
+    LibC.advise(address, REGION_BYTES, PAGE_ADVICE);
     Slab[] slabs = new Slab[SLABS_OF_A_REGION];
     for (int i = 0; i < slabs.length; i++) {
       slabs[i] = new Slab(first + i, address + (long) i * Slab.BYTES);
@@ -148,6 +156,16 @@ final class SlabPool {
     }
     byNumber = table;
     free.set(first, first + SLABS_OF_A_REGION);
+  }
+
+  private static boolean hasPagesOfThatSize() {
+    try {
+      String bytes =
+          Files.readString(Path.of("/sys/kernel/mm/transparent_hugepage/hpage_pmd_size"));
+      return bytes.strip().equals(Integer.toString(PAGE_BYTES));
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   private static int place(long regionNumber) {
