@@ -75,7 +75,22 @@ final class ArchiveIT {
     assertThat(folder.resolve("data/wal")).isDirectory();
   }
 
-  /// So the test above can tell.
+  /// As under `sudo -u` in somebody's home. A JVM by itself would go on in /tmp.
+  @Test
+  void folderThatTheUserMayNotReadStaysTheWorkingDirectory() throws IOException {
+    Path closed = Files.createDirectory(folder.resolve("closed"));
+    List<String> words = new ArrayList<>(List.of("env", "-C", "" + closed));
+    words.addAll(kv("--version"));
+    words.replaceAll(word -> word.replace("-XX:AOTMode=on", "-XshowSettings:properties"));
+    Command.run("chmod", "111", "" + closed);
+    try {
+      assertThat(Command.run(words)).contains("user.dir = " + closed.toRealPath());
+    } finally {
+      Command.run("chmod", "700", "" + closed);
+    }
+  }
+
+  /// So the first test can tell.
   @Test
   void classCacheDoesNotFitAJarOfAnotherTime() throws IOException {
     Path jar = tree.resolve("lib/trivet.jar");

@@ -39,7 +39,9 @@ final class Rejects implements Closeable {
   /// Begins with none.
   void clear() throws IOException {
     close();
-    Files.deleteIfExists(file);
+    if (Files.exists(file)) { // not in a folder that is closed to this user
+      Files.delete(file);
+    }
     count = 0;
   }
 
@@ -96,7 +98,7 @@ final class Rejects implements Closeable {
   }
 
   String summary() {
-    return "%,d could not be taken: see %s".formatted(count, file);
+    return "%,d could not be taken: see %s".formatted(count, file.toAbsolutePath());
   }
 
   @Override
