@@ -19,9 +19,9 @@ import java.util.Arrays;
 /// Threads: one. Objects are used again after [#clear].
 public final class StoreBatch {
 
-  private static final byte DELETE = 0;
+  static final byte DELETE = 0;
   private static final byte PUT = 1;
-  private static final byte DELETE_RANGE = 15;
+  static final byte DELETE_RANGE = 15;
   private static final int COUNT_AT = 8;
   private static final int HEADER_BYTES = 12;
   private static final int MAX_VARINT_BYTES = 5;
@@ -40,7 +40,7 @@ public final class StoreBatch {
     void deleteRange(byte[] from, byte[] to);
   }
 
-  /// The batch that [#encoded] gave; the caller gives the array away.
+  /// The batch of these bytes; the caller gives the array away.
   static StoreBatch of(byte[] encoded) {
     StoreBatch batch = new StoreBatch();
     batch.bytes = encoded;
@@ -78,7 +78,7 @@ public final class StoreBatch {
     System.arraycopy(value, 0, bytes, at, value.length);
   }
 
-  /// Adds a put whose value is another batch, as [#encoded] gives it.
+  /// Adds a put whose value is another batch, for [#of].
   void put(byte[] key, StoreBatch value) {
     value.putCount();
     int at = put(key, key.length, value.size);
@@ -133,10 +133,13 @@ public final class StoreBatch {
     return bytes;
   }
 
-  /// The batch as RocksDB takes it.
+  /// The batch as RocksDB takes it, and as it takes it fastest: see [SortedRows].
   byte[] encoded() {
     putCount();
-    return Arrays.copyOf(bytes, size);
+    byte[] encoded = new byte[size];
+    System.arraycopy(bytes, 0, encoded, 0, HEADER_BYTES);
+    new SortedRows(bytes, HEADER_BYTES, count).copyTo(encoded);
+    return encoded;
   }
 
   private void putCount() {
