@@ -40,10 +40,21 @@ public final class ReplySize {
   ///
   /// @throws CommandError if they take too much, however short they are
   public <T> List<T> listFor(int elements) {
+    requireRoomFor(elements);
+    return new ArrayList<>(elements);
+  }
+
+  /// The same for elements that are a whole answer; it counts them itself.
+  public static BulkList bulksFor(int elements) {
+    ReplySize size = new ReplySize();
+    size.requireRoomFor(elements);
+    return new BulkList(size, elements);
+  }
+
+  private void requireRoomFor(int elements) {
     if (elements > 1 && (long) elements * elementBytes > MOST_BYTES) {
       throw new CommandError(ErrorText.REPLY_TOO_LARGE);
     }
-    return new ArrayList<>(elements);
   }
 
   /// A visitor that copies what it receives into `target`, and counts it if it was not there.
@@ -102,6 +113,10 @@ public final class ReplySize {
     }
   }
 
+  long bytes() {
+    return bytes;
+  }
+
   private static long bytes(Reply reply) {
     return switch (reply) {
       case Reply.Simple(String text) -> text.length();
@@ -111,6 +126,7 @@ public final class ReplySize {
       case Reply.Decimal(String digits) -> digits.length();
       case Reply.BigNumber(String digits) -> digits.length();
       case Reply.Verbatim(_, Bytes text) -> text.length();
+      case Reply.Bulks(_, BulkList elements) -> elements.countedBytes();
       case Reply.Bulks(_, List<? extends @Nullable Bytes> elements) -> {
         long sum = 0;
         for (Bytes element : elements) {

@@ -3,6 +3,7 @@ package io.trivet.server.resp;
 import io.netty.buffer.ByteBuf;
 import io.trivet.server.bytes.Float64Text;
 import io.trivet.server.bytes.Int64Text;
+import io.trivet.server.reply.BulkList;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.value.Bytes;
 import java.nio.charset.StandardCharsets;
@@ -214,6 +215,10 @@ public final class RespEncoder {
       Reply.Form form, List<? extends @Nullable Bytes> elements, ByteBuf out, int protocol) {
     aggregateHeader(form, elements.size(), out, protocol);
     boolean isPaired = isPaired(form, protocol);
+    if (elements instanceof BulkList ready && !isPaired) {
+      ready.forEachBlock((bytes, from, to) -> out.writeBytes(bytes, from, to - from));
+      return;
+    }
     for (int i = 0; i < elements.size(); i++) {
       if (isPaired && (i & 1) == 0) {
         header('*', 2, out);

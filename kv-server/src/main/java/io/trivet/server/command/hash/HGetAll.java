@@ -9,12 +9,12 @@ import static io.trivet.server.command.KeyFlag.RO;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
+import io.trivet.server.reply.BulkList;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
-import io.trivet.storage.value.BytesVisitor;
 import io.trivet.storage.value.HashValue;
 import java.util.List;
 
@@ -63,15 +63,13 @@ public final class HGetAll {
     if (hash == null) {
       return List.of();
     }
-    ReplySize size = new ReplySize();
-    List<Bytes> found = size.listFor(wantsFields && wantsValues ? 2 * hash.size() : hash.size());
-    BytesVisitor copy = size.into(found);
+    BulkList found = ReplySize.bulksFor(wantsFields && wantsValues ? 2 * hash.size() : hash.size());
     hash.forEach((field, fieldFrom, fieldTo, value, from, to) -> {
       if (wantsFields) {
-        copy.visit(field, fieldFrom, fieldTo);
+        found.visit(field, fieldFrom, fieldTo);
       }
       if (wantsValues) {
-        copy.visit(value, from, to);
+        found.visit(value, from, to);
       }
     });
     return found;

@@ -12,13 +12,12 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.IndexRange;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
+import io.trivet.server.reply.BulkList;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ListValue;
-import java.util.List;
 
 /// LRANGE: shows a part of a list.
 public final class LRange {
@@ -46,9 +45,8 @@ public final class LRange {
       return Reply.emptyArray();
     }
     IndexRange range = IndexRange.of(call.get(START), call.get(STOP), list.size());
-    ReplySize size = new ReplySize();
-    List<Bytes> elements = size.listFor(range.size());
-    list.forEach(range.from(), range.to(), size.into(elements));
+    BulkList elements = ReplySize.bulksFor(range.size());
+    list.forEach(range.from(), range.to(), elements);
     return Reply.bulks(elements);
   }
 }

@@ -9,11 +9,11 @@ import static io.trivet.server.command.KeyFlag.RO;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
+import io.trivet.server.reply.BulkList;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.SetValue;
 import java.util.List;
 
@@ -39,9 +39,8 @@ public final class SMembers {
     if (set == null) {
       return Reply.bulkSet(List.of());
     }
-    ReplySize size = new ReplySize();
-    List<Bytes> members = size.listFor(set.size());
-    set.forEach(size.into(members));
+    BulkList members = ReplySize.bulksFor(set.size());
+    set.forEach(members);
     return Reply.bulkSet(members);
   }
 }
