@@ -1,6 +1,9 @@
 package io.trivet.server.bytes;
 
 import io.trivet.storage.memory.Native;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /// Bytes by place, in an array or in native memory, behind one face.
@@ -9,11 +12,19 @@ import org.jspecify.annotations.Nullable;
 /// address. Nothing is checked for native memory.
 public final class Octets {
 
+  private static final VarHandle INTS =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+
   private Octets() {}
 
   /// The byte at a place.
   public static byte at(byte @Nullable [] heap, long at) {
     return heap != null ? heap[(int) at] : Native.getByte(at);
+  }
+
+  /// The four bytes from a place on, little-endian.
+  public static int intAt(byte @Nullable [] heap, long at) {
+    return heap != null ? (int) INTS.get(heap, (int) at) : Native.getInt(at);
   }
 
   /// Copies `length` bytes from a place to `target` from index `to`.

@@ -10,13 +10,20 @@ import org.jspecify.annotations.Nullable;
 /// Commands by the last part of their name, found by a word of a request in any case, without an
 /// object.
 ///
-/// Open addressing over at least four places a name; the hash folds the case of ASCII letters by
-/// setting one bit, which makes some other bytes collide, so that a hit is compared in full.
+/// Open addressing over at least four places a name. A name is known by its ends, read as one
+/// number with the bit set that makes ASCII letters small. That is all of a name of up to eight
+/// letters; any other is compared in full.
 final class CommandNames {
   private static final int PLACES_PER_NAME = 4;
   private static final int MIN_PLACES = 4;
 
+  private static final long SMALL = 0x2020202020202020L;
+
   private final byte[][] names;
+
+  /// Those of the names that have no more to them; else 0.
+  private final long[] wholeEnds;
+
   private final CommandSpec[] specs;
   private final int mask;
   private final int longest;
@@ -26,17 +33,20 @@ final class CommandNames {
     int places =
         Math.max(MIN_PLACES, Integer.highestOneBit(commands.size() * PLACES_PER_NAME) << 1);
     names = new byte[places][];
+    wholeEnds = new long[places];
     specs = new CommandSpec[places];
     mask = places - 1;
     int max = 0;
     for (CommandSpec spec : commands) {
       String last = lastName(spec);
       byte[] name = renames.getOrDefault(last, last).getBytes(StandardCharsets.ISO_8859_1);
-      int place = hash(name, 0, name.length) & mask;
+      long ends = ends(name, 0, name.length);
+      int place = place(ends, name.length);
       while (names[place] != null) {
         place = (place + 1) & mask;
       }
       names[place] = name;
+      wholeEnds[place] = isShortAndPlain(name) ? ends : 0;
       specs[place] = spec;
       max = Math.max(max, name.length);
     }
@@ -56,9 +66,11 @@ final class CommandNames {
     }
     byte[] heap = request.heap();
     long at = request.place(word);
-    int place = hash(heap, at, length) & mask;
+    long ends = ends(heap, at, length);
+    int place = place(ends, length);
     while (names[place] != null) {
-      if (isName(names[place], heap, at, length)) {
+      if (names[place].length == length
+          && (wholeEnds[place] == ends || isName(names[place], heap, at))) {
         return specs[place];
       }
       place = (place + 1) & mask;
@@ -66,11 +78,8 @@ final class CommandNames {
     return null;
   }
 
-  private static boolean isName(byte[] name, byte @Nullable [] heap, long at, int length) {
-    if (name.length != length) {
-      return false;
-    }
-    for (int i = 0; i < length; i++) {
+  private static boolean isName(byte[] name, byte @Nullable [] heap, long at) {
+    for (int i = 0; i < name.length; i++) {
       if (Octets.lower(Octets.at(heap, at + i)) != name[i]) {
         return false;
       }
@@ -78,11 +87,24 @@ final class CommandNames {
     return true;
   }
 
-  private static int hash(byte @Nullable [] heap, long at, int length) {
-    int hash = length;
-    for (int i = 0; i < length; i++) {
-      hash = hash * 31 + (Octets.at(heap, at + i) | 0x20);
+  private static boolean isShortAndPlain(byte[] name) {
+    return new String(name, StandardCharsets.ISO_8859_1).matches("[a-z]{1,8}");
+  }
+
+  /// The first four bytes and the last four, or all of fewer.
+  private static long ends(byte @Nullable [] heap, long at, int length) {
+    if (length >= Integer.BYTES) {
+      long last = Octets.intAt(heap, at + length - Integer.BYTES);
+      return last << Integer.SIZE | Integer.toUnsignedLong(Octets.intAt(heap, at)) | SMALL;
     }
-    return hash ^ (hash >>> 15);
+    long bytes = 0;
+    for (int i = 0; i < length; i++) {
+      bytes = bytes << Byte.SIZE | (Octets.at(heap, at + i) & 0xFF);
+    }
+    return bytes | SMALL;
+  }
+
+  private int place(long ends, int length) {
+    return (int) (((ends + length) * 0x9E3779B97F4A7C15L) >>> 48) & mask;
   }
 }

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
+import io.trivet.storage.value.Bytes;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -26,6 +27,18 @@ final class CommandTableTest {
       assertThat(TABLE.find(Request.of(spec.name().toUpperCase(Locale.ROOT)))).isSameAs(spec);
       assertThat(TABLE.byId(spec.id())).isSameAs(spec);
       assertThat(TABLE.find(spec.name())).isSameAs(spec);
+    }
+  }
+
+  @Test
+  void aNameWithOneOtherByteIsThatOfAnotherCommandOrOfNone() {
+    for (CommandSpec spec : TABLE.commands()) {
+      for (int bit = 0; bit < Byte.SIZE * spec.name().length(); bit++) {
+        byte[] name = Bytes.utf8(spec.name()).array();
+        name[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
+        Bytes word = Bytes.of(name);
+        assertThat(TABLE.find(Request.of(List.of(word)))).isSameAs(TABLE.find(word.toString()));
+      }
     }
   }
 
