@@ -68,14 +68,19 @@ public final class Call {
   /// loop costs no garbage.
   ///
   /// @throws CommandError if the request does not follow the syntax; the call is then of no use
+  @SuppressWarnings("ReferenceEquality") // storing a reference costs the collector's fence
   public void reuse(CommandSpec spec, Request request, int databaseIndex) {
-    this.spec = spec;
-    this.request = request;
+    if (this.spec != spec) {
+      this.spec = spec;
+      this.scope = spec.scope();
+    }
+    if (this.request != request) {
+      this.request = request;
+    }
     this.databaseIndex = databaseIndex;
     this.memory = null;
     this.script = null;
     this.conflict = null;
-    this.scope = spec.scope();
     this.base = 0;
     this.tapeLength = 0;
     CallParser.parse(this);

@@ -61,8 +61,7 @@ public final class Dispatcher implements AutoCloseable {
   private final Offload offload;
   private final Scripting scripting;
   private final Prefetcher prefetcher;
-  private final KeysAhead.Visitor toPrefetch;
-  private final KeysAhead keysAhead = new KeysAhead();
+  private final KeysAhead keysAhead;
   private final KeyPositions positions = new KeyPositions();
   private @Nullable Call reusedCall;
 
@@ -79,7 +78,7 @@ public final class Dispatcher implements AutoCloseable {
     this.blocking = new Blocking(shared, this);
     QueueExecution exec = new QueueExecution(shared, blocking);
     this.prefetcher = new Prefetcher(txn.keyspace());
-    this.toPrefetch = prefetcher::add;
+    this.keysAhead = new KeysAhead(prefetcher::add, prefetcher::addElement);
     this.keyed = new KeyedExecution(shared, txn, time, blocking, exec, errands);
     this.retries = new Retries(shared, txn, time, blocking, keyed, residence);
     this.offload = new Offload(shared, exec, refusals);
@@ -102,16 +101,21 @@ public final class Dispatcher implements AutoCloseable {
     var _ = time.nextRequest();
   }
 
-  /// Readies the entries of the first requests in `length` bytes at `address`, which come next.
+  /// Notes the keys of the first requests in `length` bytes at `address` for [#prefetch], which
+  /// takes those of [Prefetcher#MOST_KEYS] requests.
   ///
-  /// @return for how many requests
-  public int prefetch(Client client, long address, int length) {
+  /// @return of how many requests
+  public int noteKeys(Client client, long address, int length, int mostRequests) {
     if (client.session().inTransaction()) {
-      return 1; // EXEC does that
+      return 0; // EXEC does that
     }
-    int requests = keysAhead.show(address, length, Prefetcher.MOST_KEYS, toPrefetch);
-    prefetcher.fetch(client.session().databaseIndex());
-    return requests;
+    prefetcher.useDatabase(client.session().databaseIndex());
+    return keysAhead.show(address, length, mostRequests);
+  }
+
+  /// Readies the entries of the keys that were noted.
+  public void prefetch() {
+    prefetcher.fetch();
   }
 
   /// Executes one request. Its words need to be valid only during the call.

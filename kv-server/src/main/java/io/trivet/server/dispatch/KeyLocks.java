@@ -76,10 +76,6 @@ final class KeyLocks {
     }
   }
 
-  List<Bytes> keys() {
-    return keys.stream().map(Key::key).toList();
-  }
-
   void lock(KeyspaceTxn txn) {
     if (count > 0 && !txn.holdsAll()) {
       txn.lock(slots, count);
@@ -92,9 +88,10 @@ final class KeyLocks {
       prefetcher = new Prefetcher(keyspace);
     }
     for (int i = from; i < Math.min(keys.size(), from + Prefetcher.MOST_KEYS); i++) {
+      prefetcher.useDatabase(keys.get(i).database());
       prefetcher.add(keys.get(i).slot(), keys.get(i).key().array());
     }
-    prefetcher.fetchHeld(keys.get(from).database());
+    prefetcher.fetchHeld();
   }
 
   /// Has all that is to be known of the keys in memory; the slots are locked.

@@ -20,6 +20,8 @@ import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.value.Bytes;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /// Executes commands on keys in the transaction of one event loop: locks, handler, waiters that it
 /// has fed, commit, reply. What is thrown leaves no lock held, and is the caller's to answer.
@@ -133,7 +135,7 @@ final class KeyedExecution {
           reply = handler.atTimeout().apply(call);
         } else {
           txn.commit(); // the deletion of keys that it found expired
-          blocking.wait(client, call, handler, locks.keys(), deadlineNs, txn.observedSequence());
+          blocking.wait(client, call, handler, keys(call), deadlineNs, txn.observedSequence());
           return RequestState.WAITING;
         }
       }
@@ -157,9 +159,10 @@ final class KeyedExecution {
     }
     lockKeys(client, call);
     try {
-      txn.requireResident(locks.keys()); // what has expired is deleted now: it is no change later
+      List<Bytes> keys = keys(call);
+      txn.requireResident(keys); // what has expired is deleted now: it is no change later
       txn.commit();
-      for (Bytes key : locks.keys()) {
+      for (Bytes key : keys) {
         session.transaction().watch(exec.watched(session.databaseIndex(), key, txn));
       }
     } finally {
@@ -190,19 +193,31 @@ final class KeyedExecution {
   }
 
   private void lockKeys(Client client, Call call) {
-    locks.clear();
     call.spec().keys(call, positions);
     shared.begin(txn, call.databaseIndex(), time.nowMs());
     long wordBytes = (long) WORD_BYTES * call.request().count();
     txn.heap().hold(wordBytes + (long) KeyLocks.KEY_BYTES * positions.count());
-    locks.add(call.request(), positions, call.databaseIndex(), needsValues(call.spec()));
     if (client.session().traits().leavesAccessClock()
         && !call.spec().has(CommandFlag.ALWAYS_TOUCHES)) {
       txn.keepAccessClock();
     }
     client.session().executes(call.spec(), txn);
     txn.expect(Dispatcher.frameBytes(call.request()));
-    locks.lock(txn);
+    Request request = call.request();
+    if (positions.count() == 1 && request.heap() == null) {
+      txn.lockKey(request.place(positions.word(0)), request.length(positions.word(0)));
+    } else {
+      locks.clear();
+      locks.add(request, positions, call.databaseIndex(), needsValues(call.spec()));
+      locks.lock(txn);
+    }
+  }
+
+  /// The keys of the call that were locked.
+  private List<Bytes> keys(Call call) {
+    return IntStream.range(0, positions.count())
+        .mapToObj(i -> call.request().word(positions.word(i)))
+        .toList();
   }
 
   /// The transaction, all of whose keys are in memory if there are several: so a miss never comes

@@ -22,6 +22,7 @@ final class CommandLoop {
   private final Dispatcher dispatcher;
   private final ReplyGate gate;
   private final BatchEnd batchEnd;
+  private final Arrivals arrivals = new Arrivals();
   private final Runnable turnEnd = RootTask.of(this::endTurn);
   private List<Connection> touched = new ArrayList<>();
   private List<Connection> ending = new ArrayList<>();
@@ -46,6 +47,10 @@ final class CommandLoop {
     return gate;
   }
 
+  Arrivals arrivals() {
+    return arrivals;
+  }
+
   /// A connection has replies that are to be released at the end of this turn.
   void touch(Connection connection) {
     if (touched.isEmpty()) {
@@ -57,6 +62,7 @@ final class CommandLoop {
   }
 
   private void endTurn() {
+    arrivals.execute();
     long beganNs = turnBeganNs; // the next may begin before this has ended
     Traffic traffic = touched.getFirst().session().traffic();
     List<Connection> all = touched;

@@ -25,6 +25,7 @@ import io.trivet.server.session.Session;
 import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.thread.ThreadRoots;
 import io.trivet.server.view.ConnectionType;
+import io.trivet.storage.keyspace.Prefetcher;
 import java.io.IOException;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -72,6 +73,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   private @Nullable LargeInput largeInput; // the memory of the input, if it is large
   private @Nullable Future<?> lastAnswerTimeout;
   private int prefetched; // requests at the front of the input
+  private boolean hasArrived; // it waits among the loop's arrivals
   private boolean isParked;
   private boolean isExecuting; // elsewhere, or when others have done something
   private boolean isSated;
@@ -205,18 +207,39 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
+    if (hasArrived) {
+      loop.arrivals().execute(); // else the new bytes would be copied behind the old
+    }
     if (isClosing) {
       ((ByteBuf) message).release();
       return;
     }
     append((ByteBuf) message);
+    touch();
+    hasArrived = true;
+    loop.arrivals().add(this);
+  }
+
+  /// Executes what has arrived, as far as it may.
+  void takeInput() {
+    hasArrived = false;
     if (isParked || isSated) {
-      touch();
       endRecalledWait();
       checkInput();
     } else {
-      process();
+      goOn();
     }
+  }
+
+  /// Notes the keys of so many requests at most for a prefetch, unless that is done; returns of how
+  /// many.
+  int noteKeys(int mostRequests) {
+    if (prefetched > 0 || isParked || !input.isReadable()) {
+      return 0;
+    }
+    long address = input.memoryAddress() + input.readerIndex();
+    prefetched = loop.dispatcher().noteKeys(this, address, input.readableBytes(), mostRequests);
+    return prefetched;
   }
 
   @Override
@@ -282,6 +305,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     }
     if (!(cause instanceof IOException)) {
       ThreadRoots.tell(cause);
+    } else if (hasArrived) {
+      loop.eventLoop().execute(this::abort); // behind the turn: what it has sent is executed
+      return;
     }
     abort();
   }
@@ -550,7 +576,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     long address = input.isReadable() ? input.memoryAddress() + input.readerIndex() : 0;
     switch (decoder.decode(address, input.readableBytes())) {
       case REQUEST -> {
-        prefetch(address);
+        prefetch();
         execute();
       }
       case INCOMPLETE -> {
@@ -566,10 +592,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     return true;
   }
 
-  /// Where more requests wait behind the one that was just decoded, has their keys looked up early.
-  private void prefetch(long address) {
-    if (prefetched == 0 && input.readableBytes() > decoder.consumedBytes()) {
-      prefetched = loop.dispatcher().prefetch(this, address, input.readableBytes());
+  /// Where more requests wait behind the one that was just decoded, of this client or of others,
+  /// has their keys looked up early.
+  private void prefetch() {
+    if (prefetched == 0
+        && (input.readableBytes() > decoder.consumedBytes() || !loop.arrivals().isEmpty())) {
+      loop.arrivals().noteKeys(Prefetcher.MOST_KEYS - noteKeys(Prefetcher.MOST_KEYS));
+      loop.dispatcher().prefetch();
     }
     prefetched = Math.max(0, prefetched - 1);
   }

@@ -3,7 +3,8 @@ package io.trivet.server.resp;
 import io.trivet.storage.memory.Native;
 
 /// A glance at requests that have come and are not decoded yet, for the word behind each name,
-/// which in most commands is a key; in those that run scripts it is the third.
+/// which in most commands is a key; in those that run scripts it is the third. The word behind the
+/// key is often an element, but for a score.
 ///
 /// It judges nothing, and stops at whatever is unusual or unfinished: that is for [RequestDecoder].
 ///
@@ -20,28 +21,38 @@ public final class KeysAhead {
   private static final int MOST_DIGITS = 4;
 
   private static final int KEY_OF_SCRIPT = 3;
+  private static final int BEHIND_SCORE = 3;
   private static final int LOWER_CASE = 0x20;
   private static final int NONE = -1;
 
+  private final Visitor keys;
+  private final Visitor elements;
   private long at;
   private long end;
+
+  /// @param elements is shown a word of the key that `keys` was shown last
+  public KeysAhead(Visitor keys, Visitor elements) {
+    this.keys = keys;
+    this.elements = elements;
+  }
 
   /// Shows the keys of the first requests in `length` bytes at `address`, one of each at most.
   ///
   /// @return how many requests it has come through
-  public int show(long address, int length, int mostRequests, Visitor visitor) {
+  public int show(long address, int length, int mostRequests) {
     at = address;
     end = address + length;
     int requests = 0;
-    while (requests < mostRequests && passRequest(visitor)) {
+    while (requests < mostRequests && passRequest()) {
       requests++;
     }
     return requests;
   }
 
-  private boolean passRequest(Visitor visitor) {
+  private boolean passRequest() {
     int words = number('*');
     int keyWord = 1;
+    int elementWord = 2;
     for (int word = 0; word < words; word++) {
       int bytes = number('$');
       if (bytes == NONE || bytes > end - at) {
@@ -49,8 +60,13 @@ public final class KeysAhead {
       }
       if (word == 0 && runsScript(bytes)) {
         keyWord = KEY_OF_SCRIPT;
+        elementWord = NONE;
+      } else if (word == 0 && words > BEHIND_SCORE && bytes > 0 && letter(0) == 'z') {
+        elementWord = BEHIND_SCORE;
       } else if (word == keyWord) {
-        visitor.visit(at, bytes);
+        keys.visit(at, bytes);
+      } else if (word == elementWord) {
+        elements.visit(at, bytes);
       }
       at += bytes + 2;
     }
@@ -62,9 +78,11 @@ public final class KeysAhead {
     if (bytes < "eval".length()) {
       return false;
     }
-    int first = Native.getByte(at) | LOWER_CASE;
-    int second = Native.getByte(at + 1) | LOWER_CASE;
-    return (first == 'e' && second == 'v') || (first == 'f' && second == 'c');
+    return (letter(0) == 'e' && letter(1) == 'v') || (letter(0) == 'f' && letter(1) == 'c');
+  }
+
+  private int letter(int index) {
+    return Native.getByte(at + index) | LOWER_CASE;
   }
 
   /// The number in a line that begins with `mark`, or [#NONE].

@@ -484,7 +484,9 @@ public final class Session implements SessionAccess, Subscriber {
       }
     }
     outbox.need(sequence); // of an unwanted reply too: later ones and WAIT say that it is done
-    traits.replyMode(mode.afterReply());
+    if (mode != ReplyMode.ON) {
+      traits.replyMode(mode.afterReply());
+    }
     isErrorAnswered = reply instanceof Reply.Failure;
     if (reply instanceof Reply.Failure(String text)) {
       countError(text);

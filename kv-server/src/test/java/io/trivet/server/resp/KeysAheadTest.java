@@ -7,6 +7,7 @@ import io.trivet.storage.memory.Native;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 final class KeysAheadTest {
@@ -28,6 +29,7 @@ final class KeysAheadTest {
           + "*1\r\n";
 
   private final List<String> keys = new ArrayList<>();
+  private final List<String> elements = new ArrayList<>();
 
   @Test
   void showsTheWordBehindEachName() {
@@ -40,6 +42,15 @@ final class KeysAheadTest {
     String rest = "\r\n$1\r\nf\r\n$1\r\n1\r\n$1\r\nk\r\n";
     show("*4\r\n$4\r\nEVAL" + rest + "*4\r\n$5\r\nfcall" + rest + THREE, 3);
     assertThat(keys).containsExactly("k", "k", "a");
+  }
+
+  @Test
+  void showsWhatMayBeAnElement() {
+    String rest = "\r\n$1\r\nk\r\n$1\r\n1\r\n$1\r\nm\r\n";
+    show(
+        "*4\r\n$4\r\nHSET" + rest + "*4\r\n$4\r\nZADD" + rest + "*4\r\n$4\r\nEVAL" + rest + THREE,
+        4);
+    assertThat(elements).containsExactly("1", "m");
   }
 
   @Test
@@ -67,15 +78,12 @@ final class KeysAheadTest {
     long start = Native.allocate(length);
     try {
       Native.copyIn(input.getBytes(ISO_8859_1), 0, length, start);
-      return new KeysAhead()
-          .show(
-              start,
-              length,
-              mostRequests,
-              (key, bytes) -> {
-                int from = (int) (key - start);
-                keys.add(input.substring(from, from + bytes));
-              });
+      Function<List<String>, KeysAhead.Visitor> into =
+          words ->
+              (at, bytes) ->
+                  words.add(input.substring((int) (at - start), (int) (at - start) + bytes));
+      return new KeysAhead(into.apply(keys), into.apply(elements))
+          .show(start, length, mostRequests);
     } finally {
       Native.free(start, length);
     }

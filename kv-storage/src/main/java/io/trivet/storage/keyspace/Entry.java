@@ -43,7 +43,9 @@ final class Entry implements FrameKey {
 
   /// Points this object at a key; the key's bytes must stay valid until the transaction ends.
   void bind(SlotTable slotTable, long address, int length, long keyHash) {
-    table = slotTable;
+    if (table != slotTable) { // storing a reference costs the collector's fence
+      table = slotTable;
+    }
     keyAddress = address;
     keyLength = length;
     hash = keyHash;

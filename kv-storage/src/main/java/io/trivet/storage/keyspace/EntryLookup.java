@@ -1,6 +1,7 @@
 package io.trivet.storage.keyspace;
 
 import io.trivet.storage.effect.Replaced;
+import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class EntryLookup {
 
   private static final int MOST_READS = 16;
+  private static final int NO_KEY = -1;
 
   private final KeyspaceTxn txn;
   private final Keyspace keyspace;
@@ -22,6 +24,9 @@ final class EntryLookup {
   private final KeyArena keys;
   private final EntryChanges changes;
   private int mostDueFields = Integer.MAX_VALUE;
+  private int expectedSlot;
+  private long expectedKey;
+  private int expectedLength = NO_KEY;
 
   EntryLookup(KeyspaceTxn txn, EntrySet entries, KeyArena keys, EntryChanges changes) {
     this.txn = txn;
@@ -29,6 +34,17 @@ final class EntryLookup {
     this.entries = entries;
     this.keys = keys;
     this.changes = changes;
+  }
+
+  /// A key that will be asked for lies in native memory too, until [#forget].
+  void expect(int slot, long key, int keyLength) {
+    expectedSlot = slot;
+    expectedKey = key;
+    expectedLength = keyLength;
+  }
+
+  void forget() {
+    expectedLength = NO_KEY;
   }
 
   /// The entry of a key in the database of the transaction.
@@ -146,8 +162,11 @@ final class EntryLookup {
     if (same != null && same.table().space() == space) {
       return noted(again(same, withValue));
     }
-    long address = keys.copy(key.array());
     long hash = KeyHash.of(key.array(), keyspace.hashSeed());
+    if (key.length() == expectedLength && Native.equal(key.array(), expectedKey)) {
+      return noted(find(space, expectedSlot, expectedKey, expectedLength, hash, withValue));
+    }
+    long address = keys.copy(key.array());
     int slot = Slot.of(key.array());
     return owning(noted(find(space, slot, address, key.length(), hash, withValue)), address);
   }

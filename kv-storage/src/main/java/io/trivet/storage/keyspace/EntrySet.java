@@ -87,6 +87,26 @@ final class EntrySet {
     return entry;
   }
 
+  /// Gives those that were changed the sequence of their frame.
+  void stamp(long sequence) {
+    for (int i = 0; i < size; i++) {
+      Entry entry = get(i);
+      if (entry.isChanged()) {
+        entry.stamp(sequence);
+      }
+    }
+  }
+
+  void showChanged(ChangedKeyVisitor visitor) {
+    for (int i = 0; i < size; i++) {
+      Entry entry = get(i);
+      int number = entry.table().space().database();
+      if (number >= 0 && (entry.isChanged() || entry.hasPendingValue())) {
+        visitor.changed(number, entry.key());
+      }
+    }
+  }
+
   void clear() {
     for (int i = 0; i < size; i++) {
       get(i).release();

@@ -157,6 +157,13 @@ public final class KeyspaceTxn implements AutoCloseable {
     held.lock(slot);
   }
 
+  /// Locks the slot of a key whose bytes stay at `key` until the commit: they are not copied.
+  public void lockKey(long key, int keyLength) {
+    int slot = Slot.of(key, keyLength);
+    held.lock(slot);
+    lookup.expect(slot, key, keyLength);
+  }
+
   /// Locks the first `count` of `slots`, in any order, each possibly several times.
   public void lock(int[] slots, int count) {
     held.lock(slots, count);
@@ -208,12 +215,7 @@ public final class KeyspaceTxn implements AutoCloseable {
     if (listener != null) {
       reads.tell(listener, entries, databases.isFlushed(), Math.max(observedSequence, sequence));
     }
-    for (int i = 0; i < entries.size(); i++) {
-      Entry entry = entries.get(i);
-      if (entry.isChanged()) {
-        entry.stamp(sequence);
-      }
-    }
+    entries.stamp(sequence);
     databases.stamp(sequence);
     observedSequence = Math.max(observedSequence, sequence);
     events.tell(observedSequence);
@@ -229,6 +231,7 @@ public final class KeyspaceTxn implements AutoCloseable {
     events.forget();
     entries.clear();
     keys.reset();
+    lookup.forget();
   }
 
   /// An exception has broken off what this transaction was for; its commit follows as always.
@@ -304,13 +307,7 @@ public final class KeyspaceTxn implements AutoCloseable {
 
   /// Shows the keys that were changed since begin, with their numbered databases.
   public void changedKeys(ChangedKeyVisitor visitor) {
-    for (int i = 0; i < entries.size(); i++) {
-      Entry entry = entries.get(i);
-      int number = entry.table().space().database();
-      if (number >= 0 && (entry.isChanged() || entry.hasPendingValue())) {
-        visitor.changed(number, entry.key());
-      }
-    }
+    entries.showChanged(visitor);
   }
 
   /// Bytes of the effects that the transaction was made for: the deletion of a key whose time has

@@ -1,6 +1,10 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.memory.Native;
+import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.ElementPrefetcher;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Brings the entries of keys that are about to be used into the processor's cache.
@@ -16,12 +20,22 @@ public final class Prefetcher {
   /// About as many reads as a processor has under way at once.
   public static final int MOST_KEYS = 32;
 
+  /// To hash a longer one twice would cost more than is gained.
+  private static final int MOST_ELEMENT_BYTES = 128;
+
   private final Keyspace keyspace;
   private final int[] slots = new int[MOST_KEYS];
+  private final int[] databases = new int[MOST_KEYS];
   private final long[] hashes = new long[MOST_KEYS];
   private final long[] records = new long[MOST_KEYS];
-  private final boolean[] isLocked = new boolean[MOST_KEYS];
+  private final int[] keyOfRecord = new int[MOST_KEYS];
+  private final long[] elements = new long[MOST_KEYS];
+  private final int[] elementLengths = new int[MOST_KEYS];
+  private final byte[] element = new byte[MOST_ELEMENT_BYTES];
+  private final boolean[] isHeld = new boolean[MOST_KEYS];
+  private final int[] locked = new int[MOST_KEYS];
   private int count;
+  private int database;
 
   /// Of all that was read, so that the compiler cannot leave the reads out.
   @SuppressWarnings("UnusedVariable")
@@ -31,41 +45,67 @@ public final class Prefetcher {
     this.keyspace = keyspace;
   }
 
+  /// The keys that follow are of this numbered database.
+  public void useDatabase(int number) {
+    database = number;
+  }
+
   /// Notes a key in native memory; at most [#MOST_KEYS] for one [#fetch].
   public void add(long key, int keyLength) {
     slots[count] = Slot.of(key, keyLength);
+    databases[count] = database;
+    elements[count] = 0;
     hashes[count++] = KeyHash.of(key, keyLength, keyspace.hashSeed());
   }
 
   /// The same for one on the heap, whose slot is known.
   public void add(int slot, byte[] key) {
     slots[count] = slot;
+    databases[count] = database;
+    elements[count] = 0;
     hashes[count++] = KeyHash.of(key, keyspace.hashSeed());
   }
 
-  /// Reads what a numbered database has of the noted keys, and forgets them. The thread holds no
-  /// slot.
-  public void fetch(int database) {
+  /// Notes a word in native memory that may be a field or member of the key noted last. It must
+  /// stay there until the [#fetch].
+  public void addElement(long address, int length) {
+    elements[count - 1] = length <= MOST_ELEMENT_BYTES ? address : 0;
+    elementLengths[count - 1] = length;
+  }
+
+  /// Reads the entries of the noted keys, and forgets them. The thread holds no slot.
+  public void fetch() {
     SlotLocks locks = keyspace.locks();
     touchTables();
+    int lockCount = 0;
     for (int i = 0; i < count; i++) {
-      isLocked[i] = locks.tryLock(slots[i]);
-    }
-    touchEntries(database);
-    for (int i = 0; i < count; i++) {
-      if (isLocked[i]) {
-        locks.unlock(slots[i]);
+      if (locks.tryLock(slots[i])) {
+        locked[lockCount++] = slots[i];
       }
+      isHeld[i] = isLocked(slots[i], lockCount);
+    }
+    touchEntries();
+    for (int i = 0; i < lockCount; i++) {
+      locks.unlock(locked[i]);
     }
     count = 0;
   }
 
   /// The same where it holds the slots of all.
-  public void fetchHeld(int database) {
+  public void fetchHeld() {
     touchTables();
-    Arrays.fill(isLocked, true);
-    touchEntries(database);
+    Arrays.fill(isHeld, true);
+    touchEntries();
     count = 0;
+  }
+
+  /// Mostly it is the last one; else an earlier key may have had the same.
+  private boolean isLocked(int slot, int lockCount) {
+    int i = lockCount - 1;
+    while (i >= 0 && locked[i] != slot) {
+      i--;
+    }
+    return i >= 0;
   }
 
   private void touchTables() {
@@ -76,22 +116,42 @@ public final class Prefetcher {
     sum = read;
   }
 
-  private void touchEntries(int database) {
+  private void touchEntries() {
     long read = 0;
     for (int i = 0; i < count; i++) {
-      SlotTable table = table(i, database);
+      SlotTable table = table(i);
       read += table == null ? 0 : table.touchCells(hashes[i]);
     }
     int found = 0;
     for (int i = 0; i < count; i++) {
-      SlotTable table = table(i, database);
+      SlotTable table = table(i);
       records[found] = table == null ? 0 : table.firstRecord(hashes[i]);
+      keyOfRecord[found] = i;
       found += Long.signum(records[found]);
     }
     sum += read + RecordDescriptor.touch(records, found);
+    touchElements(found);
   }
 
-  private @Nullable SlotTable table(int i, int database) {
-    return isLocked[i] ? keyspace.tableIfAny(slots[i], keyspace.databases().space(database)) : null;
+  private void touchElements(int found) {
+    ElementPrefetcher all = null;
+    for (int i = 0; i < found; i++) {
+      int key = keyOfRecord[i];
+      if (elements[key] != 0 && RecordDescriptor.isExpanded(records[i])) {
+        int number = Native.getInt(RecordDescriptor.valueAddress(records[i]));
+        Native.copyOut(elements[key], element, 0, elementLengths[key]);
+        all = all == null ? new ElementPrefetcher(found - i) : all;
+        all.add(
+            Objects.requireNonNull(table(key)).expanded().get(number),
+            Bytes.hash(element, 0, elementLengths[key]));
+      }
+    }
+    sum += all == null ? 0 : all.fetch();
+  }
+
+  private @Nullable SlotTable table(int i) {
+    return isHeld[i]
+        ? keyspace.tableIfAny(slots[i], keyspace.databases().space(databases[i]))
+        : null;
   }
 }

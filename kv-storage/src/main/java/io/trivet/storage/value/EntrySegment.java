@@ -63,8 +63,7 @@ final class EntrySegment {
       return searchedByHalves(hash);
     }
     int[] sorted = hashes;
-    long place = Integer.toUnsignedLong(hash << depth);
-    int index = (int) ((place * size) >>> 32);
+    int index = likelyIndex(hash);
     int key = hash + Integer.MIN_VALUE;
     while (index > 0 && sorted[index - 1] + Integer.MIN_VALUE >= key) {
       index--;
@@ -75,7 +74,17 @@ final class EntrySegment {
     return index;
   }
 
-  /// For a segment that could not be split: its hashes are anything but evenly spread.
+  /// For a segment that could not be split: its hashes are anything but evenly spread. Reads both
+  /// arrays where the search for a hash begins, for [ElementPrefetcher].
+  int touchPlace(int hash) {
+    int index = likelyIndex(hash);
+    return size == 0 ? 0 : hashes[index] + (entries[index] == null ? 1 : 0);
+  }
+
+  private int likelyIndex(int hash) {
+    return (int) ((Integer.toUnsignedLong(hash << depth) * size) >>> 32);
+  }
+
   private int searchedByHalves(int hash) {
     int low = 0;
     int high = size;

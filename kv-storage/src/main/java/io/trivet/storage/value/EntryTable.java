@@ -66,6 +66,11 @@ final class EntryTable implements SetForm {
     return size;
   }
 
+  /// The one that an element with this hash is in, if any is.
+  EntrySegment segment(int hash) {
+    return directory.segment(hash);
+  }
+
   /// The entry of the member `array[from, to)`, or null.
   byte @Nullable [] find(int hash, byte[] array, int from, int to) {
     EntrySegment segment = directory.segment(hash);

@@ -427,4 +427,9 @@ public final class HashValue implements CollectionValue {
       table.markRows(false);
     }
   }
+
+  /// Null while it is packed.
+  @Nullable EntryTable table() {
+    return table;
+  }
 }

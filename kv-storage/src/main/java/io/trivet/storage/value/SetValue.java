@@ -277,4 +277,9 @@ public final class SetValue implements CollectionValue {
       table.markRows(false);
     }
   }
+
+  /// Null while it is packed.
+  @Nullable EntryTable table() {
+    return form instanceof EntryTable table ? table : null;
+  }
 }

@@ -368,4 +368,9 @@ public final class ZSetValue implements CollectionValue {
       expanded.table.markRows(false);
     }
   }
+
+  /// Null while it is packed.
+  @Nullable EntryTable table() {
+    return expanded == null ? null : expanded.table;
+  }
 }

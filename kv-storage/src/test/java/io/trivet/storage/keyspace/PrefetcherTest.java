@@ -3,6 +3,7 @@ package io.trivet.storage.keyspace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.checkpoint.SimCheckpoint;
+import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
@@ -31,15 +32,22 @@ class PrefetcherTest {
       node.set("a", "");
       node.set("{a}long", "v".repeat(500));
       node.set("held", "v");
+      for (int i = 0; i < 200; i++) {
+        Bytes member = Bytes.utf8("member" + i);
+        node.change(
+            "{a}set", txn -> txn.edit(CollectionType.SET, Bytes.utf8("{a}set")).add(member));
+      }
       Keyspace keyspace = node.recovery.keyspace();
       int held = Slot.of("held".getBytes(StandardCharsets.UTF_8));
       keyspace.locks().lock(held);
       Prefetcher prefetcher = new Prefetcher(keyspace);
       for (int database = 0; database < 2; database++) {
-        for (String key : new String[] {"{a}long", "a", "a", "held", "absent", ""}) {
+        for (String key : new String[] {"{a}long", "{a}set", "a", "{a}set", "held", "absent", ""}) {
+          prefetcher.useDatabase(database);
           prefetcher.add(arena.copy(key.getBytes(StandardCharsets.UTF_8)), key.length());
+          prefetcher.addElement(arena.copy(Bytes.utf8("member7").array()), 7);
         }
-        prefetcher.fetch(database);
+        prefetcher.fetch();
       }
       assertThat(IntStream.range(0, Slot.COUNT).filter(slot -> keyspace.locks().touch(slot) != 0))
           .containsExactly(held);
