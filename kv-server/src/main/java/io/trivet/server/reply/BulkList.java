@@ -15,8 +15,11 @@ import java.util.Objects;
 /// Threads: one.
 public final class BulkList extends AbstractList<Bytes> implements BytesVisitor {
 
-  /// Of a block that is not made for one long element.
+  /// Of blocks for several elements; a long one has its own.
+  private static final int FIRST_BLOCK_BYTES = 512;
+
   private static final int BLOCK_BYTES = 16 << 10;
+  private static final int LONG_BYTES = BLOCK_BYTES / 8;
 
   /// Around an element, at most.
   private static final int FRAME_BYTES = 15;
@@ -26,6 +29,7 @@ public final class BulkList extends AbstractList<Bytes> implements BytesVisitor 
   private final int expected;
   private byte[] block = Bytes.EMPTY.array();
   private int used;
+  private long heldBytes;
   private int count;
 
   /// Where the element lies that follows the one read last.
@@ -67,8 +71,9 @@ public final class BulkList extends AbstractList<Bytes> implements BytesVisitor 
     visitor.visit(block, 0, used);
   }
 
+  /// What it takes of the heap, or would as a list if that is more.
   long countedBytes() {
-    return size.bytes();
+    return Math.max(size.bytes(), heldBytes);
   }
 
   @Override
@@ -106,13 +111,16 @@ public final class BulkList extends AbstractList<Bytes> implements BytesVisitor 
     return Bytes.copyOf(bytes, at + 2, at + 2 + length);
   }
 
-  /// With room for the rest too, should they be as long.
+  /// With room for the rest too, should they be as long. They may be far shorter: so for no more
+  /// than is there already.
   private void addBlock(int bytes) {
     if (used > 0) {
       full.add(new Block(block, used));
     }
-    long wanted = (long) bytes * (expected - count);
-    block = new byte[Math.max(bytes, (int) Math.min(wanted, BLOCK_BYTES))];
+    long wanted = bytes > LONG_BYTES ? bytes : (long) bytes * (expected - count);
+    int most = Math.clamp(size.bytes(), FIRST_BLOCK_BYTES, BLOCK_BYTES);
+    block = new byte[Math.max(bytes, (int) Math.min(wanted, most))];
+    heldBytes += block.length;
     used = 0;
   }
 

@@ -11,6 +11,7 @@ import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 final class BulkListTest {
@@ -34,6 +35,25 @@ final class BulkListTest {
         int protocol = random.nextInt(RespEncoder.RESP2, RespEncoder.RESP3 + 1);
         assertThat(sent(form, list, protocol)).isEqualTo(sent(form, plain, protocol));
       }
+    }
+  }
+
+  /// EXEC keeps all its answers, and limits them by what is counted.
+  @Test
+  void holdsLittleMoreThanItsElementsHoweverTheirLengthsDiffer() {
+    SplittableRandom random = new SplittableRandom(2);
+    for (int round = 0; round < 2000; round++) {
+      int count = random.nextInt(1, 40);
+      BulkList list = ReplySize.bulksFor(count);
+      long plainBytes = 0;
+      for (int i = 0; i < count; i++) {
+        int length = random.nextInt(5) == 0 ? random.nextInt(1 << random.nextInt(15)) : 5;
+        list.visit(new byte[length], 0, length);
+        plainBytes += 40 + length;
+      }
+      AtomicLong held = new AtomicLong();
+      list.forEachBlock((block, _, _) -> held.addAndGet(block.length));
+      assertThat(held.get()).isLessThan(3 * plainBytes);
     }
   }
 
