@@ -320,9 +320,12 @@ public final class GroupLog implements AutoCloseable {
   /// size: reads would wait for them.
   public void writeFirstFrames() throws IOException {
     synchronized (prepareLock) {
-      if (write() < appendedSequence() && supply.isDiskFull()) {
-        supply.prepareSmall(appendedSequence() - writtenSequence());
-        write();
+      long target = appendedSequence();
+      if (write() < target && supply.isDiskFull()) {
+        supply.prepareSmall(Math.max(0, target - writtenSequence()));
+        while (write() < target) {
+          Thread.onSpinWait(); // the syncer is writing
+        }
       }
     }
   }
