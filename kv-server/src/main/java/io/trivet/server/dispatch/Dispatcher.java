@@ -101,16 +101,16 @@ public final class Dispatcher implements AutoCloseable {
     var _ = time.nextRequest();
   }
 
-  /// Notes the keys of the first requests in `length` bytes at `address` for [#prefetch], which
-  /// takes those of [Prefetcher#MOST_KEYS] requests.
+  /// Notes the keys of the first requests in `length` bytes at `address` for [#prefetch], as far as
+  /// that has room.
   ///
   /// @return of how many requests
-  public int noteKeys(Client client, long address, int length, int mostRequests) {
+  public int noteKeys(Client client, long address, int length) {
     if (client.session().inTransaction()) {
       return 0; // EXEC does that
     }
     prefetcher.useDatabase(client.session().databaseIndex());
-    return keysAhead.show(address, length, mostRequests);
+    return keysAhead.show(address, length, prefetcher.room());
   }
 
   /// Readies the entries of the keys that were noted.

@@ -42,11 +42,10 @@ final class Arrivals {
     bytes = 0;
   }
 
-  /// Has those that are next note their first keys, for so many requests at most.
-  void noteKeys(int mostRequests) {
-    int left = mostRequests;
-    for (int i = next; i < connections.size() && left > 0; i++) {
-      left -= connections.get(i).noteKeys(left);
+  /// Has those that are next note their first keys.
+  void noteKeys() {
+    for (int i = next; i < connections.size(); i++) {
+      connections.get(i).noteKeys();
     }
   }
 }

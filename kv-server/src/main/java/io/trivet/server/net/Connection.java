@@ -25,7 +25,6 @@ import io.trivet.server.session.Session;
 import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.thread.ThreadRoots;
 import io.trivet.server.view.ConnectionType;
-import io.trivet.storage.keyspace.Prefetcher;
 import java.io.IOException;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -231,15 +230,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     }
   }
 
-  /// Notes the keys of so many requests at most for a prefetch, unless that is done; returns of how
-  /// many.
-  int noteKeys(int mostRequests) {
-    if (prefetched > 0 || isParked || !input.isReadable()) {
-      return 0;
+  /// Notes the keys of its next requests for a prefetch, unless that is done.
+  void noteKeys() {
+    if (prefetched == 0 && !isParked && input.isReadable()) {
+      long address = input.memoryAddress() + input.readerIndex();
+      prefetched = loop.dispatcher().noteKeys(this, address, input.readableBytes());
     }
-    long address = input.memoryAddress() + input.readerIndex();
-    prefetched = loop.dispatcher().noteKeys(this, address, input.readableBytes(), mostRequests);
-    return prefetched;
   }
 
   @Override
@@ -560,7 +556,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   /// Another node recalls a wait for keys by whatever it sends behind it.
   private void endRecalledWait() {
     BlockedCall wait = session.blockedCall();
-    if (wait != null && entrance == Entrance.PEER) {
+    if (wait != null && entrance == Entrance.PEER && input.isReadable()) {
       var _ = wait.end(true);
     }
   }
@@ -597,7 +593,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   private void prefetch() {
     if (prefetched == 0
         && (input.readableBytes() > decoder.consumedBytes() || !loop.arrivals().isEmpty())) {
-      loop.arrivals().noteKeys(Prefetcher.MOST_KEYS - noteKeys(Prefetcher.MOST_KEYS));
+      noteKeys();
+      loop.arrivals().noteKeys();
       loop.dispatcher().prefetch();
     }
     prefetched = Math.max(0, prefetched - 1);

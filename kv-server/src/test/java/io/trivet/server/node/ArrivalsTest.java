@@ -20,13 +20,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class ArrivalsTest {
   private static final String TRANSPORTS = "io.trivet.server.node.UnreadRepliesTest#transports";
   private static final int CLIENTS = 100;
+  private static final String INCREMENT =
+      "*4\r\n$7\r\nHINCRBY\r\n$3\r\n%03d\r\n$1\r\nf\r\n$1\r\n1\r\n";
   private static final String BUSY = "EVAL \"for i = 1, 100000 do end\" 0\r\n";
 
   @TempDir Path folder;
 
   @ParameterizedTest
   @MethodSource(TRANSPORTS)
-  void eachGetsItsOwnRepliesInOrder(String transport) throws IOException {
+  void eachGetsItsOwnRepliesInOrderWhereverItsRequestsAreCut(String transport) throws IOException {
     SplittableRandom random = new SplittableRandom(1);
     try (RunningServer server = start(transport);
         Socket busy = server.socket()) {
@@ -35,8 +37,20 @@ final class ArrivalsTest {
       for (int round = 0; round < 10; round++) {
         send(busy, BUSY.repeat(10));
         int[] more = random.ints(CLIENTS, 0, 1 + round * round).toArray();
+        String[] rests = new String[CLIENTS];
         for (int i = 0; i < CLIENTS; i++) {
-          send(clients.get(i), "*2\r\n$4\r\nINCR\r\n$3\r\n%03d\r\n".formatted(i).repeat(more[i]));
+          String all = INCREMENT.formatted(i).repeat(more[i]);
+          int cut = random.nextInt(all.length() + 1);
+          send(clients.get(i), all.substring(0, cut));
+          rests[i] = all.substring(cut);
+        }
+        for (int reply = 0; reply < 10; reply++) {
+          expect(busy, "$-1\r\n");
+        }
+        send(busy, "PING\r\n"); // behind the turn that found the first parts
+        expect(busy, "+PONG\r\n");
+        for (int i = 0; i < CLIENTS; i++) {
+          send(clients.get(i), rests[i]);
         }
         for (int i = 0; i < CLIENTS; i++) {
           for (int reply = 0; reply < more[i]; reply++) {

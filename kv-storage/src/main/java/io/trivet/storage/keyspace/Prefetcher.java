@@ -50,7 +50,12 @@ public final class Prefetcher {
     database = number;
   }
 
-  /// Notes a key in native memory; at most [#MOST_KEYS] for one [#fetch].
+  /// How many keys may be noted before the next [#fetch].
+  public int room() {
+    return MOST_KEYS - count;
+  }
+
+  /// Notes a key in native memory.
   public void add(long key, int keyLength) {
     slots[count] = Slot.of(key, keyLength);
     databases[count] = database;
