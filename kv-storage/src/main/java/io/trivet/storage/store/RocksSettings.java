@@ -48,6 +48,7 @@ final class RocksSettings implements AutoCloseable {
   private final BlockCache cache;
   private final WriteBufferManager writeBuffers;
   private final BloomFilter filter;
+  private final CompactionPace pace = new CompactionPace(2 * LEVEL_0_FILES);
   private final Options options;
 
   RocksSettings(RocksOptions wanted, boolean isNew) {
@@ -73,6 +74,10 @@ final class RocksSettings implements AutoCloseable {
     return options;
   }
 
+  CompactionPace pace() {
+    return pace;
+  }
+
   long cacheUsage() {
     return cache.usedBytesOfEach();
   }
@@ -82,6 +87,7 @@ final class RocksSettings implements AutoCloseable {
     for (RocksObject each : List.of(options, filter, writeBuffers)) {
       each.close();
     }
+    pace.close();
     cache.leave(this);
   }
 
@@ -122,6 +128,7 @@ final class RocksSettings implements AutoCloseable {
         .setLevel0StopWritesTrigger(9 * LEVEL_0_FILES)
         .setTargetFileSizeBase(FILE_BYTES)
         .setMaxBytesForLevelBase(Math.max(BASE_LEVEL_BYTES, 4 * wanted.writeBufferBytes()))
+        .setRateLimiter(pace.limiter())
         .setBytesPerSync(SYNC_STEP_BYTES)
         .setMaxSubcompactions(wanted.backgroundJobs())
         .setDisableAutoCompactions(true); // until the store is told to

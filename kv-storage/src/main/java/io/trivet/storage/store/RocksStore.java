@@ -30,6 +30,8 @@ final class RocksStore implements CheckpointStore {
   private static final Charset FILE_NAMES =
       Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"), StandardCharsets.UTF_8);
 
+  private static final String DUE_BYTES = "rocksdb.estimate-pending-compaction-bytes";
+
   private final Path directory;
   private final RocksSettings settings;
   private final RocksDB database;
@@ -129,6 +131,7 @@ final class RocksStore implements CheckpointStore {
     enter();
     try (WriteBatch encoded = new WriteBatch(batch.encoded())) {
       database.write(writes, encoded);
+      adjustPace();
     } catch (RocksDBException e) {
       throw failure(directory, "write", e);
     } finally {
@@ -141,6 +144,7 @@ final class RocksStore implements CheckpointStore {
     enter();
     try {
       database.flush(flushes);
+      adjustPace();
     } catch (RocksDBException e) {
       throw failure(directory, "flush", e);
     } finally {
@@ -166,11 +170,21 @@ final class RocksStore implements CheckpointStore {
     enter();
     try {
       database.enableAutoCompaction(List.of(database.getDefaultColumnFamily()));
+      adjustPace();
     } catch (RocksDBException e) {
       throw failure(directory, "start of compaction", e);
     } finally {
       leave();
     }
+  }
+
+  private void adjustPace() throws RocksDBException {
+    long level0Files = Long.parseLong(database.getProperty("rocksdb.num-files-at-level0"));
+    pace().adjust(database.getLongProperty(DUE_BYTES), level0Files);
+  }
+
+  CompactionPace pace() {
+    return settings.pace();
   }
 
   @Override
@@ -202,7 +216,7 @@ final class RocksStore implements CheckpointStore {
         property("rocksdb.estimate-table-readers-mem"),
         property("rocksdb.total-sst-files-size"),
         property("rocksdb.estimate-live-data-size"),
-        property("rocksdb.estimate-pending-compaction-bytes"),
+        property(DUE_BYTES),
         property("rocksdb.num-running-compactions"),
         property("rocksdb.is-write-stopped") != 0);
   }
