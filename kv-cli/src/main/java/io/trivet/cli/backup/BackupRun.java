@@ -169,9 +169,8 @@ public final class BackupRun {
       long to = Math.min(from + Chunk.BYTES, named.bytes());
       long startNs = pace.nowNs();
       Chunk chunk = shard.sum(file, chunks.size());
-      if (stored.contains(chunk)) {
-        pace.restSince(startNs);
-      } else {
+      pace.restSince(startNs);
+      if (!stored.contains(chunk)) {
         byte[] bytes = new byte[(int) (to - from)];
         shard.file(file, from, to).readNBytes(bytes, 0, bytes.length);
         if (!Chunk.of(bytes).equals(chunk)) {

@@ -146,6 +146,7 @@ public final class LiveShard implements ShardCopy, AutoCloseable {
 
   private ByteBuffer pieces(long from, int bytes, LongConsumer ask) throws IOException {
     pace.take(bytes);
+    long startNs = pace.nowNs();
     for (int at = 0; at < bytes; at += PIECE_BYTES) {
       ask.accept(from + at);
     }
@@ -157,6 +158,7 @@ public final class LiveShard implements ShardCopy, AutoCloseable {
       }
       all.put(piece);
     }
+    pace.restSince(startNs);
     return all.flip();
   }
 

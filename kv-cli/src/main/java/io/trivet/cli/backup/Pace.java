@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 ///
 /// Threads: any; all shards share one.
 final class Pace {
-  /// Work of a primary that moves no bytes gets a third of the time.
+  /// Work of a primary gets a third of the time. One that is busy answers later, so is asked less.
   private static final int RESTS_A_WORK = 2;
 
   private final long bytesPerSecond;
