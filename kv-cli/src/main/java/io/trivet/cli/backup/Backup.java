@@ -55,7 +55,8 @@ public final class Backup implements Callable<Integer> {
       paramLabel = "BYTES",
       defaultValue = "64mb",
       converter = Rate.class,
-      description = "Bytes a second from all shards together, 0 for no limit; ${DEFAULT-VALUE}.")
+      description =
+          "Bytes a second from all shards together; ${DEFAULT-VALUE}. A primary also rests two thirds of the time. 0 for neither limit.")
   private long bytesPerSecond;
 
   @Option(

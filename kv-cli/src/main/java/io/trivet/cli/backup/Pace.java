@@ -12,6 +12,9 @@ final class Pace {
   /// Work of a primary gets a third of the time. One that is busy answers later, so is asked less.
   private static final int RESTS_A_WORK = 2;
 
+  /// What looks like work may have been a pause of this process.
+  private static final long LONGEST_REST_NS = TimeUnit.SECONDS.toNanos(30);
+
   private final long bytesPerSecond;
   private final Clock clock;
 
@@ -40,8 +43,12 @@ final class Pace {
   /// Rests after a primary has worked.
   void restSince(long startNs) throws InterruptedIOException {
     if (bytesPerSecond > 0) {
-      sleep((nowNs() - startNs) * RESTS_A_WORK);
+      sleep(restNs(startNs));
     }
+  }
+
+  long restNs(long startNs) {
+    return Math.min((nowNs() - startNs) * RESTS_A_WORK, LONGEST_REST_NS);
   }
 
   /// Returns how long to wait.

@@ -19,6 +19,15 @@ class PaceTest {
   }
 
   @Test
+  void aRestIsTwiceTheWorkButNotAfterAPause() {
+    long startNs = pace.nowNs();
+    clock.advanceMs(10);
+    assertThat(pace.restNs(startNs)).isEqualTo(20 * Clock.NS_PER_MS);
+    clock.advanceMs(600_000);
+    assertThat(pace.restNs(startNs)).isEqualTo(30_000 * Clock.NS_PER_MS);
+  }
+
+  @Test
   void timeWithoutBytesGivesNoBurst() {
     clock.advanceMs(60_000);
     assertThat(pace.reserve(1_000)).isZero();
