@@ -6,22 +6,30 @@ import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NetworkOptions;
 import io.trivet.server.redis.RedisTalk;
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 /// A whole node in this process, on free ports of the loopback, with its data and its configuration
 /// file in a folder.
 final class RunningServer implements AutoCloseable {
   private static final int FIRST_PORT = 20_000;
   private static final int END_PORT = 29_000;
+  private static final int ROW = 4;
+  private static final int MOST_CLAIMS = 100;
+  private static final Queue<DatagramSocket> CLAIMS = new ArrayDeque<>();
 
   private final int port;
   private final Path file;
@@ -72,15 +80,29 @@ final class RunningServer implements AutoCloseable {
     }
   }
 
-  /// A port on which nothing listens, nor 3000 above it.
-  static int freePort() {
+  /// The first of a row of ports, for a node and its shards, on which nothing listens, nor 3000
+  /// above it. No test is given one of these soon after, in any process.
+  static synchronized int freePort() {
     SplittableRandom random = new SplittableRandom();
     while (true) {
-      int port = random.nextInt(FIRST_PORT, END_PORT);
-      if (isFree(port) && isFree(port + 3_000)) {
+      int port = random.nextInt(FIRST_PORT, END_PORT) / ROW * ROW;
+      if (claim(port) && claim(port + 3_000)) {
         return port;
       }
     }
+  }
+
+  /// By holding the port of UDP with the same number.
+  private static boolean claim(int row) {
+    try {
+      CLAIMS.add(new DatagramSocket(row, InetAddress.getLoopbackAddress()));
+    } catch (SocketException taken) {
+      return false;
+    }
+    if (CLAIMS.size() > MOST_CLAIMS) {
+      CLAIMS.remove().close();
+    }
+    return IntStream.range(row, row + ROW).allMatch(RunningServer::isFree);
   }
 
   private static boolean isFree(int port) {
