@@ -24,10 +24,11 @@ public final class BulkList extends AbstractList<Bytes> implements BytesVisitor 
   /// Around an element, at most.
   private static final int FRAME_BYTES = 15;
 
-  private final List<Block> full = new ArrayList<>(0);
+  private final List<Piece> full = new ArrayList<>(0);
   private final ReplySize size;
   private final int expected;
   private byte[] block = Bytes.EMPTY.array();
+  private int openFrom; // what the block has from here on is in no piece yet
   private int used;
   private long heldBytes;
   private int count;
@@ -35,11 +36,11 @@ public final class BulkList extends AbstractList<Bytes> implements BytesVisitor 
   /// Where the element lies that follows the one read last.
   private int readIndex;
 
-  private int readBlock;
-  private int readAt;
+  private int readPiece;
+  private int readBytes;
 
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Block(byte[] bytes, int used) {}
+  private record Piece(byte[] block, int from, int to) {}
 
   BulkList(ReplySize size, int expected) {
     this.size = size;
@@ -51,24 +52,29 @@ public final class BulkList extends AbstractList<Bytes> implements BytesVisitor 
   /// @throws CommandError if it is one too many
   @Override
   public void visit(byte[] array, int from, int to) {
-    int length = to - from;
-    size.add(length);
-    if (block.length - used < length + FRAME_BYTES) {
-      addBlock(length + FRAME_BYTES);
+    int bytes = to - from + FRAME_BYTES;
+    size.add(to - from);
+    if (bytes <= block.length - used) {
+      used = put(array, from, to, block, used);
+    } else if (bytes > LONG_BYTES) {
+      endPiece();
+      byte[] own = allocate(bytes);
+      full.add(new Piece(own, 0, put(array, from, to, own, 0)));
+    } else {
+      endPiece();
+      block = allocate(blockBytes(bytes));
+      openFrom = 0;
+      used = put(array, from, to, block, 0);
     }
-    block[used] = '$';
-    int at = endLine(Int64Text.format(length, block, used + 1));
-    System.arraycopy(array, from, block, at, length);
-    used = endLine(at + length);
     count++;
   }
 
   /// Shows the bytes to be sent, in some pieces.
-  public void forEachBlock(BytesVisitor visitor) {
-    for (Block each : full) {
-      visitor.visit(each.bytes, 0, each.used);
+  public void forEachPiece(BytesVisitor visitor) {
+    for (Piece each : full) {
+      visitor.visit(each.block, each.from, each.to);
     }
-    visitor.visit(block, 0, used);
+    visitor.visit(block, openFrom, used);
   }
 
   /// What it takes of the heap, or would as a list if that is more.
@@ -85,8 +91,8 @@ public final class BulkList extends AbstractList<Bytes> implements BytesVisitor 
   public Bytes get(int index) {
     if (Objects.checkIndex(index, count) < readIndex) {
       readIndex = 0;
-      readBlock = 0;
-      readAt = 0;
+      readPiece = 0;
+      readBytes = 0;
     }
     Bytes element = read();
     while (readIndex <= index) {
@@ -96,37 +102,55 @@ public final class BulkList extends AbstractList<Bytes> implements BytesVisitor 
   }
 
   private Bytes read() {
-    if (readBlock < full.size() && readAt == full.get(readBlock).used) {
-      readBlock++;
-      readAt = 0;
+    Piece piece = piece(readPiece);
+    if (piece.from + readBytes == piece.to) {
+      piece = piece(++readPiece);
+      readBytes = 0;
     }
-    byte[] bytes = readBlock < full.size() ? full.get(readBlock).bytes : block;
     int length = 0;
-    int at = readAt + 1;
-    for (; bytes[at] != '\r'; at++) {
-      length = 10 * length + bytes[at] - '0';
+    int at = piece.from + readBytes + 1;
+    for (; piece.block[at] != '\r'; at++) {
+      length = 10 * length + piece.block[at] - '0';
     }
-    readAt = at + length + 4;
+    readBytes = at + length + 4 - piece.from;
     readIndex++;
-    return Bytes.copyOf(bytes, at + 2, at + 2 + length);
+    return Bytes.copyOf(piece.block, at + 2, at + 2 + length);
+  }
+
+  private Piece piece(int index) {
+    return index < full.size() ? full.get(index) : new Piece(block, openFrom, used);
+  }
+
+  private void endPiece() {
+    if (used > openFrom) {
+      full.add(new Piece(block, openFrom, used));
+      openFrom = used;
+    }
   }
 
   /// With room for the rest too, should they be as long. They may be far shorter: so for no more
   /// than is there already.
-  private void addBlock(int bytes) {
-    if (used > 0) {
-      full.add(new Block(block, used));
-    }
-    long wanted = bytes > LONG_BYTES ? bytes : (long) bytes * (expected - count);
+  private int blockBytes(int elementBytes) {
     int most = Math.clamp(size.bytes(), FIRST_BLOCK_BYTES, BLOCK_BYTES);
-    block = new byte[Math.max(bytes, (int) Math.min(wanted, most))];
-    heldBytes += block.length;
-    used = 0;
+    return Math.max(elementBytes, (int) Math.min((long) elementBytes * (expected - count), most));
   }
 
-  private int endLine(int at) {
-    block[at] = '\r';
-    block[at + 1] = '\n';
+  private byte[] allocate(int bytes) {
+    heldBytes += bytes;
+    return new byte[bytes];
+  }
+
+  /// Returns where the element ends.
+  private static int put(byte[] array, int from, int to, byte[] target, int start) {
+    target[start] = '$';
+    int at = endLine(target, Int64Text.format(to - from, target, start + 1));
+    System.arraycopy(array, from, target, at, to - from);
+    return endLine(target, at + to - from);
+  }
+
+  private static int endLine(byte[] target, int at) {
+    target[at] = '\r';
+    target[at + 1] = '\n';
     return at + 2;
   }
 }

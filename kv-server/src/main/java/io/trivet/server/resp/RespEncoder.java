@@ -216,7 +216,7 @@ public final class RespEncoder {
     aggregateHeader(form, elements.size(), out, protocol);
     boolean isPaired = isPaired(form, protocol);
     if (elements instanceof BulkList ready && !isPaired) {
-      ready.forEachBlock((bytes, from, to) -> out.writeBytes(bytes, from, to - from));
+      ready.forEachPiece((bytes, from, to) -> out.writeBytes(bytes, from, to - from));
       return;
     }
     for (int i = 0; i < elements.size(); i++) {

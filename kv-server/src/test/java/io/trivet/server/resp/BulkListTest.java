@@ -9,10 +9,14 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class BulkListTest {
 
@@ -51,10 +55,25 @@ final class BulkListTest {
         list.visit(new byte[length], 0, length);
         plainBytes += 40 + length;
       }
-      AtomicLong held = new AtomicLong();
-      list.forEachBlock((block, _, _) -> held.addAndGet(block.length));
-      assertThat(held.get()).isLessThan(3 * plainBytes);
+      assertThat(heldBytes(list)).isLessThan(3 * plainBytes);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {700, 2000, 2100, 5500, 8200, 16_384})
+  void aLargeHashOfLongValuesHoldsAboutItsBytes(int valueBytes) {
+    BulkList list = ReplySize.bulksFor(2000);
+    for (int i = 0; i < 1000; i++) {
+      list.visit(new byte[12], 0, 12);
+      list.visit(new byte[valueBytes], 0, valueBytes);
+    }
+    assertThat(heldBytes(list)).isLessThan(1200L * valueBytes);
+  }
+
+  private static long heldBytes(BulkList list) {
+    Set<byte[]> blocks = Collections.newSetFromMap(new IdentityHashMap<>());
+    list.forEachPiece((block, _, _) -> blocks.add(block));
+    return blocks.stream().mapToLong(block -> block.length).sum();
   }
 
   private static ByteBuf sent(Reply.Form form, List<Bytes> elements, int protocol) {
