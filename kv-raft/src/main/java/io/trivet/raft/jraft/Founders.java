@@ -12,7 +12,8 @@ import java.util.UUID;
 /// never change, never reuse.
 ///
 /// The payload of its `SealedFile` is a line "HOST:PORT ATTEMPT" for each, in UTF-8. A member of a
-/// generation above 0 founded nothing and has one line, with its own attempt.
+/// generation above 0 founded nothing and has one line, with its own attempt; so has a founder whom
+/// the others had named before it heard of them.
 ///
 /// @param attempts by "HOST:PORT"
 record Founders(Map<String, UUID> attempts) {

@@ -10,7 +10,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -84,7 +83,7 @@ public final class RaftDirectory implements AutoCloseable {
   ///
   /// @throws CorruptRaftFileException if that is not to be read, or it is of another member
   static PeerAddress identity(Path path, String groupId, PeerAddress self) throws IOException {
-    String found = StandardCharsets.UTF_8.decode(member(path).read()).toString();
+    String found = readIdentity(path);
     try {
       int generation = Integer.parseInt(found.substring(found.lastIndexOf(':') + 1));
       PeerAddress identity = self.withGeneration(generation);
@@ -100,7 +99,7 @@ public final class RaftDirectory implements AutoCloseable {
 
   /// Reads whose the directory is, and changes nothing.
   public static Owner owner(Path path) throws IOException {
-    String found = StandardCharsets.UTF_8.decode(member(path).read()).toString();
+    String found = readIdentity(path);
     Matcher parts = IDENTITY.matcher(found);
     if (!parts.matches()) {
       throw new CorruptRaftFileException(path.resolve("member"), 0, "names no member: " + found);
@@ -109,12 +108,13 @@ public final class RaftDirectory implements AutoCloseable {
         parts.group(1), new NodeAddress(parts.group(2), Integer.parseInt(parts.group(3))));
   }
 
-  /// What the founders of a group have in common, and those of no other; empty for a member that
-  /// came later, and if the file is damaged.
+  /// The attempts that a founder knows, of which it shares one with each other founder of its group
+  /// and none with another group; empty for a member that came later, and if a file is damaged.
   public static Set<UUID> founding(Path path) throws IOException {
     try {
-      Map<String, UUID> attempts = Founders.read(path.resolve("founders")).attempts();
-      return attempts.size() > 1 ? Set.copyOf(attempts.values()) : Set.of();
+      return readIdentity(path).endsWith(":0")
+          ? Set.copyOf(Founders.read(path.resolve("founders")).attempts().values())
+          : Set.of();
     } catch (CorruptRaftFileException _) {
       return Set.of();
     }
@@ -125,7 +125,7 @@ public final class RaftDirectory implements AutoCloseable {
   /// @throws CorruptRaftFileException if it is incomplete, or of another member
   /// @throws IOException if it is open already
   public static RaftDirectory open(Path path, String groupId, PeerAddress self) throws IOException {
-    String found = StandardCharsets.UTF_8.decode(member(path).read()).toString();
+    String found = readIdentity(path);
     if (!found.equals(identity(groupId, self))) {
       String whose = "belongs to %s, not to %s".formatted(found, identity(groupId, self));
       throw new CorruptRaftFileException(path.resolve("member"), 0, whose);
@@ -172,6 +172,10 @@ public final class RaftDirectory implements AutoCloseable {
     } catch (OverlappingFileLockException e) {
       return false;
     }
+  }
+
+  private static String readIdentity(Path path) throws IOException {
+    return StandardCharsets.UTF_8.decode(member(path).read()).toString();
   }
 
   private static SealedFile member(Path path) {

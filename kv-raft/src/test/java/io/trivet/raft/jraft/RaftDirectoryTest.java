@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +47,18 @@ class RaftDirectoryTest {
         .hasMessageContaining("belongs to");
     assertThatThrownBy(() -> RaftDirectory.open(path, "h", SELF))
         .hasMessageContaining("belongs to");
+  }
+
+  @Test
+  void theLastFounderKnowsOnlyItselfAndIsOneNevertheless() throws IOException {
+    UUID attempt = new UUID(1, 2);
+    Founders alone = new Founders(Map.of(Founders.name(SELF.host(), SELF.port()), attempt));
+    Path founder = Files.createDirectory(parent.resolve("founder"));
+    Path latecomer = Files.createDirectory(parent.resolve("latecomer"));
+    RaftDirectory.fill(founder, "g", SELF, alone);
+    RaftDirectory.fill(latecomer, "g", SELF.withGeneration(10), alone);
+    assertThat(RaftDirectory.founding(founder)).containsExactly(attempt);
+    assertThat(RaftDirectory.founding(latecomer)).isEmpty();
   }
 
   @Test
