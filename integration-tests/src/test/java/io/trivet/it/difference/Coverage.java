@@ -1,6 +1,7 @@
 package io.trivet.it.difference;
 
 import io.trivet.it.difference.Documentation.Syntax;
+import io.trivet.it.wire.WireReply;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,7 +32,7 @@ final class Coverage {
     for (int i = 1; i < exchange.request().size(); i++) {
       words.add(exchange.word(i));
     }
-    if (!isError && !Reviewed.isNothing(exchange.redis())) {
+    if (!isError && hasFound(name, exchange.redis())) {
       fruitful.add(name);
     }
   }
@@ -60,6 +61,11 @@ final class Coverage {
   /// Reviewed differences and how often they came.
   Map<String, Integer> reviewed() {
     return reviewed;
+  }
+
+  /// An idle time is 0 unless the clock happens to tick between two requests.
+  private static boolean hasFound(String name, WireReply reply) {
+    return name.equals("object|idletime") ? !reply.isNil() : !Reviewed.isNothing(reply);
   }
 
   private static void addGaps(
