@@ -12,6 +12,8 @@ import io.trivet.cli.resp.ServerAddress;
 import io.trivet.cli.resp.Tls;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +70,7 @@ public final class Bench implements Callable<Integer> {
     ServerAddress address;
     try {
       load.check();
-      run.check(load);
+      run.check(load, target.compared() != null);
       described = load.described();
       run.describe(described);
       greeting = target.greeting();
@@ -118,6 +120,25 @@ public final class Bench implements Callable<Integer> {
 
   private Report measureOne(
       BenchedServer server, Map<String, String> described, Cancellation cancellation)
+      throws IOException, InterruptedException {
+    Path file = run.timeline();
+    if (file == null) {
+      return measureOne(server, described, null, cancellation);
+    }
+    try (PrintWriter lines = new PrintWriter(Files.newBufferedWriter(file))) {
+      Report report = measureOne(server, described, new Timeline(lines), cancellation);
+      if (lines.checkError()) {
+        throw new IOException("cannot write to " + file);
+      }
+      return report;
+    }
+  }
+
+  private Report measureOne(
+      BenchedServer server,
+      Map<String, String> described,
+      @Nullable Timeline timeline,
+      Cancellation cancellation)
       throws InterruptedException {
     List<Measurement> measurements = new ArrayList<>();
     if (run.isPopulating()) {
@@ -131,7 +152,7 @@ public final class Bench implements Callable<Integer> {
     }
     if (run.isMeasuring() && !cancellation.isCancelled()) {
       tellProgress("measuring");
-      measurements.add(server.run(run.limit(), cancellation));
+      measurements.add(server.run(run.limit(), timeline, cancellation));
     }
     return new Report.Single(server.subject(), described, measurements);
   }

@@ -91,11 +91,17 @@ final class BenchedServer {
             new Phase.ForOperations(filling.layout().keys()),
             0,
             null);
-    return measure("populate", phase, cancellation);
+    return measure("populate", phase, null, cancellation);
   }
 
   /// Runs the load for a while, and measures it.
   Measurement run(Limit limit, Cancellation cancellation) throws InterruptedException {
+    return run(limit, null, cancellation);
+  }
+
+  /// The same, and writes each second of it down.
+  Measurement run(Limit limit, @Nullable Timeline timeline, Cancellation cancellation)
+      throws InterruptedException {
     Phase phase =
         new Phase(
             workload.commandNames(),
@@ -105,12 +111,13 @@ final class BenchedServer {
             limit,
             options.operationsPerSecond(),
             options.replication());
-    return measure("run", phase, cancellation);
+    return measure("run", phase, timeline, cancellation);
   }
 
-  private Measurement measure(String name, Phase phase, Cancellation cancellation)
+  private Measurement measure(
+      String name, Phase phase, @Nullable Timeline timeline, Cancellation cancellation)
       throws InterruptedException {
-    CostWindow window = new CostWindow(process, LocalProcess.self());
+    CostWindow window = new CostWindow(process, LocalProcess.self(), timeline);
     PhaseResult result = load.run(phase, window, cancellation);
     return new Measurement(name, result, window.serverCost(), window.generatorCpuNs());
   }

@@ -5,20 +5,28 @@ import io.trivet.cli.bench.process.LocalProcess;
 import io.trivet.cli.bench.process.ProcessUse;
 import io.trivet.cli.bench.report.ServerCost;
 import java.io.IOException;
+import java.util.function.Supplier;
+import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what the server and the generator have used when counting begins and when it ends.
+/// Reads what the server and the generator have used when counting begins and when it ends, and
+/// keeps the timeline between.
 ///
 /// Threads: the one that runs the phase.
 final class CostWindow implements Window {
   private final @Nullable LocalProcess server;
   private final @Nullable LocalProcess generator;
+  private final @Nullable Timeline timeline;
   private @Nullable ProcessUse serverBefore;
   private @Nullable ProcessUse serverAfter;
   private @Nullable ProcessUse generatorBefore;
   private @Nullable ProcessUse generatorAfter;
 
-  CostWindow(@Nullable LocalProcess server, @Nullable LocalProcess generator) {
+  CostWindow(
+      @Nullable LocalProcess server,
+      @Nullable LocalProcess generator,
+      @Nullable Timeline timeline) {
+    this.timeline = timeline;
     this.server = server;
     this.generator = generator;
   }
@@ -27,6 +35,16 @@ final class CostWindow implements Window {
   public void opened() {
     serverBefore = use(server);
     generatorBefore = use(generator);
+    if (timeline != null) {
+      timeline.begin();
+    }
+  }
+
+  @Override
+  public void passed(Supplier<Histogram> latenciesNs) {
+    if (timeline != null) {
+      timeline.add(latenciesNs.get());
+    }
   }
 
   @Override

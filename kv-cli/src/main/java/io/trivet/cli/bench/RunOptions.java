@@ -7,6 +7,7 @@ import io.trivet.cli.bench.load.Phase.Limit;
 import io.trivet.cli.bench.report.Format;
 import io.trivet.cli.bench.workload.KeyLayout;
 import io.trivet.cli.bench.workload.Workload;
+import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -76,6 +77,12 @@ final class RunOptions {
   private Format format = Format.TEXT;
 
   @Option(
+      names = "--timeline",
+      paramLabel = "FILE",
+      description = "Write the latencies of each second there, as csv; for one server and a time.")
+  private @Nullable Path timeline;
+
+  @Option(
       names = {"-q", "--quiet"},
       description = "Tell no progress on stderr.")
   private boolean isQuiet;
@@ -83,7 +90,11 @@ final class RunOptions {
   /// Checks all options.
   ///
   /// @throws IllegalArgumentException if one is out of range
-  void check(LoadOptions load) {
+  void check(LoadOptions load, boolean isComparing) {
+    if (timeline != null && (isComparing || operations > 0 || isPopulateOnly)) {
+      throw new IllegalArgumentException(
+          "--timeline goes with none of --compare, --requests and --populate-only");
+    }
     if (rounds < 1) {
       throw new IllegalArgumentException("--rounds must be at least 1, not " + rounds);
     }
@@ -126,6 +137,10 @@ final class RunOptions {
   /// How often two servers take turns.
   int rounds() {
     return rounds;
+  }
+
+  @Nullable Path timeline() {
+    return timeline;
   }
 
   Format format() {

@@ -6,12 +6,15 @@ import io.trivet.cli.bench.workload.NamedCommands;
 import io.trivet.cli.resp.ScriptedServer;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
@@ -37,6 +40,22 @@ final class BenchTest {
         .containsPattern("set +500 ")
         .doesNotContain("error:");
     assertThat(err.toString()).contains("populating", "warming up", "measuring");
+  }
+
+  @Test
+  void aTimelineHasEachOperationInOneOfItsSeconds(@TempDir Path folder) throws Exception {
+    Path file = folder.resolve("timeline.csv");
+    try (ScriptedServer server = new ScriptedServer(words -> answer(words, new AtomicInteger()))) {
+      String load = " --warmup 0 --duration 2500ms --rate 200 --format csv --timeline ";
+      assertThat(bench(server.port() + load + file)).isZero();
+    }
+    List<String> lines = Files.readAllLines(file);
+    assertThat(lines.getFirst()).isEqualTo("end_ms,stolen_ms,latency_us,operations");
+    List<String[]> rows = lines.stream().skip(1).map(line -> line.split(",", -1)).toList();
+    assertThat(rows.stream().map(row -> row[0]).distinct()).hasSizeBetween(2, 4);
+    long reported = Long.parseLong(out.toString().lines().toList().getLast().split(",", -1)[4]);
+    assertThat(rows.stream().mapToLong(row -> Long.parseLong(row[3])).sum())
+        .isBetween(reported / 2, reported); // counting goes on while the last second is written
   }
 
   @Test
@@ -107,6 +126,7 @@ final class BenchTest {
         "--value-size -1",
         "--rate -1",
         "--rounds 0",
+        "--timeline t.csv --compare 1",
         "--populate=-1",
         "--command get --mix get=1",
         "--mix nonsense=1",

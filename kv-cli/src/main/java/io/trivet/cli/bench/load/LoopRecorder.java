@@ -84,6 +84,11 @@ final class LoopRecorder {
     unsent += operations;
   }
 
+  /// Adds the latencies so far, of all commands, to others.
+  void addTo(Histogram all) {
+    histograms.forEach(all::add);
+  }
+
   /// The results of all loops together.
   ///
   /// @param endsWithLastReply whether the window ends with the last reply, or when it was closed

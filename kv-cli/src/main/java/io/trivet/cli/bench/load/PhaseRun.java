@@ -6,9 +6,11 @@ import io.trivet.cli.bench.workload.Share;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a phase: starts the connections, opens and closes the window, stops the connections
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// event loops.
 final class PhaseRun {
   private static final long FOR_EVER_MS = Long.MAX_VALUE / 2;
+  private static final long SECOND_MS = 1000;
   private static final long DRAIN_MS = 10_000;
   private static final long CANCELLED_DRAIN_MS = 1000;
   private static final long UNLIMITED = Long.MAX_VALUE / 2;
@@ -66,8 +69,20 @@ final class PhaseRun {
     cancellation.awaitOr(finished, time.settleMs());
     window.opened();
     onEachLoop(loop -> recorder(loop).open(loop.nowNs()));
-    cancellation.awaitOr(finished, time.countedMs());
+    long leftMs = time.countedMs();
+    long beganNs = System.nanoTime();
+    while (leftMs > 0 && !cancellation.isCancelled() && !finished.isDone()) {
+      cancellation.awaitOr(finished, Math.min(leftMs, SECOND_MS));
+      window.passed(this::latenciesNs);
+      leftMs = time.countedMs() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNs);
+    }
     closeWindow(window);
+  }
+
+  private Histogram latenciesNs() {
+    Histogram all = LoopRecorder.histogram();
+    loops.forEach(loop -> loop.call(() -> recorder(loop).addTo(all)).join());
+    return all;
   }
 
   private void runToTheEnd(Window window, Cancellation cancellation) throws InterruptedException {
