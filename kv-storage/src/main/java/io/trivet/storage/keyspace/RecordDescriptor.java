@@ -7,19 +7,20 @@ import io.trivet.storage.memory.Native;
 /// ```
 ///  offset  bytes  field
 ///       0      7  version: sequence of the last frame that changed the entry
-///       7      1  kind: RecordKind code, bit 7 set when the two times are present
+///       7      1  kind: RecordKind code; bit 7: the two times are present; bit 6: it is wide
 ///       8      3  access clock (see AccessClock)
 ///      11      1  flags: STORED, HAS_ROWS, ROWS_CURRENT, VALUE_COLD, LENT, STORED_EXPIRING
-///      12      4  key length
-///      16      4  value length
-///      20      8  expiry, milliseconds since 1970; 0: none; only when kind has bit 7
-///      28      8  listed: the time of the key's row on the store's list of expiries; 0: it has
+///      12      2  key length; 4 bytes in a wide record
+///       .      2  value length; 4 bytes in a wide record
+///       .      8  expiry, milliseconds since 1970; 0: none; only when kind has bit 7
+///       .      8  listed: the time of the key's row on the store's list of expiries; 0: it has
 ///                 none; only when kind has bit 7
 ///       .      .  key bytes, value bytes
 /// ```
 ///
 /// Little-endian, in memory only. The block is allocated with [#allocationBytes], a function of the
-/// content's length, so that a value of about the same length is rewritten in place.
+/// content's length, so that a value of about the same length is rewritten in place. A record is
+/// wide if its block is large, so it stays as it is then.
 final class RecordDescriptor {
 
   /// The checkpoint store holds a live row of this key.
@@ -47,13 +48,13 @@ final class RecordDescriptor {
   private static final int KIND_OFFSET = 7;
   private static final int ACCESS_OFFSET = 8;
   private static final int FLAGS_OFFSET = 11;
-  private static final int KEY_LENGTH_OFFSET = 12;
-  private static final int VALUE_LENGTH_OFFSET = 16;
-  private static final int HEADER_BYTES = 20;
-  private static final int LISTED_OFFSET = 28;
+  private static final int LENGTHS_OFFSET = 12;
+  private static final int HEADER_BYTES = 16;
+  private static final int WIDENING_BYTES = 4;
   private static final int TIMES_BYTES = 16;
   private static final int TIMED = 0x80;
-  private static final int KIND_MASK = 0x7F;
+  private static final int WIDE = 0x40;
+  private static final int KIND_MASK = 0x3F;
   private static final long VERSION_MASK = (1L << 56) - 1;
   private static final int ACCESS_MASK = 0xFFFFFF;
   private static final long EXACT_BYTES = 1024;
@@ -66,12 +67,17 @@ final class RecordDescriptor {
   ///
   /// @param isTimed whether it has room for the two times
   static long allocationBytes(int keyLength, long valueLength, boolean isTimed) {
-    long content = HEADER_BYTES + (isTimed ? TIMES_BYTES : 0) + keyLength + valueLength;
-    if (content <= EXACT_BYTES) {
-      return Native.blockBytes(content);
+    long narrow = narrowBytes(keyLength, valueLength, isTimed);
+    if (narrow <= EXACT_BYTES) {
+      return Native.blockBytes(narrow);
     }
+    long content = narrow + WIDENING_BYTES;
     long step = Long.highestOneBit(content) >> 3;
     return (content + step - 1) & -step;
+  }
+
+  private static long narrowBytes(int keyLength, long valueLength, boolean isTimed) {
+    return HEADER_BYTES + (isTimed ? TIMES_BYTES : 0) + (long) keyLength + valueLength;
   }
 
   static long allocationBytes(long record) {
@@ -82,14 +88,15 @@ final class RecordDescriptor {
   static void initialize(
       long record, RecordKind kind, int keyLength, int valueLength, long expiry, long listed) {
     boolean isTimed = needsTimes(kind, expiry, listed);
-    int code = kind.code() | (isTimed ? TIMED : 0);
+    boolean isWide = narrowBytes(keyLength, valueLength, isTimed) > EXACT_BYTES;
+    int code = kind.code() | (isTimed ? TIMED : 0) | (isWide ? WIDE : 0);
     Native.putLong(record, (long) code << 56);
     Native.putInt(record + ACCESS_OFFSET, 0);
-    Native.putInt(record + KEY_LENGTH_OFFSET, keyLength);
-    Native.putInt(record + VALUE_LENGTH_OFFSET, valueLength);
+    Native.putInt(record + LENGTHS_OFFSET, keyLength);
+    valueLength(record, valueLength);
     if (isTimed) {
-      Native.putLong(record + HEADER_BYTES, expiry);
-      Native.putLong(record + LISTED_OFFSET, listed);
+      Native.putLong(times(record), expiry);
+      Native.putLong(times(record) + Long.BYTES, listed);
     }
   }
 
@@ -120,7 +127,7 @@ final class RecordDescriptor {
   static int touch(long[] records, int count) {
     int read = 0;
     for (int i = 0; i < count; i++) {
-      read += Native.getByte(records[i]) + valueLength(records[i]);
+      read += Native.getByte(records[i]) + Native.getInt(records[i] + LENGTHS_OFFSET);
     }
     for (int i = 0; i < count; i++) {
       long record = records[i];
@@ -148,8 +155,17 @@ final class RecordDescriptor {
   }
 
   static void kind(long record, RecordKind kind) {
-    int timed = Native.getByte(record + KIND_OFFSET) & TIMED;
-    Native.putByte(record + KIND_OFFSET, (byte) (kind.code() | timed));
+    int shape = Native.getByte(record + KIND_OFFSET) & ~KIND_MASK;
+    Native.putByte(record + KIND_OFFSET, (byte) (kind.code() | shape));
+  }
+
+  private static boolean isWide(long record) {
+    return (Native.getByte(record + KIND_OFFSET) & WIDE) != 0;
+  }
+
+  /// Where the two times lie, or would.
+  private static long times(long record) {
+    return record + HEADER_BYTES + (isWide(record) ? WIDENING_BYTES : 0);
   }
 
   /// Whether the record has room for the two times.
@@ -163,12 +179,12 @@ final class RecordDescriptor {
 
   /// The expiry in milliseconds since 1970, or [#NO_EXPIRY].
   static long expiresAtMs(long record) {
-    return isTimed(record) ? Native.getLong(record + HEADER_BYTES) : NO_EXPIRY;
+    return isTimed(record) ? Native.getLong(times(record)) : NO_EXPIRY;
   }
 
   /// Changes the expiry of a record that has room for it.
   static void expiresAtMs(long record, long expiresAtMs) {
-    Native.putLong(record + HEADER_BYTES, expiresAtMs);
+    Native.putLong(times(record), expiresAtMs);
   }
 
   /// When the key or the first of its fields expires, whichever is earlier, or [#NO_EXPIRY].
@@ -177,7 +193,7 @@ final class RecordDescriptor {
       return NO_EXPIRY;
     }
     RecordKind kind = kind(record);
-    long keyMs = Native.getLong(record + HEADER_BYTES);
+    long keyMs = Native.getLong(times(record));
     long fieldMs =
         kind.hasFieldTimes()
             ? Native.getLong(valueAddress(record) + kind.fieldExpiryAt())
@@ -193,13 +209,13 @@ final class RecordDescriptor {
 
   /// When the store's list of expiries has the key, or [#NO_EXPIRY] if it does not.
   static long listedMs(long record) {
-    return isTimed(record) ? Native.getLong(record + LISTED_OFFSET) : NO_EXPIRY;
+    return isTimed(record) ? Native.getLong(times(record) + Long.BYTES) : NO_EXPIRY;
   }
 
   /// Notes that the store's list has the key at [#dueMs], and nowhere else.
   static void listed(long record) {
     if (isTimed(record)) {
-      Native.putLong(record + LISTED_OFFSET, dueMs(record));
+      Native.putLong(times(record) + Long.BYTES, dueMs(record));
     }
   }
 
@@ -227,19 +243,28 @@ final class RecordDescriptor {
   }
 
   static int keyLength(long record) {
-    return Native.getInt(record + KEY_LENGTH_OFFSET);
+    int lengths = Native.getInt(record + LENGTHS_OFFSET);
+    return isWide(record) ? lengths : lengths & 0xFFFF;
   }
 
   static long keyAddress(long record) {
-    return record + HEADER_BYTES + (isTimed(record) ? TIMES_BYTES : 0);
+    return times(record) + (isTimed(record) ? TIMES_BYTES : 0);
   }
 
   static int valueLength(long record) {
-    return Native.getInt(record + VALUE_LENGTH_OFFSET);
+    return isWide(record)
+        ? Native.getInt(record + HEADER_BYTES)
+        : Native.getInt(record + LENGTHS_OFFSET) >>> Short.SIZE;
   }
 
+  /// To a length with the same [#allocationBytes].
   static void valueLength(long record, int length) {
-    Native.putInt(record + VALUE_LENGTH_OFFSET, length);
+    if (isWide(record)) {
+      Native.putInt(record + HEADER_BYTES, length);
+    } else {
+      int keyLength = Native.getInt(record + LENGTHS_OFFSET) & 0xFFFF;
+      Native.putInt(record + LENGTHS_OFFSET, keyLength | (length << Short.SIZE));
+    }
   }
 
   static long valueAddress(long record) {
