@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -280,8 +281,8 @@ final class ClusterBackupTest {
     }
 
     @Override
-    public List<String> list(String folder) throws IOException {
-      return store.list(folder);
+    public SortedMap<String, Long> sizes(String folder) throws IOException {
+      return store.sizes(folder);
     }
 
     @Override

@@ -32,7 +32,9 @@ final class Forgery {
     BackupManifest.Shard forged =
         new BackupManifest.Shard(
             0, shard.image(), shard.files(), List.of(chunk), shard.sequence(), shard.last());
-    repository.commit(new BackupManifest(backup.id(), backup.timeMs(), "", true, List.of(forged)));
+    repository.commit(
+        new BackupManifest(
+            backup.id(), backup.origin(), backup.timeMs(), "", true, List.of(forged)));
   }
 
   private static void seal(ByteBuffer frames) {

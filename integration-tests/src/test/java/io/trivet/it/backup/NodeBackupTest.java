@@ -146,6 +146,35 @@ final class NodeBackupTest {
   }
 
   @Test
+  void chunksThatWereCutShortAreStoredAgain() throws IOException {
+    Path place = folder.resolve("place");
+    call("SET", "large", noise(1 << 20));
+    call("SAVE");
+    quickBackup(place);
+    try (Stream<Path> chunks = Files.list(place.resolve("chunks"))) {
+      for (Path chunk : chunks.toList()) {
+        Files.write(chunk, new byte[1]);
+      }
+    }
+    assertThat(quickBackup(place)).contains("is whole again");
+    Tool.restore(place, "--dir", folder.resolve("data")).success();
+  }
+
+  @Test
+  void anotherNodeInThePlaceIsWarnedOfAndPushesNoBackupOut() throws IOException {
+    Path place = folder.resolve("place");
+    quickBackup(place);
+    node.kill();
+    node.restart(archiving());
+    assertThat(quickBackup(place)).doesNotContain("another origin");
+    try (NodeProcess other = NodeProcess.start(Files.createDirectory(folder.resolve("other")))) {
+      assertThat(Tool.backup(place, "--from", other.port(), "--no-digests").success())
+          .contains("another origin");
+    }
+    assertThat(Tool.backup("prune", place, "--keep", 1).success()).contains("deleted 1 backup,");
+  }
+
+  @Test
   void userNeedsTheCommandAndNoOther() throws IOException {
     Path password = Files.writeString(folder.resolve("password"), "secret\n");
     Object[] words = {

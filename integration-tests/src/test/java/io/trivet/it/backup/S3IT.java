@@ -116,6 +116,7 @@ final class S3IT {
     store.delete("many/0000");
     assertThat(store.get("many/0000")).isNull();
     assertThat(store.list("many")).isEqualTo(names.subList(1, names.size()));
+    assertThat(store.sizes("many").values()).containsOnly(1L);
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.trivet.cli.node.Printing;
 import io.trivet.server.BackupPlace;
 import io.trivet.storage.repository.Pruning;
 import io.trivet.storage.repository.Repository;
+import io.trivet.storage.repository.RepositoryLock;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.time.SystemClock;
 import java.io.IOException;
@@ -34,7 +35,7 @@ final class BackupPrune implements Callable<Integer> {
   @Parameters(paramLabel = "PLACE", description = Backup.PLACE)
   private String place = "";
 
-  @Option(names = "--keep", paramLabel = "N", description = "Keep the N newest.")
+  @Option(names = "--keep", paramLabel = "N", description = "Keep the N newest of each origin.")
   private int keep;
 
   @Option(names = "--keep-days", paramLabel = "N", description = "Keep those of the last N days.")
@@ -50,9 +51,15 @@ final class BackupPrune implements Callable<Integer> {
     Clock clock = new SystemClock();
     long keepFromMs =
         keepDays == 0 ? Long.MAX_VALUE : clock.wallMs() - TimeUnit.DAYS.toMillis(keepDays);
-    Pruning pruned =
-        Pruning.run(
-            new Repository(BackupPlace.open(place)), keep, keepFromMs, clock, new SecureRandom());
+    Repository repository = new Repository(BackupPlace.open(place));
+    repository.someBackups(); // a wrong folder gets no lock
+    Pruning pruned;
+    try (RepositoryLock lock =
+            RepositoryLock.take(
+                repository.store(), RepositoryLock.Purpose.PRUNE, clock, new SecureRandom());
+        AtExit _ = new AtExit(lock)) {
+      pruned = Pruning.run(repository, lock, keep, keepFromMs);
+    }
     Printing.out(spec)
         .printf(
             "deleted %s, %s and %s of log%n",

@@ -9,6 +9,7 @@ import io.trivet.storage.repository.BackupManifest;
 import io.trivet.storage.repository.Chunk;
 import io.trivet.storage.repository.ObjectStore;
 import io.trivet.storage.repository.Repository;
+import io.trivet.storage.repository.RepositoryException;
 import io.trivet.storage.repository.RepositoryLock;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.time.SystemClock;
@@ -18,7 +19,7 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -67,7 +68,7 @@ public final class BackupRun {
   private final Options options;
   private final Consumer<String> progress;
   private final Pace pace;
-  private final Set<Chunk> stored = ConcurrentHashMap.newKeySet();
+  private final Map<Chunk, Long> stored = new ConcurrentHashMap<>();
   private final Semaphore turns = new Semaphore(SHARDS_AT_ONCE);
   private final AtomicLong newBytes = new AtomicLong();
   private long totalBytes;
@@ -101,31 +102,45 @@ public final class BackupRun {
 
   private Result run(Origin origin) throws IOException {
     try (RepositoryLock lock =
-        RepositoryLock.take(repository.store(), RepositoryLock.Purpose.BACKUP, clock, random)) {
+            RepositoryLock.take(repository.store(), RepositoryLock.Purpose.BACKUP, clock, random);
+        AtExit _ = new AtExit(lock)) {
+      warnOfOthers(origin.name());
       if (!options.isFull) {
-        stored.addAll(repository.chunks());
+        stored.putAll(repository.chunks());
       }
       Cut.Digested digested = howFar -> goOn(lock, howFar);
       try {
         return origin.read(
             pace,
             options.withDigests ? digested : null,
-            cut -> new Result(store(cut, lock), newBytes.get()));
+            cut -> new Result(store(cut, origin.name(), lock), newBytes.get()));
       } catch (IOException e) {
         throw new IOException("no backup was made: " + FileFailure.text(e), e);
       }
     }
   }
 
-  private BackupManifest store(Cut cut, RepositoryLock lock) throws IOException {
+  private void warnOfOthers(String origin) throws IOException {
+    try {
+      BackupManifest last = repository.newest();
+      if (last != null && !last.origin().equals(origin)) {
+        progress.accept(
+            "warning: the last backup there, %s, is of another origin, %s: give each node, group or cluster a place of its own"
+                .formatted(last.id(), last.origin()));
+      }
+    } catch (RepositoryException e) {
+      progress.accept("warning: " + e.getMessage()); // which is no reason to make no new one
+    }
+  }
+
+  private BackupManifest store(Cut cut, String origin, RepositoryLock lock) throws IOException {
     expect(cut);
     List<BackupManifest.Shard> shards =
         SideBySide.require(cut.shards(), shard -> storeInTurn(shard, lock));
     String id = Repository.newId(cut.timeMs(), random);
     BackupManifest backup =
-        new BackupManifest(id, cut.timeMs(), cut.map(), options.withDigests, shards);
-    lock.renew();
-    repository.commit(backup);
+        new BackupManifest(id, origin, cut.timeMs(), cut.map(), options.withDigests, shards);
+    lock.holding(() -> repository.commit(backup));
     for (LiveShard shard : cut.shards()) {
       try {
         shard.done();
@@ -170,7 +185,7 @@ public final class BackupRun {
       long startNs = pace.nowNs();
       Chunk chunk = shard.sum(file, chunks.size());
       pace.restSince(startNs);
-      if (!stored.contains(chunk)) {
+      if (!isStored(chunk, to - from)) {
         byte[] bytes = new byte[(int) (to - from)];
         shard.file(file, from, to).readNBytes(bytes, 0, bytes.length);
         if (!Chunk.of(bytes).equals(chunk)) {
@@ -185,11 +200,19 @@ public final class BackupRun {
   }
 
   private void put(Chunk chunk, byte[] bytes) throws IOException {
-    if (!stored.contains(chunk)) {
+    if (!isStored(chunk, bytes.length)) {
       repository.put(chunk, bytes);
-      stored.add(chunk);
+      Long before = stored.put(chunk, (long) bytes.length);
+      if (before != null && before != bytes.length) {
+        progress.accept("chunk %s was damaged there, and is whole again".formatted(chunk.sha256()));
+      }
       newBytes.addAndGet(bytes.length);
     }
+  }
+
+  /// A place that was copied or ran full may have a chunk in part.
+  private boolean isStored(Chunk chunk, long bytes) {
+    return stored.getOrDefault(chunk, -1L) == bytes;
   }
 
   private synchronized void expect(Cut cut) {

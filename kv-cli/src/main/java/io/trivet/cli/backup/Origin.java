@@ -3,11 +3,14 @@ package io.trivet.cli.backup;
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.SideBySide;
 import io.trivet.storage.disk.FileFailure;
+import io.trivet.storage.repository.Chunk;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.time.SystemClock;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +63,12 @@ public final class Origin {
     Origin origin = new Origin(entry, lines);
     origin.awaitPrimaries();
     return origin;
+  }
+
+  /// Eight digits that tell it from others in a place of backups.
+  String name() {
+    byte[] bytes = Objects.requireNonNull(identity).getBytes(StandardCharsets.UTF_8);
+    return Chunk.of(bytes).sha256().substring(0, 8);
   }
 
   /// Takes a cut, and reads it at full speed.

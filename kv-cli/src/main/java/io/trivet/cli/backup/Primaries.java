@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /// @param map of the cluster as text; empty without one
 /// @param ports of the primaries, by the numbers of their shards
 /// @param identity the same at all nodes of a cluster, and at the members of groups that are set up
-///   alike
+///   alike; of a single node that of its data
 /// @param runId of the node that answered
 /// @param members all who can be asked; none of a single node
 record Primaries(

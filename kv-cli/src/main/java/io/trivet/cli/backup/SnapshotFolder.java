@@ -21,7 +21,7 @@ public final class SnapshotFolder implements AutoCloseable {
 
   private final Path path;
   private final List<Snapshot> snapshots = new ArrayList<>();
-  private final Thread hook = new Thread(this::deleteAtExit, "scratch");
+  private final AtExit atExit;
   private int names;
 
   /// Makes one in `parent`.
@@ -30,7 +30,7 @@ public final class SnapshotFolder implements AutoCloseable {
       throw new IOException(parent + " is no folder");
     }
     path = Files.createTempDirectory(parent, ".kv-scratch-");
-    Runtime.getRuntime().addShutdownHook(hook);
+    atExit = new AtExit(this::deleteAtExit);
   }
 
   /// A place in it at which nothing is yet.
@@ -77,11 +77,7 @@ public final class SnapshotFolder implements AutoCloseable {
       snapshot.close();
     }
     RealDisk.deleteAt(path);
-    try {
-      Runtime.getRuntime().removeShutdownHook(hook);
-    } catch (IllegalStateException _) {
-      // The JVM began to end just now, and the hook finds its work done.
-    }
+    atExit.close();
   }
 
   private void deleteAtExit() {

@@ -30,7 +30,9 @@ final class Words {
   }
 
   static String source(BackupManifest backup) {
-    return backup.map().isEmpty() ? "a node or group" : count(backup.shards().size(), "shard");
+    String kind =
+        backup.map().isEmpty() ? "a node or group" : count(backup.shards().size(), "shard");
+    return backup.origin().isEmpty() ? kind : "%s (%s)".formatted(kind, backup.origin());
   }
 
   /// What begins a line about a shard.

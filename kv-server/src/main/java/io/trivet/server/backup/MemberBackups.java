@@ -11,6 +11,7 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.view.BackupControl;
 import io.trivet.server.view.PauseControl;
 import io.trivet.storage.disk.FileFailure;
+import io.trivet.storage.repository.Chunk;
 import io.trivet.storage.repository.FolderStore;
 import io.trivet.storage.thread.Background;
 import java.io.IOException;
@@ -161,6 +162,13 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
   @Override
   public long lastBackupMs() {
     return lastBackupMs;
+  }
+
+  /// By the seed of its hashes, which is drawn once and is nobody's business.
+  @Override
+  public String dataName() {
+    long seed = primacy.storage().keyspace().hashSeed();
+    return Chunk.of(Long.toString(seed).getBytes(StandardCharsets.US_ASCII)).sha256();
   }
 
   @Override

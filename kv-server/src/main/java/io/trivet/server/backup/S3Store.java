@@ -12,10 +12,10 @@ import java.io.InterruptedIOException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -104,9 +104,9 @@ final class S3Store implements ObjectStore {
   }
 
   @Override
-  public List<String> list(String folder) throws IOException {
+  public SortedMap<String, Long> sizes(String folder) throws IOException {
     String start = prefix + folder + "/";
-    List<String> names = new ArrayList<>();
+    SortedMap<String, Long> sizes = new TreeMap<>();
     String token = "";
     do {
       Request request = client.path().query("list-type", "2").query("prefix", start);
@@ -118,12 +118,14 @@ final class S3Store implements ObjectStore {
       }
       for (XmlElement object : page.childrenWithName("Contents")) {
         String key = text(object, "Key");
-        names.add(key.substring(key.lastIndexOf('/') + 1));
+        String size = text(object, "Size");
+        sizes.put(
+            key.substring(key.lastIndexOf('/') + 1),
+            size.matches("\\d{1,18}") ? Long.parseLong(size) : 0);
       }
       token = text(page, "NextContinuationToken");
     } while (!token.isEmpty());
-    Collections.sort(names);
-    return names;
+    return sizes;
   }
 
   @Override

@@ -39,6 +39,11 @@ public interface BackupControl {
         }
 
         @Override
+        public String dataName() {
+          return "";
+        }
+
+        @Override
         public boolean hasCopy(long client) {
           return false;
         }
@@ -141,6 +146,9 @@ public interface BackupControl {
 
   /// The moment of the last backup that was taken from this member; 0 if there was none.
   long lastBackupMs();
+
+  /// Tells this member's data from that of others; a restart and a restore keep it.
+  String dataName();
 
   /// Whether a copy is open for that client.
   boolean hasCopy(long client);

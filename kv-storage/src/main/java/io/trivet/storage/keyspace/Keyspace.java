@@ -279,7 +279,7 @@ public final class Keyspace {
     return kept;
   }
 
-  long hashSeed() {
+  public long hashSeed() {
     return hashSeed;
   }
 

@@ -14,11 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /// What a backup consists of. It is written last: a backup is there when its manifest is.
 ///
+/// @param origin a word that all backups of a node, group or cluster have; empty if not known
 /// @param timeMs of its cut, on the primaries' wall clocks; no frame in it is younger
 /// @param map of the cluster, as text; empty for a node or a group
 /// @param hasDigests whether the log of each shard has the primary's digests of all slots
 public record BackupManifest(
-    String id, long timeMs, String map, boolean hasDigests, List<Shard> shards) {
+    String id, String origin, long timeMs, String map, boolean hasDigests, List<Shard> shards) {
 
   private static final String KIND = "backup";
 
@@ -59,6 +60,9 @@ public record BackupManifest(
 
   byte[] encode() throws IOException {
     SealedText text = new SealedText(KIND);
+    if (!origin.isEmpty()) {
+      text.line("origin", origin);
+    }
     text.line("time", Instant.ofEpochMilli(timeMs)).line("digests", hasDigests ? "yes" : "no");
     text.line("map", Base64.getEncoder().encodeToString(map.getBytes(StandardCharsets.UTF_8)));
     for (Shard shard : shards) {
@@ -91,6 +95,7 @@ public record BackupManifest(
     }
     return new BackupManifest(
         id,
+        String.join("", SealedText.words(lines, "origin")),
         Instant.parse(SealedText.word(lines, "time")).toEpochMilli(),
         new String(
             Base64.getDecoder().decode(SealedText.word(lines, "map")), StandardCharsets.UTF_8),

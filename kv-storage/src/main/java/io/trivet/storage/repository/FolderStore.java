@@ -10,8 +10,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,17 +66,18 @@ public final class FolderStore implements ObjectStore {
   }
 
   @Override
-  public List<String> list(String folder) throws IOException {
+  public SortedMap<String, Long> sizes(String folder) throws IOException {
     requireRoot();
+    SortedMap<String, Long> sizes = new TreeMap<>();
     try (Stream<Path> files = Files.list(root.resolve(folder))) {
-      return files
-          .map(file -> String.valueOf(file.getFileName()))
-          .filter(name -> !name.startsWith(UNFINISHED))
-          .sorted()
-          .toList();
-    } catch (NoSuchFileException absent) {
-      return List.of();
+      files
+          .map(Path::toFile)
+          .filter(file -> !file.getName().startsWith(UNFINISHED))
+          .forEach(file -> sizes.put(file.getName(), file.length())); // 0 if it has just gone
+    } catch (NoSuchFileException _) {
+      // The first object makes it.
     }
+    return sizes;
   }
 
   @Override

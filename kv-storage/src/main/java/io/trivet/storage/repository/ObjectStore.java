@@ -2,6 +2,7 @@ package io.trivet.storage.repository;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /// Named byte strings in a place that outlives the node. A key is a path with `/` in it.
@@ -20,8 +21,13 @@ public interface ObjectStore {
   /// An object; null if there is none.
   byte @Nullable [] get(String key) throws IOException;
 
-  /// The names of the objects in a folder, in ascending order; none if there is no such folder.
-  List<String> list(String folder) throws IOException;
+  /// The bytes of each object in a folder, by its name; none if there is no such folder.
+  SortedMap<String, Long> sizes(String folder) throws IOException;
+
+  /// Their names, in ascending order.
+  default List<String> list(String folder) throws IOException {
+    return List.copyOf(sizes(folder).keySet());
+  }
 
   /// Takes an object away, if it is there.
   void delete(String key) throws IOException;

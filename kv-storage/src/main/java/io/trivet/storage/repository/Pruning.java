@@ -1,51 +1,41 @@
 package io.trivet.storage.repository;
 
-import io.trivet.storage.time.Clock;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.random.RandomGenerator;
 
 /// What a prune has deleted: old backups, and the chunks and log that no other needs.
 ///
 /// @param logBytes of the archive
 public record Pruning(List<BackupManifest> backups, int chunks, long logBytes) {
 
-  /// Deletes all backups but the `keep` newest, at least one, and those from a time on. Manifests
-  /// go first, so a prune that is cut short leaves whole backups, and the next one does the rest.
+  /// Deletes all backups but the `keep` newest of each origin, at least one, and those from a time
+  /// on. Manifests go first, so a prune that is cut short leaves whole backups, and the next one
+  /// does the rest.
   ///
+  /// @param lock for a prune
   /// @param keepFromMs backups of this time and later stay
-  /// @throws RepositoryException if there is no backup, or one is being taken
-  public static Pruning run(
-      Repository repository, int keep, long keepFromMs, Clock clock, RandomGenerator random)
+  /// @throws RepositoryException if there is no backup
+  public static Pruning run(Repository repository, RepositoryLock lock, int keep, long keepFromMs)
       throws IOException {
-    if (repository.backups().isEmpty()) {
-      throw new RepositoryException("%s has no backup", repository.store().place());
+    List<BackupManifest> old = new ArrayList<>();
+    List<BackupManifest> kept = new ArrayList<>();
+    Map<String, Integer> seen = new HashMap<>();
+    for (BackupManifest backup : repository.someBackups().reversed()) {
+      boolean isAmongNewest = seen.merge(backup.origin(), 1, Integer::sum) <= Math.max(1, keep);
+      (isAmongNewest || backup.timeMs() >= keepFromMs ? kept : old).addFirst(backup);
     }
-    try (RepositoryLock lock =
-        RepositoryLock.take(repository.store(), RepositoryLock.Purpose.PRUNE, clock, random)) {
-      return run(repository, lock, keep, keepFromMs);
-    }
-  }
-
-  private static Pruning run(Repository repository, RepositoryLock lock, int keep, long keepFromMs)
-      throws IOException {
-    List<BackupManifest> all = repository.backups();
-    List<BackupManifest> old =
-        all.stream()
-            .limit(Math.max(0, all.size() - Math.max(1, keep)))
-            .filter(backup -> backup.timeMs() < keepFromMs)
-            .toList();
-    List<BackupManifest> kept = all.subList(old.size(), all.size());
     for (BackupManifest backup : old) {
       repository.delete(backup);
     }
-    Set<Chunk> unused = new HashSet<>(repository.chunks());
+    Set<Chunk> unused = new HashSet<>(repository.chunks().keySet());
     kept.forEach(backup -> unused.removeAll(backup.chunks()));
     for (Chunk chunk : unused) {
-      lock.renew();
-      repository.delete(chunk);
+      lock.holding(() -> repository.delete(chunk));
     }
     long logBytes = 0;
     for (History history : repository.archive().histories()) {

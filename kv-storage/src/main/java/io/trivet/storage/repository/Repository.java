@@ -11,10 +11,11 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The backups in a store.
 ///
@@ -73,6 +74,25 @@ public final class Repository {
     return all;
   }
 
+  /// [#backups] where there must be one.
+  ///
+  /// @throws RepositoryException if there is none
+  public List<BackupManifest> someBackups() throws IOException {
+    List<BackupManifest> all = backups();
+    if (all.isEmpty()) {
+      throw new RepositoryException("%s has no backup", store.place());
+    }
+    return all;
+  }
+
+  /// The backup with the last name, without reading the others; null if there is none.
+  ///
+  /// @throws RepositoryException if its manifest is damaged
+  public @Nullable BackupManifest newest() throws IOException {
+    List<String> ids = store.list(BACKUPS).stream().filter(ID.asMatchPredicate()).toList();
+    return ids.isEmpty() ? null : backup(ids.getLast());
+  }
+
   /// One backup.
   ///
   /// @throws RepositoryException if there is no such backup, or its manifest is damaged
@@ -85,12 +105,11 @@ public final class Repository {
     return BackupManifest.decode(id, store.place() + "/" + key, bytes);
   }
 
-  /// The chunks that are there.
-  public Set<Chunk> chunks() throws IOException {
-    return store.list(CHUNKS).stream()
-        .filter(name -> name.matches("[0-9a-f]{64}"))
-        .map(Chunk::new)
-        .collect(Collectors.toSet());
+  /// The chunks that are there, with the bytes that the store has of each.
+  public Map<Chunk, Long> chunks() throws IOException {
+    return store.sizes(CHUNKS).entrySet().stream()
+        .filter(object -> object.getKey().matches("[0-9a-f]{64}"))
+        .collect(Collectors.toMap(object -> new Chunk(object.getKey()), Map.Entry::getValue));
   }
 
   /// Stores the bytes of a chunk.
@@ -102,7 +121,7 @@ public final class Repository {
   ///
   /// @throws RepositoryException if one is not there
   public void commit(BackupManifest backup) throws IOException {
-    if (!chunks().containsAll(backup.chunks())) {
+    if (!chunks().keySet().containsAll(backup.chunks())) {
       throw new RepositoryException("chunks have left %s during the backup", store.place());
     }
     store.put(BACKUPS + "/" + backup.id(), backup.encode());

@@ -1,6 +1,7 @@
 package io.trivet.storage.repository;
 
 import io.trivet.storage.time.Clock;
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Locale;
@@ -17,7 +18,7 @@ import java.util.regex.Pattern;
 /// in its name, so that a prune can begin on a disk that is full.
 ///
 /// Threads: any.
-public final class RepositoryLock implements AutoCloseable {
+public final class RepositoryLock implements Closeable {
 
   /// Who takes a lock.
   public enum Purpose {
@@ -40,6 +41,13 @@ public final class RepositoryLock implements AutoCloseable {
   private final Clock clock;
   private final String key;
   private long renewedMs; // under this
+  private boolean isClosed; // under this
+
+  /// A change of the store that the other side must not meet.
+  @FunctionalInterface
+  public interface Step {
+    void run() throws IOException;
+  }
 
   private RepositoryLock(ObjectStore store, Clock clock, String key, long takenMs) {
     this.renewedMs = takenMs;
@@ -70,6 +78,9 @@ public final class RepositoryLock implements AutoCloseable {
   ///
   /// @throws RepositoryException if others may have taken the lock for stale
   public synchronized void renew() throws IOException {
+    if (isClosed) {
+      throw new RepositoryException("the process ends");
+    }
     long ageMs = clock.wallMs() - renewedMs;
     if (ageMs > STALE_MS) {
       throw new RepositoryException("the work stood still for so long that %s is void", key);
@@ -79,8 +90,15 @@ public final class RepositoryLock implements AutoCloseable {
     }
   }
 
+  /// Renews it and makes a step, during which it is not given back.
+  public synchronized void holding(Step step) throws IOException {
+    renew();
+    step.run();
+  }
+
   @Override
-  public void close() throws IOException {
+  public synchronized void close() throws IOException {
+    isClosed = true;
     store.delete(key);
   }
 

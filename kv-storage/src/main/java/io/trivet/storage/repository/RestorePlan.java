@@ -28,11 +28,9 @@ public record RestorePlan(
       Repository repository, Moment moment, @Nullable String backupId, Set<String> historyIds)
       throws IOException {
     List<BackupManifest> backups =
-        backupId == null ? repository.backups() : List.of(repository.backup(backupId));
-    if (backups.isEmpty()) {
-      throw new RepositoryException("%s has no backup", repository.store().place());
-    }
+        backupId == null ? repository.someBackups() : List.of(repository.backup(backupId));
     BackupManifest newest = backups.getLast();
+    requireOneOrigin(backups);
     if (moment instanceof Moment.OfBackup) {
       return new RestorePlan(repository, newest, List.of(), moment);
     }
@@ -55,6 +53,18 @@ public record RestorePlan(
       return new RestorePlan(repository, newest, List.of(), new Moment.OfBackup());
     }
     return base(repository, overtaken > 0 ? List.of(newest) : backups, histories, moment);
+  }
+
+  /// One origin may follow another, as a node that was made anew does. Where they take turns, the
+  /// newest backup is that of whoever came last.
+  private static void requireOneOrigin(List<BackupManifest> backups) throws RepositoryException {
+    String origin = backups.getLast().origin();
+    if (backups.stream()
+        .dropWhile(each -> !each.origin().equals(origin))
+        .anyMatch(each -> !each.origin().equals(origin))) {
+      throw new RepositoryException(
+          "several origins take turns in that place: see kv backup list, and choose with --backup");
+    }
   }
 
   /// Whether the latest that there is of a shard is in a backup, and not in its archive. The times

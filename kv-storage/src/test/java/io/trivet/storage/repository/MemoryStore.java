@@ -1,7 +1,7 @@
 package io.trivet.storage.repository;
 
-import java.util.List;
 import java.util.NavigableMap;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -30,10 +30,13 @@ final class MemoryStore implements ObjectStore {
   }
 
   @Override
-  public List<String> list(String folder) {
-    return objects.subMap(folder + "/", folder + "0").keySet().stream()
-        .map(key -> key.substring(folder.length() + 1))
-        .toList();
+  public SortedMap<String, Long> sizes(String folder) {
+    SortedMap<String, Long> sizes = new TreeMap<>();
+    objects
+        .subMap(folder + "/", folder + "0")
+        .forEach(
+            (key, bytes) -> sizes.put(key.substring(folder.length() + 1), (long) bytes.length));
+    return sizes;
   }
 
   @Override

@@ -39,6 +39,7 @@ class RepositoryTest {
     BackupManifest backup =
         new BackupManifest(
             "id",
+            "",
             30,
             "map\n",
             true,
@@ -183,7 +184,8 @@ class RepositoryTest {
       repository.archive().publish(history);
       part(history, log, 0, archived.length);
     }
-    repository.commit(new BackupManifest(Repository.newId(0, random), 100, "map", false, shards));
+    repository.commit(
+        new BackupManifest(Repository.newId(0, random), "", 100, "map", false, shards));
 
     List<Integer> frames = new ArrayList<>();
     for (ShardCopy shard :
@@ -205,12 +207,47 @@ class RepositoryTest {
       part(history, log, from, from + 500);
     }
 
-    Pruning pruned = Pruning.run(repository, 1, 110, clock, random);
+    Pruning pruned = prune(1, 110);
     assertThat(pruned.backups()).extracting(BackupManifest::timeMs).containsExactly(30L);
     assertThat(pruned.chunks()).isEqualTo(1);
     assertThat(pruned.logBytes()).isEqualTo(100 + 1_000);
     assertThat(repository.archive().histories()).containsExactly(history);
     assertThat(replayed(new Moment.AtTime(120))).isEqualTo(Arrays.copyOf(log, 1_200));
+  }
+
+  @Test
+  void pruneKeepsTheNewestOfEachOrigin() throws IOException {
+    backup("a", log, 1);
+    BackupManifest ofA = backup("a", log, 2);
+    backup("b", log, 3);
+    BackupManifest ofB = backup("b", log, 4);
+    prune(1, Long.MAX_VALUE);
+    assertThat(repository.backups())
+        .extracting(BackupManifest::id)
+        .containsExactly(ofA.id(), ofB.id());
+  }
+
+  @Test
+  void restoreTakesAnOriginThatFollowsAnotherAndNoneOfTwoThatTakeTurns() throws IOException {
+    backup("a", log, 1);
+    backup("b", log, 2);
+    assertThat(replayed(new Moment.OfBackup())).hasSize(2 * FRAME_BYTES);
+    BackupManifest last = backup("a", log, 3);
+    assertRefused(new Moment.OfBackup(), "choose with --backup");
+    assertThat(
+            RestorePlan.choose(repository, new Moment.OfBackup(), last.id(), Set.of())
+                .backup()
+                .origin())
+        .isEqualTo("a");
+  }
+
+  @Test
+  void nothingIsDoneUnderALockThatWasGivenBack() throws IOException {
+    RepositoryLock lock = RepositoryLock.take(store, RepositoryLock.Purpose.PRUNE, clock, random);
+    lock.close();
+    assertThatThrownBy(() -> lock.holding(() -> store.put("all/late", new byte[0])))
+        .isInstanceOf(RepositoryException.class);
+    assertThat(store.list("all")).isEmpty();
   }
 
   @Test
@@ -220,11 +257,10 @@ class RepositoryTest {
     clock.advanceMs(RepositoryLock.STALE_MS);
     lock.renew();
     clock.advanceMs(RepositoryLock.STALE_MS);
-    assertThatThrownBy(() -> Pruning.run(repository, 1, 0, clock, random))
-        .hasMessageContaining("a backup is at work");
+    assertThatThrownBy(() -> prune(1, 0)).hasMessageContaining("a backup is at work");
 
     clock.advanceMs(1);
-    Pruning.run(repository, 1, 0, clock, random);
+    prune(1, 0);
     assertThatThrownBy(lock::renew).hasMessageContaining("is void");
     assertThat(store.list("locks")).isEmpty();
   }
@@ -235,10 +271,9 @@ class RepositoryTest {
     backup(log, 5);
     RepositoryLock.take(store, RepositoryLock.Purpose.BACKUP, clock, random);
     store.fill();
-    assertThatThrownBy(() -> Pruning.run(repository, 1, Long.MAX_VALUE, clock, random))
-        .hasMessageContaining("a backup is at work");
+    assertThatThrownBy(() -> prune(1, Long.MAX_VALUE)).hasMessageContaining("a backup is at work");
     clock.advanceMs(RepositoryLock.STALE_MS + 1);
-    assertThat(Pruning.run(repository, 1, Long.MAX_VALUE, clock, random).backups()).hasSize(1);
+    assertThat(prune(1, Long.MAX_VALUE).backups()).hasSize(1);
   }
 
   @Test
@@ -248,6 +283,13 @@ class RepositoryTest {
     repository.delete(backup.chunks().iterator().next());
     assertThatThrownBy(() -> repository.commit(backup)).isInstanceOf(RepositoryException.class);
     assertThat(repository.backups()).isEmpty();
+  }
+
+  private Pruning prune(int keep, long keepFromMs) throws IOException {
+    try (RepositoryLock lock =
+        RepositoryLock.take(store, RepositoryLock.Purpose.PRUNE, clock, random)) {
+      return Pruning.run(repository, lock, keep, keepFromMs);
+    }
   }
 
   private static BackupManifest decode(String text) throws IOException {
@@ -283,10 +325,14 @@ class RepositoryTest {
   }
 
   private BackupManifest backup(byte[] of, int frames) throws IOException {
+    return backup("origin", of, frames);
+  }
+
+  private BackupManifest backup(String origin, byte[] of, int frames) throws IOException {
     BackupManifest.Shard shard = shard(0, of, frames);
     BackupManifest backup =
         new BackupManifest(
-            Repository.newId(0, random), shard.last().timeMs(), "", false, List.of(shard));
+            Repository.newId(0, random), origin, shard.last().timeMs(), "", false, List.of(shard));
     repository.commit(backup);
     return backup;
   }

@@ -124,7 +124,9 @@ final class Backup {
               ? List.of()
               : group.settings().members().stream().map(each -> each.client().toString()).toList();
       String identity =
-          group == null ? "" : group.settings().groupId() + all.stream().sorted().toList();
+          group == null
+              ? session.server().backups().dataName()
+              : group.settings().groupId() + all.stream().sorted().toList();
       return Reply.array(
           Reply.bulk(""), Reply.integer(0), Reply.bulk(address), members(session, identity, all));
     }

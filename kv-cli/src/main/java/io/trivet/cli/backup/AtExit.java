@@ -1,0 +1,32 @@
+package io.trivet.cli.backup;
+
+import java.io.Closeable;
+import java.io.IOException;
+
+/// Clears something away should the process be told to end, by Ctrl-C or SIGTERM, before this is
+/// closed.
+final class AtExit implements AutoCloseable {
+  private final Thread hook;
+
+  AtExit(Closeable left) {
+    hook = new Thread(() -> clear(left), "at-exit");
+    Runtime.getRuntime().addShutdownHook(hook);
+  }
+
+  @Override
+  public void close() {
+    try {
+      Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException _) {
+      // The JVM began to end just now.
+    }
+  }
+
+  private static void clear(Closeable left) {
+    try {
+      left.close();
+    } catch (IOException _) {
+      // It stays, as after a kill.
+    }
+  }
+}
