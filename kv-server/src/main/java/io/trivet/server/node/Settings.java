@@ -90,8 +90,11 @@ final class Settings {
     return Volume.of(config.get(DurabilityOptions.DIR));
   }
 
+  /// The log that waits for a checkpoint takes at most an eighth of the volume.
   static CheckpointOptions checkpoint(Config config) {
-    return CheckpointOptions.defaults()
+    CheckpointOptions defaults = CheckpointOptions.defaults();
+    return defaults
+        .withRedoBytes(volume(config).atMost(defaults.redoBytes(), 8))
         .withIntervalMs(config.get(DurabilityOptions.CHECKPOINT_INTERVAL_MS));
   }
 

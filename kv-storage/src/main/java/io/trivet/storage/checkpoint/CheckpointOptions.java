@@ -3,7 +3,7 @@ package io.trivet.storage.checkpoint;
 /// When checkpoints are made and how large their steps are.
 ///
 /// @param intervalMs from the start of one to the start of the next
-/// @param redoBytes log since the redo sequence at which one begins early, or a quarter of it if
+/// @param redoBytes log since the redo sequence at which one begins early, or a sixteenth of it if
 ///   waiting spares no writes: bounds what a start replays
 /// @param batchBytes rows that are written at one time
 /// @param lockBytes rows that are copied under one hold of a slot's lock
@@ -16,10 +16,10 @@ public record CheckpointOptions(long intervalMs, long redoBytes, int batchBytes,
     require(lockBytes > 0, "lockBytes", lockBytes);
   }
 
-  /// Every 10 seconds or 16 to 64 MiB of log, in batches of 1 MiB, 256 KiB a lock. Blocks above 2
+  /// Every 10 seconds or 16 to 256 MiB of log, in batches of 1 MiB, 256 KiB a lock. Blocks above 2
   /// MiB come from the system each time, and cost more than what is copied into them.
   public static CheckpointOptions defaults() {
-    return new CheckpointOptions(10_000, 64L << 20, 1 << 20, 256 << 10);
+    return new CheckpointOptions(10_000, 256L << 20, 1 << 20, 256 << 10);
   }
 
   public CheckpointOptions withIntervalMs(long ms) {

@@ -10,7 +10,7 @@ package io.trivet.storage.checkpoint;
 /// Threads: the checkpoint's.
 final class CheckpointPace {
 
-  private static final int SHORTEST = 4;
+  private static final int SHORTEST = 16;
 
   private double writtenShare = 1;
 
@@ -21,8 +21,10 @@ final class CheckpointPace {
     }
   }
 
-  /// Bytes of log at which the next is due: a quarter of `most` up to all of it.
+  /// Bytes of log at which the next is due: a sixteenth of `most` up to all of it. By the square,
+  /// because rows are somewhat smaller than their frames also where nothing is spared.
   long dueBytes(long most) {
-    return Math.max(most / SHORTEST, (long) (most * (1 - writtenShare)));
+    double spared = 1 - writtenShare;
+    return Math.max(most / SHORTEST, (long) (most * spared * spared));
   }
 }

@@ -240,8 +240,8 @@ class CheckpointerTest {
   @Test
   void waitsForMoreLogWhereTheSameKeyChangesOverAndOver() throws IOException {
     try (SimCheckpoint node = new SimCheckpoint(SimCheckpoint.OPTIONS.withRedoBytes(40_000))) {
-      setOverAndOver(node, 15_000);
-      assertThat(node.completed).as("a quarter is enough at first").hasSize(1);
+      setOverAndOver(node, 3_000);
+      assertThat(node.completed).as("a sixteenth is enough at first").hasSize(1);
       setOverAndOver(node, 30_000);
       assertThat(node.completed).as("most of it").hasSize(1);
       setOverAndOver(node, 15_000);
