@@ -37,7 +37,7 @@ final class BackupChecks {
     String cure = "Take one with kv backup, and have a timer do so each day.";
     if (last == 0
         && nodes.stream().anyMatch(node -> node.metrics().sum("trivet_keyspace_keys") > 0)) {
-      found.add(Finding.warning("backup", "there are keys, and none was ever taken", cure));
+      found.add(Finding.warning("backup", "there are keys, and none is known here", cure));
     } else if (last > 0 && nowSeconds - last > LATE_SECONDS) {
       found.add(
           Finding.warning(

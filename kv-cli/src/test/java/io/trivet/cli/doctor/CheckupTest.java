@@ -123,7 +123,7 @@ final class CheckupTest {
           metric  | trivet_archive_last_break_timestamp_seconds{shard="1"} | 1.7999927E9 | 1.7999929E9 | PROBLEM  backup: n1 has an archive that began anew
           primary | trivet_archive_status                       | ok      | err     | warning  backup: n1 fails to archive shard 1
           metric  | trivet_backup_last_success_timestamp_seconds{shard="1"} | 1.7999064E9 | 1.7999063E9 | warning  backup: the last one is 26 h old
-          metric  | trivet_backup_last_success_timestamp_seconds{shard="1"} | 1.8E9       | 0.0         | warning  backup: there are keys, and none was ever taken
+          metric  | trivet_backup_last_success_timestamp_seconds{shard="1"} | 1.8E9       | 0.0         | warning  backup: there are keys, and none is known here
           """)
   void checkIsSilentAtOneValueAndSpeaksAtTheOther(
       String where, String name, String well, String ill, String finding) {

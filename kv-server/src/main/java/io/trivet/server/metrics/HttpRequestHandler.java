@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.concurrent.Future;
+import io.trivet.server.web.Site;
 import io.trivet.server.web.WebResponse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -122,7 +123,11 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<HttpObject> {
       case "/metrics" -> metrics(request.headers().get(HttpHeaderNames.ACCEPT, ""));
       case "/live" -> report(health.live());
       case "/ready" -> report(health.ready());
-      default -> text(HttpResponseStatus.NOT_FOUND, "served are /metrics, /live and /ready\n");
+      default ->
+          text(
+              HttpResponseStatus.NOT_FOUND,
+              "served are %s/metrics, /live and /ready\n"
+                  .formatted(desk == null ? "" : Site.PATH + ", "));
     };
   }
 
