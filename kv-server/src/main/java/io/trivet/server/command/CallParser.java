@@ -47,12 +47,43 @@ final class CallParser {
       call.claim(scope.slots());
     } else if (scope.isUniform()) {
       call.useWordsFrom(spec.nameWords());
-    } else {
-      try {
-        new CallParser(call).structure(spec);
-      } catch (CommandError e) {
-        throw spec.mistake(call, e);
-      }
+    } else if (!parseByCount(call)) {
+      parseByWords(call);
+    }
+  }
+
+  /// Most requests have no option, and then the number of their words tells where all is.
+  ///
+  /// @return false if it does not; the call is as it was
+  static boolean parseByCount(Call call) {
+    Scope scope = call.scope();
+    int first = call.spec().nameWords();
+    int plain = scope.plainWords();
+    int rest = call.request().count() - first - plain;
+    Repeated tail = scope.plainTail();
+    int items = tail == null ? 0 : rest / tail.item().slots();
+    boolean hasItems = tail != null && items > 0 && items * tail.item().slots() == rest;
+    if (!hasItems && (rest != 0 || !scope.mayEndAfterPlainWords())) {
+      return false;
+    }
+    call.useTape();
+    call.claim(scope.slots());
+    for (int slot = 0; slot < plain; slot++) {
+      call.onTape(slot, first + slot);
+    }
+    if (hasItems) {
+      call.onTape(plain, first + plain);
+      call.onTape(plain + Scope.COUNT, items);
+    }
+    return true;
+  }
+
+  /// The way for every request.
+  static void parseByWords(Call call) {
+    try {
+      new CallParser(call).structure(call.spec());
+    } catch (CommandError e) {
+      throw call.spec().mistake(call, e);
     }
   }
 

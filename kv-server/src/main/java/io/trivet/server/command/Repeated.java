@@ -99,6 +99,11 @@ public final class Repeated extends Argument {
     return item.isUniform() && !count.isEachAfterToken;
   }
 
+  /// Whether nothing but the number of words says how often it comes.
+  boolean goesToTheEnd() {
+    return count.countedBy == null && count.asManyAs == null && !count.endsAtOption;
+  }
+
   boolean hasKeys() {
     return hasKeys;
   }

@@ -3,6 +3,7 @@ package io.trivet.server.command;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The arguments that one call, or one item of a repetition, reads: each has a slot, in which the
 /// parser notes where it was found.
@@ -28,7 +29,9 @@ final class Scope {
   private final int firstId;
   private final short[] slotById;
   private final int slots;
-  private final boolean isUniform;
+  private final int plainWords;
+  private final boolean mayEndAfterPlainWords;
+  private final @Nullable Repeated plainTail;
 
   Scope(List<? extends Argument> arguments) {
     sequence = new Sequence(arguments);
@@ -47,9 +50,18 @@ final class Scope {
     }
     slots = next;
     checked = members.stream().filter(Scope::isChecked).toArray(Argument[]::new);
-    isUniform =
-        members.stream()
-            .allMatch(m -> m instanceof WordArgument<?> w && w.token() == null && !w.isOptional());
+    plainWords = (int) members.stream().takeWhile(Scope::isPlainWord).count();
+    mayEndAfterPlainWords =
+        sequence.wordsFrom(plainWords) == 0
+            && members.stream().noneMatch(m -> m instanceof Repeated r && !r.goesToTheEnd());
+    plainTail =
+        members.size() == plainWords + 1
+                && members.getLast() instanceof Repeated last
+                && last.token() == null
+                && last.isStrided()
+                && last.goesToTheEnd()
+            ? last
+            : null;
   }
 
   Sequence sequence() {
@@ -73,7 +85,22 @@ final class Scope {
   /// Whether every member is one required word without a token, so that its slot is its distance
   /// from the first word.
   boolean isUniform() {
-    return isUniform;
+    return plainWords == slots;
+  }
+
+  /// How many of the first members are such words.
+  int plainWords() {
+    return plainWords;
+  }
+
+  /// Whether all behind them may be left out.
+  boolean mayEndAfterPlainWords() {
+    return mayEndAfterPlainWords;
+  }
+
+  /// The repetition of such words that is all that comes behind them; else null.
+  @Nullable Repeated plainTail() {
+    return plainTail;
   }
 
   int slotOf(Argument argument) {
@@ -93,6 +120,10 @@ final class Scope {
         case WordArgument<?> _, Token _, Choice<?> _, RequiredChoice<?> _, Repeated _ -> {}
       }
     }
+  }
+
+  private static boolean isPlainWord(Argument argument) {
+    return argument instanceof WordArgument<?> word && word.token() == null && !word.isOptional();
   }
 
   private static boolean isChecked(Argument argument) {

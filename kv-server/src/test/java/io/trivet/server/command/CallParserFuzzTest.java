@@ -7,6 +7,7 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.resp.Request;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -75,6 +76,43 @@ final class CallParserFuzzTest {
           "RANK",
           "MAXLEN",
           "");
+
+  @Test
+  void whatTheCountTellsIsWhatTheWordsTell() {
+    SplittableRandom random = new SplittableRandom(14);
+    List<CommandSpec> specs = new ArrayList<>(SampleCommands.all());
+    specs.addAll(CommandFamilies.all());
+    specs.removeIf(spec -> spec.hasFreeWords() || spec.scope().isUniform());
+    int compared = 0;
+    for (int round = 0; round < 50_000; round++) {
+      CommandSpec spec = specs.get(random.nextInt(specs.size()));
+      String[] words = new String[spec.nameWords() + random.nextInt(9)];
+      Arrays.setAll(words, _ -> WORDS.get(random.nextInt(WORDS.size())));
+      Call call;
+      try {
+        call = Call.structureOnly(spec, Request.of(words));
+      } catch (CommandError _) {
+        continue;
+      }
+      int[] found = takeSlots(call);
+      if (CallParser.parseByCount(call)) {
+        takeSlots(call);
+        CallParser.parseByWords(call);
+        assertThat(found).as("%s %s", spec.name(), call.request()).isEqualTo(takeSlots(call));
+        compared++;
+      }
+    }
+    assertThat(compared).isGreaterThan(5_000);
+  }
+
+  private static int[] takeSlots(Call call) {
+    int[] slots = new int[call.scope().slots()];
+    for (int slot = 0; slot < slots.length; slot++) {
+      slots[slot] = call.onTape(slot);
+      call.onTape(slot, -1);
+    }
+    return slots;
+  }
 
   /// Options eat words that the arity had counted: `ZADD z INCR x`.
   @Test
