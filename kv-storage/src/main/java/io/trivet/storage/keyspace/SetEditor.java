@@ -38,6 +38,9 @@ public final class SetEditor {
     if (txn.isReplay()) {
       return changeUnrecorded(type, member);
     }
+    if (!value.isPacked() && value.contains(member) == (type == EffectType.SET_ADD)) {
+      return false; // a second look costs less than an effect that is taken back
+    }
     EffectWriter effects = txn.effects();
     long mark = effects.mark();
     effects.member(type, entry, member);

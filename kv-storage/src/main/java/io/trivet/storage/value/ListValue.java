@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /// expanded; a list that shrinks to one chunk of at most half the limit becomes packed again.
 /// Invariant: a packed list has at most one chunk.
 public final class ListValue implements CollectionValue {
+  /// Beside so many chunks the spare room of one is little.
+  private static final int LONG_CHUNKS = 8;
+
   private final ChunkDeque chunks;
   private int size;
   private boolean packed;
@@ -81,8 +84,7 @@ public final class ListValue implements CollectionValue {
     if (chunks.size() > 0 && accepts(chunks.at(0), encoded, limits)) {
       insertInto(chunks.at(0), chunks.at(0).buffer().from(), encoded);
     } else {
-      trimAt(0);
-      insertChunk(0, encoded);
+      addEndChunk(true, encoded, limits);
     }
   }
 
@@ -94,8 +96,7 @@ public final class ListValue implements CollectionValue {
     if (last >= 0 && accepts(chunks.at(last), encoded, limits)) {
       insertInto(chunks.at(last), chunks.at(last).buffer().to(), encoded);
     } else {
-      trimAt(last);
-      insertChunk(last + 1, encoded);
+      addEndChunk(false, encoded, limits);
     }
   }
 
@@ -109,10 +110,22 @@ public final class ListValue implements CollectionValue {
     return packed || chunk.accepts(encoded, limits);
   }
 
-  /// A full end chunk that gets a new neighbour needs no spare room.
-  private void trimAt(int index) {
+  /// The full chunk at that end needs no spare room any more. The new one of a long list will
+  /// become as large, and is spared the copies of growing.
+  private void addEndChunk(boolean isFirst, byte[] encoded, EncodingLimits limits) {
+    int index = isFirst ? 0 : chunks.size();
+    int expectedBytes = 0;
     if (chunks.size() > 0) {
-      chunks.trim(chunks.at(index));
+      ListChunk full = chunks.at(isFirst ? 0 : index - 1);
+      chunks.trim(full);
+      expectedBytes = Math.min(full.buffer().length(), limits.listChunkBytes());
+    }
+    if (chunks.size() < LONG_CHUNKS || expectedBytes <= encoded.length) {
+      insertChunk(index, encoded);
+    } else {
+      int roomBytes = expectedBytes - encoded.length;
+      chunks.insert(index, new ListChunk(PackedBuffer.ofOne(encoded, roomBytes, isFirst)));
+      size++;
     }
   }
 

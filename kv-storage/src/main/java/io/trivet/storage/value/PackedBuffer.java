@@ -35,6 +35,16 @@ final class PackedBuffer {
     return new PackedBuffer(NOTHING, 0, 0);
   }
 
+  /// A buffer of one element, with room for so many bytes more before it or behind it.
+  static PackedBuffer ofOne(byte[] element, int roomBytes, boolean isRoomInFront) {
+    byte[] bytes = new byte[element.length + roomBytes];
+    PackedBuffer buffer = new PackedBuffer(bytes, isRoomInFront ? roomBytes : 0, 1);
+    System.arraycopy(element, 0, bytes, buffer.from, element.length);
+    buffer.to = buffer.from + element.length;
+    buffer.grown = true;
+    return buffer;
+  }
+
   /// A buffer over packed bytes, which it takes over.
   ///
   /// @throws CorruptValueException if the count is damaged or cannot be
