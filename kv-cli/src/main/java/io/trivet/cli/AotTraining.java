@@ -22,7 +22,7 @@ import picocli.CommandLine.ExitCode;
 
 /// `kv aot-training`: a node under a short load and its restart, and a small cluster, for the JVM
 /// to note which classes and which code matter (JEP 483, JEP 515). The launcher runs it once for a
-/// build; a node then starts in about half the time and is fast sooner.
+/// build; a node then starts in about half the time, and an import is fast sooner.
 @Command(
     name = "aot-training",
     hidden = true,
