@@ -175,6 +175,24 @@ final class NodeBackupTest {
   }
 
   @Test
+  void backupThatIsToldToEndLeavesNoLock() throws IOException {
+    call("SET", "large", noise(3 << 20));
+    info().await("trivet_backup_in_progress", "0");
+    List<String> command = NodeProcess.kv(256);
+    command.addAll(List.of("backup", folder.toString(), "--from", address(), "--no-digests"));
+    command.add("--max-rate=64kb");
+    Process backup = new ProcessBuilder(command).start();
+    try {
+      info().await("trivet_backup_in_progress", "1");
+      assertThat(folder.resolve("locks")).isNotEmptyDirectory();
+    } finally {
+      backup.destroy();
+    }
+    assertThat(backup.onExit().join().exitValue()).isEqualTo(143);
+    assertThat(folder.resolve("locks")).isEmptyDirectory();
+  }
+
+  @Test
   void userNeedsTheCommandAndNoOther() throws IOException {
     Path password = Files.writeString(folder.resolve("password"), "secret\n");
     Object[] words = {
