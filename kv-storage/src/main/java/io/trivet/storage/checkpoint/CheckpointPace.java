@@ -23,8 +23,10 @@ final class CheckpointPace {
 
   /// Bytes of log at which the next is due: a sixteenth of `most` up to all of it. By the square,
   /// because rows are somewhat smaller than their frames also where nothing is spared.
-  long dueBytes(long most) {
+  ///
+  /// @param spareBytes of the disk: the log is pruned only behind a checkpoint
+  long dueBytes(long most, long spareBytes) {
     double spared = 1 - writtenShare;
-    return Math.max(most / SHORTEST, (long) (most * spared * spared));
+    return Math.max(most / SHORTEST, Math.min(spareBytes, (long) (most * spared * spared)));
   }
 }

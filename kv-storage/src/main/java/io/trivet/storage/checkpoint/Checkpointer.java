@@ -85,6 +85,7 @@ public final class Checkpointer {
   private volatile CheckpointManifest manifest;
   private volatile CheckpointReport lastReport;
   private volatile long storedSequence;
+  private volatile long spareDiskBytes = Long.MAX_VALUE;
   private volatile boolean isWorking;
   private volatile boolean isMemoryShort;
 
@@ -169,6 +170,11 @@ public final class Checkpointer {
   public void makeRoom() {
     isMemoryShort = true;
     hurry();
+  }
+
+  /// The disk has so much space left before writes are refused.
+  public void spareDiskBytes(long bytes) {
+    spareDiskBytes = bytes;
   }
 
   /// Whether a checkpoint is under way, and waits for nothing but a disk that has space.
@@ -275,7 +281,9 @@ public final class Checkpointer {
 
   private boolean isDue() {
     long unsaved = unsavedBytes();
-    return requests.isWaiting() || unsaved >= pace.dueBytes(options.redoBytes()) || idleNs() == 0;
+    return requests.isWaiting()
+        || unsaved >= pace.dueBytes(options.redoBytes(), spareDiskBytes)
+        || idleNs() == 0;
   }
 
   private Step begin() throws IOException {

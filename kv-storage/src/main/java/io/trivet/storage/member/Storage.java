@@ -450,6 +450,7 @@ public final class Storage implements AutoCloseable {
             digests,
             new Defragmenter(keyspace()),
             diskReserve,
+            made::spareDiskBytes,
             log(),
             clock,
             random,

@@ -7,6 +7,7 @@ import io.trivet.storage.log.LogFailedException;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.time.Clock;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
 /// Regular work on the keyspace that no client waits for: eviction, expiry, defragmentation, and
@@ -31,12 +32,14 @@ public final class Housekeeping {
   private final VerificationStep verification;
   private final Defragmenter defragmenter;
   private final DiskReserve reserve;
+  private final LongConsumer spareDisk;
   private final GroupLog log;
   private final Clock clock;
   private final RandomGenerator random;
   private final BooleanSupplier mayWrite;
   private long nextLookNs;
 
+  /// @param spareDisk hears how many bytes are free beyond the reserve
   /// @param mayWrite whether keys may be expired here and now: the node is primary
   public Housekeeping(
       Evictor evictor,
@@ -45,6 +48,7 @@ public final class Housekeeping {
       VerificationStep verification,
       Defragmenter defragmenter,
       DiskReserve reserve,
+      LongConsumer spareDisk,
       GroupLog log,
       Clock clock,
       RandomGenerator random,
@@ -55,6 +59,7 @@ public final class Housekeeping {
     this.verification = verification;
     this.defragmenter = defragmenter;
     this.reserve = reserve;
+    this.spareDisk = spareDisk;
     this.log = log;
     this.clock = clock;
     this.random = random;
@@ -71,6 +76,7 @@ public final class Housekeeping {
     long nowMs = clock.wallMs();
     reserve.look();
     log.pins().spareBytes(reserve.spareBytes());
+    spareDisk.accept(reserve.spareBytes());
     defragmenter.step(clock.monotonicNs());
     boolean isPrimary = mayWrite.getAsBoolean();
     boolean deletes = isPrimary && evictor.policy().deletes();

@@ -249,6 +249,21 @@ class CheckpointerTest {
     }
   }
 
+  @Test
+  void doesNotWaitForMoreLogThanTheDiskCanSpare() throws IOException {
+    try (SimCheckpoint node = new SimCheckpoint(SimCheckpoint.OPTIONS.withRedoBytes(40_000))) {
+      setOverAndOver(node, 3_000);
+      setOverAndOver(node, 10_000);
+      assertThat(node.completed).hasSize(1);
+      node.checkpointer.spareDiskBytes(9_000);
+      node.steps();
+      assertThat(node.completed).hasSize(2);
+      node.checkpointer.spareDiskBytes(0);
+      setOverAndOver(node, 1_000);
+      assertThat(node.completed).as("so little is not worth one").hasSize(2);
+    }
+  }
+
   private static void setOverAndOver(SimCheckpoint node, int logBytes) throws IOException {
     long end = node.log().appendedSequence() + logBytes;
     while (node.log().appendedSequence() < end) {

@@ -188,6 +188,7 @@ class HousekeepingTest {
               verification,
               new Defragmenter(keyspace(node)),
               new DiskReserve(new SimDisk(new SplittableRandom(1)), 0, node.clock, (_, _) -> {}),
+              _ -> {},
               node.log(),
               clock,
               new SplittableRandom(1),
