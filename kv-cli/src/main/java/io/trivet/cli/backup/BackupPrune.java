@@ -9,7 +9,9 @@ import io.trivet.storage.time.Clock;
 import io.trivet.storage.time.SystemClock;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +29,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Deletes old backups, and the files and archived log that only they need.",
-      "A backup stays if either option keeps it; the newest always does."
+      "A backup stays if either option keeps it; the newest of each origin always does."
     })
 final class BackupPrune implements Callable<Integer> {
   @Spec private @Nullable CommandSpec spec;
@@ -40,6 +42,12 @@ final class BackupPrune implements Callable<Integer> {
 
   @Option(names = "--keep-days", paramLabel = "N", description = "Keep those of the last N days.")
   private int keepDays;
+
+  @Option(
+      names = "--drop-origin",
+      paramLabel = "DIGITS",
+      description = "Delete all backups of an origin that is gone, as list names it.")
+  private Set<String> dropped = new HashSet<>();
 
   @Override
   public Integer call() throws IOException {
@@ -57,8 +65,8 @@ final class BackupPrune implements Callable<Integer> {
     try (RepositoryLock lock =
             RepositoryLock.take(
                 repository.store(), RepositoryLock.Purpose.PRUNE, clock, new SecureRandom());
-        AtExit _ = new AtExit(lock)) {
-      pruned = Pruning.run(repository, lock, keep, keepFromMs);
+        AtExit _ = AtExit.briefly(lock)) {
+      pruned = Pruning.run(repository, lock, keep, keepFromMs, dropped);
     }
     Printing.out(spec)
         .printf(

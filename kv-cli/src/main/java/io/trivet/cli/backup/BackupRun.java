@@ -103,7 +103,7 @@ public final class BackupRun {
   private Result run(Origin origin) throws IOException {
     try (RepositoryLock lock =
             RepositoryLock.take(repository.store(), RepositoryLock.Purpose.BACKUP, clock, random);
-        AtExit _ = new AtExit(lock)) {
+        AtExit _ = AtExit.briefly(lock)) {
       warnOfOthers(origin.name());
       if (!options.isFull) {
         stored.putAll(repository.chunks());
@@ -123,7 +123,7 @@ public final class BackupRun {
   private void warnOfOthers(String origin) throws IOException {
     try {
       BackupManifest last = repository.newest();
-      if (last != null && !last.origin().equals(origin)) {
+      if (last != null && !last.mayBeOf(origin)) {
         progress.accept(
             "warning: the last backup there, %s, is of another origin, %s: give each node, group or cluster a place of its own"
                 .formatted(last.id(), last.origin()));

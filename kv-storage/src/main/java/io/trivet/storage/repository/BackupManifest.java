@@ -43,6 +43,11 @@ public record BackupManifest(
     }
   }
 
+  /// Whether it is of that origin, or that is not known.
+  public boolean mayBeOf(String other) {
+    return origin.isEmpty() || other.isEmpty() || origin.equals(other);
+  }
+
   /// Of all shards.
   public long bytes() {
     return shards.stream().mapToLong(Shard::bytes).sum();

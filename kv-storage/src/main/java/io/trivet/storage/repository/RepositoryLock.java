@@ -41,7 +41,7 @@ public final class RepositoryLock implements Closeable {
   private final Clock clock;
   private final String key;
   private long renewedMs; // under this
-  private boolean isClosed; // under this
+  private volatile boolean isClosed;
 
   /// A change of the store that the other side must not meet.
   @FunctionalInterface
@@ -97,9 +97,11 @@ public final class RepositoryLock implements Closeable {
   }
 
   @Override
-  public synchronized void close() throws IOException {
-    isClosed = true;
-    store.delete(key);
+  public void close() throws IOException {
+    isClosed = true; // first, or one step after another could keep it waiting
+    synchronized (this) {
+      store.delete(key);
+    }
   }
 
   private synchronized void write() throws IOException {

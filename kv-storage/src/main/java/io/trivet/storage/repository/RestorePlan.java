@@ -55,15 +55,19 @@ public record RestorePlan(
     return base(repository, overtaken > 0 ? List.of(newest) : backups, histories, moment);
   }
 
-  /// One origin may follow another, as a node that was made anew does. Where they take turns, the
-  /// newest backup is that of whoever came last.
+  /// Else the newest backup is that of whoever came last.
   private static void requireOneOrigin(List<BackupManifest> backups) throws RepositoryException {
-    String origin = backups.getLast().origin();
-    if (backups.stream()
-        .dropWhile(each -> !each.origin().equals(origin))
-        .anyMatch(each -> !each.origin().equals(origin))) {
+    List<String> origins =
+        backups.stream()
+            .map(BackupManifest::origin)
+            .filter(each -> !each.isEmpty())
+            .distinct()
+            .toList();
+    if (origins.size() > 1) {
       throw new RepositoryException(
-          "several origins take turns in that place: see kv backup list, and choose with --backup");
+          "that place has backups of several origins, %s: see kv backup list and choose with --backup, or"
+              + " delete those of one that is gone by kv backup prune --drop-origin",
+          String.join(" and ", origins));
     }
   }
 

@@ -228,17 +228,37 @@ class RepositoryTest {
   }
 
   @Test
-  void restoreTakesAnOriginThatFollowsAnotherAndNoneOfTwoThatTakeTurns() throws IOException {
-    backup("a", log, 1);
+  void restoreTakesNoneOfTwoOriginsUntilOneIsChosenOrDropped() throws IOException {
+    BackupManifest first = backup("a", log, 1);
     backup("b", log, 2);
-    assertThat(replayed(new Moment.OfBackup())).hasSize(2 * FRAME_BYTES);
-    BackupManifest last = backup("a", log, 3);
     assertRefused(new Moment.OfBackup(), "choose with --backup");
     assertThat(
-            RestorePlan.choose(repository, new Moment.OfBackup(), last.id(), Set.of())
+            RestorePlan.choose(repository, new Moment.OfBackup(), first.id(), Set.of())
                 .backup()
                 .origin())
         .isEqualTo("a");
+
+    assertThatThrownBy(() -> prune(1, 0, "c")).hasMessageContaining("one of [a, b]");
+    assertThatThrownBy(() -> prune(1, 0, "a", "b")).hasMessageContaining("not the last");
+    prune(1, 0, "b");
+    assertThat(replayed(new Moment.OfBackup())).hasSize(FRAME_BYTES);
+  }
+
+  @Test
+  void backupsOfAFormerOriginKeepNoLog() throws IOException {
+    backup("former", log, 3);
+    backup("", log, 8);
+    backup("present", log, 11);
+    byte[] other = frames(new byte[0], 1);
+    part(history(other, 40, 50), other, 0, 100);
+    History history = history(log, 20, 999);
+    for (int from = 0; from < log.length; from += 500) {
+      part(history, log, from, from + 500);
+    }
+    assertThat(prune(1, Long.MAX_VALUE).logBytes()).isEqualTo(100 + 1_000);
+    assertThat(repository.backups())
+        .extracting(BackupManifest::origin)
+        .containsExactly("former", "present");
   }
 
   @Test
@@ -285,10 +305,10 @@ class RepositoryTest {
     assertThat(repository.backups()).isEmpty();
   }
 
-  private Pruning prune(int keep, long keepFromMs) throws IOException {
+  private Pruning prune(int keep, long keepFromMs, String... dropped) throws IOException {
     try (RepositoryLock lock =
         RepositoryLock.take(store, RepositoryLock.Purpose.PRUNE, clock, random)) {
-      return Pruning.run(repository, lock, keep, keepFromMs);
+      return Pruning.run(repository, lock, keep, keepFromMs, Set.of(dropped));
     }
   }
 
