@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /// What a prune has deleted: old backups, and the chunks and log that no other needs.
 ///
@@ -29,10 +28,8 @@ public record Pruning(List<BackupManifest> backups, int chunks, long logBytes) {
     List<BackupManifest> old = new ArrayList<>();
     List<BackupManifest> kept = new ArrayList<>();
     Map<String, Integer> seen = new HashMap<>();
-    String origin = ""; // a backup without one counts with the next that has one
     for (BackupManifest backup : repository.someBackups().reversed()) {
-      origin = backup.origin().isEmpty() ? origin : backup.origin();
-      boolean isAmongNewest = seen.merge(origin, 1, Integer::sum) <= Math.max(1, keep);
+      boolean isAmongNewest = seen.merge(backup.origin(), 1, Integer::sum) <= Math.max(1, keep);
       boolean isWanted = isAmongNewest || backup.timeMs() >= keepFromMs;
       (isWanted && !dropped.contains(backup.origin()) ? kept : old).addFirst(backup);
     }
@@ -56,38 +53,20 @@ public record Pruning(List<BackupManifest> backups, int chunks, long logBytes) {
   }
 
   /// A history is of use from the oldest backup on that it has the last frame of. One without any
-  /// may get a backup still, unless it ended before all that are kept. Only the newest origin
-  /// counts for that: the backups of one that is gone stay for good.
+  /// may get a backup still, unless it ended before all that are kept. Origins play no part: the
+  /// origin of a group changes with an address, and its history goes on.
   private static long prune(LogArchive archive, History history, List<BackupManifest> kept)
       throws IOException {
-    for (BackupManifest newest : kept.reversed()) {
-      if (frameIn(archive, history, newest) != null) {
-        for (BackupManifest each : kept) {
-          FrameMark first = each.mayBeOf(newest.origin()) ? frameIn(archive, history, each) : null;
-          if (first != null) {
-            return archive.deleteBefore(history, first.start());
-          }
+    for (BackupManifest backup : kept) {
+      for (BackupManifest.Shard shard : backup.shards()) {
+        FrameMark last = shard.last();
+        if (last != null
+            && History.isOf(history.id(), shard.number())
+            && archive.has(history, last)) {
+          return archive.deleteBefore(history, last.start());
         }
       }
     }
-    boolean isOver =
-        kept.stream()
-            .filter(each -> each.mayBeOf(kept.getLast().origin()))
-            .allMatch(each -> history.reachMs() < each.timeMs());
-    return isOver ? archive.delete(history) : 0;
-  }
-
-  /// The last frame of a backup, if the history has it.
-  private static @Nullable FrameMark frameIn(
-      LogArchive archive, History history, BackupManifest backup) throws IOException {
-    for (BackupManifest.Shard shard : backup.shards()) {
-      FrameMark last = shard.last();
-      if (last != null
-          && History.isOf(history.id(), shard.number())
-          && archive.has(history, last)) {
-        return last;
-      }
-    }
-    return null;
+    return history.reachMs() < kept.getFirst().timeMs() ? archive.delete(history) : 0;
   }
 }

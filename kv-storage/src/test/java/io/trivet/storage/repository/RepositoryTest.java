@@ -245,20 +245,15 @@ class RepositoryTest {
   }
 
   @Test
-  void backupsOfAFormerOriginKeepNoLog() throws IOException {
+  void backupOfAFormerOriginKeepsItsLogUntilTheOriginIsDropped() throws IOException {
     backup("former", log, 3);
-    backup("", log, 8);
     backup("present", log, 11);
-    byte[] other = frames(new byte[0], 1);
-    part(history(other, 40, 50), other, 0, 100);
     History history = history(log, 20, 999);
     for (int from = 0; from < log.length; from += 500) {
       part(history, log, from, from + 500);
     }
-    assertThat(prune(1, Long.MAX_VALUE).logBytes()).isEqualTo(100 + 1_000);
-    assertThat(repository.backups())
-        .extracting(BackupManifest::origin)
-        .containsExactly("former", "present");
+    assertThat(prune(1, Long.MAX_VALUE).logBytes()).isZero();
+    assertThat(prune(1, Long.MAX_VALUE, "former").logBytes()).isEqualTo(1_000);
   }
 
   @Test
