@@ -56,7 +56,7 @@ public final class Backup implements Callable<Integer> {
       defaultValue = "64mb",
       converter = Rate.class,
       description =
-          "Bytes a second from all shards together; ${DEFAULT-VALUE}. A primary also rests two thirds of the time. 0 for neither limit.")
+          "Bytes a second from all shards together; ${DEFAULT-VALUE}. A primary also rests four times as long as it works, less at a higher rate. 0 for neither limit.")
   private long bytesPerSecond;
 
   @Option(

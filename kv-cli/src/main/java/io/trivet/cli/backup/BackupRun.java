@@ -43,7 +43,7 @@ public final class BackupRun {
   /// @param withDigests whether the primaries record digests for `kv backup verify`
   /// @param isFull whether chunks that the repository has are stored again
   public record Options(long bytesPerSecond, boolean withDigests, boolean isFull) {
-    public static final Options DEFAULT = new Options(64 << 20, true, false);
+    public static final Options DEFAULT = new Options(Pace.USUAL_BYTES_A_SECOND, true, false);
   }
 
   /// A backup that is whole.

@@ -9,8 +9,12 @@ import java.util.concurrent.TimeUnit;
 ///
 /// Threads: any; all shards share one.
 final class Pace {
-  /// Work of a primary gets a third of the time. One that is busy answers later, so is asked less.
-  private static final int RESTS_A_WORK = 2;
+  /// The rate of a backup for which none is given.
+  static final long USUAL_BYTES_A_SECOND = 64 << 20;
+
+  /// Work of a primary gets a fifth of the time. One that is busy answers later, so is asked less.
+  /// Who allows a higher rate is in a hurry, and has rests as much shorter.
+  private static final int RESTS_A_WORK = 4;
 
   /// What looks like work may have been a pause of this process.
   private static final long LONGEST_REST_NS = TimeUnit.SECONDS.toNanos(30);
@@ -48,7 +52,8 @@ final class Pace {
   }
 
   long restNs(long startNs) {
-    return Math.min((nowNs() - startNs) * RESTS_A_WORK, LONGEST_REST_NS);
+    double haste = Math.max(1, (double) bytesPerSecond / USUAL_BYTES_A_SECOND);
+    return Math.min((long) ((nowNs() - startNs) * RESTS_A_WORK / haste), LONGEST_REST_NS);
   }
 
   /// Returns how long to wait.

@@ -19,12 +19,20 @@ class PaceTest {
   }
 
   @Test
-  void aRestIsTwiceTheWorkButNotAfterAPause() {
+  void aRestIsFourTimesTheWorkButNotAfterAPause() {
     long startNs = pace.nowNs();
     clock.advanceMs(10);
-    assertThat(pace.restNs(startNs)).isEqualTo(20 * Clock.NS_PER_MS);
+    assertThat(pace.restNs(startNs)).isEqualTo(40 * Clock.NS_PER_MS);
     clock.advanceMs(600_000);
     assertThat(pace.restNs(startNs)).isEqualTo(30_000 * Clock.NS_PER_MS);
+  }
+
+  @Test
+  void aRateAboveTheUsualOneShortensTheRests() {
+    Pace hasty = new Pace(8 * Pace.USUAL_BYTES_A_SECOND, clock);
+    long startNs = hasty.nowNs();
+    clock.advanceMs(10);
+    assertThat(hasty.restNs(startNs)).isEqualTo(5 * Clock.NS_PER_MS);
   }
 
   @Test
