@@ -1,7 +1,9 @@
 package io.trivet.server.command;
 
+import io.trivet.server.reply.BulkList;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
+import io.trivet.server.reply.ReplySize;
 import io.trivet.server.resp.Request;
 import io.trivet.storage.value.Bytes;
 import java.util.Arrays;
@@ -42,6 +44,7 @@ public final class Call {
   private @Nullable Object memory;
   private @Nullable CallingScript script;
   private @Nullable ErrorText conflict;
+  private byte[] replyBlock = Bytes.EMPTY.array();
 
   private Call(CommandSpec spec, Request request) {
     this.spec = spec;
@@ -84,6 +87,19 @@ public final class Call {
     this.base = 0;
     this.tapeLength = 0;
     CallParser.parse(this);
+  }
+
+  /// Each reply to this call is written out before the next is made, so all can be made in one
+  /// block, which stays in the processor's cache.
+  public void reuseReplies() {
+    replyBlock = new byte[BulkList.BLOCK_BYTES];
+  }
+
+  /// A list for so many elements, which are the whole reply.
+  ///
+  /// @throws CommandError if they take too much, however short they are
+  public BulkList bulksFor(int elements) {
+    return ReplySize.bulksFor(elements, replyBlock);
   }
 
   /// The declaration.

@@ -369,6 +369,7 @@ public final class Dispatcher implements AutoCloseable {
     Call call = reusedCall;
     if (call == null) {
       call = spec.parse(request);
+      call.reuseReplies();
       reusedCall = call;
     }
     call.reuse(spec, request, client.session().databaseIndex());

@@ -15,10 +15,10 @@ import java.util.Objects;
 /// Threads: one.
 public final class BulkList extends AbstractList<Bytes> implements BytesVisitor {
 
-  /// Of blocks for several elements; a long one has its own.
-  private static final int FIRST_BLOCK_BYTES = 512;
+  /// The most of a block for several elements; a long one has its own.
+  public static final int BLOCK_BYTES = 16 << 10;
 
-  private static final int BLOCK_BYTES = 16 << 10;
+  private static final int FIRST_BLOCK_BYTES = 512;
   private static final int LONG_BYTES = BLOCK_BYTES / 8;
 
   /// Around an element, at most.
@@ -27,7 +27,7 @@ public final class BulkList extends AbstractList<Bytes> implements BytesVisitor 
   private final List<Piece> full = new ArrayList<>(0);
   private final ReplySize size;
   private final int expected;
-  private byte[] block = Bytes.EMPTY.array();
+  private byte[] block;
   private int openFrom; // what the block has from here on is in no piece yet
   private int used;
   private long heldBytes;
@@ -42,7 +42,8 @@ public final class BulkList extends AbstractList<Bytes> implements BytesVisitor 
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Piece(byte[] block, int from, int to) {}
 
-  BulkList(ReplySize size, int expected) {
+  BulkList(ReplySize size, int expected, byte[] firstBlock) {
+    this.block = firstBlock;
     this.size = size;
     this.expected = expected;
   }

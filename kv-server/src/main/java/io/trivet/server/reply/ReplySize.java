@@ -45,10 +45,12 @@ public final class ReplySize {
   }
 
   /// The same for elements that are a whole answer; it counts them itself.
-  public static BulkList bulksFor(int elements) {
+  ///
+  /// @param block for the first of them, and the list's for as long as that is used; may be empty
+  public static BulkList bulksFor(int elements, byte[] block) {
     ReplySize size = new ReplySize();
     size.requireRoomFor(elements);
-    return new BulkList(size, elements);
+    return new BulkList(size, elements, block);
   }
 
   private void requireRoomFor(int elements) {

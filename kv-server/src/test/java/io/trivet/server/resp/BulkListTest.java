@@ -19,13 +19,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class BulkListTest {
+  private static final byte[] NO_BLOCK = {};
 
   @Test
   void isReadAndSentAsAListOfItsElements() {
     SplittableRandom random = new SplittableRandom(1);
+    byte[] used = new byte[BulkList.BLOCK_BYTES];
     for (int round = 0; round < 200; round++) {
       List<Bytes> plain = new ArrayList<>();
-      BulkList list = ReplySize.bulksFor(random.nextInt(60));
+      BulkList list = ReplySize.bulksFor(random.nextInt(60), round % 2 == 0 ? NO_BLOCK : used);
       for (int i = 2 * random.nextInt(30); i > 0; i--) {
         byte[] bytes = new byte[2 + random.nextInt(1 << random.nextInt(16))];
         random.nextBytes(bytes);
@@ -48,7 +50,7 @@ final class BulkListTest {
     SplittableRandom random = new SplittableRandom(2);
     for (int round = 0; round < 2000; round++) {
       int count = random.nextInt(1, 40);
-      BulkList list = ReplySize.bulksFor(count);
+      BulkList list = ReplySize.bulksFor(count, NO_BLOCK);
       long plainBytes = 0;
       for (int i = 0; i < count; i++) {
         int length = random.nextInt(5) == 0 ? random.nextInt(1 << random.nextInt(15)) : 5;
@@ -62,7 +64,7 @@ final class BulkListTest {
   @ParameterizedTest
   @ValueSource(ints = {700, 2000, 2100, 5500, 8200, 16_384})
   void aLargeHashOfLongValuesHoldsAboutItsBytes(int valueBytes) {
-    BulkList list = ReplySize.bulksFor(2000);
+    BulkList list = ReplySize.bulksFor(2000, NO_BLOCK);
     for (int i = 0; i < 1000; i++) {
       list.visit(new byte[12], 0, 12);
       list.visit(new byte[valueBytes], 0, valueBytes);

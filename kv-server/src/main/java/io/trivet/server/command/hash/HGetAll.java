@@ -11,7 +11,6 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.BulkList;
 import io.trivet.server.reply.Reply;
-import io.trivet.server.reply.ReplySize;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
@@ -63,7 +62,7 @@ public final class HGetAll {
     if (hash == null) {
       return List.of();
     }
-    BulkList found = ReplySize.bulksFor(wantsFields && wantsValues ? 2 * hash.size() : hash.size());
+    BulkList found = call.bulksFor(wantsFields && wantsValues ? 2 * hash.size() : hash.size());
     hash.forEach((field, fieldFrom, fieldTo, value, from, to) -> {
       if (wantsFields) {
         found.visit(field, fieldFrom, fieldTo);

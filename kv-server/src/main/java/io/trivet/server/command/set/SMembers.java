@@ -11,7 +11,6 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.BulkList;
 import io.trivet.server.reply.Reply;
-import io.trivet.server.reply.ReplySize;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.SetValue;
@@ -39,7 +38,7 @@ public final class SMembers {
     if (set == null) {
       return Reply.bulkSet(List.of());
     }
-    BulkList members = ReplySize.bulksFor(set.size());
+    BulkList members = call.bulksFor(set.size());
     set.forEach(members);
     return Reply.bulkSet(members);
   }
