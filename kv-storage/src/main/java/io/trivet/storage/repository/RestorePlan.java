@@ -65,8 +65,8 @@ public record RestorePlan(
             .toList();
     if (origins.size() > 1) {
       throw new RepositoryException(
-          "that place has backups of several origins, %s: see kv backup list and choose with --backup, or"
-              + " delete those of one that is gone by kv backup prune --drop-origin",
+          "that place has backups of several origins, %s: see kv backup list and choose with --backup."
+              + " The newest may be of a server that has lost its data",
           String.join(" and ", origins));
     }
   }
