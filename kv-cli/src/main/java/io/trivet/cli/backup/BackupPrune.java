@@ -46,7 +46,8 @@ final class BackupPrune implements Callable<Integer> {
   @Option(
       names = "--drop-origin",
       paramLabel = "DIGITS",
-      description = "Delete all backups of an origin that is gone, as list names it.")
+      description =
+          "Delete all backups of an origin, as list names it, however new. After a lost disk the old origin has the data.")
   private Set<String> dropped = new HashSet<>();
 
   @Override
