@@ -22,7 +22,10 @@ import org.rocksdb.WriteBufferManager;
 final class RocksSettings implements AutoCloseable {
 
   private static final int BLOOM_BITS = 10;
-  private static final long BLOCK_BYTES = 8 << 10;
+
+  /// A cold key costs the reading of a block; twice the size would spare a twentieth of the disk.
+  private static final long BLOCK_BYTES = 4 << 10;
+
   private static final long FILE_BYTES = 32L << 20;
   private static final long BASE_LEVEL_BYTES = 128L << 20;
 
