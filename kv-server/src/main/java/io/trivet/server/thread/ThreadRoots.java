@@ -1,5 +1,6 @@
 package io.trivet.server.thread;
 
+import io.netty.util.concurrent.FastThreadLocalThread;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
@@ -24,7 +25,7 @@ public final class ThreadRoots implements ThreadFactory {
 
   @Override
   public Thread newThread(Runnable work) {
-    Thread thread = new Thread(work);
+    Thread thread = new FastThreadLocalThread(work); // on others Netty's allocator takes locks
     thread.setUncaughtExceptionHandler(handler);
     return thread;
   }
