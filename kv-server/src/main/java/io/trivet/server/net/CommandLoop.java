@@ -13,10 +13,14 @@ import java.util.List;
 ///
 /// A turn is what the loop reads in one go from all sockets that are ready. Connections that were
 /// touched are noted; when all have been read, the log is written once and their replies are
-/// released together.
+/// released together. Where very many are ready, that is done for some of them at a time.
 ///
 /// Threads: the event loop's.
 final class CommandLoop {
+
+  /// So many share a write of the log well enough, and their replies are still in the processor's
+  /// cache when they are sent.
+  static final int MOST_CONNECTIONS = 64;
 
   private final EventLoop eventLoop;
   private final Dispatcher dispatcher;
@@ -61,7 +65,17 @@ final class CommandLoop {
     touched.add(connection);
   }
 
+  /// Ends the turn if it has taken enough connections; never from within a command.
+  void endLongTurn() {
+    if (touched.size() >= MOST_CONNECTIONS && ending.isEmpty()) {
+      endTurn();
+    }
+  }
+
   private void endTurn() {
+    if (touched.isEmpty()) {
+      return; // it has ended early
+    }
     arrivals.execute();
     long beganNs = turnBeganNs; // the next may begin before this has ended
     Traffic traffic = touched.getFirst().session().traffic();

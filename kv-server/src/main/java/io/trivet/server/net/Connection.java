@@ -217,6 +217,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     touch();
     hasArrived = true;
     loop.arrivals().add(this);
+    loop.endLongTurn();
   }
 
   /// Executes what has arrived, as far as it may.

@@ -1,6 +1,7 @@
 package io.trivet.server.net;
 
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
@@ -54,6 +55,12 @@ import org.slf4j.LoggerFactory;
 ///
 /// Threads: opened and closed by the main thread.
 public final class Listener implements AutoCloseable {
+
+  /// Netty would read as little as 64 bytes from a client that mostly sends short requests, and
+  /// need several calls and copies for each longer one.
+  private static final int LEAST_READ_BYTES = 4 << 10;
+
+  private static final int MOST_READ_BYTES = 64 << 10;
   private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
 
   /// Connections beyond the limit that are open to be told so. More at one time are closed without
@@ -177,6 +184,9 @@ public final class Listener implements AutoCloseable {
         .group(eventLoops)
         .option(ChannelOption.SO_BACKLOG, backlog)
         .handler(surplus)
+        .childOption(
+            ChannelOption.RECVBUF_ALLOCATOR,
+            new AdaptiveRecvByteBufAllocator(LEAST_READ_BYTES, LEAST_READ_BYTES, MOST_READ_BYTES))
         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
         .childHandler(accept);
   }
