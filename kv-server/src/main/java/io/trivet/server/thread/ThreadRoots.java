@@ -1,6 +1,5 @@
 package io.trivet.server.thread;
 
-import io.netty.util.concurrent.FastThreadLocalThread;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
@@ -25,7 +24,7 @@ public final class ThreadRoots implements ThreadFactory {
 
   @Override
   public Thread newThread(Runnable work) {
-    Thread thread = new FastThreadLocalThread(work); // on others Netty's allocator takes locks
+    Thread thread = new Thread(work);
     thread.setUncaughtExceptionHandler(handler);
     return thread;
   }
