@@ -68,7 +68,7 @@ final class CommandLoop {
   /// Ends the turn if it has taken enough connections; never from within a command.
   void endLongTurn() {
     if (touched.size() >= MOST_CONNECTIONS && ending.isEmpty()) {
-      endTurn();
+      turnEnd.run(); // what it throws is no fault of the connection that is being read
     }
   }
 

@@ -10,6 +10,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -61,6 +62,7 @@ public final class Listener implements AutoCloseable {
   private static final int LEAST_READ_BYTES = 4 << 10;
 
   private static final int MOST_READ_BYTES = 64 << 10;
+  private static final int READS_IN_A_ROW = 16;
   private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
 
   /// Connections beyond the limit that are open to be told so. More at one time are closed without
@@ -184,11 +186,14 @@ public final class Listener implements AutoCloseable {
         .group(eventLoops)
         .option(ChannelOption.SO_BACKLOG, backlog)
         .handler(surplus)
-        .childOption(
-            ChannelOption.RECVBUF_ALLOCATOR,
-            new AdaptiveRecvByteBufAllocator(LEAST_READ_BYTES, LEAST_READ_BYTES, MOST_READ_BYTES))
+        .childOption(ChannelOption.RECVBUF_ALLOCATOR, reads())
         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
         .childHandler(accept);
+  }
+
+  private static RecvByteBufAllocator reads() {
+    return new AdaptiveRecvByteBufAllocator(LEAST_READ_BYTES, LEAST_READ_BYTES, MOST_READ_BYTES)
+        .maxMessagesPerRead(READS_IN_A_ROW);
   }
 
   /// Prepares a connection of TCP that was accepted.

@@ -87,6 +87,23 @@ final class CommandLoopTest {
     assertThat(number(line, "qbuf-free=")).isGreaterThan(4_000);
   }
 
+  @Test
+  void aPipelineThatNeedsSeveralReadsIsAnsweredInOneTurn() throws IOException {
+    RedisTalk client = connect();
+    long before = number(client.ask("INFO", "stats"), "eventloop_cycles:");
+    int requests = 1_000;
+    CompletableFuture<Boolean> allSent = holdLoop();
+    try {
+      client.send("INCR n\r\n".repeat(requests).getBytes(US_ASCII));
+    } finally {
+      allSent.complete(true);
+    }
+    for (int i = 1; i <= requests; i++) {
+      assertThat(client.next()).isEqualTo("" + i);
+    }
+    assertThat(number(client.ask("INFO", "stats"), "eventloop_cycles:")).isEqualTo(before + 2);
+  }
+
   private RedisTalk connect() throws IOException {
     int port = listener.addresses().getFirst().getPort();
     clients.add(new RedisTalk(new Socket(InetAddress.getLoopbackAddress(), port)));
