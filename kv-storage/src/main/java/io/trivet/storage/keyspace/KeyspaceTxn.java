@@ -400,11 +400,14 @@ public final class KeyspaceTxn implements AutoCloseable {
   }
 
   /// The version of a key for WATCH: differs if the key was changed in between. An absent key has
-  /// the version of its deletion as long as that is remembered; a hash that has just lost fields
+  /// the version of its deletion, or of a later one in its slot; a hash that has just lost fields
   /// which were due has one above all others.
   public long version(Bytes key) {
     Entry entry = lookup.entry(key);
-    return entry.isLive() && entry.isChanged() ? Long.MAX_VALUE : entry.version();
+    if (!entry.isLive()) {
+      return Math.max(entry.version(), entry.table().lastForgottenDeletion());
+    }
+    return entry.isChanged() ? Long.MAX_VALUE : entry.version();
   }
 
   /// When the key expires, milliseconds since 1970, or [#NEVER].

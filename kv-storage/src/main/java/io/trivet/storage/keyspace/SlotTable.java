@@ -51,6 +51,7 @@ final class SlotTable {
   private boolean beingCheckpointed;
   private boolean isUnflushed;
   private long lastSequence;
+  private long lastForgottenDeletion;
 
   SlotTable(int slot, Space space, long hashSeed, StoredKeys stored, long recoveredSequence) {
     this.slot = slot;
@@ -365,9 +366,17 @@ final class SlotTable {
     long record = record(cell);
     if (RecordDescriptor.isTombstone(record)) {
       tombstones--;
+      if (!isDirty(cell)) { // else its deletion is being taken back
+        lastForgottenDeletion = Math.max(lastForgottenDeletion, RecordDescriptor.version(record));
+      }
     }
     remove(cell);
     RecordDescriptor.free(record);
+  }
+
+  /// The highest version of a tombstone that was dropped: no key without a record went later.
+  long lastForgottenDeletion() {
+    return lastForgottenDeletion;
   }
 
   long hashOf(long record) {
