@@ -78,6 +78,7 @@ final class Comparison {
 
   /// Compares all keys of both sides, each as it is at some moment from now on.
   void compareAll() throws IOException {
+    mender.fence(); // a copy of a run that was killed must not come after the comparison
     do {
       long keys = 0;
       for (Follower follower : followers) {

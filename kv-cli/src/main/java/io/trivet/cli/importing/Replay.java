@@ -239,7 +239,7 @@ final class Replay {
       target.scan((keyDatabase, found) -> {
         List<Bytes> own = found.stream().filter(scope::has).toList();
         if (!own.isEmpty() && (isAll || keyDatabase == database)) {
-          target.ask(keyDatabase, Words.of("UNLINK", own));
+          target.order(keyDatabase, Words.of("UNLINK", own));
         }
       });
     }

@@ -98,7 +98,7 @@ final class Spanning {
           throw new StepException("a cluster has database 0 only");
         }
         if (isMissing(to)) {
-          store(to, read(from));
+          copy(read(from), to);
         }
         if (!request.name().equals("COPY")) {
           write("DEL", from);
@@ -163,12 +163,22 @@ final class Spanning {
     return Held.of(replies.getFirst(), replies.getLast());
   }
 
-  private void store(Bytes key, Held held) throws IOException {
+  private void copy(Held held, Bytes key) throws IOException {
     if (held.dump() == null) {
       write("DEL", key);
     } else {
       writer.replace(0, key, held.expiresAtMs(), Value.ofDump(held.dump()));
     }
+    writer.catchUp();
+  }
+
+  /// Never in parts: the key may be a source too, which a run that is resumed reads again.
+  private void store(Bytes key, Held held) throws IOException {
+    List<Bytes> command =
+        held.dump() == null
+            ? Words.of("DEL", key)
+            : Words.of("RESTORE", key, held.expiresAtMs(), held.dump(), "REPLACE", "ABSTTL");
+    writer.command(0, key, command);
     writer.catchUp();
   }
 

@@ -132,19 +132,26 @@ final class Target implements Closeable {
   /// Deletes what is there, if that was asked for.
   void clear() throws IOException {
     if (mode == Mode.FLUSH) {
-      ask(0, Words.of("FLUSHALL"));
-      ask(0, Words.of("FUNCTION", "FLUSH"));
+      order(0, Words.of("FLUSHALL"));
+      order(0, Words.of("FUNCTION", "FLUSH"));
     }
   }
 
-  /// The reply to a command that concerns all shards and does no harm twice.
+  /// Executes a write that concerns all shards and does no harm twice.
+  ///
+  /// @throws IOException if it is refused, or not answered
+  void order(int database, List<Bytes> command) throws IOException {
+    TargetWriter.expectSuccess(asker.order(database, command));
+  }
+
+  /// The reply to a question that concerns all shards.
   ///
   /// @throws IOException if it is an error
   RespValue ask(int database, List<Bytes> command) throws IOException {
     return TargetWriter.expectSuccess(asker.ask(0, database, command));
   }
 
-  /// The replies of one shard to such commands; they may be errors.
+  /// The replies of one shard to commands that leave no change; they may be errors.
   List<RespValue> askShard(int shard, int database, List<List<Bytes>> commands) throws IOException {
     return asker.askAll(shard, database, commands);
   }

@@ -3,7 +3,6 @@ package io.trivet.cli.ingest;
 import io.trivet.cli.rdb.DamagedInputException;
 import io.trivet.cli.rdb.Part;
 import io.trivet.cli.rdb.Parts;
-import io.trivet.cli.rdb.SnapshotReader;
 import io.trivet.cli.rdb.Value;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.storage.value.Bytes;
@@ -21,6 +20,7 @@ final class Assembly implements Part.Sink {
   private static final int WORD_BYTES = 16;
 
   private final Lane lane;
+  private final long position;
   private final int database;
   private final Bytes key;
   private final List<List<Bytes>> commands = new ArrayList<>();
@@ -28,39 +28,33 @@ final class Assembly implements Part.Sink {
   private long bytes;
   private @Nullable String refusal;
 
-  private Assembly(Lane lane, int database, Bytes key) {
+  /// @param position where the value ends in the source
+  Assembly(Lane lane, long position, int database, Bytes key) {
     this.lane = lane;
+    this.position = position;
     this.database = database;
     this.key = key;
   }
 
-  /// Builds it, on a lane that has nothing under way. Returns why the target refuses a part, and
-  /// then the key is absent; else null.
-  static @Nullable String build(Lane lane, int database, Bytes key, long expiresAtMs, Value value)
-      throws IOException {
-    while (true) {
-      try {
-        return new Assembly(lane, database, key).run(expiresAtMs, value);
-      } catch (DamagedInputException e) {
-        lane.ask(database, Words.of("DEL", key));
-        return e.getMessage();
-      } catch (IOException e) {
-        lane.recover(e);
-      }
-    }
+  /// Builds it, after all that the lane has sent. Returns why a part is not taken, and then the key
+  /// may have some others; else null.
+  @Nullable String build(Value value) throws IOException {
+    lane.patiently(() -> run(value));
+    return refusal;
   }
 
-  private @Nullable String run(long expiresAtMs, Value value) throws IOException {
+  /// Returns whether all was taken.
+  private boolean run(Value value) throws IOException {
+    forget();
+    refusal = null;
     commands.add(Words.of("DEL", key));
-    Parts.of(value, this);
-    if (expiresAtMs != SnapshotReader.NEVER) {
-      commands.add(Words.of("PEXPIREAT", key, expiresAtMs));
+    try {
+      Parts.of(value, this);
+    } catch (DamagedInputException e) {
+      refusal = e.getMessage();
     }
     send();
-    if (refusal != null) {
-      lane.ask(database, Words.of("DEL", key));
-    }
-    return refusal;
+    return refusal == null;
   }
 
   @Override
@@ -83,8 +77,10 @@ final class Assembly implements Part.Sink {
   }
 
   private void send() throws IOException {
-    if (refusal == null) {
-      for (RespValue reply : lane.attempt(database, commands)) {
+    if (refusal == null && !commands.isEmpty()) {
+      List<Write> writes =
+          commands.stream().map(words -> new Write(position, database, key, words)).toList();
+      for (RespValue reply : lane.attempt(writes)) {
         if (reply instanceof RespValue.Failure(String message)) {
           refusal = message;
         } else if (reply instanceof RespValue.Array(var claimed) && claimed.isEmpty()) {
@@ -92,6 +88,10 @@ final class Assembly implements Part.Sink {
         }
       }
     }
+    forget();
+  }
+
+  private void forget() {
     commands.clear();
     lastKind = null;
     bytes = 0;

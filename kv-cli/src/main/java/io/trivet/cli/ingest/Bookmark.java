@@ -32,6 +32,11 @@ public record Bookmark(String source, int part) {
     return Bytes.utf8(PREFIX + shards.tag(shard) + "}:" + part);
   }
 
+  /// What is watched where there is no bookmark.
+  static Bytes standIn(Shards shards, int shard) {
+    return Bytes.utf8(PREFIX + shards.tag(shard) + "}:guard");
+  }
+
   Bytes text(Mark mark) {
     return Bytes.utf8(source + " " + mark.position() + " " + mark.database());
   }

@@ -14,10 +14,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The connection to one shard, and the writes on their way there.
+/// The writes on their way to one shard.
 ///
-/// Invariants: at most one transaction is unanswered, so none overtakes one that was refused. With
-/// a bookmark, a transaction is sent only on a connection that watches it and has read it since.
+/// Invariants: at most one transaction is unanswered, so none overtakes one that was refused. A
+/// transaction is sent only on a connection that watches the guard and has read it since.
 ///
 /// Threads: one.
 final class Lane implements Closeable {
@@ -25,20 +25,29 @@ final class Lane implements Closeable {
    * After any doubt the lane connects anew, watches the bookmark, reads it, and sends what lies
    * behind it. The old transaction may still be under way: then whichever of the two is executed
    * first changes the bookmark, and the WATCH of the other one fails.
+   *
+   * So the bookmark is the guard. A lane without one needs a guard too: what does no harm twice
+   * still does if it comes late, from a node that hung. That is a key which is never there, but
+   * comes and goes after a doubt.
    */
 
   /// What a word takes beside its bytes, in a transaction that waits for EXEC.
   private static final int WORD_BYTES = 32;
 
   private final Shards shards;
-  private final int shard;
-  private final Bytes bookmarkKey;
+  private final Bytes guard;
   private final Listener listener;
   private final Patience patience;
+  private final Connection connection;
   private final CommandEncoder ahead = new CommandEncoder();
 
   private @Nullable Bookmark bookmark;
-  private @Nullable RespClient client;
+
+  /// The client that was last given the WATCH.
+  private @Nullable RespClient watcher;
+
+  /// The last transaction may have been executed, or may be later.
+  private boolean isInDoubt;
 
   /// What the bookmark is known to say.
   private Mark done = Mark.START;
@@ -54,15 +63,15 @@ final class Lane implements Closeable {
 
   Lane(Shards shards, int shard, @Nullable Bookmark bookmark, long patienceMs, Listener listener) {
     this.shards = shards;
-    this.shard = shard;
     this.bookmark = bookmark;
-    this.bookmarkKey = bookmark == null ? Bytes.EMPTY : bookmark.key(shards, shard);
+    this.guard = bookmark == null ? Bookmark.standIn(shards, shard) : bookmark.key(shards, shard);
     this.listener = listener;
     this.patience = new Patience(patienceMs, listener);
+    this.connection = new Connection(shards, shard, patience);
   }
 
   Bytes bookmarkKey() {
-    return bookmarkKey;
+    return guard;
   }
 
   Mark done() {
@@ -76,18 +85,27 @@ final class Lane implements Closeable {
 
   /// Reads the bookmark, and goes on from there; false if the shard has none of this source.
   boolean resume() throws IOException {
-    Mark found = Objects.requireNonNull(bookmark).mark(ask(0, Words.of("GET", bookmarkKey)));
+    Mark found = Objects.requireNonNull(bookmark).mark(ask(0, Words.of("GET", guard)));
     done = found == null ? Mark.START : found;
     return found != null;
   }
 
   /// Sets the bookmark to the start, whatever it said.
   void restart() throws IOException {
-    Bytes start = Objects.requireNonNull(bookmark).text(Mark.START);
-    done = Mark.START;
-    TargetWriter.expectSuccess(ask(0, Words.of("SET", bookmarkKey, start)));
-    close(); // its WATCH has seen that
-    done = Mark.START;
+    connection.patiently(() -> {
+      done = Mark.START;
+      RespClient open = watching();
+      return TargetWriter.expectSuccess(once(open, List.of(), Mark.START).getFirst());
+    });
+  }
+
+  /// What a lane without a bookmark has left in doubt, also in an earlier run, is not executed
+  /// after this.
+  void fence() throws IOException {
+    settle();
+    close();
+    isInDoubt = true;
+    connection.patiently(this::watching);
   }
 
   /// From now on the lane has none.
@@ -95,7 +113,7 @@ final class Lane implements Closeable {
     settle();
     if (bookmark != null) {
       bookmark = null;
-      TargetWriter.expectSuccess(ask(0, Words.of("DEL", bookmarkKey)));
+      TargetWriter.expectSuccess(ask(0, Words.of("DEL", guard)));
     }
   }
 
@@ -119,7 +137,7 @@ final class Lane implements Closeable {
   /// Sends what was added, as soon as what was sent before is executed.
   void send(Mark upTo) throws IOException {
     Transaction next = transaction(gathered, upTo);
-    RespClient open = client;
+    RespClient open = watcher;
     if (open != null) {
       encode(open, next, ahead); // while the target works
     }
@@ -131,9 +149,11 @@ final class Lane implements Closeable {
     sentUpTo = upTo;
     gathered = new ArrayList<>(sent.size());
     gatheredBytes = 0;
-    if (open != null && open == client && (sent.isEmpty() || !has(sent.getFirst().position()))) {
+    if (open != null
+        && connection.is(open)
+        && (sent.isEmpty() || !has(sent.getFirst().position()))) {
       try {
-        open.flush(ahead);
+        flush(open, ahead);
         unanswered = next;
       } catch (IOException _) {
         close(); // settle() sees to it
@@ -158,7 +178,7 @@ final class Lane implements Closeable {
       int count = sent.size();
       Mark upTo = sentUpTo;
       try {
-        RespClient open = connected();
+        RespClient open = watching();
         if (unanswered == null) {
           sent = sent.stream().filter(write -> !has(write.position())).toList();
           if (has(upTo.position())) {
@@ -170,12 +190,7 @@ final class Lane implements Closeable {
           upTo = last == null ? upTo : new Mark(last.position(), last.database());
           unanswered = begin(open, transaction(sent.subList(0, count), upTo));
         }
-        outcome = unanswered.receive(open);
-        unanswered = null;
-        if (outcome instanceof Transaction.Outcome.Executed) {
-          done = upTo;
-        }
-        readBookmarkAfter(open);
+        outcome = receive(open, unanswered, upTo);
       } catch (TargetException e) {
         throw e;
       } catch (IOException e) {
@@ -188,7 +203,7 @@ final class Lane implements Closeable {
   /// Acts on the outcome of the first `count` writes; returns how many to send at a time.
   private int conclude(Transaction.Outcome outcome, int count, int most) throws IOException {
     switch (outcome) {
-      case Transaction.Outcome.Executed(var failed) -> {
+      case Transaction.Outcome.Executed(var failed, _) -> {
         patience.reset();
         sentUpTo = count == sent.size() ? null : sentUpTo;
         sent = sent.subList(count, sent.size());
@@ -242,70 +257,91 @@ final class Lane implements Closeable {
 
   private Transaction transaction(List<Write> writes, Mark upTo) {
     return new Transaction(
-        writes, bookmark == null ? null : Words.of("SET", bookmarkKey, bookmark.text(upTo)));
+        writes, bookmark == null ? null : Words.of("SET", guard, bookmark.text(upTo)));
   }
 
   private Transaction begin(RespClient open, Transaction transaction) throws IOException {
     CommandEncoder encoded = new CommandEncoder();
     encode(open, transaction, encoded);
-    open.flush(encoded);
+    flush(open, encoded);
     return transaction;
   }
 
   private void encode(RespClient open, Transaction transaction, CommandEncoder target) {
     target.clear();
     transaction.forEach(command -> open.encode(command, target));
-    watchBookmark(command -> open.encode(command, target));
+    watchGuard(command -> open.encode(command, target));
   }
 
-  private RespClient connected() throws IOException {
-    RespClient open = client;
-    if (open == null) {
-      open = shards.connect(shard);
-      client = open;
-      watchBookmark(open::send);
+  private void flush(RespClient open, CommandEncoder transaction) throws IOException {
+    isInDoubt = true;
+    open.flush(transaction);
+  }
+
+  private Transaction.Outcome receive(RespClient open, Transaction transaction, Mark upTo)
+      throws IOException {
+    unanswered = null;
+    Transaction.Outcome outcome = transaction.receive(open);
+    isInDoubt = outcome instanceof Transaction.Outcome.Unsure;
+    if (outcome instanceof Transaction.Outcome.Executed) {
+      done = upTo;
+    }
+    try {
+      readGuard(open);
+    } catch (TargetException e) {
+      throw e;
+    } catch (IOException _) {
+      close(); // what became of the transaction is known, and must not be forgotten for this
+    }
+    return outcome;
+  }
+
+  private RespClient watching() throws IOException {
+    RespClient open = connection.open();
+    if (open != watcher) {
+      if (isInDoubt && bookmark == null) {
+        touchGuard();
+      }
+      watchGuard(open::send);
       open.flush();
-      readBookmark(open);
+      readGuard(open);
+      watcher = open;
     }
     return open;
   }
 
-  private void watchBookmark(Consumer<List<Bytes>> commands) {
-    if (bookmark != null) {
-      commands.accept(Words.of("WATCH", bookmarkKey));
-      commands.accept(Words.of("GET", bookmarkKey));
+  private void touchGuard() throws IOException {
+    List<List<Bytes>> touch =
+        List.of(
+            Words.of("MULTI"), Words.of("SET", guard, 1), Words.of("DEL", guard), Words.of("EXEC"));
+    if (connection.exchange(0, touch).getLast() instanceof RespValue.Failure(String message)) {
+      throw new TargetException("the target refuses to write " + guard + ": " + message);
     }
+    isInDoubt = false;
   }
 
-  /// What became of the transaction before is known, and must not be forgotten for this.
-  private void readBookmarkAfter(RespClient open) throws IOException {
-    try {
-      readBookmark(open);
-    } catch (TargetException e) {
-      throw e;
-    } catch (IOException _) {
-      close();
-    }
+  private void watchGuard(Consumer<List<Bytes>> commands) {
+    commands.accept(Words.of("WATCH", guard));
+    commands.accept(Words.of("GET", guard));
   }
 
-  private void readBookmark(RespClient open) throws IOException {
-    if (bookmark == null) {
-      return;
-    }
+  private void readGuard(RespClient open) throws IOException {
     List<RespValue> replies = List.of(open.read(), open.read());
     for (RespValue reply : replies) {
       if (reply instanceof RespValue.Failure error) {
         throw Patience.mayPass(error)
             ? new IOException(error.message())
-            : new TargetException("the target refuses to watch the bookmark: " + error.message());
+            : new TargetException("the target refuses to watch " + guard + ": " + error.message());
       }
+    }
+    if (bookmark == null) {
+      return;
     }
     Mark found = bookmark.mark(replies.getLast());
     if (found == null ? done.position() > 0 : found.position() < done.position()) {
       throw new TargetException(
           found == null
-              ? "the key %s is gone from the target: it was flushed or evicted"
-                  .formatted(bookmarkKey)
+              ? "the key %s is gone from the target: it was flushed or evicted".formatted(guard)
               : "the target has lost writes that it had acknowledged");
     }
     done = found == null ? done : found;
@@ -315,62 +351,47 @@ final class Lane implements Closeable {
     return askAll(database, List.of(command)).getFirst();
   }
 
-  /// The replies to commands that do no harm if they are executed again, after all that was sent.
+  /// The replies to commands that do no harm if they are executed again, or late, after all that
+  /// was sent.
   List<RespValue> askAll(int database, List<List<Bytes>> commands) throws IOException {
+    return patiently(() -> connection.exchange(database, commands));
+  }
+
+  /// See [Connection#order].
+  RespValue order(int database, List<Bytes> command) throws IOException {
+    return patiently(() -> connection.order(database, command));
+  }
+
+  /// [Connection#patiently], after all that was sent.
+  <T> T patiently(Connection.Attempt<T> attempt) throws IOException {
     settle();
-    while (true) {
-      try {
-        List<RespValue> replies = attempt(database, commands);
-        patience.reset();
-        return replies;
-      } catch (IOException e) {
-        recover(e);
-      }
-    }
+    return connection.patiently(attempt);
   }
 
-  /// The same once only.
+  /// Executes writes of one position once only, unless the bookmark has passed it, and leaves the
+  /// bookmark where it is.
   ///
+  /// @return the replies, or the error for which none was executed
   /// @throws IOException if they are worth another attempt, unless it is a [TargetException]
-  List<RespValue> attempt(int database, List<List<Bytes>> commands) throws IOException {
-    RespClient open = connected();
-    List<List<Bytes>> all = new ArrayList<>(commands);
-    if (database != 0) {
-      all.addFirst(Words.of("SELECT", database));
-      all.addLast(Words.of("SELECT", 0));
-    }
-    all.forEach(open::send);
-    open.flush();
-    List<RespValue> replies = new ArrayList<>(all.size());
-    for (int i = 0; i < all.size(); i++) {
-      RespValue reply = open.read();
-      if (reply instanceof RespValue.Failure error && Patience.mayPass(error)) {
-        throw new IOException(error.message());
-      }
-      if (reply instanceof RespValue.Failure error && error.code().equals("NOPERM")) {
-        throw new TargetException("the target refuses: " + error.message());
-      }
-      replies.add(reply);
-    }
-    return database == 0 ? replies : replies.subList(1, replies.size() - 1);
+  List<RespValue> attempt(List<Write> writes) throws IOException {
+    RespClient open = watching();
+    return has(writes.getFirst().position()) ? List.of() : once(open, writes, done);
   }
 
-  /// An [#attempt] has failed, and will be repeated.
-  void recover(IOException failure) throws IOException {
-    if (failure instanceof TargetException) {
-      throw failure;
-    }
-    close();
-    patience.await(String.valueOf(failure.getMessage()));
+  private List<RespValue> once(RespClient open, List<Write> writes, Mark upTo) throws IOException {
+    return switch (receive(open, begin(open, transaction(writes, upTo)), upTo)) {
+      case Transaction.Outcome.Executed(_, var replies) -> replies;
+      case Transaction.Outcome.Refused(var culprits) ->
+          List.of(new RespValue.Failure(culprits.getFirst().reason()));
+      case Transaction.Outcome.TooMuch(var error) when !Patience.mayPass(error) -> List.of(error);
+      case Transaction.Outcome.TooMuch(var error) -> throw new IOException(error.message());
+      case Transaction.Outcome.Unsure(String reason) -> throw new IOException(reason);
+    };
   }
 
   @Override
   public void close() throws IOException {
     unanswered = null;
-    RespClient open = client;
-    client = null;
-    if (open != null) {
-      open.close();
-    }
+    connection.close();
   }
 }

@@ -172,12 +172,18 @@ public final class TargetWriter implements Closeable {
         : List.of(RESTORE, key, Bytes.utf8(Long.toString(expiresAtMs)), dump, REPLACE, ABSTTL);
   }
 
+  /// The last step is a write as any other: it is that which moves the bookmark.
   private void assemble(Lane lane, int database, Bytes key, long expiresAtMs, Value value)
       throws IOException {
     lane.catchUp();
-    String refusal = Assembly.build(lane, database, key, expiresAtMs, value);
+    String refusal = new Assembly(lane, position, database, key).build(value);
     if (refusal != null) {
       listener.rejected(database, key, refusal);
+      add(lane, database, key, Words.of("DEL", key));
+    } else if (expiresAtMs == SnapshotReader.NEVER) {
+      add(lane, database, key, Words.of("PERSIST", key));
+    } else {
+      add(lane, database, key, Words.of("PEXPIREAT", key, expiresAtMs));
     }
   }
 
@@ -190,7 +196,7 @@ public final class TargetWriter implements Closeable {
   public void everywhere(List<Bytes> command) throws IOException {
     if (!hasAnyPassed()) {
       catchUp();
-      if (ask(0, 0, command) instanceof RespValue.Failure(String message)
+      if (order(0, command) instanceof RespValue.Failure(String message)
           && !message.equals("ERR Library not found")) { // deleted before a crash
         listener.rejected(0, Bytes.EMPTY, command.get(0) + " " + command.get(1) + ": " + message);
       }
@@ -268,7 +274,22 @@ public final class TargetWriter implements Closeable {
     }
   }
 
-  /// The reply of a shard to a command that does no harm twice. It comes after what was sent, and
+  /// The reply to a write that concerns all shards and does no harm twice.
+  ///
+  /// @throws TargetException if there is none: it might still be executed, after all that follows
+  public RespValue order(int database, List<Bytes> command) throws IOException {
+    return lanes.getFirst().order(database, command);
+  }
+
+  /// What a writer without a bookmark has left in doubt in an earlier run is not executed after
+  /// this.
+  public void fence() throws IOException {
+    for (Lane lane : lanes) {
+      lane.fence();
+    }
+  }
+
+  /// The reply of a shard to a command that leaves no change. It comes after what was sent, and
   /// before what was only given.
   public RespValue ask(int shard, int database, List<Bytes> command) throws IOException {
     return lanes.get(shard).ask(database, command);

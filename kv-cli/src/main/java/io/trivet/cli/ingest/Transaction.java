@@ -24,7 +24,7 @@ final class Transaction {
   /// What the target has answered.
   sealed interface Outcome {
     /// It was executed; these failed in it.
-    record Executed(List<Refusal> failed) implements Outcome {}
+    record Executed(List<Refusal> failed, List<RespValue> replies) implements Outcome {}
 
     /// It was not, because these cannot be.
     record Refused(List<Refusal> culprits) implements Outcome {}
@@ -116,7 +116,7 @@ final class Transaction {
       throw new TargetException("the target refuses MULTI: " + message);
     }
     if (executed instanceof RespValue.Array(List<RespValue> results)) {
-      return new Outcome.Executed(refusals(results));
+      return new Outcome.Executed(refusals(results), results);
     }
     for (RespValue reply : queued) {
       if (reply instanceof RespValue.Failure error && Patience.mayPass(error)) {
@@ -130,7 +130,7 @@ final class Transaction {
     if (executed instanceof RespValue.Failure error) {
       return Patience.mayPass(error) ? notNow(error) : new Outcome.TooMuch(error);
     }
-    return new Outcome.Unsure("its bookmark was changed, or its primary");
+    return new Outcome.Unsure("its guard was changed, or its primary");
   }
 
   private static Outcome notNow(RespValue.Failure error) {

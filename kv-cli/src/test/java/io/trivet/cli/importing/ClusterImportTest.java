@@ -1,5 +1,6 @@
 package io.trivet.cli.importing;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.cli.ingest.Shards;
@@ -64,6 +65,29 @@ final class ClusterImportTest {
         assertThat(crashes).isGreaterThan(10);
         assertThat(cluster.contents(0)).as("seed %d", seed).isEqualTo(redis.contents(0));
       }
+    }
+  }
+
+  /// The keys b, c and a lie in the first, second and third shard.
+  @Test
+  void valueInPartsOutlivesItsRenamingAndACrash() throws IOException {
+    Path data = folder.resolve("redis");
+    try (Server redis = Server.redis(data, "--appendonly", "yes")) {
+      SplittableRandom random = new SplittableRandom(1);
+      for (int i = 0; i < 4; i++) {
+        String element =
+            random.ints(200_000, 'a', 'z').mapToObj(Character::toString).collect(joining());
+        redis.say("RPUSH b " + element);
+      }
+      redis.say("RENAME b c", "SET {b}x 1", "RENAME {b}x a", "SET last 1");
+      configure("proto-max-bulk-len 1mb");
+      for (int records = 1; !runFor(records, data); records++) {
+        assertThat(records).isLessThan(100);
+      }
+      assertThat(cluster.say("LLEN c")).isEqualTo("4");
+      assertThat(cluster.contents(0).equals(redis.contents(0))).isTrue();
+    } finally {
+      configure("proto-max-bulk-len 512mb");
     }
   }
 
