@@ -16,8 +16,9 @@ import java.util.zip.CRC32C;
 
 /// The files that a Redis would load from a place, in their order.
 ///
-/// @param files none is empty
-record DataFiles(List<Path> files) {
+/// @param files without the empty ones, which may be all of a manifest
+/// @param last of all, empty or not: the one that was written to
+record DataFiles(List<Path> files, Path last) {
   private static final String MANIFEST = ".manifest";
   private static final int SAMPLE_BYTES = 64 << 10;
   private static final Pattern MANIFEST_WORD = Pattern.compile("\"((?:[^\"\\\\]|\\\\.)*)\"|(\\S+)");
@@ -32,16 +33,17 @@ record DataFiles(List<Path> files) {
     if (!Files.isRegularFile(chosen)) {
       throw new IOException(chosen + " is no plain file: an import must be able to read it again");
     }
+    List<Path> all = chosen.toString().endsWith(MANIFEST) ? listed(chosen) : List.of(chosen);
+    if (all.isEmpty() || Files.size(chosen) == 0) {
+      throw new IOException(chosen + " is empty");
+    }
     List<Path> files = new ArrayList<>();
-    for (Path file : chosen.toString().endsWith(MANIFEST) ? listed(chosen) : List.of(chosen)) {
+    for (Path file : all) {
       if (Files.size(file) > 0) {
         files.add(file);
       }
     }
-    if (files.isEmpty()) {
-      throw new IOException(chosen + " is empty");
-    }
-    return new DataFiles(files);
+    return new DataFiles(files, all.getLast());
   }
 
   /// Where there are several, only the Redis's configuration says which is current.
@@ -129,9 +131,12 @@ record DataFiles(List<Path> files) {
 
   /// Whether they are more than a snapshot, which ends in 0xFF and, but for the oldest, 8 bytes.
   boolean haveCommands() throws IOException {
-    Path last = files.getLast();
-    byte[] end = sample(last, contentBytes(last) - 9, 9);
-    return last.toString().endsWith(".aof") || (end[0] != -1 && end[end.length - 1] != -1);
+    if (files.isEmpty()) {
+      return false;
+    }
+    Path file = files.getLast();
+    byte[] end = sample(file, contentBytes(file) - 9, 9);
+    return file.toString().endsWith(".aof") || (end[0] != -1 && end[end.length - 1] != -1);
   }
 
   /// The size of a file, without the mark that ends a snapshot on the wire: `redis-cli --rdb -`

@@ -12,8 +12,9 @@ import java.util.Locale;
 import java.util.Map;
 
 /// Puts what any version of Redis or Valkey logs into commands that Trivet has, with the times that
-/// an [ExpiryHold] asks for. Only commands that had an effect are logged, so their conditions are
-/// known to hold.
+/// an [ExpiryHold] asks for. A command is logged if it had an effect. So a condition on all of it
+/// is known to have held, and is left out; one on each of several fields or ids may have failed for
+/// some, and the target must try it again.
 ///
 /// Threads: one.
 final class Dialect {
@@ -26,6 +27,40 @@ final class Dialect {
         redis.call('HPEXPIREAT', KEYS[1], string.format('%.0f', time), 'FIELDS', 1, ARGV[1])
       end\
       """;
+
+  /// HPEXPIREAT with conditions, of which Valkey takes two. They compare the times of the source:
+  /// one that is held lies behind later ones that are not.
+  ///
+  /// Arguments: conditions, time, time as held, shift of a held time, bound of those that are held,
+  /// fields.
+  private static final String EXPIRE_WHERE =
+      """
+      local function asks(condition) return string.find(ARGV[1], condition, 1, true) end
+      local wanted, shift, bound = tonumber(ARGV[2]), tonumber(ARGV[4]), tonumber(ARGV[5])
+      for i = 6, #ARGV do
+        local own = redis.call('HPEXPIRETIME', KEYS[1], 'FIELDS', 1, ARGV[i])[1]
+        if own > shift and own < shift + bound then own = own - shift end
+        if own < 0 then own = math.huge end
+        if not (asks('NX') and own < math.huge or asks('XX') and own == math.huge
+            or asks('GT') and wanted <= own or asks('LT') and wanted >= own) then
+          redis.call('HPEXPIREAT', KEYS[1], ARGV[3], 'FIELDS', 1, ARGV[i])
+        end
+      end\
+      """;
+
+  /// XACKDEL. Arguments: group, ids.
+  private static final Bytes DELETE_PENDING =
+      Bytes.utf8(
+          """
+          for i = 2, #ARGV do
+            if redis.call('XACK', KEYS[1], ARGV[1], ARGV[i]) == 1 then
+              redis.call('XDEL', KEYS[1], ARGV[i])
+            end
+          end\
+          """);
+
+  /// That of [ExpiryHold].
+  private static final long HELD_BELOW_MS = 1L << 42;
 
   private final ExpiryHold hold;
 
@@ -60,18 +95,19 @@ final class Dialect {
       case "MSETEX" -> msetex(request);
       case "EXPIREAT" -> one("PEXPIREAT", key, hold.ofKey(1000 * request.number(2)));
       case "PEXPIREAT" -> one("PEXPIREAT", key, hold.ofKey(request.number(2)));
-      case "HPEXPIREAT" ->
-          one(
-              "HPEXPIREAT",
-              key,
-              hold.ofField(request.number(2)),
-              request.from(Math.max(3, request.find("FIELDS", 3))));
+      case "DELEX" -> one("DEL", key);
+      case "HPEXPIREAT" -> hpexpireat(request);
       case "HSETEX" -> hsetex(request);
       case "HGETDEL" -> one("HDEL", key, request.from(4));
       case "XDELEX", "XACKDEL" -> deleteEntries(request);
-      case "XADD", "XTRIM" -> List.of(withoutNewOptions(request));
+      case "XADD", "XTRIM" -> withoutNewOptions(request);
       default -> List.of(request);
     };
+  }
+
+  /// Whether a command that it has made is a script that is known to set no time.
+  static boolean isScriptWithoutTimes(Request request) {
+    return request.name().equals("EVAL") && request.word(1).equals(DELETE_PENDING);
   }
 
   private void remember(Bytes script) {
@@ -111,6 +147,28 @@ final class Dialect {
     return sets;
   }
 
+  /// HPEXPIREAT key time conditions FIELDS count field ... conditions
+  private List<Request> hpexpireat(Request request) {
+    int first = request.find("FIELDS", 3) + 2;
+    List<Bytes> fields = counted(request, first);
+    List<Bytes> conditions =
+        Words.of(request.words().subList(3, first - 2), request.from(first + fields.size()));
+    Bytes key = request.word(1);
+    long timeMs = request.number(2);
+    long heldMs = hold.ofField(timeMs);
+    if (conditions.isEmpty() || fields.size() == 1) {
+      return one("HPEXPIREAT", key, heldMs, "FIELDS", fields.size(), fields);
+    }
+    String asked = conditions.toString().toUpperCase(Locale.ROOT);
+    long shiftMs = hold.ofField(1) - 1;
+    return one("EVAL", EXPIRE_WHERE, 1, key, asked, timeMs, heldMs, shiftMs, HELD_BELOW_MS, fields);
+  }
+
+  /// As many words from an index on as the one before it says.
+  private static List<Bytes> counted(Request request, int first) {
+    return request.from(first).stream().limit(Math.max(0, request.number(first - 1))).toList();
+  }
+
   /// HSETEX key options FIELDS count field value ... options
   private List<Request> hsetex(Request request) {
     int first = request.find("FIELDS", 2) + 2;
@@ -138,29 +196,42 @@ final class Dialect {
   private static List<Request> deleteEntries(Request request) {
     boolean acknowledges = request.name().equals("XACKDEL");
     int options = acknowledges ? 3 : 2;
-    int first = request.find("IDS", options) + 2;
     if (request.find("DELREF", options) >= 0 || request.find("ACKED", options) >= 0) {
       return List.of(request);
     }
-    List<Bytes> ids =
-        request.from(first).stream().limit(Math.max(0, request.number(first - 1))).toList();
-    Request delete = Request.of(Words.of("XDEL", request.word(1), ids));
-    return acknowledges
-        ? List.of(Request.of(Words.of("XACK", request.word(1), request.word(2), ids)), delete)
-        : List.of(delete);
+    int last = request.size() - 1; // of several lists the last one counts
+    while (last >= options && !request.is(last, "IDS")) {
+      last--;
+    }
+    Bytes key = request.word(1);
+    List<Bytes> ids = counted(request, last + 2);
+    if (!acknowledges) {
+      return one("XDEL", key, ids);
+    }
+    return ids.size() == 1
+        ? List.of(
+            Request.of(Words.of("XACK", key, request.word(2), ids)),
+            Request.of(Words.of("XDEL", key, ids)))
+        : one("EVAL", DELETE_PENDING, 1, key, request.word(2), ids);
   }
 
-  /// KEEPREF is what happens anyway, and whether an entry is new has been decided. Redis logs `~`
-  /// as `=` and leaves its LIMIT, which then means nothing and is refused from a client.
-  private static Request withoutNewOptions(Request request) {
+  /// KEEPREF is what happens anyway. Redis logs `~` as `=` and leaves its LIMIT, which then means
+  /// nothing and is refused from a client. An entry that IDMP has found new is logged with its id;
+  /// one that still has `*` was not, and has done nothing.
+  private static List<Request> withoutNewOptions(Request request) {
     List<Bytes> words = new ArrayList<>(List.of(request.word(0), request.word(1)));
     boolean isRough = false;
+    boolean isOnce = false;
     int i = 2;
     while (i < request.size()) {
       String option = request.word(i).toString().toUpperCase(Locale.ROOT);
+      if (isOnce && option.equals("*")) {
+        return List.of();
+      }
+      isOnce |= option.startsWith("IDMP");
       int length =
           switch (option) {
-            case "KEEPREF", "NOMKSTREAM" -> 1;
+            case "KEEPREF", "DELREF", "ACKED", "NOMKSTREAM" -> 1;
             case "IDMPAUTO", "LIMIT" -> 2;
             case "IDMP" -> 3;
             case "MAXLEN", "MINID" -> request.is(i + 1, "=") || request.is(i + 1, "~") ? 3 : 2;
@@ -173,7 +244,7 @@ final class Dialect {
       }
       i += length;
     }
-    return new Request(request.name(), words);
+    return List.of(new Request(request.name(), words));
   }
 
   private static List<Request> one(Object... words) {

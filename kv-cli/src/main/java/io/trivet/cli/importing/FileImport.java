@@ -1,6 +1,7 @@
 package io.trivet.cli.importing;
 
 import io.trivet.cli.ingest.TargetWriter;
+import io.trivet.cli.rdb.CommandReader;
 import io.trivet.cli.rdb.DamagedInputException;
 import io.trivet.cli.rdb.RedisInput;
 import io.trivet.cli.rdb.SnapshotReader;
@@ -93,7 +94,7 @@ final class FileImport {
       replay.snapshot(input, progress);
     }
     try {
-      while (input.position() < end) {
+      while (CommandReader.hasNext(input, end)) {
         replay.next(input);
         replay.show(progress, input.position());
       }
@@ -101,7 +102,7 @@ final class FileImport {
         throw new EOFException("it ends in a transaction");
       }
     } catch (EOFException e) {
-      if (!file.equals(data.files().getLast())) {
+      if (!file.equals(data.last())) {
         throw e;
       }
       // As aof-load-truncated has it: nobody was told that this was written.

@@ -38,8 +38,11 @@ final class FolderImport {
   private final Map<Bytes, Bytes> libraries = new TreeMap<>();
   private long keys;
 
-  /// @throws IOException if the files are more than a snapshot
+  /// @throws IOException if the files are more or less than a snapshot
   FolderImport(DataFiles data, Rejects rejects, Progress progress) throws IOException {
+    if (data.files().isEmpty()) {
+      throw new IOException(data.last() + " is empty");
+    }
     this.file = data.files().getFirst();
     this.rejects = rejects;
     this.progress = progress;

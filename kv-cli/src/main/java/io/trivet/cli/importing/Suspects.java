@@ -99,7 +99,10 @@ final class Suspects implements Replay.Witness {
             ? request.find("KEEPTTL", 3) < 0
             : name.equals("DEL") || name.equals("UNLINK") || name.equals("MSET");
     boolean times =
-        name.equals("SET") ? request.size() > 3 : name.contains("EXPIRE") || TIMING.contains(name);
+        name.equals("SET")
+            ? request.size() > 3
+            : name.contains("EXPIRE")
+                || (TIMING.contains(name) && !Dialect.isScriptWithoutTimes(request));
     if (keys.length > 1 && !replaces) { // a time may go along, or a key have been missed
       times |= IntStream.of(keys).anyMatch(key -> timed.get(bit(request.word(key))));
       if (!areTimesKnown || isMerge) { // or one of the target's own have gone into the result

@@ -11,18 +11,25 @@ public final class CommandReader {
 
   private CommandReader() {}
 
-  /// The words of the next command. Annotations, as `#TS:1700000000`, and empty lines before it are
-  /// passed over.
+  /// Passes over annotations, as `#TS:1700000000`, and empty lines, and tells whether more comes
+  /// before a position. The last annotation may be cut off there.
+  public static boolean hasNext(RedisInput input, long end) throws IOException {
+    boolean isInAnnotation = false;
+    while (input.position() < end) {
+      if (!isInAnnotation && input.peek() != '#' && input.peek() != '\n') {
+        return true;
+      }
+      isInAnnotation = input.read() != '\n';
+    }
+    return false;
+  }
+
+  /// The words of the next command, behind what [#hasNext] passes over.
   ///
   /// @throws java.io.EOFException if the input ends before its last byte
   public static List<Bytes> read(RedisInput input) throws IOException {
-    int first = input.read();
-    for (; first == '#' || first == '\n'; first = input.read()) {
-      while (first != '\n') {
-        first = input.read();
-      }
-    }
-    input.require(first == '*', "something that is no command");
+    input.require(
+        hasNext(input, Long.MAX_VALUE) && input.read() == '*', "something that is no command");
     long count = number(input);
     input.require(count > 0, "a command without words");
     List<Bytes> words = new ArrayList<>((int) Math.min(count, 16));

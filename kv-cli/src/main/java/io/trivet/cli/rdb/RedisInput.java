@@ -65,6 +65,14 @@ public final class RedisInput extends RedisInputStream {
     return new String(buf, 0, tail, StandardCharsets.ISO_8859_1).startsWith(text);
   }
 
+  /// The next byte, which is not taken.
+  int peek() throws IOException {
+    if (head == tail) {
+      fill();
+    }
+    return buf[head] & 0xFF;
+  }
+
   @Override
   public int read() throws IOException {
     if (head == tail) {

@@ -30,8 +30,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -46,6 +48,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Files of real servers, into a single node.
 @Timeout(120)
 final class FileImportTest {
+  private static final String INCR = "*2\r\n$4\r\nINCR\r\n$1\r\na\r\n";
+
   @TempDir private static Path shared;
   private static Server node;
 
@@ -198,6 +202,101 @@ final class FileImportTest {
     assertThat(node.say("HPEXPIRETIME h FIELDS 2 a b")).isEqualTo("[4000000000000, -1]");
   }
 
+  /// Valkey 9 names all fields, also those for which the condition has failed; Redis 8.8 leaves it
+  /// where the client has put it. Times from 2^42 on are not held, and so lie among those that are.
+  @Test
+  void fieldGetsATimeOnlyIfItsConditionHolds() throws IOException {
+    long[] times = {-1, 4_000_000_000_000L, (1L << 42) - 1, 1L << 42, 1L << 44, (1L << 46) - 1};
+    String fields = "FIELDS 6 NX f1 f2 f3 f4 f5";
+    List<String> log = new ArrayList<>();
+    Map<String, String> wanted = new HashMap<>();
+    for (String form : List.of("NX @", "xx @", "GT @", "LT @", "XX LT @", "NX NX @", "@ GT")) {
+      for (long time : Arrays.copyOfRange(times, 1, times.length)) {
+        String key = "h" + wanted.size();
+        log.add("HSET " + key + " NX 1 f1 1 f2 1 f3 1 f4 1 f5 1");
+        for (int i = 1; i < times.length; i++) {
+          log.add("HPEXPIREAT %s %d FIELDS 1 f%d".formatted(key, times[i], i));
+        }
+        log.add("HPEXPIREAT %s %d %s".formatted(key, time, form.replace("@", fields)));
+        LongPredicate holds =
+            switch (form) {
+              case "NX @", "NX NX @" -> own -> own < 0;
+              case "xx @" -> own -> own > 0;
+              case "LT @" -> own -> own < 0 || time < own;
+              case "XX LT @" -> own -> time < own;
+              default -> own -> own > 0 && time > own;
+            };
+        wanted.put(
+            key,
+            Arrays.toString(
+                Arrays.stream(times).map(own -> holds.test(own) ? time : own).toArray()));
+      }
+    }
+    log.addAll(List.of("HSET due a 1 b 2", "HPEXPIREAT due 1000 FIELDS 1 b NX"));
+    log.add("HPEXPIREAT due 2000 XX FIELDS 3 a b absent");
+
+    Run.of(aof(log.toArray(String[]::new)), node.port(), folder).success();
+
+    for (Map.Entry<String, String> hash : wanted.entrySet()) {
+      assertThat(node.say("HPEXPIRETIME " + hash.getKey() + " " + fields))
+          .as(hash.getKey())
+          .isEqualTo(hash.getValue());
+    }
+    assertThat(node.say("HGETALL due")).isEqualTo("[a, 1]");
+  }
+
+  /// As Redis 8.8 logs them. Of two lists of ids the last one counts.
+  @Test
+  void entryIsDeletedWithItsAcknowledgementOnlyIfItWasPending() throws IOException {
+    Path file =
+        aof(
+            "XADD s 1-1 a 1",
+            "XADD s 2-1 a 2",
+            "XADD s 3-1 a 3",
+            "XADD s 4-1 a 4",
+            "XADD s 5-1 a 5",
+            "XGROUP CREATE s g 0",
+            "XCLAIM s g c 0 1-1 2-1 3-1 FORCE JUSTID",
+            "XACKDEL s g IDS 2 1-1 4-1 KEEPREF",
+            "XACKDEL s g IDS 1 2-1 IDS 1 3-1",
+            "XDELEX s IDS 1 4-1 IDS 1 5-1");
+    Run.of(file, node.port(), folder).success();
+    assertThat(node.contents(0))
+        .isEqualTo(Map.of("s", "-1 [[2-1, [a, 2]], [4-1, [a, 4]]][1, 2-1, 2-1, [[c, 1]]]"));
+  }
+
+  /// Else a large stream would be fetched in each round of a cut-over.
+  @Test
+  void deletionOfEntriesCastsNoDoubtOnTheirStream() {
+    Suspects suspects = new Suspects(false);
+    suspects.watch();
+    new Dialect(new ExpiryHold(false))
+        .translate(Request.of(Words.of("XACKDEL", "s", "g", "IDS", 2, "1-1", "2-1")))
+        .forEach(request -> suspects.wrote(0, request));
+    assertThat(suspects.written()).containsExactly(new Place(0, Bytes.utf8("s")));
+  }
+
+  /// Redis 8.8 logs it as it came, with `*` for the id.
+  @Test
+  void repeatedEntryOfAProducerAddsAndTrimsNothing() throws IOException {
+    Path file =
+        aof(
+            "XADD s IDMP p * 1-0 a *",
+            "XADD s IDMP p * * a *",
+            "XADD s IDMPAUTO p 2-0 a 2",
+            "XADD s MAXLEN ~ 0 IDMPAUTO p * a 2",
+            "XADD s ACKED MAXLEN 0 IDMP p * * a *");
+    Run.of(file, node.port(), folder).success();
+    assertThat(node.say("XRANGE s - +")).isEqualTo("[[1-0, [a, *]], [2-0, [a, 2]]]");
+  }
+
+  /// With a condition Redis 8.8 logs DEL.
+  @Test
+  void takesDelexWithoutACondition() throws IOException {
+    Run.of(aof("SET a 1", "SET b 1", "DELEX a"), node.port(), folder).success();
+    assertThat(node.contents(0)).containsOnlyKeys("b");
+  }
+
   /// Redis logs `~ 1 LIMIT 9` with the length that it came to, and leaves the limit in.
   @Test
   void streamIsTrimmedAsLoggedThoughALimitIsLeftOver() throws IOException {
@@ -230,6 +329,23 @@ final class FileImportTest {
     Path file = aof("INCR a", "MULTI", "INCR a", "INCR b");
     assertThat(Run.of(file, node.port(), folder).success()).contains("which is left out");
     assertThat(node.contents(0)).isEqualTo(Map.of("a", "-1 1"));
+  }
+
+  @Test
+  void fileOfAManifestMayBeEmptyOrEndBehindAnAnnotation() throws IOException {
+    String note = "#TS:1798373439\r\n";
+    Path manifest = manifest(note, "", note + INCR + note + note, INCR + "#TS:17", INCR + note);
+    assertThat(Run.of(manifest, node.port(), folder).success()).doesNotContain("left out");
+    assertThat(node.contents(0)).isEqualTo(Map.of("a", "-1 3"));
+
+    Run.of(manifest("", ""), node.port(), folder, "--flush").success();
+    assertThat(node.contents(0)).isEmpty();
+  }
+
+  @Test
+  void onlyTheLastFileOfAManifestMayBeCutOffThoughThatIsEmpty() throws IOException {
+    assertThat(Run.of(manifest(INCR + "*2\r\n", ""), node.port(), folder).failure())
+        .contains("0.aof: it ends too early");
   }
 
   @Test
@@ -376,6 +492,15 @@ final class FileImportTest {
     try (InputStream in = FileImportTest.class.getResourceAsStream("/rdb/" + version + ".rdb")) {
       return Files.write(folder.resolve("dump.rdb"), in.readAllBytes());
     }
+  }
+
+  private Path manifest(String... contents) throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (int i = 0; i < contents.length; i++) {
+      Files.writeString(folder.resolve(i + ".aof"), contents[i]);
+      lines.add("file %d.aof seq %d type %s".formatted(i, i + 1, i == 0 ? "b" : "i"));
+    }
+    return Files.write(folder.resolve("appendonly.aof.manifest"), lines);
   }
 
   private Path aof(String... commands) throws IOException {
