@@ -1,6 +1,5 @@
 package io.trivet.cli.importing;
 
-import io.trivet.cli.node.ClientPort;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
@@ -20,7 +19,7 @@ final class CutOver {
   /// @param isWanted whether that was done
   record Plan(String prompt, BooleanSupplier isWanted, long maxPauseMs) {}
 
-  private final ClientPort entry;
+  private final SourceNode entry;
   private final List<Follower> followers;
   private final List<WriteFence> fences;
   private final Comparison comparison;
@@ -29,7 +28,7 @@ final class CutOver {
   private final Progress progress;
 
   CutOver(
-      ClientPort entry,
+      SourceNode entry,
       List<Follower> followers,
       List<WriteFence> fences,
       Comparison comparison,
@@ -109,7 +108,7 @@ final class CutOver {
     for (WriteFence fence : fences) {
       fence.requireTight();
     }
-    List<SourceNode> nodes = SourceNode.behind(entry);
+    List<SourceNode> nodes = entry.primaries();
     for (int part = 0; part < followers.size(); part++) {
       SourceNode followed = followers.get(part).source();
       followed.requirePrimary();

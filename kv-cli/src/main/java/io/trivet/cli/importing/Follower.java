@@ -60,7 +60,7 @@ final class Follower implements Closeable {
 
   /// Goes on receiving; false if the source no longer has what was missed.
   boolean resume() throws IOException {
-    boolean isResumed = link.resume();
+    boolean isResumed = source.patiently(link::resume);
     if (isResumed) {
       link.start();
     }

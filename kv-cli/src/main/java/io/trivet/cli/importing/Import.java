@@ -83,7 +83,9 @@ public final class Import implements Callable<Integer> {
       names = "--patience",
       paramLabel = "SECONDS",
       defaultValue = "120",
-      description = "How long to wait for a target that is down or full; ${DEFAULT-VALUE}.")
+      description =
+          "How long to wait for a target that is down or full, or a source that is busy or out of"
+              + " reach; ${DEFAULT-VALUE}.")
   private int patienceSeconds;
 
   @Mixin private LiveOptions live = new LiveOptions();
@@ -139,12 +141,17 @@ public final class Import implements Callable<Integer> {
       boolean isTerminal)
       throws IOException {
     Target.Mode mode = flushes ? Target.Mode.FLUSH : merges ? Target.Mode.MERGE : Target.Mode.EMPTY;
-    try (Target into = new Target(Shards.of(target), mode, 1000L * patienceSeconds, progress)) {
+    long patienceMs = 1000L * patienceSeconds;
+    try (Target into = new Target(Shards.of(target), mode, patienceMs, progress)) {
       Evictions evictions = new Evictions(target, into, workDir.resolve("evictions"), progress);
-      return files != null
-          ? new FileImport(files, into, rejects, evictions, progress).run()
-          : new LiveImport(Objects.requireNonNull(running), into, rejects, evictions, progress)
-              .run(workDir, live.cutOver(isTerminal));
+      if (files != null) {
+        return new FileImport(files, into, rejects, evictions, progress).run();
+      }
+      try (SourceNode entry =
+          new SourceNode(Objects.requireNonNull(running), patienceMs, progress)) {
+        return new LiveImport(entry, into, rejects, evictions, progress)
+            .run(workDir, live.cutOver(isTerminal));
+      }
     }
   }
 }

@@ -1,6 +1,5 @@
 package io.trivet.cli.importing;
 
-import io.trivet.cli.node.ClientPort;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -13,7 +12,7 @@ import java.util.List;
 ///
 /// Threads: one.
 final class LiveImport {
-  private final ClientPort entry;
+  private final SourceNode entry;
   private final Target target;
   private final Rejects rejects;
   private final Evictions evictions;
@@ -23,7 +22,7 @@ final class LiveImport {
   private final List<WriteFence> fences = new ArrayList<>();
 
   LiveImport(
-      ClientPort entry, Target target, Rejects rejects, Evictions evictions, Progress progress) {
+      SourceNode entry, Target target, Rejects rejects, Evictions evictions, Progress progress) {
     this.entry = entry;
     this.target = target;
     this.rejects = rejects;
@@ -34,7 +33,7 @@ final class LiveImport {
 
   /// Returns after the cut-over, with what to tell the operator.
   String run(Path workDir, CutOver.Plan plan) throws IOException {
-    List<SourceNode> nodes = SourceNode.behind(entry);
+    List<SourceNode> nodes = entry.primaries();
     Files.createDirectories(workDir);
     try (FileChannel lock =
         FileChannel.open(

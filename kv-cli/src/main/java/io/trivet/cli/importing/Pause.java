@@ -8,7 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// The stop of the source's writes during one attempt at a cut-over. Unless it is [#keep]t, it ends
-/// at its deadline or with the process, whatever the import is waiting for then.
+/// at its deadline or with the process, whatever the import is waiting for then. It ends at once if
+/// a fence cannot be set because its node is away, and there is lifted when the node is back.
 ///
 /// Threads: one; each fence is lifted by a thread of its own, so that no node waits for another. A
 /// fence's monitor keeps it from being set after it was lifted.
@@ -78,9 +79,17 @@ final class Pause implements AutoCloseable {
     for (WriteFence fence : fences) {
       synchronized (fence) {
         if (!isKept.isDone()) {
-          step.take(fence);
+          take(step, fence);
         }
       }
+    }
+  }
+
+  private void take(Step step, WriteFence fence) throws IOException {
+    try {
+      step.take(fence);
+    } catch (SourceAwayException _) {
+      isKept.complete(false);
     }
   }
 

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 /// loading [########------------]  41%  2,050,000 keys  612,000 keys/s  0:05 left
 /// ```
 ///
-/// Threads: one; [#say] any.
+/// Threads: one; [#say] and [#waiting] any.
 final class Progress implements AutoCloseable {
   private static final long DRAW_NS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final long LINE_NS = TimeUnit.SECONDS.toNanos(5);
@@ -76,7 +76,7 @@ final class Progress implements AutoCloseable {
     }
   }
 
-  void waiting(String whatFor) {
+  synchronized void waiting(String whatFor) {
     status("waiting for " + whatFor);
   }
 

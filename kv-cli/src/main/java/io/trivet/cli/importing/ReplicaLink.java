@@ -1,6 +1,7 @@
 package io.trivet.cli.importing;
 
 import io.trivet.cli.resp.RespClient;
+import io.trivet.cli.resp.RespValue;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.StandardOpenOption;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -69,9 +71,9 @@ final class ReplicaLink implements Closeable {
   /// Fetches a snapshot into the spool, in place of all that is there.
   void fetchSnapshot(Progress progress) throws IOException {
     spool.prepare();
-    RespClient open = greet("?", -1);
     Runnable waiting = () -> progress.waiting("the snapshot of " + source.address());
-    String answer = line(open, waiting);
+    String answer = source.patiently(() -> greet("?", -1, waiting));
+    RespClient open = Objects.requireNonNull(client);
     Matcher full = FULL.matcher(answer);
     Matcher bulk = BULK.matcher(full.matches() ? line(open, waiting) : "");
     if (!bulk.matches()) {
@@ -116,8 +118,7 @@ final class ReplicaLink implements Closeable {
   /// Asks for what comes behind the spool's end; false if the source has it no more.
   boolean resume() throws IOException {
     Spool.Origin origin = spool.origin();
-    RespClient open = greet(origin.history(), origin.offsetOf(spool.end()) + 1);
-    String answer = line(open, () -> {});
+    String answer = greet(origin.history(), origin.offsetOf(spool.end()) + 1, () -> {});
     if (answer.startsWith("+FULLRESYNC")) {
       disconnect();
       return false;
@@ -149,15 +150,25 @@ final class ReplicaLink implements Closeable {
     return trouble;
   }
 
-  private RespClient greet(String history, long offset) throws IOException {
+  /// Connects, and returns the answer to PSYNC.
+  private String greet(String history, long offset, Runnable waiting) throws IOException {
+    disconnect();
     RespClient open = source.connect();
     client = open;
-    open.call("CLIENT", "SETNAME", "kv-import");
-    open.call("REPLCONF", "capa", "eof", "capa", "psync2"); // an old one may refuse any of these
-    open.call("REPLCONF", "version", "9.0.0"); // else Valkey 9 holds its newer types back
-    open.send("PSYNC", history, Long.toString(offset));
-    open.flush();
-    return open;
+    try {
+      open.call("CLIENT", "SETNAME", "kv-import");
+      open.call("REPLCONF", "capa", "eof", "capa", "psync2"); // an old one may refuse any of these
+      open.call("REPLCONF", "version", "9.0.0"); // else Valkey 9 holds its newer types back
+      open.send("PSYNC", history, Long.toString(offset));
+      open.flush();
+    } catch (IOException e) {
+      throw source.away(e);
+    }
+    String answer = line(open, waiting);
+    if (answer.startsWith("-")) {
+      source.requirePresent(new RespValue.Failure(answer.substring(1)));
+    }
+    return answer;
   }
 
   /// While it prepares a snapshot the source sends empty lines.

@@ -2,6 +2,7 @@ package io.trivet.cli.importing;
 
 import io.trivet.cli.ingest.Words;
 import io.trivet.cli.node.ClientPort;
+import io.trivet.cli.node.PasswordRefusedException;
 import io.trivet.cli.node.Polling;
 import io.trivet.cli.resp.RespClient;
 import io.trivet.cli.resp.RespValue;
@@ -10,23 +11,30 @@ import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.value.Bytes;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A primary of the source, as its clients see it.
+/// A primary of the source, as its clients see it. Once it has answered, each question waits for it
+/// while it is [away][SourceAwayException].
 ///
-/// Threads: one; [#connect] any.
+/// Threads: one; [#connect], [#requirePresent] and [#away] any.
 final class SourceNode implements Closeable {
   /// It answers nobody while it dumps a large value, or forks.
   private static final int TIMEOUT_MS = 60_000;
+
+  private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /// Asks where its stream of commands ends.
   static final List<Bytes> OFFSET = Words.of("INFO", "replication");
@@ -34,56 +42,79 @@ final class SourceNode implements Closeable {
   private static final Pattern OFFSET_FIELD = Pattern.compile("master_repl_offset:(\\d+)");
   private static final Pattern DATABASE_FIELD = Pattern.compile("db(\\d+):keys=(\\d+)");
 
+  /// Errors that tell of its state, and not of the command.
+  private static final Set<String> PASSING = Set.of("BUSY", "LOADING", "CLUSTERDOWN");
+
   private final ClientPort port;
   private final Replay.Scope scope;
+  private final long patienceMs;
+  private final Progress progress;
   private @Nullable RespClient client;
 
-  private SourceNode(ClientPort port, Replay.Scope scope) {
+  /// Before that a connection that fails means a wrong address.
+  private boolean hasAnswered;
+
+  /// The server that the operator has named.
+  ///
+  /// @param patienceMs how long a question waits while it is away
+  SourceNode(ClientPort port, long patienceMs, Progress progress) {
+    this(port, Replay.Scope.ALL, patienceMs, progress);
+  }
+
+  private SourceNode(ClientPort port, Replay.Scope scope, long patienceMs, Progress progress) {
     this.port = port;
     this.scope = scope;
+    this.patienceMs = patienceMs;
+    this.progress = progress;
   }
 
   /// The server itself, or all primaries of its cluster in the order of their slots.
-  static List<SourceNode> behind(ClientPort entry) throws IOException {
-    try (SourceNode node = new SourceNode(entry, Replay.Scope.ALL)) {
-      String info = node.ask("INFO").text();
+  List<SourceNode> primaries() throws IOException {
+    try {
+      String info = ask("INFO").text();
       if (info.contains("trivet_version:")) {
-        throw node.failure("it is a node of Trivet: take a backup of it, or kv export");
+        throw failure("it is a node of Trivet: take a backup of it, or kv export");
       }
       if (!OFFSET_FIELD.matcher(info).find()) {
-        throw node.failure("it has no PSYNC, which came with Redis 2.8: import its dump.rdb");
+        throw failure("it has no PSYNC, which came with Redis 2.8: import its dump.rdb");
       }
       if (!info.contains("cluster_enabled:1")) {
-        return List.of(new SourceNode(entry, Replay.Scope.ALL));
+        return List.of(twin());
       }
       Map<ServerAddress, BitSet> primaries = new HashMap<>();
-      for (RespValue item : Words.items(node.ask("CLUSTER", "SLOTS"))) {
+      for (RespValue item : Words.items(ask("CLUSTER", "SLOTS"))) {
         List<RespValue> range = Words.items(item);
         List<RespValue> primary = Words.items(range.get(2));
         String host = primary.get(0) instanceof RespValue.Bulk named ? named.text() : "";
         ServerAddress address =
             new ServerAddress(
-                host.isEmpty() ? entry.address().host() : host, (int) Words.number(primary.get(1)));
+                host.isEmpty() ? address().host() : host, (int) Words.number(primary.get(1)));
         primaries
             .computeIfAbsent(address, _ -> new BitSet())
             .set((int) Words.number(range.get(0)), (int) Words.number(range.get(1)) + 1);
       }
       if (primaries.values().stream().mapToInt(BitSet::cardinality).sum() != Slot.COUNT) {
-        throw node.failure("its cluster does not serve all slots");
+        throw failure("its cluster does not serve all slots");
       }
       return primaries.entrySet().stream()
           .sorted(Comparator.comparingInt(primary -> primary.getValue().nextSetBit(0)))
           .map(primary ->
               new SourceNode(
-                  new ClientPort(primary.getKey(), entry.login()),
-                  new Replay.Scope(primary.getValue())))
+                  new ClientPort(primary.getKey(), port.login()),
+                  new Replay.Scope(primary.getValue()),
+                  patienceMs,
+                  progress))
           .toList();
+    } finally {
+      close();
     }
   }
 
   /// The same node, for another thread.
   SourceNode twin() {
-    return new SourceNode(port, scope);
+    SourceNode twin = new SourceNode(port, scope, patienceMs, progress);
+    twin.hasAnswered = hasAnswered;
+    return twin;
   }
 
   ServerAddress address() {
@@ -98,8 +129,36 @@ final class SourceNode implements Closeable {
   RespClient connect() throws IOException {
     try {
       return port.login().connect(port.address(), TIMEOUT_MS);
+    } catch (PasswordRefusedException e) {
+      throw failure(String.valueOf(e.getMessage()));
     } catch (IOException e) {
-      throw new IOException("the source " + address() + ": " + e.getMessage(), e);
+      throw away(e);
+    }
+  }
+
+  /// Makes an attempt again and again while the node is away.
+  ///
+  /// @throws IOException if that lasts too long
+  <T> T patiently(Polling.Question<T> attempt) throws IOException {
+    long sinceNs = 0;
+    for (boolean isFirst = true; ; isFirst = false) {
+      try {
+        return attempt.ask();
+      } catch (SourceAwayException e) {
+        if (!hasAnswered) {
+          throw e;
+        }
+        sinceNs = isFirst ? System.nanoTime() : sinceNs;
+        if (System.nanoTime() - sinceNs >= TimeUnit.MILLISECONDS.toNanos(patienceMs)) {
+          throw new IOException(
+              "no answer for %d s from %s".formatted(patienceMs / 1000, e.getMessage()), e);
+        }
+        if (Thread.currentThread().isInterrupted()) {
+          throw new InterruptedIOException("interrupted");
+        }
+        progress.waiting(String.valueOf(e.getMessage()));
+        LockSupport.parkNanos(REST_NS);
+      }
     }
   }
 
@@ -113,12 +172,16 @@ final class SourceNode implements Closeable {
   /// Whether CLIENT PAUSE holds its writes. INFO does not tell; but a pause also holds PFCOUNT,
   /// which writes nothing for a key that is absent.
   boolean isPaused() throws IOException {
+    return patiently(this::probePause);
+  }
+
+  private boolean probePause() throws IOException {
     int number = 0;
     while (!scope.has(Bytes.utf8("trivet-import:" + number))) {
       number++;
     }
     try (RespClient probe = connect()) {
-      if (!(probe.call("CLIENT", "ID") instanceof RespValue.Int(long id))) {
+      if (!(present(probe.call("CLIENT", "ID")) instanceof RespValue.Int(long id))) {
         return false;
       }
       probe.send("PFCOUNT", "trivet-import:" + number);
@@ -134,7 +197,7 @@ final class SourceNode implements Closeable {
 
   /// Where its stream of commands ends now.
   long offset() throws IOException {
-    return offset(ask(OFFSET));
+    return offset(askLoaded(OFFSET));
   }
 
   /// That in a reply to [#OFFSET].
@@ -150,10 +213,15 @@ final class SourceNode implements Closeable {
   Map<Integer, Long> databases() throws IOException {
     Map<Integer, Long> sizes = new TreeMap<>();
     DATABASE_FIELD
-        .matcher(ask("INFO", "keyspace").text())
+        .matcher(askLoaded(Words.of("INFO", "keyspace")).text())
         .results()
         .forEach(line -> sizes.put(Integer.parseInt(line.group(1)), Long.parseLong(line.group(2))));
     return sizes;
+  }
+
+  /// While it loads its data it answers INFO, with what it has so far, but not DBSIZE.
+  private RespValue askLoaded(List<Bytes> info) throws IOException {
+    return sound(askAll(List.of(Words.of("DBSIZE"), info)).getLast());
   }
 
   /// The reply to a command that does no harm twice.
@@ -166,6 +234,13 @@ final class SourceNode implements Closeable {
   /// The same, but an error is returned.
   RespValue attempt(Object... words) throws IOException {
     return askAll(List.of(Words.of(words))).getFirst();
+  }
+
+  /// Gives a command that does no harm twice, and is of no use later.
+  ///
+  /// @throws SourceAwayException in place of waiting
+  void orderNow(Object... words) throws IOException {
+    sound(exchange(List.of(Words.of(words))).getFirst());
   }
 
   /// Whether it takes a command that does no harm.
@@ -186,30 +261,58 @@ final class SourceNode implements Closeable {
     return replies.subList(1, replies.size());
   }
 
-  /// A connection that was closed, as for being idle, is made again once.
   private List<RespValue> askAll(List<List<Bytes>> commands) throws IOException {
+    return patiently(() -> exchange(commands));
+  }
+
+  /// A connection that was closed, as for being idle, is made again once.
+  private List<RespValue> exchange(List<List<Bytes>> commands) throws IOException {
     boolean wasOpen = client != null;
+    RespClient open = client == null ? connect() : client;
+    client = open;
     try {
-      if (client == null) {
-        client = connect();
-        client.takeLongStrings();
-        client.call("CLIENT", "NO-TOUCH", "ON"); // where it is known
+      if (!wasOpen) {
+        open.takeLongStrings();
+        present(open.call("CLIENT", "NO-TOUCH", "ON")); // where it is known
       }
-      commands.forEach(client::send);
-      client.flush();
+      commands.forEach(open::send);
+      open.flush();
       List<RespValue> replies = new ArrayList<>(commands.size());
       while (replies.size() < commands.size()) {
-        replies.add(client.read());
+        replies.add(present(open.read()));
       }
       return replies;
+    } catch (SourceAwayException e) {
+      close();
+      throw e;
     } catch (IOException e) {
-      boolean isConnected = client != null;
       close();
       if (wasOpen) {
-        return askAll(commands);
+        return exchange(commands);
       }
-      throw isConnected ? failure(String.valueOf(e.getMessage())) : e;
+      throw away(e);
     }
+  }
+
+  /// @throws SourceAwayException if the reply says so
+  private RespValue present(RespValue reply) throws SourceAwayException {
+    hasAnswered = true;
+    if (reply instanceof RespValue.Failure error) {
+      requirePresent(error);
+    }
+    return reply;
+  }
+
+  /// @throws SourceAwayException if the error will pass
+  void requirePresent(RespValue.Failure error) throws SourceAwayException {
+    if (PASSING.contains(error.code())) {
+      throw new SourceAwayException(named(error.message()), null);
+    }
+  }
+
+  /// For a connection that has failed.
+  SourceAwayException away(IOException cause) {
+    return new SourceAwayException(named(String.valueOf(cause.getMessage())), cause);
   }
 
   private RespValue sound(RespValue reply) throws IOException {
@@ -225,7 +328,11 @@ final class SourceNode implements Closeable {
   }
 
   IOException failure(String what) {
-    return new IOException("the source " + address() + ": " + what);
+    return new IOException(named(what));
+  }
+
+  private String named(String what) {
+    return "the source " + address() + ": " + what;
   }
 
   @Override

@@ -18,6 +18,9 @@ import java.util.stream.Collectors;
 /// Before Redis 7 a script is not refused in that way: Redis 6.2 stays paused, and one that is
 /// older must have run no script since the import began.
 ///
+/// To hold and to refuse do not wait for a source that is [away][SourceAwayException]; all else
+/// does.
+///
 /// A setting is raised by a million, not replaced: so a later run can tell what it was.
 ///
 /// Threads: one at a time. It has a connection of its own.
@@ -113,7 +116,7 @@ final class WriteFence implements Closeable {
   /// For so long at least, unless it is lifted.
   void hold(long ms) throws IOException {
     if (canPause) {
-      source.ask("CLIENT", "PAUSE", ms, "WRITE");
+      source.orderNow("CLIENT", "PAUSE", ms, "WRITE");
     } else {
       refuse();
     }
@@ -122,13 +125,13 @@ final class WriteFence implements Closeable {
   /// From now on; writes that were held are refused, too.
   void refuse() throws IOException {
     if (!canRefuse) {
-      source.ask("CLIENT", "PAUSE", YEAR_MS, "WRITE");
+      source.orderNow("CLIENT", "PAUSE", YEAR_MS, "WRITE");
       return;
     }
     if (lag == 0) {
-      source.ask("CONFIG", "SET", LAG, RAISE); // 0 switches the other one off
+      source.orderNow("CONFIG", "SET", LAG, RAISE); // 0 switches the other one off
     }
-    source.ask("CONFIG", "SET", REPLICAS, RAISE + replicas);
+    source.orderNow("CONFIG", "SET", REPLICAS, RAISE + replicas);
   }
 
   /// After [#refuse]: lets those who wait hear it.

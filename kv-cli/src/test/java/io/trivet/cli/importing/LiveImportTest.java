@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.Login;
+import io.trivet.cli.node.Polling;
 import io.trivet.cli.resp.RespClient;
 import io.trivet.cli.resp.ServerAddress;
 import java.io.IOException;
@@ -106,6 +107,79 @@ final class LiveImportTest {
     assertThat(redis.say("INFO stats")).contains("sync_full:1");
     assertThat(node.contents(0)).isEqualTo(Map.of("n", "-1 2"));
     assertThat(node.contents(2)).isEqualTo(Map.of("n", "-1 2"));
+  }
+
+  @Test
+  void waitsForASourceThatIsBusyLoadingOrOutOfReach() throws IOException {
+    redis.say("DEBUG POPULATE 600 key 2000", "CONFIG SET rdbcompression no");
+    Following run = new Following(redis, node, folder);
+
+    try (RespClient script = busy()) {
+      Server.await(() -> redis.say("PING").startsWith("BUSY"));
+      pass(600);
+      redis.say("SCRIPT KILL");
+      script.read();
+    }
+    redis.say(
+        "INCR n", "CONFIG SET key-load-delay 1000 loading-process-events-interval-bytes 1024");
+    Server.await(() -> redis.say("DEBUG RELOAD", "INFO errorstats").contains("errorstat_LOADING"));
+    redis.say("INCR n");
+    try (RespClient operator = redis.connect()) {
+      operator.call("CONFIG", "SET", "port", "0");
+      operator.call("CLIENT", "KILL", "TYPE", "normal");
+      operator.call("INCR", "n");
+      pass(600);
+      assertThat(operator.call("CONFIG", "SET", "port", "" + redis.port()).text()).isEqualTo("OK");
+    }
+
+    run.cutOver().success();
+    assertThat(node.say("GET n")).isEqualTo("3");
+    assertThat(redis.say("INFO stats")).contains("sync_full:1");
+  }
+
+  @Test
+  void givesUpOnASourceWhenItsPatienceEndsAndAtOnceIfThatNeverAnswered() throws IOException {
+    try (RespClient _ = busy()) {
+      Server.await(() -> redis.say("PING").startsWith("BUSY"));
+      assertThat(Run.of(redis.url(), node.port(), folder, "--cut-over", "--patience=1").failure())
+          .contains("BUSY", "for 1 s");
+    }
+    redis.close();
+    assertThat(Run.of(redis.url(), node.port(), folder, "--cut-over").failure())
+        .contains("the source")
+        .doesNotContain("for 120 s");
+  }
+
+  @Test
+  void pauseIsGivenUpIfTheSourceIsBusyAndLiftedWhenItIsBack() throws IOException {
+    Progress progress = new Progress(new PrintWriter(new StringWriter()), false, () -> 0);
+    try (WriteFence fence = fence();
+        Pause pause = new Pause(List.of(fence), 60_000, progress)) {
+      pause.refuse();
+      try (RespClient script = busy()) {
+        Server.await(() -> redis.say("PING").startsWith("BUSY"));
+        pause.hold();
+        assertThat(pause.keep()).isFalse();
+        pass(200);
+        redis.say("SCRIPT KILL");
+        script.read();
+      }
+    }
+    assertThat(redis.say("SET a 1")).isEqualTo("OK");
+  }
+
+  /// The connection of a script that runs until it is killed.
+  private RespClient busy() throws IOException {
+    redis.say("CONFIG SET busy-reply-threshold 1");
+    RespClient script = redis.connect();
+    script.send("EVAL", "while true do end", "0");
+    script.flush();
+    return script;
+  }
+
+  /// Lets a trouble last for some of the import's questions.
+  private static void pass(long ms) throws IOException {
+    var _ = Polling.await(() -> false, isOver -> isOver, ms);
   }
 
   @Test
@@ -300,7 +374,8 @@ final class LiveImportTest {
 
   private WriteFence fence() throws IOException {
     ClientPort port = new ClientPort(ServerAddress.parse("" + redis.port()), Login.NONE);
-    return new WriteFence(SourceNode.behind(port).getFirst());
+    Progress progress = new Progress(new PrintWriter(new StringWriter()), false, () -> 0);
+    return new WriteFence(new SourceNode(port, 60_000, progress).primaries().getFirst());
   }
 
   @Test
