@@ -184,8 +184,8 @@ final class Comparison {
       questions.add(List.of(DUMP, key));
     }
     questions.add(SourceNode.OFFSET);
+    List<RespValue> answers = source.askIn(database, questions); // may wait for the source
     long sinceMs = hasExactTimes ? 0 : System.currentTimeMillis();
-    List<RespValue> answers = source.askIn(database, questions);
     follower.advanceTo(source.offset(answers.getFirst()));
     follower.drain(); // a refusal of what came before is settled by this comparison
     suspects.clear(database, keys);

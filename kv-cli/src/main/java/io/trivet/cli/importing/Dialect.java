@@ -59,9 +59,6 @@ final class Dialect {
           end\
           """);
 
-  /// That of [ExpiryHold].
-  private static final long HELD_BELOW_MS = 1L << 42;
-
   private final ExpiryHold hold;
 
   /// By their SHA-1. The target's own cache is bounded, and gone after a failover.
@@ -160,8 +157,8 @@ final class Dialect {
       return one("HPEXPIREAT", key, heldMs, "FIELDS", fields.size(), fields);
     }
     String asked = conditions.toString().toUpperCase(Locale.ROOT);
-    long shiftMs = hold.ofField(1) - 1;
-    return one("EVAL", EXPIRE_WHERE, 1, key, asked, timeMs, heldMs, shiftMs, HELD_BELOW_MS, fields);
+    List<Long> times = List.of(timeMs, heldMs, hold.shiftMs(), ExpiryHold.HELD_BELOW_MS);
+    return one("EVAL", EXPIRE_WHERE, 1, key, asked, times, fields);
   }
 
   /// As many words from an index on as the one before it says.

@@ -19,7 +19,7 @@ final class ExpiryHold {
   /// In the year 3084. Times from 2109 on need no holding.
   private static final long SHIFT_MS = 1L << 45;
 
-  private static final long HELD_BELOW_MS = 1L << 42;
+  static final long HELD_BELOW_MS = 1L << 42;
   private static final int FIELDS_AT_A_TIME = 1000;
 
   private final boolean isOn;
@@ -32,6 +32,11 @@ final class ExpiryHold {
 
   boolean isOn() {
     return isOn;
+  }
+
+  /// By how much a time is moved that is held.
+  long shiftMs() {
+    return isOn ? SHIFT_MS : 0;
   }
 
   /// The time to give a key for now.
