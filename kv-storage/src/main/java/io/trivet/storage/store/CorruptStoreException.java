@@ -16,6 +16,12 @@ public final class CorruptStoreException extends StoreException {
   /// @param where file, or directory and row
   /// @param whatIsWrong what was found there
   public CorruptStoreException(String where, String whatIsWrong, @Nullable Throwable cause) {
-    super("checkpoint damaged in %s: %s. %s".formatted(where, whatIsWrong, WAY_OUT), cause);
+    this(where, whatIsWrong, WAY_OUT, cause);
+  }
+
+  /// The same with another way out.
+  CorruptStoreException(
+      String where, String whatIsWrong, String wayOut, @Nullable Throwable cause) {
+    super("checkpoint damaged in %s: %s. %s".formatted(where, whatIsWrong, wayOut), cause);
   }
 }

@@ -51,7 +51,7 @@ final class RocksStore implements CheckpointStore {
   /// Opens a store, or makes an empty one, which must not be there yet.
   static RocksStore open(Path directory, RocksOptions options, boolean isNew)
       throws StoreException {
-    requireSpellable(directory.toString(), FILE_NAMES);
+    requireSpellable(directory);
     RocksDB.loadLibrary();
     RocksSettings settings = new RocksSettings(options, isNew);
     RocksDB database = null;
@@ -65,6 +65,11 @@ final class RocksStore implements CheckpointStore {
         settings.close();
       }
     }
+  }
+
+  /// [#requireSpellable(String, Charset)] in this process.
+  static void requireSpellable(Path path) throws StoreException {
+    requireSpellable(path.toString(), FILE_NAMES);
   }
 
   /// Refuses a path that would be another one for RocksDB. That gets it in the modified UTF-8 of
