@@ -334,6 +334,32 @@ final class NodeBackupTest {
     assertThat(Tool.doctor(conf.toString())).contains("no log");
   }
 
+  /// The keys are in memory, so nobody else reads the file.
+  @Test
+  void rottenTableOfARunningNodeFailsTheBackupAndIsLogged() throws IOException {
+    Path home = Files.createDirectory(folder.resolve("node"));
+    try (NodeProcess rotting = NodeProcess.start(home);
+        Wire wire = Wire.connect(rotting.port())) {
+      wire.call("SET", "large", noise(1 << 20));
+      wire.call("SAVE");
+      Path table;
+      try (Stream<Path> files = Files.list(home.resolve("data/checkpoint"))) {
+        table = files.max(Comparator.comparingLong(each -> each.toFile().length())).orElseThrow();
+      }
+      byte[] bytes = Files.readAllBytes(table);
+      bytes[bytes.length / 2] ^= 1;
+      Files.write(table, bytes, StandardOpenOption.WRITE);
+
+      String damage = "checkpoint damaged in " + table.getFileName();
+      Path place = folder.resolve("place");
+      assertThat(Tool.backup(place, "--from", rotting.port(), "--no-digests").failure())
+          .contains("no backup was made", damage, "fail over");
+      assertThat(new Repository(new FolderStore(place)).newest()).isNull();
+      assertThat(rotting.log()).containsPattern("ERROR.*" + damage);
+      assertThat(wire.call("STRLEN", "large").isError()).isFalse();
+    }
+  }
+
   private Map<String, String> restore(Object... moment) throws IOException {
     Path dir = folder.resolve("restored");
     Tool.restore(Stream.concat(Stream.of(archive(), "--dir", dir), Stream.of(moment)).toArray())

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// The sums of chunks that an earlier backup has asked for, so that files which did not change are
-/// not read again.
+/// not read again. A file is summed only after it has passed the check of its image.
 ///
 /// It lasts as long as one storage is open. Only for so long does the name of a table file say what
 /// is in it: another member, or this one after it began anew, gives the same names to other files.

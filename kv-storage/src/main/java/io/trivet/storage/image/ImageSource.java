@@ -3,7 +3,10 @@ package io.trivet.storage.image;
 import io.trivet.storage.checkpoint.CheckpointCopy;
 import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.log.LogPin;
+import io.trivet.storage.member.DataDirectory;
 import io.trivet.storage.member.Storage;
+import io.trivet.storage.store.CorruptStoreException;
+import io.trivet.storage.store.StoreFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -11,10 +14,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// An image of a running storage, made to be sent to another node.
 ///
@@ -24,13 +32,23 @@ import org.jspecify.annotations.Nullable;
 /// other node reads the log under a pin of its own; files that nobody reads any more cost disk
 /// space too, as soon as the storage has replaced them.
 ///
+/// No byte of a file is given out before RocksDB's checksums in it have been compared: those who
+/// carry it sum up what they get, damaged or not. A file that nobody reads is not checked.
+///
 /// Threads: [#isVoid] by any, the rest by one at a time. Nothing here belongs on an event loop.
 public final class ImageSource implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ImageSource.class);
+
+  private static final String WAY_OUT =
+      "If a standby is in sync, fail over to it and replace this node; else restore from an earlier backup";
 
   private final Storage storage;
   private final Path directory;
   private final ImageManifest manifest;
   private final LogPin pin;
+  private final BitSet soundFiles = new BitSet();
+  private final Map<Integer, CorruptStoreException> damagedFiles = new HashMap<>();
   private @Nullable FileChannel open;
   private int openFile;
   private volatile boolean isVoid;
@@ -83,14 +101,16 @@ public final class ImageSource implements AutoCloseable {
   }
 
   /// Reads into the remaining space, as much as the file has from `offset` on; returns the bytes
-  /// read, 0 at the end of the file.
+  /// read, 0 at the end of the file. The first call for a file reads all of it, to check it.
   ///
   /// @param file its index in the manifest
   /// @throws VoidImageException if the image is of no use any more
+  /// @throws CorruptStoreException if the file is damaged anywhere; that is logged once
   public int read(int file, long offset, ByteBuffer into) throws IOException {
     if (isVoid()) {
       throw new VoidImageException("image %016x is void".formatted(manifest.id()));
     }
+    requireSound(file);
     long left = manifest.files().get(file).bytes() - offset;
     int limit = into.limit();
     int start = into.position();
@@ -108,8 +128,9 @@ public final class ImageSource implements AutoCloseable {
     return into.position() - start;
   }
 
-  /// True if the image is of no use any more, because it kept too much of the log, or because the
-  /// disk has no space to spare. It is to be closed then. That does not change any more.
+  /// True if the image is of no use any more, because it kept too much of the log, because the disk
+  /// has no space to spare, or because it has a damaged file that a new one would not have. It is
+  /// to be closed then. That does not change any more.
   public boolean isVoid() {
     if (storage.diskReserve().isTouched()) {
       isVoid = true;
@@ -130,6 +151,29 @@ public final class ImageSource implements AutoCloseable {
     pin.close();
     closeFile();
     RealDisk.deleteAt(directory);
+  }
+
+  /// A standby comes back for the same image several times a second, so damage is remembered.
+  private void requireSound(int file) throws IOException {
+    if (soundFiles.get(file)) {
+      return;
+    }
+    Path store = DataDirectory.checkpoint(directory.resolveSibling(""));
+    CorruptStoreException known = damagedFiles.get(file);
+    if (known != null) {
+      if (Files.notExists(store.resolve(manifest.files().get(file).name()))) {
+        isVoid = true;
+      }
+      throw known;
+    }
+    try {
+      StoreFile.check(path(file), WAY_OUT);
+      soundFiles.set(file);
+    } catch (CorruptStoreException e) {
+      LOG.error("gives no copy to a backup or a standby dir={} reason={}", store, e.getMessage());
+      damagedFiles.put(file, e);
+      throw e;
+    }
   }
 
   private FileChannel channel(int file) throws IOException {

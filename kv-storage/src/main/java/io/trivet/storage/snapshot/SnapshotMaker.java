@@ -4,6 +4,7 @@ import io.trivet.storage.checkpoint.CheckpointCopy;
 import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.frame.CorruptFrameException;
 import io.trivet.storage.frame.FrameDescriptor;
+import io.trivet.storage.image.ImageFile;
 import io.trivet.storage.image.ImageManifest;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogPin;
@@ -17,6 +18,7 @@ import io.trivet.storage.replay.StandbyApplier;
 import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.RocksHome;
+import io.trivet.storage.store.StoreFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -34,6 +36,9 @@ public final class SnapshotMaker implements AutoCloseable {
 
   /// Frames are applied whenever so many bytes of them have come.
   private static final int BATCH_BYTES = 256 << 10;
+
+  private static final String WAY_OUT =
+      "The node had the file so when it was copied: use an earlier backup, and look at that node's disk";
 
   private final Path folder;
   private final Storage storage;
@@ -65,11 +70,15 @@ public final class SnapshotMaker implements AutoCloseable {
     return DataDirectory.incoming(folder);
   }
 
-  /// Begins with the image that lies in [#imageFolder].
+  /// Begins with the image that lies in [#imageFolder], and compares every checksum in its files.
+  /// Digests in the log are no substitute: they do not read every block.
   ///
   /// @throws IOException if its files are damaged, or not those of the manifest
   public static SnapshotMaker begin(Path folder, ImageManifest image, SnapshotSettings settings)
       throws IOException {
+    for (ImageFile file : image.files()) {
+      StoreFile.check(imageFolder(folder).resolve(file.name()), WAY_OUT);
+    }
     ImageMark mark =
         new ImageMark(image.id(), image.redoSequence(), image.endSequence(), image.epochs());
     return begin(folder, mark, settings);

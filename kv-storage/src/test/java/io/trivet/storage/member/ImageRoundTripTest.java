@@ -7,6 +7,7 @@ import io.trivet.storage.checkpoint.CheckpointOptions;
 import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.image.CorruptImageException;
 import io.trivet.storage.image.ImageChunk;
+import io.trivet.storage.image.ImageFile;
 import io.trivet.storage.image.ImageManifest;
 import io.trivet.storage.image.ImagePosition;
 import io.trivet.storage.image.ImageSink;
@@ -31,8 +32,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -311,6 +314,36 @@ class ImageRoundTripTest {
         send(source, sink, () -> {});
         sink.complete();
         feedAfterInstall(primary, standby);
+      }
+    }
+  }
+
+  @Test
+  void aFileThatRottedOnTheDiskIsNotSentAndItsImageIsVoidOnceTheStoreIsRidOfIt()
+      throws IOException {
+    try (TestNode primary = start("primary")) {
+      work(primary, new Workload(new SplittableRandom(14), 60, 400), 100);
+      primary.storage().checkpointNow(TestNode.TIMEOUT_MS);
+      try (ImageSource source = image(primary, 14)) {
+        List<String> names = source.manifest().files().stream().map(ImageFile::name).toList();
+        String name = names.stream().filter(each -> each.endsWith(".sst")).findAny().orElseThrow();
+        Path table = primary.storage().imageDirectory(source.manifest().id()).resolve(name);
+        byte[] bytes = Files.readAllBytes(table);
+        bytes[0] ^= 1;
+        Files.delete(table); // the store's compactions are not to meet it
+        Files.write(table, bytes);
+        ThrowingCallable resume =
+            () -> source.read(names.indexOf(name), 1, ByteBuffer.allocate(CHUNK_BYTES));
+        assertThatThrownBy(resume).hasMessageContaining("checkpoint damaged in " + name);
+
+        primary.stop();
+        Path own = directory.resolve("primary/checkpoint").resolve(name);
+        Files.write(own, bytes);
+        assertThatThrownBy(resume).hasMessageContaining("checkpoint damaged in " + name);
+        assertThat(source.isVoid()).isFalse();
+        Files.delete(own);
+        assertThatThrownBy(resume).hasMessageContaining("checkpoint damaged in " + name);
+        assertThat(source.isVoid()).isTrue();
       }
     }
   }

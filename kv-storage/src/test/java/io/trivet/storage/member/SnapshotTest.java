@@ -35,6 +35,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -185,6 +187,29 @@ class SnapshotTest {
               .isInstanceOf(CorruptFrameException.class);
         }
         assertThatThrownBy(maker::finish).hasMessageContaining("that of no moment");
+      }
+    }
+  }
+
+  /// No replay reads the damaged block, and neither does the opening of the store.
+  @Test
+  void anImageWithARottenTableIsRefused() throws IOException {
+    try (TestNode node = TestNode.start(directory.resolve("node"), StorageOptions.defaults());
+        TestNode.Client client = node.client()) {
+      SplittableRandom random = new SplittableRandom(8);
+      client.put(Bytes.utf8("large"), randomBytes(random, 1 << 20), 0);
+      node.storage().log().flush();
+      node.storage().checkpointNow(TestNode.TIMEOUT_MS);
+      try (ImageSource image = ImageSource.make(node.storage(), random, Long.MAX_VALUE)) {
+        String name =
+            Collections.max(image.manifest().files(), Comparator.comparingLong(ImageFile::bytes))
+                .name();
+        Path table = node.storage().imageDirectory(image.manifest().id()).resolve(name);
+        byte[] bytes = Files.readAllBytes(table);
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(table, bytes);
+        assertThatThrownBy(() -> begin(node, image, "s").close())
+            .hasMessageContainingAll("checkpoint damaged in " + name, "an earlier backup");
       }
     }
   }
