@@ -12,6 +12,7 @@ import io.trivet.it.process.NodeProcess;
 import io.trivet.it.process.RedisProcess;
 import io.trivet.it.wire.Wire;
 import io.trivet.it.wire.WireReply;
+import io.trivet.storage.disk.RealDisk;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -173,7 +174,44 @@ final class ExportTest {
     assertThat(loaded()).isEqualTo(original);
     assertThatThrownBy(() -> export("--dir", cluster.folder().resolve("n1").toString()))
         .hasMessageContaining("no copy of the shards");
+    checkFoldersMovedAside(cluster.folder(), backups);
     checkMissingCopies(cluster.folder());
+  }
+
+  /// What is left of the time before a restore is never compared with what came after.
+  private static void checkFoldersMovedAside(Path cluster, String backupsOfNode)
+      throws IOException {
+    String all = "--dir=" + cluster;
+    Path shard = cluster.resolve("n1/data/shard-1");
+    Path aside = Files.createDirectory(cluster.resolve("n1/data.old")).resolve("shard-1");
+    Files.copy(shard.resolveSibling("map"), aside.resolveSibling("map"));
+    Files.move(shard, aside);
+    run(new Restore(), backupsOfNode, "--dir=" + shard);
+    assertThatThrownBy(() -> export(all))
+        .hasMessageContainingAll(shard + " ", aside + " ", "the same node");
+    String second = "--dir=" + cluster.resolve("n2/data/shard-1");
+    assertThatThrownBy(() -> export("--dir=" + shard, second)).hasMessageContaining("of one group");
+
+    Path raft = Files.createDirectory(shard.resolve("raft"));
+    Files.copy(aside.resolve("raft/member"), raft.resolve("member"));
+    assertThatThrownBy(() -> export(all, "--accept-stale"))
+        .hasMessageContainingAll(shard + " ", aside + " ", "the same node");
+    Files.copy(cluster.resolve("n2/data/shard-2/raft/founders"), raft.resolve("founders"));
+    assertThatThrownBy(() -> export("--dir=" + shard, second)).hasMessageContaining("of one group");
+
+    Path group = Files.createDirectory(folder.resolve("group-aside"));
+    Files.createSymbolicLink(group.resolve("n1"), shard);
+    Files.createSymbolicLink(group.resolve("n1.old"), aside);
+    Files.delete(raft.resolve("founders"));
+    assertThatThrownBy(() -> export("--dir=" + group, "--accept-stale"))
+        .hasMessageContainingAll("n1 ", "n1.old ", "the same node");
+    RealDisk.deleteAt(raft);
+    assertThatThrownBy(
+            () -> export("--dir=" + group.resolve("n1"), "--dir=" + folder.resolve("data")))
+        .hasMessageContaining("of one group");
+
+    RealDisk.deleteAt(shard);
+    Files.move(aside, shard);
   }
 
   /// The first two nodes have both copies of shard 1, and one of each other shard.

@@ -1,6 +1,7 @@
 package io.trivet.cli.export;
 
 import io.trivet.raft.NodeId;
+import io.trivet.raft.jraft.MapFile;
 import io.trivet.raft.jraft.RaftDirectory;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapShard;
@@ -8,6 +9,10 @@ import io.trivet.server.SecondCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -38,5 +43,38 @@ record MemberFolder(Path path, int shard, RaftDirectory.@Nullable Owner owner, b
     }
     return map.nodes().stream()
         .anyMatch(each -> each.id().equals(node) && each.peer().equals(owner.peer()));
+  }
+
+  /// Whether one node is known to have had both folders of a shard or group, as if one was moved
+  /// aside.
+  boolean isOfSameNode(MemberFolder other) throws IOException {
+    if (owner != null && other.owner != null) {
+      return owner.equals(other.owner);
+    }
+    ClusterMap map = shard == 0 ? null : new MapFile(path.resolveSibling("map")).read();
+    if (map == null) {
+      return false;
+    }
+    for (MapShard listed : map.shards()) {
+      for (NodeId node : List.of(listed.first(), listed.second())) {
+        if (listed.number() == shard && isOf(node, listed, map) && other.isOf(node, listed, map)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /// Most groups have the default name, and a restore keeps it, so the founders must agree too.
+  /// Data in which no member has run is a single node's or a restore's, and nobody has a copy of
+  /// it.
+  boolean mayBeOfSameGroup(MemberFolder other) throws IOException {
+    if (owner == null || other.owner == null) {
+      return awaitsData || other.awaitsData;
+    }
+    Set<UUID> own = RaftDirectory.founding(path.resolve("raft"));
+    Set<UUID> others = RaftDirectory.founding(other.path.resolve("raft"));
+    return owner.groupId().equals(other.owner.groupId())
+        && (own.isEmpty() || others.isEmpty() || !Collections.disjoint(own, others));
   }
 }

@@ -3,7 +3,6 @@ package io.trivet.cli.export;
 import io.trivet.cli.backup.SnapshotFolder;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.jraft.MapFile;
-import io.trivet.raft.jraft.RaftDirectory;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapShard;
 import io.trivet.server.SecondCopy;
@@ -31,7 +30,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -120,20 +118,26 @@ final class StoppedFolders {
   /// themselves.
   private static Collection<List<MemberFolder>> shards(List<Path> given) throws IOException {
     List<MemberFolder> found = new ArrayList<>();
+    Set<Path> seen = new HashSet<>();
     for (Path folder : given) {
       for (Path member : members(folder)) {
-        found.add(MemberFolder.read(member));
+        if (seen.add(member.toRealPath())) {
+          found.add(MemberFolder.read(member));
+        }
       }
     }
     SortedMap<Integer, List<MemberFolder>> shards = new TreeMap<>();
     found.forEach(each -> shards.computeIfAbsent(each.shard(), _ -> new ArrayList<>()).add(each));
+    for (List<MemberFolder> folders : shards.values()) {
+      requireOneGroup(folders);
+    }
     if (shards.containsKey(0)) {
-      if (found.size() > 1 && (shards.size() > 1 || !areOfOneGroup(found))) {
-        throw new IOException("these are not the folders of one group or cluster: " + paths(found));
+      if (shards.size() > 1 || found.size() > 2) {
+        throw notOfOne(paths(found));
       }
       return shards.values();
     }
-    if (shards.size() == 1 && paths(found).equals(given)) {
+    if (shards.size() == 1 && Set.copyOf(paths(found)).containsAll(given)) {
       return shards.values();
     }
     List<Integer> missing =
@@ -149,23 +153,31 @@ final class StoppedFolders {
     return shards.values();
   }
 
-  /// Most groups have the default name, so their founders must agree too.
-  private static boolean areOfOneGroup(List<MemberFolder> folders) throws IOException {
-    Set<String> groups = new HashSet<>();
-    Set<UUID> founders = new HashSet<>();
-    for (MemberFolder folder : folders) {
-      RaftDirectory.Owner owner = folder.owner();
-      if (owner == null) {
-        return false;
+  /// Epochs tell which copy is further only within one group, and a restore founds a new one.
+  private static void requireOneGroup(List<MemberFolder> folders) throws IOException {
+    List<MemberFolder> strangers = List.of();
+    for (int index = 0; index < folders.size(); index++) {
+      MemberFolder one = folders.get(index);
+      for (MemberFolder other : folders.subList(index + 1, folders.size())) {
+        if (one.isOfSameNode(other)) {
+          throw new IOException(
+              "%s and %s are folders of the same node: give only the one that counts, with its own --dir, or move the other away"
+                  .formatted(one.path(), other.path()));
+        }
+        if (!one.mayBeOfSameGroup(other)) {
+          strangers = List.of(one, other);
+        }
       }
-      groups.add(owner.groupId());
-      Set<UUID> own = RaftDirectory.founding(folder.path().resolve("raft"));
-      if (!own.isEmpty() && !founders.isEmpty() && Collections.disjoint(own, founders)) {
-        return false;
-      }
-      founders.addAll(own);
     }
-    return groups.size() == 1 && folders.stream().map(MemberFolder::owner).distinct().count() <= 2;
+    if (!strangers.isEmpty()) {
+      throw notOfOne(paths(strangers));
+    }
+  }
+
+  private static IOException notOfOne(List<Path> folders) {
+    return new IOException(
+        "these are not the folders of one group or cluster, or are from before and after a restore: "
+            + folders);
   }
 
   /// The data members of a shard or group whose folders are not among these, in words. No folder
