@@ -17,8 +17,14 @@ import java.util.stream.Stream;
 ///
 /// @param endpoint of a store that is not Amazon's; empty for Amazon's
 /// @param sessionToken empty if there is none
+/// @param caBundle the file of the authorities that are believed; empty for those of the JDK
 record S3Account(
-    String endpoint, String region, String accessKey, String secretKey, String sessionToken) {
+    String endpoint,
+    String region,
+    String accessKey,
+    String secretKey,
+    String sessionToken,
+    String caBundle) {
 
   /// Variables come before files.
   ///
@@ -44,7 +50,8 @@ record S3Account(
                 .orElse("us-east-1"),
             credential.apply("aws_access_key_id"),
             credential.apply("aws_secret_access_key"),
-            credential.apply("aws_session_token"));
+            credential.apply("aws_session_token"),
+            first(environment, "AWS_CA_BUNDLE").or(() -> first(files, "ca_bundle")).orElse(""));
     account.check(profile);
     return account;
   }

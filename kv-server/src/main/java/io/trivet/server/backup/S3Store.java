@@ -2,6 +2,7 @@ package io.trivet.server.backup;
 
 import com.github.davidmoten.aws.lw.client.Client;
 import com.github.davidmoten.aws.lw.client.Credentials;
+import com.github.davidmoten.aws.lw.client.HttpClient;
 import com.github.davidmoten.aws.lw.client.HttpMethod;
 import com.github.davidmoten.aws.lw.client.Request;
 import com.github.davidmoten.aws.lw.client.Response;
@@ -11,7 +12,14 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SignatureException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -54,10 +62,11 @@ final class S3Store implements ObjectStore {
   private final Client client;
   private final String bucket;
   private final String prefix;
+  private final String region;
   private final Duration deadline;
   private final LongConsumer pause;
 
-  S3Store(String bucket, String prefix, S3Account account) {
+  S3Store(String bucket, String prefix, S3Account account) throws IOException {
     this(
         bucket,
         prefix,
@@ -67,7 +76,10 @@ final class S3Store implements ObjectStore {
   }
 
   /// @param pause waits for so many milliseconds
-  S3Store(String bucket, String prefix, S3Account account, Duration deadline, LongConsumer pause) {
+  /// @throws IOException if the account's authorities are needed and cannot be read
+  S3Store(String bucket, String prefix, S3Account account, Duration deadline, LongConsumer pause)
+      throws IOException {
+    this.region = account.region();
     this.deadline = deadline;
     this.pause = pause;
     this.bucket = bucket;
@@ -80,11 +92,16 @@ final class S3Store implements ObjectStore {
         account.sessionToken().isEmpty()
             ? Credentials.of(account.accessKey(), account.secretKey())
             : Credentials.of(account.accessKey(), account.secretKey(), account.sessionToken());
+    HttpClient http =
+        account.caBundle().isEmpty() || !account.url(bucket).startsWith("https:")
+            ? HttpClient.defaultClient()
+            : S3Tls.trusting(Path.of(account.caBundle()));
     this.client =
         Client.s3()
             .region(account.region())
             .credentials(credentials)
             .baseUrlFactory((_, _) -> account.url(bucket))
+            .httpClient(http)
             .connectTimeout(CONNECT_SECONDS, TimeUnit.SECONDS)
             .readTimeout(READ_SECONDS, TimeUnit.SECONDS)
             .retryMaxAttempts(1)
@@ -93,8 +110,20 @@ final class S3Store implements ObjectStore {
 
   @Override
   public void put(String key, byte[] bytes) throws IOException {
-    Request request = object(key).header("Content-Type", "application/octet-stream");
+    Request request =
+        object(key)
+            .header("Content-Type", "application/octet-stream")
+            .header("Content-MD5", md5(bytes));
     content(send(request.method(HttpMethod.PUT).requestBody(bytes)));
+  }
+
+  /// A bucket with Object Lock takes nothing without it.
+  private static String md5(byte[] bytes) {
+    try {
+      return Base64.getEncoder().encodeToString(MessageDigest.getInstance("MD5").digest(bytes));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has MD5", e);
+    }
   }
 
   @Override
@@ -109,7 +138,8 @@ final class S3Store implements ObjectStore {
     SortedMap<String, Long> sizes = new TreeMap<>();
     String token = "";
     do {
-      Request request = client.path().query("list-type", "2").query("prefix", start);
+      Request request =
+          client.path().query("list-type", "2").query("prefix", start).query("delimiter", "/");
       Response response =
           send(token.isEmpty() ? request : request.query("continuation-token", token));
       XmlElement page = xml(content(response));
@@ -119,13 +149,19 @@ final class S3Store implements ObjectStore {
       for (XmlElement object : page.childrenWithName("Contents")) {
         String key = text(object, "Key");
         String size = text(object, "Size");
-        sizes.put(
-            key.substring(key.lastIndexOf('/') + 1),
-            size.matches("\\d{1,18}") ? Long.parseLong(size) : 0);
+        String name = key.substring(key.lastIndexOf('/') + 1);
+        // What lies deeper is of another place, and not every store heeds the delimiter.
+        if (!name.isEmpty() && depth(key) == depth(start)) {
+          sizes.put(name, size.matches("\\d{1,18}") ? Long.parseLong(size) : 0);
+        }
       }
       token = text(page, "NextContinuationToken");
     } while (!token.isEmpty());
     return sizes;
+  }
+
+  private static long depth(String key) {
+    return key.chars().filter(c -> c == '/').count();
   }
 
   @Override
@@ -188,11 +224,20 @@ final class S3Store implements ObjectStore {
       while (cause.getCause() != null) {
         cause = cause.getCause();
       }
-      String why = cause instanceof UnknownHostException ? "no such host: " : "";
-      throw new IOException(place() + " does not answer: " + why + cause.getMessage(), e);
+      throw new IOException(place() + unanswered(cause), e);
     } finally {
       answer.cancel(true);
     }
+  }
+
+  private static String unanswered(Throwable cause) {
+    return switch (cause) {
+      case UnknownHostException _ -> " does not answer: no such host: " + cause.getMessage();
+      case CertPathBuilderException _, CertPathValidatorException _, SignatureException _ ->
+          " is not believed: %s. Set AWS_CA_BUNDLE to a file with the authority of its certificate"
+              .formatted(cause.getMessage());
+      default -> " does not answer: " + cause.getMessage();
+    };
   }
 
   private static boolean mayPass(Response response) {
@@ -212,7 +257,15 @@ final class S3Store implements ObjectStore {
     }
     XmlElement error = xml(response.content());
     String why = error == null ? "" : " " + text(error, "Code") + ": " + text(error, "Message");
-    throw new IOException("%s answers %d%s".formatted(place(), response.statusCode(), why));
+    throw new IOException(
+        "%s answers %d%s%s".formatted(place(), response.statusCode(), why, regionHint(response)));
+  }
+
+  private String regionHint(Response response) {
+    String real = response.firstHeader("x-amz-bucket-region").orElse("");
+    return real.isEmpty() || real.equals(region)
+        ? ""
+        : ". The bucket is in %s, not in %s: set AWS_REGION=%s".formatted(real, region, real);
   }
 
   private static @Nullable XmlElement xml(byte[] bytes) {

@@ -40,7 +40,7 @@ class S3AccountTest {
             "AWS_ACCESS_KEY_ID=id",
             "AWS_SECRET_ACCESS_KEY=key",
             "AWS_REGION=eu-1");
-    assertThat(account).isEqualTo(new S3Account("", "eu-1", "id", "key", ""));
+    assertThat(account).isEqualTo(new S3Account("", "eu-1", "id", "key", "", ""));
     assertThat(account.toString()).doesNotContain("key");
     assertThat(account.url("b")).isEqualTo("https://b.s3.eu-1.amazonaws.com/");
     assertThat(account.url("a.b")).isEqualTo("https://s3.eu-1.amazonaws.com/a.b/");
@@ -50,11 +50,16 @@ class S3AccountTest {
   void profileIsReadFromBothFiles() throws IOException {
     write("credentials", CREDENTIALS.getBytes(StandardCharsets.UTF_8));
     String config =
-        "[profile backups]\ns3 =\n  endpoint_url = http://127.0.0.1:9000/\nregion = here\n";
+        "[profile backups]\ns3 =\n  endpoint_url = http://127.0.0.1:9000/\nregion = here\n"
+            + "ca_bundle = /ca.pem\n";
     write("config", config.getBytes(StandardCharsets.UTF_8));
     S3Account account = of("AWS_PROFILE=backups");
     assertThat(account)
-        .isEqualTo(new S3Account("http://127.0.0.1:9000/", "here", "second", "secret", "token"));
+        .isEqualTo(
+            new S3Account(
+                "http://127.0.0.1:9000/", "here", "second", "secret", "token", "/ca.pem"));
+    assertThat(of("AWS_PROFILE=backups", "AWS_CA_BUNDLE=/own.pem").caBundle())
+        .isEqualTo("/own.pem");
     assertThat(account.url("b")).isEqualTo("http://127.0.0.1:9000/b/");
   }
 
@@ -67,7 +72,7 @@ class S3AccountTest {
     "http://host:8080, http://host:8080/b/"
   })
   void defaultPortIsLeftOut(String endpoint, String url) {
-    assertThat(new S3Account(endpoint, "here", "id", "key", "").url("b")).isEqualTo(url);
+    assertThat(new S3Account(endpoint, "here", "id", "key", "", "").url("b")).isEqualTo(url);
   }
 
   @Test
@@ -75,7 +80,7 @@ class S3AccountTest {
     String saved = "\uFEFF" + CREDENTIALS.replace("\n", "\r\n");
     for (var charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
       write("credentials", saved.getBytes(charset));
-      assertThat(of()).isEqualTo(new S3Account("", "us-east-1", "first", "a=b", ""));
+      assertThat(of()).isEqualTo(new S3Account("", "us-east-1", "first", "a=b", "", ""));
     }
   }
 

@@ -72,7 +72,7 @@ public final class FolderStore implements ObjectStore {
     try (Stream<Path> files = Files.list(root.resolve(folder))) {
       files
           .map(Path::toFile)
-          .filter(file -> !file.getName().startsWith(UNFINISHED))
+          .filter(file -> !file.getName().startsWith(UNFINISHED) && !file.isDirectory())
           .forEach(file -> sizes.put(file.getName(), file.length())); // 0 if it has just gone
     } catch (NoSuchFileException _) {
       // The first object makes it.

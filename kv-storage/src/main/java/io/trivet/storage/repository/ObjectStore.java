@@ -21,7 +21,8 @@ public interface ObjectStore {
   /// An object; null if there is none.
   byte @Nullable [] get(String key) throws IOException;
 
-  /// The bytes of each object in a folder, by its name; none if there is no such folder.
+  /// The bytes of each object in a folder, by its name; none if there is no such folder. What lies
+  /// deeper is left out: it may be of another place.
   SortedMap<String, Long> sizes(String folder) throws IOException;
 
   /// Their names, in ascending order.

@@ -1,0 +1,22 @@
+package io.trivet.storage.repository;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Objects in a real folder.
+final class FolderStoreTest {
+  /// A prune deletes only what is listed.
+  @Test
+  void folderHasNothingOfAPlaceBelowIt(@TempDir Path root) throws IOException {
+    FolderStore outer = new FolderStore(root);
+    FolderStore inner = new FolderStore(root.resolve("locks"));
+    outer.put("locks/own", new byte[3]);
+    inner.put("backups/inner", new byte[1]);
+    assertThat(outer.sizes("locks")).isEqualTo(Map.of("own", 3L));
+  }
+}
