@@ -7,9 +7,11 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -184,6 +186,11 @@ public final class RealDisk implements Disk {
   private static void sync(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory, READ)) {
       channel.force(true);
+    } catch (FileSystemException | ClosedChannelException e) {
+      throw e; // callers tell these by their class
+    } catch (IOException e) {
+      // The system's words stay in the message, for SystemError.
+      throw new IOException(directory + ": cannot sync the folder: " + e.getMessage(), e);
     }
   }
 

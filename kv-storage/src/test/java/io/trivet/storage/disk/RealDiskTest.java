@@ -56,6 +56,18 @@ final class RealDiskTest extends DiskContract {
     }
   }
 
+  /// Like some shares, `/proc` cannot sync a folder.
+  @Test
+  void failedSyncOfAFolderNamesItBeforeTheWordsOfTheSystem() {
+    assertThatThrownBy(() -> RealDisk.at(Path.of("/proc")).syncDirectory())
+        .isInstanceOfSatisfying(
+            IOException.class,
+            e ->
+                assertThat(e)
+                    .hasMessageStartingWith("/proc: cannot sync the folder: ")
+                    .hasMessageEndingWith(e.getCause().getMessage()));
+  }
+
   @Test
   void lockOfAnotherProcessNamesIt() throws IOException {
     disk().create("LOCK").close();
