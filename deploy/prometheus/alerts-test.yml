@@ -334,8 +334,8 @@ tests:
     interval: 1m
     input_series:
       - *scraped
-      - {series: 'trivet_archive_breaks_total{job="trivet", instance="n1", shard="1"}', values: 0 0 1x28}
-      - {series: 'trivet_archive_breaks_total{job="trivet-one", instance="a"}', values: _ _ 1x28}
+      - {series: 'trivet_archive_last_break_timestamp_seconds{job="trivet", instance="n1", shard="1"}', values: 0 0 100x28}
+      - {series: 'trivet_archive_last_break_timestamp_seconds{job="trivet-one", instance="a"}', values: _ _ 100x28}
       - {series: 'trivet_backup_last_success_timestamp_seconds{job="trivet", instance="n1", shard="1"}', values: 1x24 1500x5}
       - {series: 'trivet_backup_last_success_timestamp_seconds{job="trivet-one", instance="a"}', values: _ _ 1x22 1500x5}
     promql_expr_test:
@@ -346,3 +346,28 @@ tests:
           - {value: 1, labels: '{alertname="TrivetArchiveBroken", job="trivet", shard="1"}'}
           - {value: 1, labels: '{alertname="TrivetArchiveBroken", job="trivet-one"}'}
       - {expr: *firing, eval_time: 26m}
+
+  - name: a scrape fails after a break that a backup has mended, and after one that none has
+    interval: 1m
+    input_series:
+      - *scraped
+      - {series: 'trivet_archive_last_break_timestamp_seconds{job="trivet", instance="n1", shard="1"}', values: 0 30x3 stale 30x5}
+      - {series: 'trivet_backup_last_success_timestamp_seconds{job="trivet", instance="n1", shard="1"}', values: 1 1 90x2 stale 90x5}
+      - {series: 'trivet_archive_last_break_timestamp_seconds{job="trivet", instance="n1", shard="2"}', values: 0 30x3 stale 30x5}
+      - {series: 'trivet_backup_last_success_timestamp_seconds{job="trivet", instance="n1", shard="2"}', values: 1x4 stale 1x5}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 5m
+        exp_samples: &unmended [{value: 1, labels: '{alertname="TrivetArchiveBroken", job="trivet", shard="2"}'}]
+      - {expr: *firing, eval_time: 10m, exp_samples: *unmended}
+
+  - name: the only member that knows of the last backup goes away; so does a whole job
+    interval: 1m
+    input_series:
+      - *scraped
+      - {series: 'trivet_backup_last_success_timestamp_seconds{job="trivet", instance="n1", shard="1"}', values: -60x2 stale}
+      - {series: 'trivet_backup_last_success_timestamp_seconds{job="trivet", instance="n2", shard="1"}', values: -200000x30}
+      - {series: 'trivet_archive_last_break_timestamp_seconds{job="trivet", instance="n2", shard="1"}', values: -3600x30}
+      - {series: 'trivet_backup_last_success_timestamp_seconds{job="trivet-one", instance="a"}', values: -93500x2 stale}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 30m}

@@ -200,9 +200,11 @@ groups:
 
   - name: trivet-backup
     rules:
-      # Only the member that was primary then knows of a backup. 0: there never was one.
+      # Only the member that was primary then knows of a backup, and it may be away. 0: there never was one.
       - alert: TrivetBackupOld
-        expr: time() - max by (job, shard) (trivet_backup_last_success_timestamp_seconds != 0) > 26 * 3600
+        expr: >-
+          time() - max by (job, shard) (max_over_time(trivet_backup_last_success_timestamp_seconds[26h]) != 0) > 26 * 3600
+          and on (job, shard) trivet_backup_last_success_timestamp_seconds
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -219,12 +221,11 @@ groups:
             trivet_archive_last_error in INFO persistence says why. Mend the store before the log outgrows
             archive-keep-size. docs/backup.md#to-a-moment
 
-      # The time at which the counter last rose, if within a day, against that of the last backup.
+      # Over ranges, so that a failed scrape neither ends the alert nor hides the member that knows of the backup.
       - alert: TrivetArchiveBroken
         expr: >-
-          max by (job, shard) (max_over_time(timestamp(
-            trivet_archive_breaks_total > 0 unless trivet_archive_breaks_total == trivet_archive_breaks_total offset 1m
-          )[1d:1m])) > max by (job, shard) (trivet_backup_last_success_timestamp_seconds)
+          max by (job, shard) (max_over_time(trivet_archive_last_break_timestamp_seconds[5m]))
+          > max by (job, shard) (max_over_time(trivet_backup_last_success_timestamp_seconds[26h]))
         labels: {severity: critical}
         annotations:
           summary: The log archive has begun anew, and older backups may not lead to any moment since.

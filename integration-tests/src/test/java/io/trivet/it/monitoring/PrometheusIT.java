@@ -72,6 +72,7 @@ final class PrometheusIT {
     KvCluster.kill(PORT + 100);
     awaitAlerts(
         "TrivetNodeDown " + N2, "TrivetFailover 2", "TrivetOneCopyLeft 1", "TrivetOneCopyLeft 2");
+    assertDashboardsOffer(N2);
     cluster().start(PORT, PROMISE_MS);
     awaitAlerts("TrivetNodeCrashed " + N2, "TrivetFailover 2");
   }
@@ -120,6 +121,23 @@ final class PrometheusIT {
         .contains(Rule.all().size() + " rules found");
     assertThat(Command.run("promtool", "test", "rules", files + "/alerts-test.yml"))
         .contains("SUCCESS");
+  }
+
+  /// Grafana takes the values of a variable from the series of its selector.
+  private static void assertDashboardsOffer(String instance) throws IOException {
+    List<String> selectors =
+        Deploy.dashboards().stream()
+            .flatMap(dashboard -> Deploy.objects(dashboard.getJSONObject("templating"), "list"))
+            .filter(variable -> variable.getString("type").equals("query"))
+            .map(variable -> variable.getString("query").replace("$job", "trivet"))
+            .map(query -> query.replaceFirst("^label_values\\((.*), \\w+\\)$", "$1"))
+            .toList();
+    assertThat(selectors).isNotEmpty();
+    for (String selector : selectors) {
+      assertThat(prometheus.ask(selector))
+          .as(selector)
+          .anyMatch(labels -> instance.equals(labels.get("instance")));
+    }
   }
 
   /// Commands for all shards, and one that is refused for memory.
