@@ -142,11 +142,13 @@ final class ClusterBackupTest {
     cluster("stop");
     assertThat(Tool.restore(place(), "--dir", folder).failure())
         .contains("--node and one of [n1, n2, n3]");
+    assertThat(Tool.restore(place(), "--dir", folder.resolve("cut"), "--node", "n1").success())
+        .doesNotContain("Users");
     for (String node : List.of("n1", "n2", "n3")) {
       Path dir = shared.resolve("cluster").resolve(node).resolve("data");
       Folder.remove(dir);
       assertThat(Tool.restore(place(), "--to-latest", "--dir", dir, "--node", node).success())
-          .contains("Restore each of [n1, n2, n3]");
+          .contains("Restore each of [n1, n2, n3]", "Users and shared settings are those of");
       assertThat(dir).isDirectoryRecursivelyContaining("glob:**/shard-*/group/awaits-data");
     }
     cluster("start", "--wait", "120");

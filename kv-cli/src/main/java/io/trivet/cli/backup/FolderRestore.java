@@ -14,6 +14,7 @@ import io.trivet.storage.repository.ShardCopy;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,11 @@ final class FolderRestore {
       }
     });
     out.println("restored into " + dir);
+    if (map != null && !plan.histories().isEmpty()) {
+      out.println(
+          "Users and shared settings are those of the map in the backup, as of %s: a user that was deleted since is back. After the start repeat each later ACL SETUSER and ACL DELUSER, and any CONFIG SET"
+              .formatted(Instant.ofEpochMilli(plan.backup().timeMs())));
+    }
     if (map != null) {
       out.println(
           "Restore each of %s before any starts, and see that the first line above is the same for all: nodes of different moments start without complaint"
