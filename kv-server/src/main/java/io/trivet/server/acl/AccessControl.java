@@ -67,7 +67,10 @@ public final class AccessControl {
       try {
         users.add(Users.defined(words, grammar()));
       } catch (BadRuleException bad) {
-        throw new IOException("user " + words.getFirst() + ": " + bad.getMessage(), bad);
+        String name = words.getFirst();
+        String who = RuleText.isWord(name) ? "user " + name : "user"; // else rules may be in it
+        throw new IOException(
+            "%s: %s: %s".formatted(config.placeOfUser(name), who, bad.getMessage()), bad);
       }
     }
     return Users.of(users);

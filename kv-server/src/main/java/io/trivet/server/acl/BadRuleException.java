@@ -22,6 +22,7 @@ public final class BadRuleException extends Exception {
         "The password hash must be exactly 64 characters and contain only lowercase hexadecimal"
             + " characters"),
     ARGUMENT_OF_SUBCOMMAND("Allowing first-arg of a subcommand is not supported"),
+    DATABASES("A user cannot be kept to some databases"),
     OPEN_SELECTOR("Unmatched parenthesis in selector definition"),
     BAD_NAME("Usernames can't contain spaces or null characters");
 
@@ -35,24 +36,41 @@ public final class BadRuleException extends Exception {
   private final Fault fault;
   private final String rule;
 
+  /// The rule, or of a selector the one inside it that is at fault.
+  private final String word;
+
   BadRuleException(Fault fault) {
     this(fault, "");
   }
 
   BadRuleException(Fault fault, String rule) {
+    this(fault, rule, rule, "");
+  }
+
+  private BadRuleException(Fault fault, String rule, String word, String place) {
+    // Any other word may be a password that lacks its sign, or the rest of one with a space.
     super(
-        fault == Fault.UNKNOWN_NAME
-            ? "Error in applying operation '" + rule + "': " + fault.sentence
-            : fault.sentence,
+        fault == Fault.UNKNOWN_NAME || fault == Fault.DATABASES
+            ? "Error in applying operation '" + word + "': " + fault.sentence + place
+            : fault.sentence + place,
         null,
         false,
         false);
     this.fault = fault;
     this.rule = rule;
+    this.word = word;
   }
 
   Fault fault() {
     return fault;
+  }
+
+  /// The same, of a rule of a user.
+  ///
+  /// @param number of that rule, from 1
+  BadRuleException in(String whole, int number) {
+    return new BadRuleException(
+        fault, whole, word.isEmpty() ? whole : word, " (rule " + number + ")");
   }
 
   /// What the client is told who sent the rule.

@@ -39,7 +39,11 @@ public final class Selector {
       case "resetchannels" -> channels.reset(false);
       case "allcommands" -> commands.apply(true, "@all", catalog);
       case "nocommands" -> commands.apply(false, "@all", catalog);
+      case "alldbs" -> {} // Valkey's word for what always holds here
       default -> {
+        if (lower.matches("resetdbs|db=[0-9,]*")) {
+          throw new BadRuleException(BadRuleException.Fault.DATABASES);
+        }
         switch (rule.isEmpty() ? ' ' : rule.charAt(0)) {
           case '~', '%' -> keys.add(rule);
           case '&' -> channels.add(rule);

@@ -49,11 +49,13 @@ public final class User {
     next.selectors.addAll(selectors.subList(1, selectors.size()));
     next.isOn = isOn;
     next.skipsSanitizing = skipsSanitizing;
+    int number = 0;
     for (String rule : RuleText.rules(words)) {
+      number += rule.isEmpty() ? 0 : 1;
       try {
         next.apply(rule, grammar);
       } catch (BadRuleException bad) {
-        throw new BadRuleException(bad.fault(), rule);
+        throw bad.in(rule, number);
       }
     }
     next.isUnrestricted = next.selectors.stream().anyMatch(Selector::allowsEverything);
@@ -90,7 +92,11 @@ public final class User {
   private static Selector selector(String rules, Grammar grammar) throws BadRuleException {
     Selector selector = grammar.newSelector();
     for (String rule : RuleText.unquoted(rules)) {
-      selector.apply(rule, grammar.catalog());
+      try {
+        selector.apply(rule, grammar.catalog());
+      } catch (BadRuleException bad) {
+        throw new BadRuleException(bad.fault(), rule);
+      }
     }
     return selector;
   }

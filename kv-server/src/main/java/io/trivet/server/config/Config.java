@@ -51,17 +51,24 @@ public final class Config {
 
   private final @Nullable Path file;
   private final List<String> warnings;
+  private final Map<String, String> userPlaces;
   private final Config node;
 
   private final ConfigObservers observers = new ConfigObservers();
 
   private volatile ConfigValues values;
 
-  Config(ConfigValues values, ConfigValues unwritten, @Nullable Path file, List<String> warnings) {
+  Config(
+      ConfigValues values,
+      ConfigValues unwritten,
+      @Nullable Path file,
+      List<String> warnings,
+      Map<String, String> userPlaces) {
     this.values = values;
     this.unwritten = unwritten;
     this.file = file == null ? null : file.toAbsolutePath().normalize();
     this.warnings = List.copyOf(warnings);
+    this.userPlaces = Map.copyOf(userPlaces);
     this.node = this;
     this.lock = new Object();
     this.own = Set.of();
@@ -74,6 +81,7 @@ public final class Config {
     this.unwritten = node.unwritten;
     this.file = node.file;
     this.warnings = List.of();
+    this.userPlaces = node.userPlaces;
     this.node = node.node;
     this.lock = node.lock;
     this.family = node.family;
@@ -162,6 +170,11 @@ public final class Config {
   /// start.
   public List<String> warnings() {
     return warnings;
+  }
+
+  /// The file and line that defined a user at the start, for messages.
+  public String placeOfUser(String name) {
+    return userPlaces.getOrDefault(name, "the configuration");
   }
 
   /// Has an observer told of each new value of an option from now on.

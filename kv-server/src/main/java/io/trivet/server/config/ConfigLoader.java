@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,6 +43,7 @@ public final class ConfigLoader {
   private final Set<Option<?>> onCommandLine = new HashSet<>();
   private final Set<Path> filesWithSecrets = new LinkedHashSet<>();
   private final Set<List<Object>> usersByFile = new HashSet<>();
+  private final Map<String, String> userPlaces = new HashMap<>();
   private final Set<String> withoutEffect = new HashSet<>();
   private final List<String> warnings = new ArrayList<>();
   private ConfigValues values = ConfigValues.defaults();
@@ -90,7 +92,7 @@ public final class ConfigLoader {
     Set<Option<?>> given = new HashSet<>(inFile);
     given.addAll(onCommandLine);
     warnings.addAll(Options.missed(given, withoutEffect, values));
-    return new Config(values, unwritten, file, warnings);
+    return new Config(values, unwritten, file, warnings, userPlaces);
   }
 
   private void apply(Directive directive) {
@@ -126,6 +128,9 @@ public final class ConfigLoader {
       requireNewUser(option, directive);
       values = values.after(option, words(option, directive), isAgain);
       places.add(option, directive.origin().where(), isAgain);
+      if (option.equals(SecurityOptions.USER)) {
+        userPlaces.put(directive.words().getFirst(), directive.origin().where());
+      }
     } catch (BadValueException refused) {
       String name = directive.name();
       problems.add(

@@ -33,7 +33,7 @@ final class ConfigReference {
 
       ## Accepted without effect
 
-      These directives of Redis are read, checked, kept and shown by CONFIG GET, so that existing files and tools
+      These directives of Redis and Valkey are read, checked, kept and shown by CONFIG GET, so that existing files and tools
       work; they change nothing, for the reason that stands with them. One line of the log names them at the
       start, with the reason where a value asks for something; CONFIG SET warns of such a value too. Some values
       are refused, because the server would not do what they ask for.

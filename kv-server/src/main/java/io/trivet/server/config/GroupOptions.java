@@ -127,6 +127,7 @@ public final class GroupOptions {
 
   public static final Option<String> MASTERUSER =
       text("masteruser")
+          .alias("primaryuser")
           .atRunTime()
           .byDefault("")
           .means(
@@ -135,6 +136,7 @@ public final class GroupOptions {
                   + " default user. Data goes between members without it.");
   public static final Option<String> MASTERAUTH =
       text("masterauth")
+          .alias("primaryauth")
           .atRunTime()
           .secret()
           .byDefault("")

@@ -52,12 +52,14 @@ public final class ObservabilityOptions {
                   + " Others are refused, so that no web site can point a name of its own here.");
   public static final Option<Long> SLOWLOG_LOG_SLOWER_THAN =
       longInteger("slowlog-log-slower-than", -1, Long.MAX_VALUE)
+          .alias("commandlog-execution-slower-than")
           .atRunTime()
           .byDefault(10_000L)
           .means(
               "Microseconds above which a command enters SLOWLOG; 0 takes every command, -1 none.");
   public static final Option<Long> SLOWLOG_MAX_LEN =
       longInteger("slowlog-max-len", 0, Long.MAX_VALUE)
+          .alias("commandlog-slow-execution-max-len")
           .atRunTime()
           .byDefault(128L)
           .means("Commands that SLOWLOG keeps; the oldest go first.");

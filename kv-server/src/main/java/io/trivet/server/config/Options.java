@@ -39,7 +39,8 @@ public final class Options {
           ReplicationOptions.sectionWithoutEffect(),
           ReplicationOptions.replicaSectionWithoutEffect(),
           RedisClusterOptions.sectionWithoutEffect(),
-          TlsOptions.sectionWithoutEffect());
+          TlsOptions.sectionWithoutEffect(),
+          ValkeyOptions.sectionWithoutEffect());
 
   private static final List<Option<?>> ALL =
       SECTIONS.stream().<Option<?>>flatMap(section -> section.options().stream()).toList();

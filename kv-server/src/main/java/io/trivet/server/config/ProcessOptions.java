@@ -59,10 +59,10 @@ public final class ProcessOptions {
                 .atRunTime()
                 .byDefault(List.of("0", "200", "800")),
             yesNo("disable-thp").byDefault(true),
-            text("server_cpulist").byDefault(""),
-            text("bio_cpulist").byDefault(""),
-            text("aof_rewrite_cpulist").byDefault(""),
-            text("bgsave_cpulist").byDefault(""),
+            text("server_cpulist").alias("server-cpulist").byDefault(""),
+            text("bio_cpulist").alias("bio-cpulist").byDefault(""),
+            text("aof_rewrite_cpulist").alias("aof-rewrite-cpulist").byDefault(""),
+            text("bgsave_cpulist").alias("bgsave-cpulist").byDefault(""),
             text("ignore-warnings").atRunTime().byDefault("")));
   }
 }

@@ -86,10 +86,36 @@ final class UserFilesTest {
     }
   }
 
+  /// A word that is no rule may be a password without its `>`.
+  @Test
+  void aBadRuleIsFoundByFileLineAndNumber() throws IOException {
+    Path file = folder.resolve("users");
+    Files.writeString(file, "user b on\n\nuser a on  (~a +get) sesame +get\nuser c\n");
+    Map.of("include ", ":3: user a: Syntax error (rule 3)", "aclfile ", ":3: Syntax error (rule 3)")
+        .forEach((directive, reason) ->
+            assertThatThrownBy(() -> RunningServer.start(folder, directive + file))
+                .hasMessageContaining(file + reason)
+                .hasMessageNotContaining("sesame"));
+  }
+
+  @Test
+  void usersAreReadAsValkeyWritesThem() throws IOException {
+    String line = "user u on nopass sanitize-payload &* alldbs -@all (~a &* alldbs -@all +get)";
+    try (RunningServer server = RunningServer.start(folder, line);
+        RedisTalk client = server.talk()) {
+      assertThat(client.askAll(List.of("AUTH u x", "GET a", "GET b")))
+          .containsExactly("OK", "(nil)", "NOPERM No permissions to access a key");
+    }
+  }
+
   @Test
   void aNodeDoesNotStartWithUsersThatItCannotRead() {
     Map.of(
             "user a >sesame +nonsense", "user a: Error in applying operation '+nonsense'",
+            "user a (+nonsense >sesame)", "operation '+nonsense'",
+            "user \"a on >sesame\"", "Usernames can't contain spaces",
+            "user a alldbs db=0,1", "'db=0,1': A user cannot be kept to some databases (rule 2)",
+            "user a (~a resetdbs)", "'resetdbs': A user cannot be kept to some databases",
             "user a\nuser a on", "Duplicate user found",
             "user a\naclfile users.acl", "users stand in one place",
             "aclfile missing.acl", "Error loading ACLs")
