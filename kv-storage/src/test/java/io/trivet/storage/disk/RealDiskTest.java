@@ -11,6 +11,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,7 +66,7 @@ final class RealDiskTest extends DiskContract {
             e ->
                 assertThat(e)
                     .hasMessageStartingWith("/proc: cannot sync the folder: ")
-                    .hasMessageEndingWith(e.getCause().getMessage()));
+                    .hasMessageEndingWith(Objects.requireNonNull(e.getCause()).getMessage()));
   }
 
   @Test
