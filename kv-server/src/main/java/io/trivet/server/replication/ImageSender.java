@@ -5,6 +5,7 @@ import io.trivet.server.replication.LinkMessage.Chunk;
 import io.trivet.server.replication.LinkMessage.ImageOffer;
 import io.trivet.server.replication.LinkMessage.ImageRequest;
 import io.trivet.server.thread.BufferShortage;
+import io.trivet.storage.store.CorruptStoreException;
 import java.io.IOException;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -182,7 +183,9 @@ final class ImageSender {
     try {
       then = step.run();
     } catch (IOException | RuntimeException e) {
-      LOG.warn("image not read for a standby session={}", session, e);
+      if (!(e instanceof CorruptStoreException)) { // the image has logged that, and only once
+        LOG.warn("image not read for a standby session={}", session, e);
+      }
       then = () -> failed("the image cannot be read: " + e.getMessage());
     } catch (OutOfMemoryError e) {
       BufferShortage.require(e);
