@@ -10,6 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +24,8 @@ public final class Supervision {
 
   private static final Logger LOG = LoggerFactory.getLogger(Supervision.class);
   private static final String NOTIFY_SOCKET = "NOTIFY_SOCKET";
+  private static final long PID = ProcessHandle.current().pid();
+  private static final int MOST_PID_BYTES = 16;
 
   private final @Nullable String socket;
   private final @Nullable Path pidFile;
@@ -66,13 +70,38 @@ public final class Supervision {
   /// The node runs: from now on it is stopped in good order.
   public void serving() {
     hasServed = true;
-    if (pidFile != null) {
-      try {
-        Files.writeString(pidFile, ProcessHandle.current().pid() + "\n");
-      } catch (IOException e) {
-        LOG.warn("pidfile not written reason={}", e.toString());
-      }
+    if (pidFile == null) {
+      return;
     }
+    try {
+      long named = pidIn(pidFile);
+      if (named != PID && mayHaveWritten(named, pidFile)) {
+        LOG.warn("pidfile not written: {} is that of process {}, which runs", pidFile, named);
+      } else {
+        Files.writeString(pidFile, PID + "\n");
+      }
+    } catch (IOException e) {
+      LOG.warn("pidfile not written reason={}", e.toString());
+    }
+  }
+
+  /// 0 if it names none.
+  private static long pidIn(Path file) throws IOException {
+    boolean isShort = Files.isRegularFile(file) && Files.size(file) <= MOST_PID_BYTES;
+    String text = isShort ? Files.readString(file, StandardCharsets.ISO_8859_1).strip() : "";
+    return text.matches("\\d+") ? Long.parseLong(text) : 0;
+  }
+
+  /// As a Redis has whose configuration this server was given. One that is younger than the file
+  /// has only got the same number, and one without a program has ended.
+  private static boolean mayHaveWritten(long pid, Path file) throws IOException {
+    Optional<Instant> started =
+        ProcessHandle.of(pid)
+            .map(ProcessHandle::info)
+            .filter(info -> info.command().isPresent())
+            .flatMap(ProcessHandle.Info::startInstant);
+    return started.isPresent()
+        && !started.get().isAfter(Files.getLastModifiedTime(file).toInstant());
   }
 
   /// Clients can connect from now on.
@@ -98,10 +127,10 @@ public final class Supervision {
     isStopping = true;
   }
 
-  /// The server has stopped. A file of another one, beside which this could not start, stays.
+  /// The server has stopped. A file that names another process stays.
   public void stopped() {
     try {
-      if (pidFile != null && hasServed) {
+      if (pidFile != null && pidIn(pidFile) == PID) {
         Files.deleteIfExists(pidFile);
       }
     } catch (IOException e) {

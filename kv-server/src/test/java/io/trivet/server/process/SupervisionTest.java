@@ -7,6 +7,7 @@ import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,6 +53,7 @@ final class SupervisionTest {
   @Test
   void theFileHoldsTheProcessWhileItServes() throws Exception {
     Path file = Files.writeString(folder.resolve("kv ä.pid"), "1\n");
+    Files.setLastModifiedTime(file, FileTime.fromMillis(0)); // of an earlier boot
     Supervision supervision = Supervision.of(config("--pidfile", file.toString()), null);
     supervision.starting();
     supervision.stopped();
@@ -60,6 +62,22 @@ final class SupervisionTest {
     assertThat(file).hasContent("" + ProcessHandle.current().pid());
     supervision.stopped();
     assertThat(file).doesNotExist();
+  }
+
+  @Test
+  void theFileOfAProcessThatRunsIsLeftToIt() throws Exception {
+    Process other = new ProcessBuilder("cat").start();
+    Path file = Files.writeString(folder.resolve("redis.pid"), other.pid() + "\n");
+    Supervision supervision = Supervision.of(config("--pidfile", file.toString()), null);
+    try {
+      supervision.serving();
+      supervision.stopped();
+      assertThat(file).hasContent("" + other.pid());
+    } finally {
+      other.destroyForcibly().waitFor();
+    }
+    supervision.serving();
+    assertThat(file).hasContent("" + ProcessHandle.current().pid());
   }
 
   private static Config config(String... words) throws ConfigException {
