@@ -70,14 +70,14 @@ record Checkup(
 
   private List<String> line(Patient node) {
     double used = node.metrics().sum("trivet_memory_used_bytes");
+    // The shards of a node share one budget: each one's limit has all the room that is left.
+    double room = node.metrics().mostRoom("trivet_memory_used_bytes", "trivet_memory_limit_bytes");
     return List.of(
         node.id(),
         node.place(),
         node.field("trivet_version").isEmpty() ? "-" : node.field("trivet_version"),
         primaries(node),
-        Double.isNaN(used)
-            ? "-"
-            : bytes(used) + " of " + bytes(node.metrics().sum("trivet_memory_limit_bytes")),
+        Double.isNaN(used) ? "-" : bytes(used) + " of " + bytes(used + room),
         bytes(node.metrics().least("trivet_disk_free_bytes")),
         time(node.syncSeconds()),
         time(node.clock().seconds()),

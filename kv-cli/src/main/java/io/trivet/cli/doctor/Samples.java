@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.DoubleBinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
@@ -50,11 +51,20 @@ record Samples(List<Sample> all) {
 
   /// The highest share that one metric is of another with the same labels.
   double mostShare(String part, String whole) {
+    return most(part, whole, (some, all) -> some / all);
+  }
+
+  /// The most that one metric is below another with the same labels.
+  double mostRoom(String part, String whole) {
+    return most(part, whole, (some, all) -> all - some);
+  }
+
+  private double most(String part, String whole, DoubleBinaryOperator relation) {
     return named(part)
         .flatMapToDouble(each ->
             named(whole)
                 .filter(other -> other.labels.equals(each.labels))
-                .mapToDouble(other -> each.value / other.value))
+                .mapToDouble(other -> relation.applyAsDouble(each.value, other.value)))
         .max()
         .orElse(Double.NaN);
   }

@@ -141,7 +141,7 @@ public final class MetricSpecs {
   public static final MetricSpec MEMORY_LIMIT =
       gauge(
           "trivet_memory_limit_bytes",
-          "What keys and values may take now: maxmemory, or less if there is no room for it.");
+          "What keys and values may take now: maxmemory, or less if there is no room for it. The shards of a node share that room: do not add them up.");
   public static final MetricSpec MEMORY_CLIENTS =
       gauge("trivet_memory_clients_bytes", "Memory of the clients' buffers.");
   public static final MetricSpec MEMORY_RESIDENT =
