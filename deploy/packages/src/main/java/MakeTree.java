@@ -170,9 +170,17 @@ final class MakeTree {
   private void documents() throws IOException {
     copy(".", "LICENSE", "share/doc");
     copy("deploy/packages", "THIRD-PARTY.md", "share/doc");
-    copy("docs", "*.md", "share/doc");
+    copy(".", "README.md", "share/doc");
     copy("deploy", "kv.conf", "share/doc");
     copy("deploy/systemd", "*", "share/systemd");
+    // In their places, so that the links of the pages hold.
+    for (String folder : List.of("docs", "deploy/grafana", "deploy/prometheus", "deploy/systemd")) {
+      for (Path file : filesOf(project.resolve(folder))) {
+        if (Files.isRegularFile(file)) {
+          Files.copy(file, newFile("share/doc/" + project.relativize(file)));
+        }
+      }
+    }
   }
 
   /// The cache notes the time of each jar, so they get the one that they will have when unpacked.

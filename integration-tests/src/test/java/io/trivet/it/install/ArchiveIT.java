@@ -128,6 +128,20 @@ final class ArchiveIT {
     }
   }
 
+  @Test
+  void pagesLinkOnlyToWhatIsThere() throws IOException {
+    List<Path> linked = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(tree.resolve("share/doc/docs"))) {
+      for (Path page : files.filter(Files::isRegularFile).toList()) {
+        Pattern.compile("]\\(([\\w./-]+)[#)]")
+            .matcher(Files.readString(page))
+            .results()
+            .forEach(link -> linked.add(page.resolveSibling(link.group(1))));
+      }
+    }
+    assertThat(linked).anyMatch(file -> file.endsWith("alerts.yml")).allMatch(Files::exists);
+  }
+
   /// With `AOTMode=on` the JVM does not start without its cache.
   private static List<String> kv(String... arguments) {
     List<String> words = new ArrayList<>();
