@@ -93,12 +93,13 @@ public final class Supervision {
   }
 
   /// As a Redis has whose configuration this server was given. One that is younger than the file
-  /// has only got the same number, and one without a program has ended.
+  /// has only got the same number, and one without a command line has ended. Its program would not
+  /// do for that: it is hidden from other users, and behind `PrivateUsers=`.
   private static boolean mayHaveWritten(long pid, Path file) throws IOException {
     Optional<Instant> started =
         ProcessHandle.of(pid)
             .map(ProcessHandle::info)
-            .filter(info -> info.command().isPresent())
+            .filter(info -> info.commandLine().isPresent())
             .flatMap(ProcessHandle.Info::startInstant);
     return started.isPresent()
         && !started.get().isAfter(Files.getLastModifiedTime(file).toInstant());
