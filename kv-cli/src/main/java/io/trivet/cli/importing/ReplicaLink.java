@@ -217,7 +217,9 @@ final class ReplicaLink implements Closeable {
       // The first ACK behind a snapshot may come before the source is ready for it.
       if (System.nanoTime() - ackedNs >= TimeUnit.MILLISECONDS.toNanos(ACK_MS)) {
         open.timeOutAfter(ACK_MS);
-        open.send("REPLCONF", "ACK", Long.toString(spool.origin().offsetOf(spool.end())));
+        // One byte less: FAILOVER hands over to the first replica that has all, also to this one.
+        long offset = Math.max(0, spool.origin().offsetOf(spool.end()) - 1);
+        open.send("REPLCONF", "ACK", Long.toString(offset));
         open.flush();
         ackedNs = System.nanoTime();
       }

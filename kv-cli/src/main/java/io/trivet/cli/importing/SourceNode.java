@@ -2,6 +2,7 @@ package io.trivet.cli.importing;
 
 import io.trivet.cli.ingest.Words;
 import io.trivet.cli.node.ClientPort;
+import io.trivet.cli.node.Login;
 import io.trivet.cli.node.PasswordRefusedException;
 import io.trivet.cli.node.Polling;
 import io.trivet.cli.resp.RespClient;
@@ -46,23 +47,29 @@ final class SourceNode implements Closeable {
   private static final Set<String> PASSING = Set.of("BUSY", "LOADING", "CLUSTERDOWN");
 
   private final ClientPort port;
+
+  /// In its cluster; empty if it has none, or is too old to name it with its slots.
+  private final String nodeId;
+
   private final Replay.Scope scope;
   private final long patienceMs;
   private final Progress progress;
   private @Nullable RespClient client;
 
   /// Before that a connection that fails means a wrong address.
-  private boolean hasAnswered;
+  private volatile boolean hasAnswered;
 
   /// The server that the operator has named.
   ///
   /// @param patienceMs how long a question waits while it is away
   SourceNode(ClientPort port, long patienceMs, Progress progress) {
-    this(port, Replay.Scope.ALL, patienceMs, progress);
+    this(port, "", Replay.Scope.ALL, patienceMs, progress);
   }
 
-  private SourceNode(ClientPort port, Replay.Scope scope, long patienceMs, Progress progress) {
+  private SourceNode(
+      ClientPort port, String nodeId, Replay.Scope scope, long patienceMs, Progress progress) {
     this.port = port;
+    this.nodeId = nodeId;
     this.scope = scope;
     this.patienceMs = patienceMs;
     this.progress = progress;
@@ -78,41 +85,47 @@ final class SourceNode implements Closeable {
       if (!OFFSET_FIELD.matcher(info).find()) {
         throw failure("it has no PSYNC, which came with Redis 2.8: import its dump.rdb");
       }
-      if (!info.contains("cluster_enabled:1")) {
-        return List.of(twin());
-      }
-      Map<ServerAddress, BitSet> primaries = new HashMap<>();
-      for (RespValue item : Words.items(ask("CLUSTER", "SLOTS"))) {
-        List<RespValue> range = Words.items(item);
-        List<RespValue> primary = Words.items(range.get(2));
-        String host = primary.get(0) instanceof RespValue.Bulk named ? named.text() : "";
-        ServerAddress address =
-            new ServerAddress(
-                host.isEmpty() ? address().host() : host, (int) Words.number(primary.get(1)));
-        primaries
-            .computeIfAbsent(address, _ -> new BitSet())
-            .set((int) Words.number(range.get(0)), (int) Words.number(range.get(1)) + 1);
-      }
-      if (primaries.values().stream().mapToInt(BitSet::cardinality).sum() != Slot.COUNT) {
-        throw failure("its cluster does not serve all slots");
-      }
-      return primaries.entrySet().stream()
-          .sorted(Comparator.comparingInt(primary -> primary.getValue().nextSetBit(0)))
-          .map(primary ->
-              new SourceNode(
-                  new ClientPort(primary.getKey(), port.login()),
-                  new Replay.Scope(primary.getValue()),
-                  patienceMs,
-                  progress))
-          .toList();
+      return info.contains("cluster_enabled:1") ? primariesOfCluster() : List.of(twin());
     } finally {
       close();
     }
   }
 
+  private List<SourceNode> primariesOfCluster() throws IOException {
+    record Primary(ServerAddress address, String id) {}
+    String ownId = ask("CLUSTER", "MYID").text();
+    Map<Primary, BitSet> primaries = new HashMap<>();
+    for (RespValue item : Words.items(ask("CLUSTER", "SLOTS"))) {
+      List<RespValue> range = Words.items(item);
+      List<RespValue> primary = Words.items(range.get(2));
+      String host = primary.get(0) instanceof RespValue.Bulk named ? named.text() : "";
+      String id = primary.size() > 2 ? primary.get(2).text() : "";
+      ServerAddress announced =
+          new ServerAddress(
+              host.isEmpty() ? address().host() : host, (int) Words.number(primary.get(1)));
+      primaries
+          .computeIfAbsent(
+              new Primary(id.equals(ownId) ? address() : announced, id), _ -> new BitSet())
+          .set((int) Words.number(range.get(0)), (int) Words.number(range.get(1)) + 1);
+    }
+    if (primaries.values().stream().mapToInt(BitSet::cardinality).sum() != Slot.COUNT) {
+      throw failure("its cluster does not serve all slots");
+    }
+    return primaries.entrySet().stream()
+        .sorted(Comparator.comparingInt(primary -> primary.getValue().nextSetBit(0)))
+        .map(primary ->
+            new SourceNode(
+                new ClientPort(primary.getKey().address(), port.login()),
+                primary.getKey().id(),
+                new Replay.Scope(primary.getValue()),
+                patienceMs,
+                progress))
+        .toList();
+  }
+
   /// The same node, for another thread.
   SourceNode twin() {
-    SourceNode twin = new SourceNode(port, scope, patienceMs, progress);
+    SourceNode twin = new SourceNode(port, nodeId, scope, patienceMs, progress);
     twin.hasAnswered = hasAnswered;
     return twin;
   }
@@ -125,8 +138,27 @@ final class SourceNode implements Closeable {
     return scope;
   }
 
-  /// A connection of the caller's own.
+  /// A connection of the caller's own. From here an address that a cluster announces may lead to
+  /// any other server, as it does from the near end of a tunnel: so the node must show its id.
   RespClient connect() throws IOException {
+    RespClient open = logIn();
+    try {
+      greet(open, "CLIENT", "NO-TOUCH", "ON"); // where it is known
+      RespValue shown = nodeId.isEmpty() ? null : greet(open, "CLUSTER", "MYID");
+      if (shown != null && !(shown instanceof RespValue.Bulk && shown.text().equals(nodeId))) {
+        throw failure(
+            "it is not the node %s that the cluster names there, and answers %s. Import from a machine that reaches the announced addresses"
+                .formatted(
+                    nodeId, shown instanceof RespValue.Failure(String why) ? why : shown.text()));
+      }
+      return open;
+    } catch (IOException e) {
+      open.close();
+      throw e;
+    }
+  }
+
+  private RespClient logIn() throws IOException {
     try {
       return port.login().connect(port.address(), TIMEOUT_MS);
     } catch (PasswordRefusedException e) {
@@ -134,6 +166,16 @@ final class SourceNode implements Closeable {
     } catch (IOException e) {
       throw away(e);
     }
+  }
+
+  private RespValue greet(RespClient open, String... words) throws SourceAwayException {
+    RespValue reply;
+    try {
+      reply = Login.requireAdmitted(open.call(words));
+    } catch (IOException e) {
+      throw away(e);
+    }
+    return present(reply);
   }
 
   /// Makes an attempt again and again while the node is away.
@@ -271,10 +313,7 @@ final class SourceNode implements Closeable {
     RespClient open = client == null ? connect() : client;
     client = open;
     try {
-      if (!wasOpen) {
-        open.takeLongStrings();
-        present(open.call("CLIENT", "NO-TOUCH", "ON")); // where it is known
-      }
+      open.takeLongStrings();
       commands.forEach(open::send);
       open.flush();
       List<RespValue> replies = new ArrayList<>(commands.size());

@@ -110,7 +110,7 @@ public record Login(
       List<Bytes> words =
           user.isEmpty() ? List.of(AUTH, password) : List.of(AUTH, Bytes.utf8(user), password);
       if (!(user.isEmpty() && password.isEmpty())
-          && client.call(words) instanceof RespValue.Failure refused
+          && requireAdmitted(client.call(words)) instanceof RespValue.Failure refused
           && refused.code().equals("WRONGPASS")) {
         throw new PasswordRefusedException(refused.message());
       }
@@ -119,6 +119,17 @@ public record Login(
       client.close();
       throw e;
     }
+  }
+
+  /// The first reply on a connection.
+  ///
+  /// @throws IOException with the server's words, if they are those with which it turns one away
+  public static RespValue requireAdmitted(RespValue reply) throws IOException {
+    if (reply instanceof RespValue.Failure error
+        && (error.code().equals("DENIED") || error.message().startsWith("ERR max number of "))) {
+      throw new IOException(error.message());
+    }
+    return reply;
   }
 
   /// The password is for nobody's eyes.

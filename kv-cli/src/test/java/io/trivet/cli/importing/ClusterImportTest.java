@@ -209,6 +209,31 @@ final class ClusterImportTest {
   }
 
   @Test
+  void takesNoOtherServerThatAnswersWhereANodeIsAnnounced() throws IOException {
+    try (Server other = Server.redis(folder.resolve("other"));
+        Server low = Server.redis(folder.resolve("low"), "--cluster-enabled", "yes");
+        Server high = Server.redis(folder.resolve("high"), "--cluster-enabled", "yes")) {
+      low.say("CLUSTER ADDSLOTSRANGE 0 8000");
+      high.say(
+          "CONFIG SET cluster-announce-port " + other.port(),
+          "CLUSTER ADDSLOTSRANGE 8001 16383",
+          "CLUSTER MEET 127.0.0.1 %d %d".formatted(low.port(), low.port() + 1));
+      for (Server node : List.of(low, high)) {
+        Server.await(() -> node.say("CLUSTER INFO").contains("cluster_state:ok"));
+      }
+      high.say("SET a wanted");
+      other.say("SET a other");
+
+      assertThat(Run.of(low.url(), cluster.port(), folder, "--flush", "--cut-over").failure())
+          .contains(other.port() + ": it is not the node");
+      Run.of(high.url(), cluster.port(), folder, "--flush", "--cut-over").success();
+
+      assertThat(cluster.say("GET a")).isEqualTo("wanted");
+      assertThat(other.say("SET a still")).isEqualTo("OK");
+    }
+  }
+
+  @Test
   void doesNotCutOverWhileKeysWouldBeLeftBehind() throws IOException {
     try (Server redis = Server.redis(folder.resolve("redis"))) {
       redis.say("SET a 0", "SELECT 1", "SET a 1");

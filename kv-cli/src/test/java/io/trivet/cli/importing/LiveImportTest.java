@@ -151,6 +151,26 @@ final class LiveImportTest {
   }
 
   @Test
+  void tellsWhyTheSourceTurnsItAway() throws IOException {
+    try (RespClient only = redis.connect()) {
+      only.call("CONFIG", "SET", "maxclients", "1");
+      assertThat(Run.of(redis.url(), node.port(), folder, "--cut-over").failure())
+          .contains("max number of clients reached");
+    }
+  }
+
+  @Test
+  void isNotTheReplicaToWhichTheSourceFailsOver() throws IOException {
+    Following run = new Following(redis, node, folder);
+    assertThat(redis.say("SET a 1", "FAILOVER TIMEOUT 500")).isEqualTo("OK");
+    Server.await(() -> !redis.say("INFO replication").contains("waiting-for-sync"));
+
+    assertThat(redis.say("SET a 2")).isEqualTo("OK");
+    run.cutOver().success();
+    assertThat(node.say("GET a")).isEqualTo("2");
+  }
+
+  @Test
   void pauseIsGivenUpIfTheSourceIsBusyAndLiftedWhenItIsBack() throws IOException {
     Progress progress = new Progress(new PrintWriter(new StringWriter()), false, () -> 0);
     try (WriteFence fence = fence();
@@ -383,7 +403,7 @@ final class LiveImportTest {
     redis.say(
         "SET a 1",
         "ACL SETUSER mover on >secret ~* +@read +select +info +psync +replconf +config +client"
-            + " +function|list +cluster|slots",
+            + " +function|list +cluster|slots +cluster|myid",
         "CONFIG SET requirepass other");
     String url = redis.url().replace("//", "//mover@");
     Path password = Files.writeString(folder.resolve("password"), "secret\n");
