@@ -115,6 +115,9 @@ final class CutOver {
       if (nodes.size() != followers.size() || !nodes.get(part).scope().equals(followed.scope())) {
         throw followed.failure("slots of it have moved: when that is over, begin again");
       }
+      if (!nodes.get(part).address().equals(followed.address())) {
+        throw followed.failure("another node has its slots now: give the command again");
+      }
     }
     catchUp(); // the questions took their time
   }

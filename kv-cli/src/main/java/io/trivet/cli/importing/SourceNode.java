@@ -14,13 +14,11 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
-import java.util.BitSet;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
@@ -43,6 +41,15 @@ final class SourceNode implements Closeable {
   private static final Pattern OFFSET_FIELD = Pattern.compile("master_repl_offset:(\\d+)");
   private static final Pattern DATABASE_FIELD = Pattern.compile("db(\\d+):keys=(\\d+)");
 
+  private static final Pattern RUN_FIELD = Pattern.compile("run_id:(\\w+)");
+
+  /// An import has no port.
+  private static final Pattern REPLICA_FIELD =
+      Pattern.compile("slave\\d+:ip=([^,]+),port=([1-9]\\d*)");
+
+  private static final String LOOK_AGAIN =
+      "another may have become primary. Give the command again, with the one that is";
+
   /// Errors that tell of its state, and not of the command.
   private static final Set<String> PASSING = Set.of("BUSY", "LOADING", "CLUSTERDOWN");
 
@@ -58,6 +65,11 @@ final class SourceNode implements Closeable {
 
   /// Before that a connection that fails means a wrong address.
   private volatile boolean hasAnswered;
+
+  /// Of the process that has answered the questions so far.
+  private @Nullable String runId;
+
+  private final Set<String> replicas = new TreeSet<>();
 
   /// The server that the operator has named.
   ///
@@ -92,41 +104,24 @@ final class SourceNode implements Closeable {
   }
 
   private List<SourceNode> primariesOfCluster() throws IOException {
-    record Primary(ServerAddress address, String id) {}
-    String ownId = ask("CLUSTER", "MYID").text();
-    Map<Primary, BitSet> primaries = new HashMap<>();
-    for (RespValue item : Words.items(ask("CLUSTER", "SLOTS"))) {
-      List<RespValue> range = Words.items(item);
-      List<RespValue> primary = Words.items(range.get(2));
-      String host = primary.get(0) instanceof RespValue.Bulk named ? named.text() : "";
-      String id = primary.size() > 2 ? primary.get(2).text() : "";
-      ServerAddress announced =
-          new ServerAddress(
-              host.isEmpty() ? address().host() : host, (int) Words.number(primary.get(1)));
-      primaries
-          .computeIfAbsent(
-              new Primary(id.equals(ownId) ? address() : announced, id), _ -> new BitSet())
-          .set((int) Words.number(range.get(0)), (int) Words.number(range.get(1)) + 1);
-    }
-    if (primaries.values().stream().mapToInt(BitSet::cardinality).sum() != Slot.COUNT) {
+    List<SlotOwner> owners =
+        SlotOwner.of(ask("CLUSTER", "SLOTS"), address(), ask("CLUSTER", "MYID").text());
+    if (owners.stream().mapToInt(owner -> owner.slots().cardinality()).sum() != Slot.COUNT) {
       throw failure("its cluster does not serve all slots");
     }
-    return primaries.entrySet().stream()
-        .sorted(Comparator.comparingInt(primary -> primary.getValue().nextSetBit(0)))
-        .map(primary ->
-            new SourceNode(
-                new ClientPort(primary.getKey().address(), port.login()),
-                primary.getKey().id(),
-                new Replay.Scope(primary.getValue()),
-                patienceMs,
-                progress))
-        .toList();
+    return owners.stream().map(this::node).toList();
+  }
+
+  private SourceNode node(SlotOwner owner) {
+    ClientPort its = new ClientPort(owner.address(), port.login());
+    return new SourceNode(its, owner.id(), new Replay.Scope(owner.slots()), patienceMs, progress);
   }
 
   /// The same node, for another thread.
   SourceNode twin() {
     SourceNode twin = new SourceNode(port, nodeId, scope, patienceMs, progress);
     twin.hasAnswered = hasAnswered;
+    twin.runId = runId;
     return twin;
   }
 
@@ -204,11 +199,21 @@ final class SourceNode implements Closeable {
     }
   }
 
-  /// Only where writes are taken can they be stopped.
+  /// Only where writes are taken can they be stopped. A primary that was deposed is the last to
+  /// hear of it, but misses a replica that it had at an earlier call.
   void requirePrimary() throws IOException {
-    if (!ask("INFO", "replication").text().contains("role:master")) {
+    String info = ask("INFO", "replication").text();
+    if (!info.contains("role:master")) {
       throw failure("it is a replica: name its primary");
     }
+    List<String> found =
+        REPLICA_FIELD.matcher(info).results().map(at -> at.group(1) + ":" + at.group(2)).toList();
+    for (String replica : replicas) {
+      if (!found.contains(replica)) {
+        throw failure("its replica %s is gone, and %s".formatted(replica, LOOK_AGAIN));
+      }
+    }
+    replicas.addAll(found);
   }
 
   /// Whether CLIENT PAUSE holds its writes. INFO does not tell; but a pause also holds PFCOUNT,
@@ -310,7 +315,7 @@ final class SourceNode implements Closeable {
   /// A connection that was closed, as for being idle, is made again once.
   private List<RespValue> exchange(List<List<Bytes>> commands) throws IOException {
     boolean wasOpen = client != null;
-    RespClient open = client == null ? connect() : client;
+    RespClient open = client == null ? connectToSameProcess() : client;
     client = open;
     try {
       open.takeLongStrings();
@@ -330,6 +335,23 @@ final class SourceNode implements Closeable {
         return exchange(commands);
       }
       throw away(e);
+    }
+  }
+
+  /// Cursors and fences do not outlive a restart, and perhaps its role has not.
+  private RespClient connectToSameProcess() throws IOException {
+    RespClient open = connect();
+    try {
+      Matcher shown = RUN_FIELD.matcher(sound(greet(open, "INFO", "server")).text());
+      String id = shown.find() ? shown.group(1) : "";
+      if (runId != null && !runId.equals(id)) {
+        throw failure("it has restarted, and " + LOOK_AGAIN);
+      }
+      runId = id;
+      return open;
+    } catch (IOException e) {
+      open.close();
+      throw e;
     }
   }
 

@@ -151,6 +151,34 @@ final class LiveImportTest {
   }
 
   @Test
+  void endsIfTheSourceHasRestartedAndGoesOnWhenItIsGivenAgain() throws IOException {
+    redis.say("SET a 1");
+    Following run = new Following(redis, node, folder);
+    redis.say("SAVE");
+    redis.close();
+    try (Server again = Server.redis(folder.resolve("redis"))) {
+      assertThat(again.say("CONFIG SET port " + redis.port())).isEqualTo("OK");
+      assertThat(run.cutOver().failure()).contains("it has restarted");
+
+      Run.of(redis.url(), node.port(), folder, "--cut-over", "--flush").success();
+      assertThat(node.say("GET a")).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void doesNotCutOverFromAPrimaryWhoseReplicaWasPromoted() throws IOException {
+    try (Server replica =
+        Server.redis(folder.resolve("replica"), "--replicaof", "127.0.0.1", "" + redis.port())) {
+      Server.await(() -> redis.say("INFO replication").contains("state=online"));
+      Following run = new Following(redis, node, folder);
+      replica.say("REPLICAOF NO ONE", "SET later 1");
+      Server.await(() -> redis.say("INFO replication").contains("connected_slaves:1"));
+
+      assertThat(run.cutOver().failure()).contains(replica.port() + " is gone");
+    }
+  }
+
+  @Test
   void tellsWhyTheSourceTurnsItAway() throws IOException {
     try (RespClient only = redis.connect()) {
       only.call("CONFIG", "SET", "maxclients", "1");
