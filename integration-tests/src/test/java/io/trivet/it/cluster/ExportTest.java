@@ -210,8 +210,18 @@ final class ExportTest {
             () -> export("--dir=" + group.resolve("n1"), "--dir=" + folder.resolve("data")))
         .hasMessageContaining("of one group");
 
+    Path awaiting = Files.createDirectories(folder.resolve("restored/shard-1/group")).getParent();
+    Files.createFile(awaiting.resolve("group/awaits-data"));
+    Files.copy(shard.resolveSibling("map"), awaiting.resolveSibling("map"));
+    assertThatThrownBy(() -> export("--dir=" + aside, "--dir=" + awaiting))
+        .hasMessageContainingAll("shard 1 on n2", "--accept-stale");
+
     RealDisk.deleteAt(shard);
     Files.move(aside, shard);
+    RealDisk.deleteAt(awaiting);
+    String voter = "--dir=" + awaiting.getParent();
+    assertThatThrownBy(() -> export(voter)).hasMessageContaining("no copy of a shard");
+    assertThat(export(all, voter)).contains(shard.toString());
   }
 
   /// The first two nodes have both copies of shard 1, and one of each other shard.

@@ -126,6 +126,9 @@ final class StoppedFolders {
         }
       }
     }
+    if (found.isEmpty()) {
+      throw new IOException(given + " hold no copy of a shard");
+    }
     SortedMap<Integer, List<MemberFolder>> shards = new TreeMap<>();
     found.forEach(each -> shards.computeIfAbsent(each.shard(), _ -> new ArrayList<>()).add(each));
     for (List<MemberFolder> folders : shards.values()) {
@@ -190,11 +193,14 @@ final class StoppedFolders {
       return owners == 1 ? List.of("the other data member of the group") : List.of();
     }
     ClusterMap map = map(folders);
+    // Beside one in which a member has run, a restore's folder may be of a later group.
+    List<MemberFolder> used = folders.stream().filter(folder -> folder.owner() != null).toList();
+    List<MemberFolder> counted = used.isEmpty() ? folders : used;
     List<String> absent = new ArrayList<>();
     for (MapShard shard : map.shards()) {
       for (NodeId node : List.of(shard.first(), shard.second())) {
         if (shard.number() == any.shard()
-            && folders.stream().noneMatch(folder -> folder.isOf(node, shard, map))) {
+            && counted.stream().noneMatch(folder -> folder.isOf(node, shard, map))) {
           absent.add("shard %d on %s".formatted(shard.number(), node.text()));
         }
       }
@@ -218,7 +224,7 @@ final class StoppedFolders {
             (path, file) -> file.isDirectory() && isMember(path),
             FileVisitOption.FOLLOW_LINKS)) {
       List<Path> members = below.sorted().toList();
-      if (members.isEmpty()) {
+      if (members.isEmpty() && !isOfClusterNode(folder)) {
         throw new IOException(folder + " holds no data of a node");
       }
       for (Path member : members) {
@@ -229,6 +235,11 @@ final class StoppedFolders {
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
+  }
+
+  /// Which may only vote.
+  private static boolean isOfClusterNode(Path folder) {
+    return Files.isRegularFile(folder.resolve("map"));
   }
 
   private static boolean isMember(Path folder) {
