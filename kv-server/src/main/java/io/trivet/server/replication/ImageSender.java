@@ -183,7 +183,7 @@ final class ImageSender {
     try {
       then = step.run();
     } catch (IOException | RuntimeException e) {
-      if (!(e instanceof CorruptStoreException)) { // the image has logged that, and only once
+      if (!(e instanceof CorruptStoreException)) { // the image logs that, and more seldom
         LOG.warn("image not read for a standby session={}", session, e);
       }
       then = () -> failed("the image cannot be read: " + e.getMessage());

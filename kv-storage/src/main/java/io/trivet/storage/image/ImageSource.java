@@ -43,12 +43,16 @@ public final class ImageSource implements AutoCloseable {
   private static final String WAY_OUT =
       "If a standby is in sync, fail over to it and replace this node; else restore from an earlier backup";
 
+  /// A standby comes back several times a second. A read may have been wrong only once.
+  private static final int REFUSALS_A_CHECK = 200;
+
   private final Storage storage;
   private final Path directory;
   private final ImageManifest manifest;
   private final LogPin pin;
   private final BitSet soundFiles = new BitSet();
   private final Map<Integer, CorruptStoreException> damagedFiles = new HashMap<>();
+  private int refusals;
   private @Nullable FileChannel open;
   private int openFile;
   private volatile boolean isVoid;
@@ -105,7 +109,7 @@ public final class ImageSource implements AutoCloseable {
   ///
   /// @param file its index in the manifest
   /// @throws VoidImageException if the image is of no use any more
-  /// @throws CorruptStoreException if the file is damaged anywhere; that is logged once
+  /// @throws CorruptStoreException if the file is damaged anywhere; that is logged at each check
   public int read(int file, long offset, ByteBuffer into) throws IOException {
     if (isVoid()) {
       throw new VoidImageException("image %016x is void".formatted(manifest.id()));
@@ -153,14 +157,13 @@ public final class ImageSource implements AutoCloseable {
     RealDisk.deleteAt(directory);
   }
 
-  /// A standby comes back for the same image several times a second, so damage is remembered.
   private void requireSound(int file) throws IOException {
     if (soundFiles.get(file)) {
       return;
     }
     Path store = DataDirectory.checkpoint(directory.resolveSibling(""));
     CorruptStoreException known = damagedFiles.get(file);
-    if (known != null) {
+    if (known != null && ++refusals % REFUSALS_A_CHECK != 0) {
       if (Files.notExists(store.resolve(manifest.files().get(file).name()))) {
         isVoid = true;
       }

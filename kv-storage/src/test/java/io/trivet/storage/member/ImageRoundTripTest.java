@@ -2,6 +2,7 @@ package io.trivet.storage.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.trivet.storage.checkpoint.CheckpointOptions;
 import io.trivet.storage.frame.FrameDescriptor;
@@ -32,6 +33,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
@@ -344,6 +346,29 @@ class ImageRoundTripTest {
         Files.delete(own);
         assertThatThrownBy(resume).hasMessageContaining("checkpoint damaged in " + name);
         assertThat(source.isVoid()).isTrue();
+      }
+    }
+  }
+
+  @Test
+  void aFileThatWasReadWrongOnceIsCheckedAgain() throws IOException {
+    try (TestNode primary = start("primary")) {
+      work(primary, new Workload(new SplittableRandom(14), 60, 400), 100);
+      primary.storage().checkpointNow(TestNode.TIMEOUT_MS);
+      try (ImageSource source = image(primary, 14)) {
+        List<String> names = source.manifest().files().stream().map(ImageFile::name).toList();
+        String name =
+            names.stream().filter(each -> each.startsWith("MANIFEST")).findAny().orElseThrow();
+        Path file = primary.storage().imageDirectory(source.manifest().id()).resolve(name);
+        byte[] sound = Files.readAllBytes(file);
+        Files.write(file, Arrays.copyOf(sound, sound.length - 1));
+        ThrowingCallable read = () -> source.read(names.indexOf(name), 0, ByteBuffer.allocate(1));
+        assertThatThrownBy(read).hasMessageContaining("checkpoint damaged in " + name);
+
+        Files.write(file, sound);
+        for (int tries = 0; catchThrowable(read) != null; tries++) {
+          assertThat(tries).isLessThan(1000);
+        }
       }
     }
   }
