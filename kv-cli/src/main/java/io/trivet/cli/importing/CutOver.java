@@ -19,7 +19,6 @@ final class CutOver {
   /// @param isWanted whether that was done
   record Plan(String prompt, BooleanSupplier isWanted, long maxPauseMs) {}
 
-  private final SourceNode entry;
   private final List<Follower> followers;
   private final List<WriteFence> fences;
   private final Comparison comparison;
@@ -28,13 +27,11 @@ final class CutOver {
   private final Progress progress;
 
   CutOver(
-      SourceNode entry,
       List<Follower> followers,
       List<WriteFence> fences,
       Comparison comparison,
       Evictions evictions,
       Progress progress) {
-    this.entry = entry;
     this.followers = followers;
     this.fences = fences;
     this.comparison = comparison;
@@ -108,7 +105,7 @@ final class CutOver {
     for (WriteFence fence : fences) {
       fence.requireTight();
     }
-    List<SourceNode> nodes = entry.primaries();
+    List<SourceNode> nodes = followers.getFirst().source().twin().primaries();
     for (int part = 0; part < followers.size(); part++) {
       SourceNode followed = followers.get(part).source();
       followed.requirePrimary();

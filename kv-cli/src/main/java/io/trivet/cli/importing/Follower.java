@@ -125,8 +125,8 @@ final class Follower implements Closeable {
       spool.abandon();
       throw source.failure("it has gone back, as by a restart: " + target.newBeginning());
     }
-    while (!spool.await(position, LOOK_MS)) {
-      progress.waiting("the source " + source.address() + ": " + link.trouble());
+    while (!source.patiently(() -> arrives(position))) {
+      progress.waiting("the source " + source.address());
     }
     for (int count = 1; commands().position() < position; count++) {
       Objects.requireNonNull(replay).next(commands());
@@ -134,6 +134,15 @@ final class Follower implements Closeable {
         progress.status("catching up  %,d KiB behind".formatted(lagBytes() >> 10));
       }
     }
+  }
+
+  private boolean arrives(long position) throws IOException {
+    boolean isHere = spool.await(position, LOOK_MS);
+    String trouble = link.trouble();
+    if (!isHere && !trouble.isEmpty()) {
+      throw new SourceAwayException("the link to " + source.address() + ": " + trouble, null);
+    }
+    return isHere;
   }
 
   /// Returns when the target has executed all that was given.

@@ -56,8 +56,7 @@ final class LiveImport {
         follower.load();
       }
       Comparison comparison = new Comparison(followers, target, suspects, rejects, progress);
-      String summary =
-          new CutOver(entry, followers, fences, comparison, evictions, progress).run(plan);
+      String summary = new CutOver(followers, fences, comparison, evictions, progress).run(plan);
       for (Follower follower : followers) {
         follower.tidy();
       }

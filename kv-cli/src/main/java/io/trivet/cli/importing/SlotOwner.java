@@ -15,10 +15,10 @@ import java.util.Map;
 /// @param id empty if the cluster is too old to name it
 record SlotOwner(ServerAddress address, String id, BitSet slots) {
 
-  /// Those in a reply to CLUSTER SLOTS, in the order of their slots. The node that was asked keeps
-  /// the address at which it has answered.
-  static List<SlotOwner> of(RespValue reply, ServerAddress asked, String askedId)
-      throws IOException {
+  /// Those in a reply to CLUSTER SLOTS, in the order of their slots.
+  ///
+  /// @param askedHost stands for a host that is not named
+  static List<SlotOwner> of(RespValue reply, String askedHost) throws IOException {
     Map<String, SlotOwner> owners = new HashMap<>();
     for (RespValue item : Words.items(reply)) {
       List<RespValue> range = Words.items(item);
@@ -26,10 +26,7 @@ record SlotOwner(ServerAddress address, String id, BitSet slots) {
       String host = primary.get(0) instanceof RespValue.Bulk named ? named.text() : "";
       int port = (int) Words.number(primary.get(1));
       String id = primary.size() > 2 ? primary.get(2).text() : "";
-      ServerAddress address =
-          id.equals(askedId)
-              ? asked
-              : new ServerAddress(host.isEmpty() ? asked.host() : host, port);
+      ServerAddress address = new ServerAddress(host.isEmpty() ? askedHost : host, port);
       owners
           .computeIfAbsent(address + id, _ -> new SlotOwner(address, id, new BitSet()))
           .slots()

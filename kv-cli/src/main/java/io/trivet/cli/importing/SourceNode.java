@@ -26,7 +26,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A primary of the source, as its clients see it. Once it has answered, each question waits for it
-/// while it is [away][SourceAwayException].
+/// while it is [away][SourceAwayException]. It is long because every way to it has to make sure
+/// that it is still the same node.
 ///
 /// Threads: one; [#connect], [#requirePresent] and [#away] any.
 final class SourceNode implements Closeable {
@@ -43,12 +44,12 @@ final class SourceNode implements Closeable {
 
   private static final Pattern RUN_FIELD = Pattern.compile("run_id:(\\w+)");
 
-  /// An import has no port.
+  /// One that was heard in the last two seconds. An import has no port.
   private static final Pattern REPLICA_FIELD =
-      Pattern.compile("slave\\d+:ip=([^,]+),port=([1-9]\\d*)");
+      Pattern.compile("slave\\d+:ip=([^,]+),port=([1-9]\\d*),state=online,.*lag=[012]\\b");
 
   private static final String LOOK_AGAIN =
-      "another may have become primary. Give the command again, with the one that is";
+      ". Another may have become primary: give the command again, with the one that is";
 
   /// Errors that tell of its state, and not of the command.
   private static final Set<String> PASSING = Set.of("BUSY", "LOADING", "CLUSTERDOWN");
@@ -104,8 +105,7 @@ final class SourceNode implements Closeable {
   }
 
   private List<SourceNode> primariesOfCluster() throws IOException {
-    List<SlotOwner> owners =
-        SlotOwner.of(ask("CLUSTER", "SLOTS"), address(), ask("CLUSTER", "MYID").text());
+    List<SlotOwner> owners = SlotOwner.of(ask("CLUSTER", "SLOTS"), address().host());
     if (owners.stream().mapToInt(owner -> owner.slots().cardinality()).sum() != Slot.COUNT) {
       throw failure("its cluster does not serve all slots");
     }
@@ -188,7 +188,9 @@ final class SourceNode implements Closeable {
         sinceNs = isFirst ? System.nanoTime() : sinceNs;
         if (System.nanoTime() - sinceNs >= TimeUnit.MILLISECONDS.toNanos(patienceMs)) {
           throw new IOException(
-              "no answer for %d s from %s".formatted(patienceMs / 1000, e.getMessage()), e);
+              "no answer for %d s from %s".formatted(patienceMs / 1000, e.getMessage())
+                  + LOOK_AGAIN,
+              e);
         }
         if (Thread.currentThread().isInterrupted()) {
           throw new InterruptedIOException("interrupted");
@@ -202,6 +204,10 @@ final class SourceNode implements Closeable {
   /// Only where writes are taken can they be stopped. A primary that was deposed is the last to
   /// hear of it, but misses a replica that it had at an earlier call.
   void requirePrimary() throws IOException {
+    replicas.addAll(patiently(this::heardReplicas));
+  }
+
+  private List<String> heardReplicas() throws IOException {
     String info = ask("INFO", "replication").text();
     if (!info.contains("role:master")) {
       throw failure("it is a replica: name its primary");
@@ -210,10 +216,10 @@ final class SourceNode implements Closeable {
         REPLICA_FIELD.matcher(info).results().map(at -> at.group(1) + ":" + at.group(2)).toList();
     for (String replica : replicas) {
       if (!found.contains(replica)) {
-        throw failure("its replica %s is gone, and %s".formatted(replica, LOOK_AGAIN));
+        throw new SourceAwayException("%s, a replica of the source".formatted(replica), null);
       }
     }
-    replicas.addAll(found);
+    return found;
   }
 
   /// Whether CLIENT PAUSE holds its writes. INFO does not tell; but a pause also holds PFCOUNT,
@@ -345,7 +351,7 @@ final class SourceNode implements Closeable {
       Matcher shown = RUN_FIELD.matcher(sound(greet(open, "INFO", "server")).text());
       String id = shown.find() ? shown.group(1) : "";
       if (runId != null && !runId.equals(id)) {
-        throw failure("it has restarted, and " + LOOK_AGAIN);
+        throw failure("it has restarted" + LOOK_AGAIN);
       }
       runId = id;
       return open;

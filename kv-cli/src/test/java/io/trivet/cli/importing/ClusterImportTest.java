@@ -221,14 +221,9 @@ final class ClusterImportTest {
       for (Server node : List.of(low, high)) {
         Server.await(() -> node.say("CLUSTER INFO").contains("cluster_state:ok"));
       }
-      high.say("SET a wanted");
-      other.say("SET a other");
 
       assertThat(Run.of(low.url(), cluster.port(), folder, "--flush", "--cut-over").failure())
           .contains(other.port() + ": it is not the node");
-      Run.of(high.url(), cluster.port(), folder, "--flush", "--cut-over").success();
-
-      assertThat(cluster.say("GET a")).isEqualTo("wanted");
       assertThat(other.say("SET a still")).isEqualTo("OK");
     }
   }

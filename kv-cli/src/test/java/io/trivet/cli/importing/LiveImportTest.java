@@ -165,17 +165,28 @@ final class LiveImportTest {
     }
   }
 
+  /// A primary lists a replica that is cut off for a minute longer.
   @Test
-  void doesNotCutOverFromAPrimaryWhoseReplicaWasPromoted() throws IOException {
+  void doesNotCutOverFromAPrimaryWhoseReplicaIsSilent() throws IOException {
     try (Server replica =
-        Server.redis(folder.resolve("replica"), "--replicaof", "127.0.0.1", "" + redis.port())) {
+            Server.redis(folder.resolve("replica"), "--replicaof", "127.0.0.1", "" + redis.port());
+        RespClient operator = replica.connect()) {
       Server.await(() -> redis.say("INFO replication").contains("state=online"));
-      Following run = new Following(redis, node, folder);
-      replica.say("REPLICAOF NO ONE", "SET later 1");
-      Server.await(() -> redis.say("INFO replication").contains("connected_slaves:1"));
+      Following run = new Following(redis, node, folder, "--patience=1");
+      operator.send("DEBUG", "SLEEP", "60");
+      operator.flush();
+      Server.await(() -> redis.say("INFO replication").matches("(?s).*lag=[3-9].*"));
 
-      assertThat(run.cutOver().failure()).contains(replica.port() + " is gone");
+      assertThat(run.cutOver().failure()).contains(replica.port() + ", a replica of the source");
     }
+  }
+
+  @Test
+  void givesUpOnALinkThatDoesNotComeBack() throws IOException {
+    Following run = new Following(redis, node, folder, "--patience=1");
+    redis.say("ACL SETUSER default -psync", "CLIENT KILL TYPE replica", "SET a 1");
+
+    assertThat(run.cutOver().failure()).contains("for 1 s", "refuses PSYNC");
   }
 
   @Test
