@@ -210,7 +210,8 @@ final class ExportTest {
             () -> export("--dir=" + group.resolve("n1"), "--dir=" + folder.resolve("data")))
         .hasMessageContaining("of one group");
 
-    Path awaiting = Files.createDirectories(folder.resolve("restored/shard-1/group")).getParent();
+    Path awaiting =
+        Files.createDirectories(folder.resolve("restored/data/shard-1/group")).getParent();
     Files.createFile(awaiting.resolve("group/awaits-data"));
     Files.copy(shard.resolveSibling("map"), awaiting.resolveSibling("map"));
     assertThatThrownBy(() -> export("--dir=" + aside, "--dir=" + awaiting))
@@ -219,7 +220,7 @@ final class ExportTest {
     RealDisk.deleteAt(shard);
     Files.move(aside, shard);
     RealDisk.deleteAt(awaiting);
-    String voter = "--dir=" + awaiting.getParent();
+    String voter = "--dir=" + folder.resolve("restored");
     assertThatThrownBy(() -> export(voter)).hasMessageContaining("no copy of a shard");
     assertThat(export(all, voter)).contains(shard.toString());
   }

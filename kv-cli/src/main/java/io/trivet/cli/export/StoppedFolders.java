@@ -238,8 +238,15 @@ final class StoppedFolders {
   }
 
   /// Which may only vote.
-  private static boolean isOfClusterNode(Path folder) {
-    return Files.isRegularFile(folder.resolve("map"));
+  private static boolean isOfClusterNode(Path folder) throws IOException {
+    try (Stream<Path> maps =
+        Files.find(
+            folder,
+            DEPTH,
+            (path, file) -> file.isRegularFile() && path.endsWith("map"),
+            FileVisitOption.FOLLOW_LINKS)) {
+      return maps.findAny().isPresent();
+    }
   }
 
   private static boolean isMember(Path folder) {
