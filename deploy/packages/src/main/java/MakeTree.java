@@ -170,10 +170,11 @@ final class MakeTree {
   private void documents() throws IOException {
     copy(".", "LICENSE", "share/doc");
     copy("deploy/packages", "THIRD-PARTY.md", "share/doc");
-    copy(".", "README.md", "share/doc");
+    copy(".", "*.md", "share/doc");
     copy("deploy", "kv.conf", "share/doc");
     copy("deploy/systemd", "*", "share/systemd");
     // In their places, so that the links of the pages hold.
+    copy("deploy", "kv.conf", "share/doc/deploy");
     for (String folder : List.of("docs", "deploy/grafana", "deploy/prometheus", "deploy/systemd")) {
       for (Path file : filesOf(project.resolve(folder))) {
         if (Files.isRegularFile(file)) {

@@ -131,7 +131,10 @@ final class ArchiveIT {
   @Test
   void pagesLinkOnlyToWhatIsThere() throws IOException {
     List<Path> linked = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(tree.resolve("share/doc/docs"))) {
+    try (Stream<Path> files =
+        Stream.concat(
+            Stream.of(tree.resolve("share/doc/README.md")),
+            Files.walk(tree.resolve("share/doc/docs")))) {
       for (Path page : files.filter(Files::isRegularFile).toList()) {
         Pattern.compile("]\\(([\\w./-]+)[#)]")
             .matcher(Files.readString(page))
