@@ -102,9 +102,6 @@ final class CutOver {
     }
     checkEvictions();
     requireNoRejects();
-    for (WriteFence fence : fences) {
-      fence.requireTight();
-    }
     List<SourceNode> nodes = followers.getFirst().source().twin().primaries();
     for (int part = 0; part < followers.size(); part++) {
       SourceNode followed = followers.get(part).source();
@@ -112,9 +109,12 @@ final class CutOver {
       if (nodes.size() != followers.size() || !nodes.get(part).scope().equals(followed.scope())) {
         throw followed.failure("slots of it have moved: when that is over, begin again");
       }
-      if (!nodes.get(part).address().equals(followed.address())) {
+      if (!nodes.get(part).isSameNode(followed)) {
         throw followed.failure("another node has its slots now: give the command again");
       }
+    }
+    for (WriteFence fence : fences) {
+      fence.requireTight(); // last: the other questions may wait long
     }
     catchUp(); // the questions took their time
   }

@@ -145,7 +145,7 @@ final class ReplicaLink implements Closeable {
     thread.start();
   }
 
-  /// Why the link is down; empty if it is up.
+  /// Why the link broke; empty if bytes have come since. A source may take it and drop it for ever.
   String trouble() {
     return trouble;
   }
@@ -196,7 +196,6 @@ final class ReplicaLink implements Closeable {
           spool.abandon();
           throw new LostException(lostText(), null);
         }
-        trouble = "";
         receive();
       } catch (LostException e) {
         spool.fail(e);
@@ -240,6 +239,7 @@ final class ReplicaLink implements Closeable {
     }
     try {
       spool.append(buffer, count);
+      trouble = "";
     } catch (IOException e) {
       throw new LostException("the work folder takes nothing more: " + e.getMessage(), e);
     }

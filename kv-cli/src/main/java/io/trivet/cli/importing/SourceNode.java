@@ -129,6 +129,11 @@ final class SourceNode implements Closeable {
     return port.address();
   }
 
+  /// Two nodes of a cluster may know a third by different addresses.
+  boolean isSameNode(SourceNode other) {
+    return nodeId.isEmpty() ? address().equals(other.address()) : nodeId.equals(other.nodeId);
+  }
+
   Replay.Scope scope() {
     return scope;
   }

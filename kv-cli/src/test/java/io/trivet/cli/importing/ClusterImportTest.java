@@ -183,12 +183,14 @@ final class ClusterImportTest {
 
   @Test
   void takesAllPrimariesOfARedisCluster() throws IOException {
-    try (Server low = Server.redis(folder.resolve("low"), "--cluster-enabled", "yes");
+    // The two know the first one by different addresses.
+    String[] twice = "--cluster-enabled yes --bind 127.0.0.1 127.0.1.1".split(" ");
+    try (Server low = Server.redis(folder.resolve("low"), twice);
         Server high = Server.redis(folder.resolve("high"), "--cluster-enabled", "yes")) {
       low.say("CLUSTER ADDSLOTSRANGE 0 8000");
       high.say(
           "CLUSTER ADDSLOTSRANGE 8001 16383",
-          "CLUSTER MEET 127.0.0.1 %d %d".formatted(low.port(), low.port() + 1));
+          "CLUSTER MEET 127.0.1.1 %d %d".formatted(low.port(), low.port() + 1));
       String[] counts = IntStream.range(0, 200).mapToObj(i -> "INCR n" + i).toArray(String[]::new);
       for (Server node : List.of(low, high)) {
         Server.await(() -> node.say("CLUSTER INFO").contains("cluster_state:ok"));
