@@ -132,7 +132,7 @@ static ssize_t written(int fd, ssize_t count, int64_t offset) {
   if (count > 0 && on_the_disk(fd, &status) && S_ISREG(status.st_mode)) {
     int64_t from = offset >= 0 ? offset : lseek(fd, 0, SEEK_CUR) - count;
     if (fcntl(fd, F_GETFL) & O_APPEND) {
-      from = 0;
+      from = -1; /* another writer may have moved the end: the whole file counts */
     }
     mark(status.st_ino, from < 0 ? 0 : from, from < 0 ? TO_THE_END : from + count);
   }
