@@ -265,7 +265,7 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
                 .addListener(registered -> {
                   if (registered.isSuccess()) {
                     open();
-                  } else {
+                  } else if (link.channel().isOpen()) { // else the standby gave up waiting
                     LOG.error("connection of a standby cannot move", registered.cause());
                     var _ = link.channel().close();
                   }
