@@ -16,9 +16,10 @@ import java.util.concurrent.TimeUnit;
 /// One run: a target is started, clients load it, a nemesis haunts it, it heals, all lists are
 /// read, and the history is checked.
 ///
-/// Everything is in one folder, `target/nemesis/SEED`: history.txt, the members' logs and data. It
-/// stays only if something is wrong. Threads: the test thread, and one a client.
+/// Everything is in one folder, `target/nemesis/SEED-*`: history.txt, the members' logs and data.
+/// It stays only if something is wrong. Threads: the test thread, and one a client.
 final class NemesisRun {
+  private static final Path RUNS = Path.of("target", "nemesis").toAbsolutePath();
   private static final long SERVES_WITHIN_MS = 180_000;
   private static final long CALM_MS = 3_000;
   private static final long CALM_WITHIN_MS = 120_000;
@@ -31,7 +32,6 @@ final class NemesisRun {
 
   private final long seed;
   private final long seconds;
-  private final Path folder;
   private final List<String> troubles = new ArrayList<>();
 
   /// Makes a target on a ground.
@@ -45,7 +45,6 @@ final class NemesisRun {
   NemesisRun(long seed, long seconds) {
     this.seed = seed;
     this.seconds = seconds;
-    this.folder = Path.of("target", "nemesis", Long.toString(seed)).toAbsolutePath();
   }
 
   /// Runs and checks.
@@ -57,8 +56,8 @@ final class NemesisRun {
     long beginNs = System.nanoTime();
     HistoryRecorder recorder = new HistoryRecorder(seed);
     boolean isClean = false;
-    Folder.remove(folder);
-    Files.createDirectories(folder);
+    // Runs of different targets share a seed: none may take away what another has left.
+    Path folder = Files.createTempDirectory(Files.createDirectories(RUNS), seed + "-");
     try (ground;
         Target target = maker.on(ground, folder);
         Clients clients = new Clients(ground, target, recorder, seed)) {
@@ -78,7 +77,7 @@ final class NemesisRun {
               troubles);
       isClean = report.isClean();
       if (!isClean) {
-        keep(history, report, target);
+        keep(folder, history, report, target);
       }
       return report;
     } finally {
@@ -171,7 +170,8 @@ final class NemesisRun {
         : EXPIRY_TOLERANCE_MS;
   }
 
-  private void keep(History history, RunReport report, Target target) throws IOException {
+  private static void keep(Path folder, History history, RunReport report, Target target)
+      throws IOException {
     HistoryText.write(history, folder.resolve("history.txt"));
     Files.writeString(
         folder.resolve("report.txt"), report.ledgerLine() + "\n" + report.failures() + "\n");
