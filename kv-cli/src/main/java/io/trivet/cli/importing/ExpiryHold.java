@@ -52,11 +52,21 @@ final class ExpiryHold {
   }
 
   private long held(long timeMs) {
-    return isOn && timeMs < HELD_BELOW_MS ? SHIFT_MS + Math.max(1, timeMs) : timeMs;
+    if (!isOn) {
+      return timeMs;
+    }
+    if (isHeld(timeMs)) {
+      return SHIFT_MS + HELD_BELOW_MS; // else the end would take a thousand years off it
+    }
+    return timeMs < HELD_BELOW_MS ? SHIFT_MS + Math.max(1, timeMs) : timeMs;
+  }
+
+  private static boolean isHeld(long timeMs) {
+    return timeMs > SHIFT_MS && timeMs < SHIFT_MS + HELD_BELOW_MS;
   }
 
   private static boolean isHeld(RespValue time) {
-    return time instanceof RespValue.Int(long ms) && ms > SHIFT_MS && ms < SHIFT_MS + HELD_BELOW_MS;
+    return time instanceof RespValue.Int(long ms) && isHeld(ms);
   }
 
   /// Gives all keys and fields their own times; those that are due go.

@@ -202,6 +202,18 @@ final class FileImportTest {
     assertThat(node.say("HPEXPIRETIME h FIELDS 2 a b")).isEqualTo("[4000000000000, -1]");
   }
 
+  @Test
+  void timeThatLooksLikeAHeldOneIsPutOff() throws IOException {
+    long time = (1L << 45) + 1000;
+    Path file = aof("SET far 1 PXAT " + time, "HSETEX h PXAT " + time + " FIELDS 1 a 1");
+
+    Run.of(file, node.port(), folder).success();
+
+    String putOff = Long.toString((1L << 45) + (1L << 42));
+    assertThat(node.say("PEXPIRETIME far")).isEqualTo(putOff);
+    assertThat(node.say("HPEXPIRETIME h FIELDS 1 a")).isEqualTo("[" + putOff + "]");
+  }
+
   /// Valkey 9 names all fields, also those for which the condition has failed; Redis 8.8 leaves it
   /// where the client has put it. Times from 2^42 on are not held, and so lie among those that are.
   @Test
