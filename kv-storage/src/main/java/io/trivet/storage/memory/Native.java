@@ -2,9 +2,12 @@ package io.trivet.storage.memory;
 
 import static io.trivet.storage.memory.LibC.ALL;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -27,12 +30,20 @@ public final class Native {
   private static final int BLOCK_STEP_BYTES = 16;
 
   private static final boolean CHECKED = Boolean.getBoolean("trivet.memory.checked");
-  private static final ValueLayout.OfInt INT =
-      ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-  private static final ValueLayout.OfShort SHORT =
-      ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-  private static final ValueLayout.OfLong LONG =
-      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+
+  private static final Accessors ACCESSORS = Accessors.fastest();
+  private static final MethodHandle GET_BYTE = ACCESSORS.getter(JAVA_BYTE);
+  private static final MethodHandle PUT_BYTE = ACCESSORS.setter(JAVA_BYTE);
+  private static final MethodHandle GET_SHORT = ACCESSORS.getter(JAVA_SHORT);
+  private static final MethodHandle PUT_SHORT = ACCESSORS.setter(JAVA_SHORT);
+  private static final MethodHandle GET_INT = ACCESSORS.getter(JAVA_INT);
+  private static final MethodHandle PUT_INT = ACCESSORS.setter(JAVA_INT);
+  private static final MethodHandle GET_LONG = ACCESSORS.getter(JAVA_LONG);
+  private static final MethodHandle PUT_LONG = ACCESSORS.setter(JAVA_LONG);
+  private static final MethodHandle COPY = ACCESSORS.copier();
+
+  /// Up to so many bytes are copied from and to an array without a call, as most keys are.
+  private static final int FEW_BYTES = 32;
 
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -142,61 +153,121 @@ public final class Native {
 
   public static byte getByte(long address) {
     check(address, 1);
-    return ALL.get(JAVA_BYTE, address);
+    try {
+      return (byte) GET_BYTE.invokeExact(address);
+    } catch (Throwable e) {
+      throw unchecked(e);
+    }
   }
 
   public static void putByte(long address, byte value) {
     check(address, 1);
-    ALL.set(JAVA_BYTE, address, value);
+    try {
+      PUT_BYTE.invokeExact(address, value);
+    } catch (Throwable e) {
+      throw unchecked(e);
+    }
   }
 
   public static short getShort(long address) {
     check(address, Short.BYTES);
-    return ALL.get(SHORT, address);
+    try {
+      return (short) GET_SHORT.invokeExact(address);
+    } catch (Throwable e) {
+      throw unchecked(e);
+    }
   }
 
   public static void putShort(long address, short value) {
     check(address, Short.BYTES);
-    ALL.set(SHORT, address, value);
+    try {
+      PUT_SHORT.invokeExact(address, value);
+    } catch (Throwable e) {
+      throw unchecked(e);
+    }
   }
 
   public static int getInt(long address) {
     check(address, Integer.BYTES);
-    return ALL.get(INT, address);
+    try {
+      return (int) GET_INT.invokeExact(address);
+    } catch (Throwable e) {
+      throw unchecked(e);
+    }
   }
 
   public static void putInt(long address, int value) {
     check(address, Integer.BYTES);
-    ALL.set(INT, address, value);
+    try {
+      PUT_INT.invokeExact(address, value);
+    } catch (Throwable e) {
+      throw unchecked(e);
+    }
   }
 
   public static long getLong(long address) {
     check(address, Long.BYTES);
-    return ALL.get(LONG, address);
+    try {
+      return (long) GET_LONG.invokeExact(address);
+    } catch (Throwable e) {
+      throw unchecked(e);
+    }
   }
 
   public static void putLong(long address, long value) {
     check(address, Long.BYTES);
-    ALL.set(LONG, address, value);
+    try {
+      PUT_LONG.invokeExact(address, value);
+    } catch (Throwable e) {
+      throw unchecked(e);
+    }
   }
 
   /// Copies between native blocks, which may overlap.
   public static void copy(long sourceAddress, long targetAddress, long bytes) {
     check(sourceAddress, bytes);
     check(targetAddress, bytes);
-    MemorySegment.copy(ALL, sourceAddress, ALL, targetAddress, bytes);
+    try {
+      COPY.invokeExact(sourceAddress, targetAddress, bytes);
+    } catch (Throwable e) {
+      throw unchecked(e);
+    }
   }
 
   /// Copies `bytes` bytes of `source` from index `from` into native memory.
   public static void copyIn(byte[] source, int from, int bytes, long targetAddress) {
     check(targetAddress, bytes);
-    MemorySegment.copy(source, from, ALL, JAVA_BYTE, targetAddress, bytes);
+    if (bytes > FEW_BYTES || bytes < 0) {
+      MemorySegment.copy(source, from, ALL, JAVA_BYTE, targetAddress, bytes);
+    } else if (bytes >= Long.BYTES) {
+      int last = bytes - Long.BYTES;
+      for (int i = 0; i < last; i += Long.BYTES) {
+        putLong(targetAddress + i, (long) LONGS.get(source, from + i));
+      }
+      putLong(targetAddress + last, (long) LONGS.get(source, from + last));
+    } else {
+      for (int i = 0; i < bytes; i++) {
+        putByte(targetAddress + i, source[from + i]);
+      }
+    }
   }
 
   /// Copies `bytes` bytes of native memory into `target` from index `from`.
   public static void copyOut(long sourceAddress, byte[] target, int from, int bytes) {
     check(sourceAddress, bytes);
-    MemorySegment.copy(ALL, JAVA_BYTE, sourceAddress, target, from, bytes);
+    if (bytes > FEW_BYTES || bytes < 0) {
+      MemorySegment.copy(ALL, JAVA_BYTE, sourceAddress, target, from, bytes);
+    } else if (bytes >= Long.BYTES) {
+      int last = bytes - Long.BYTES;
+      for (int i = 0; i < last; i += Long.BYTES) {
+        LONGS.set(target, from + i, getLong(sourceAddress + i));
+      }
+      LONGS.set(target, from + last, getLong(sourceAddress + last));
+    } else {
+      for (int i = 0; i < bytes; i++) {
+        target[from + i] = getByte(sourceAddress + i);
+      }
+    }
   }
 
   /// The bytes of a block to be read or written through a buffer, as long as the block lives.
@@ -216,12 +287,12 @@ public final class Native {
     check(b, bytes);
     int i = 0;
     for (; i + Long.BYTES <= bytes; i += Long.BYTES) {
-      if (ALL.get(LONG, a + i) != ALL.get(LONG, b + i)) {
+      if (getLong(a + i) != getLong(b + i)) {
         return false;
       }
     }
     for (; i < bytes; i++) {
-      if (ALL.get(JAVA_BYTE, a + i) != ALL.get(JAVA_BYTE, b + i)) {
+      if (getByte(a + i) != getByte(b + i)) {
         return false;
       }
     }
@@ -233,16 +304,24 @@ public final class Native {
     check(address, bytes.length);
     int i = 0;
     for (; i + Long.BYTES <= bytes.length; i += Long.BYTES) {
-      if ((long) LONGS.get(bytes, i) != ALL.get(LONG, address + i)) {
+      if ((long) LONGS.get(bytes, i) != getLong(address + i)) {
         return false;
       }
     }
     for (; i < bytes.length; i++) {
-      if (bytes[i] != ALL.get(JAVA_BYTE, address + i)) {
+      if (bytes[i] != getByte(address + i)) {
         return false;
       }
     }
     return true;
+  }
+
+  /// What an accessor throws is passed on as it is.
+  private static RuntimeException unchecked(Throwable thrown) {
+    if (thrown instanceof Error error) {
+      throw error;
+    }
+    return (RuntimeException) thrown;
   }
 
   private static void check(long address, long bytes) {
