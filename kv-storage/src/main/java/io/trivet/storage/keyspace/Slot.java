@@ -24,27 +24,24 @@ public final class Slot {
 
   /// The slot of the `length` bytes at `address`.
   public static int of(long address, int length) {
+    if (length < Long.BYTES) {
+      return ofAny(address, length);
+    }
     int crc = 0;
-    int i = 0;
-    for (; i <= length - Long.BYTES; i += Long.BYTES) {
-      long word = Native.getLong(address + i);
-      if (hasBrace(word)) {
-        break;
-      }
+    long word = head(Native.getLong(address), length);
+    for (int next = headBytes(length); !hasBrace(word); next += Long.BYTES) {
       crc = nextEight(crc, word);
-    }
-    for (; i < length; i++) {
-      byte b = Native.getByte(address + i);
-      if (b == '{') {
-        return ofTagged(address, length, i);
+      if (next == length) {
+        return crc & (COUNT - 1);
       }
-      crc = next(crc, b);
+      word = Native.getLong(address + next);
     }
-    return crc & (COUNT - 1);
+    return ofAny(address, length);
   }
 
-  private static int ofTagged(long address, int length, int open) {
-    int close = indexOf('}', address, open + 1, length);
+  private static int ofAny(long address, int length) {
+    int open = indexOf('{', address, 0, length);
+    int close = open < 0 ? open : indexOf('}', address, open + 1, length);
     return close > open + 1
         ? crc(address + open + 1, close - open - 1) & (COUNT - 1)
         : crc(address, length) & (COUNT - 1);
@@ -57,26 +54,24 @@ public final class Slot {
 
   /// The slot of the key in the bytes `[from, to)`.
   public static int of(byte[] bytes, int from, int to) {
+    if (to - from < Long.BYTES) {
+      return ofAny(bytes, from, to);
+    }
     int crc = 0;
-    int i = from;
-    for (; i <= to - Long.BYTES; i += Long.BYTES) {
-      long word = (long) LONGS.get(bytes, i);
-      if (hasBrace(word)) {
-        break;
-      }
+    long word = head((long) LONGS.get(bytes, from), to - from);
+    for (int next = from + headBytes(to - from); !hasBrace(word); next += Long.BYTES) {
       crc = nextEight(crc, word);
-    }
-    for (; i < to; i++) {
-      if (bytes[i] == '{') {
-        return ofTagged(bytes, from, to, i);
+      if (next == to) {
+        return crc & (COUNT - 1);
       }
-      crc = next(crc, bytes[i]);
+      word = (long) LONGS.get(bytes, next);
     }
-    return crc & (COUNT - 1);
+    return ofAny(bytes, from, to);
   }
 
-  private static int ofTagged(byte[] bytes, int from, int to, int open) {
-    int close = indexOf('}', bytes, open + 1, to);
+  private static int ofAny(byte[] bytes, int from, int to) {
+    int open = indexOf('{', bytes, from, to);
+    int close = open < 0 ? open : indexOf('}', bytes, open + 1, to);
     return (close > open + 1 ? crc(bytes, open + 1, close) : crc(bytes, from, to)) & (COUNT - 1);
   }
 
@@ -98,6 +93,16 @@ public final class Slot {
 
   private static int next(int crc, byte b) {
     return ((crc << 8) & 0xFFFF) ^ CRC[((crc >>> 8) ^ b) & 0xFF];
+  }
+
+  /// So many bytes go first, 1 to 8, that the rest are whole words.
+  private static int headBytes(int length) {
+    return (length - 1) % Long.BYTES + 1;
+  }
+
+  /// Those bytes of the first word, behind zeros, which leave a sum of zero as it is.
+  private static long head(long firstWord, int length) {
+    return firstWord << (Byte.SIZE * (Long.BYTES - headBytes(length)));
   }
 
   /// Slicing by eight: no look-up waits for the one before it.
