@@ -47,10 +47,14 @@ public final class Call {
   private byte[] replyBlock = Bytes.EMPTY.array();
 
   private Call(CommandSpec spec, Request request) {
+    this(spec, request, spec.scope(), new int[FIRST_TAPE]);
+  }
+
+  private Call(CommandSpec spec, Request request, Scope scope, int[] tape) {
     this.spec = spec;
     this.request = request;
-    this.scope = spec.scope();
-    this.tape = new int[FIRST_TAPE];
+    this.scope = scope;
+    this.tape = tape;
   }
 
   /// A call of `spec`, parsed.
@@ -329,15 +333,14 @@ public final class Call {
 
   /// Walks through the items of a repetition.
   private final class Items implements Iterator<Call> {
-    private final Call item = new Call(spec, request);
+    private final Call item;
     private final boolean isStrided;
     private final int stride;
     private int left;
     private int next;
 
     Items(Repeated repeated) {
-      item.scope = repeated.item();
-      item.tape = tape;
+      item = new Call(spec, request, repeated.item(), tape);
       item.databaseIndex = databaseIndex;
       isStrided = repeated.isStrided();
       stride = repeated.item().slots();

@@ -46,6 +46,7 @@ public final class CommandSpec {
   private final @Nullable CommandTable table;
   private final int id;
   private final Scope scope;
+  private final int nameWords;
   private final int arity;
   private final DeclaredKeys keys;
   private final boolean readsKeys;
@@ -59,19 +60,16 @@ public final class CommandSpec {
       @Nullable CommandTable table,
       int id) {
     this.declaration = declaration;
+    this.nameWords = declaration.name.indexOf('|') < 0 ? 1 : 2;
     this.handler = handler;
     this.inPlace = inPlace;
     this.table = table;
     this.id = id;
     this.scope = new Scope(declaration.arguments);
     int least =
-        Arity.of(
-            scope.sequence(),
-            declaration.nameWords(),
-            isContainer(),
-            !declaration.subcommands.isEmpty());
+        Arity.of(scope.sequence(), nameWords, isContainer(), !declaration.subcommands.isEmpty());
     this.arity = declaration.hasFreeWords ? -Math.abs(least) : least;
-    this.keys = DeclaredKeys.of(scope, declaration.nameWords());
+    this.keys = DeclaredKeys.of(scope, nameWords);
     this.flags = declaration.derivedFlags(keys.areMovable() || declaration.unnamedKeys != null);
     this.categories = declaration.derivedCategories(isContainer());
     this.readsKeys =
@@ -98,7 +96,7 @@ public final class CommandSpec {
 
   /// The number of words that are the name: 1, or 2 for a subcommand.
   public int nameWords() {
-    return declaration.nameWords();
+    return nameWords;
   }
 
   /// The version of Redis that brought it.
@@ -412,10 +410,6 @@ public final class CommandSpec {
       @Nullable ToIntFunction<Request> variableFlags,
       @Nullable Function<Call, @Nullable CommandError> unnamedKeys,
       @Nullable Option<Permission> permission) {
-
-    int nameWords() {
-      return name.indexOf('|') < 0 ? 1 : 2;
-    }
 
     Declaration withSubcommands(List<CommandSpec> others) {
       return new Declaration(

@@ -510,7 +510,8 @@ public final class KeyspaceTxn implements AutoCloseable {
 
   /// The key holds this string from now on; its expiry stays.
   public void putStringKeepingExpiry(Bytes key, Bytes value) {
-    putString(key, value, lookup.entry(key).expiresAtMs());
+    Entry entry = lookup.entry(key);
+    changes().putString(entry, value, entry.expiresAtMs());
   }
 
   /// Writes bytes into the string at a key from `offset` on; it grows by zeros as far as needed and
