@@ -113,12 +113,7 @@ final class ConsoleTest {
     TestAuthority authority = TestAuthority.named("group");
     authority.write(folder.resolve("ca.crt"));
     authority.issue("localhost").write(folder, "node");
-    List<Integer> ports =
-        Stream.generate(FreePort::any)
-            .filter(each -> each != consolePort)
-            .distinct()
-            .limit(6)
-            .toList();
+    List<Integer> ports = Stream.generate(FreePort::any).limit(6).toList();
     String file =
         """
         port 0

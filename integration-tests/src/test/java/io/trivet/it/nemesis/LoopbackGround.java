@@ -17,11 +17,7 @@ public final class LoopbackGround implements Ground {
   public LoopbackGround(int members) {
     this.members = members;
     this.ports =
-        IntStream.generate(FreePort::any)
-            .distinct()
-            .limit((long) members * PORTS_EACH)
-            .boxed()
-            .toList();
+        IntStream.generate(FreePort::any).limit((long) members * PORTS_EACH).boxed().toList();
   }
 
   @Override

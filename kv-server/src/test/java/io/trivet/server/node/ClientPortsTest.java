@@ -126,16 +126,11 @@ final class ClientPortsTest {
   @Test
   void aGroupWithoutPlainPortsTellsThoseForTls() throws IOException {
     int[] ports = {tlsPort, RunningServer.freePort(), RunningServer.freePort()};
-    StringBuilder members = new StringBuilder();
-    for (int i = 0; i < ports.length; i++) {
-      members.append(
-          "group-member n%d %s 127.0.0.1:%d 127.0.0.1:%d\n"
-              .formatted(i, i < 2 ? "data" : "voter", ports[i], RunningServer.freePort()));
-    }
+    String members = RunningServer.groupOf(ports);
     List<CompletableFuture<RunningServer>> group = new ArrayList<>();
     for (int i = 0; i < ports.length; i++) {
       Path own = Files.createDirectory(folder.resolve("n" + i));
-      RunningServer.write(own, 0, tls(own, ports[i]), "node-id n" + i, members.toString());
+      RunningServer.write(own, 0, tls(own, ports[i]), "node-id n" + (i + 1), members);
       group.add(
           CompletableFuture.supplyAsync(() -> restart(own), work -> new Thread(work).start()));
     }

@@ -16,19 +16,12 @@ import org.junit.jupiter.api.io.TempDir;
 /// What the three members of a running group show on their HTTP ports.
 @Timeout(120)
 final class GroupMetricsTest {
-  private static final int PEER_DISTANCE = 1_500;
-
   @TempDir Path folder;
 
   @Test
   void eachMemberShowsItsRoleAndItsLag() throws IOException {
     int[] ports = {RunningServer.freePort(), RunningServer.freePort(), RunningServer.freePort()};
-    String members = "";
-    for (int i = 0; i < ports.length; i++) {
-      members +=
-          "group-member n%d %s 127.0.0.1:%d 127.0.0.1:%d\n"
-              .formatted(i + 1, i == 2 ? "voter" : "data", ports[i], ports[i] + PEER_DISTANCE);
-    }
+    String members = RunningServer.groupOf(ports);
     // Side by side: a member of a new group waits for the others before it listens.
     CompletableFuture<RunningServer> second = begin(2, ports[1], members);
     CompletableFuture<RunningServer> third = begin(3, ports[2], members);

@@ -28,11 +28,10 @@ import org.slf4j.LoggerFactory;
 /// Nothing serves empty where a restore is not whole.
 @Timeout(120)
 final class RestoredStartTest {
-  private static final int PEER_DISTANCE = 1_500;
-
   private final int[] ports = {
     RunningServer.freePort(), RunningServer.freePort(), RunningServer.freePort()
   };
+  private final String members = RunningServer.groupOf(ports);
 
   @TempDir Path folder;
 
@@ -79,14 +78,8 @@ final class RestoredStartTest {
 
   /// Side by side: a member of a new group waits for the others before it listens.
   private CompletableFuture<RunningServer> begin(int number) throws IOException {
-    String lines = "node-id n" + number;
-    for (int i = 0; i < ports.length; i++) {
-      lines +=
-          "\ngroup-member n%d %s 127.0.0.1:%d 127.0.0.1:%d"
-              .formatted(i + 1, i == 2 ? "voter" : "data", ports[i], ports[i] + PEER_DISTANCE);
-    }
     Path own = Files.createDirectories(folder.resolve("n" + number));
-    RunningServer.write(own, ports[number - 1], lines);
+    RunningServer.write(own, ports[number - 1], "node-id n" + number, members);
     return CompletableFuture.supplyAsync(
         () -> {
           try {

@@ -92,6 +92,19 @@ final class RunningServer implements AutoCloseable {
     }
   }
 
+  /// The lines that name the members n1, n2 and n3 of a group, the last its voter.
+  ///
+  /// @param ports on which they serve clients; each gets a free one for its peers
+  static String groupOf(int... ports) {
+    StringBuilder lines = new StringBuilder();
+    for (int i = 0; i < ports.length; i++) {
+      lines.append(
+          "group-member n%d %s 127.0.0.1:%d 127.0.0.1:%d\n"
+              .formatted(i + 1, i < 2 ? "data" : "voter", ports[i], freePort()));
+    }
+    return lines.toString();
+  }
+
   /// By holding the port of UDP with the same number.
   private static boolean claim(int row) {
     try {
