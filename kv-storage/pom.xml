@@ -17,6 +17,8 @@
     <!-- The long tests are simulations, on one thread each. -->
     <forkCount>2</forkCount>
     <jvm.test.flags>${jvm.simulation.flags}</jvm.test.flags>
+    <!-- What lays out native memory runs with every access checked; the simulations would take too long. -->
+    <checked.tests>**/memory/*Test.java,**/keyspace/*Test.java,**/value/*Test.java,**/cold/*Test.java</checked.tests>
   </properties>
 
   <dependencies>
@@ -44,6 +46,29 @@
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <excludes>${checked.tests}</excludes>
+            </configuration>
+          </execution>
+          <execution>
+            <id>checked-memory</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <includes>${checked.tests}</includes>
+              <systemPropertyVariables>
+                <trivet.memory.checked>true</trivet.memory.checked>
+              </systemPropertyVariables>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

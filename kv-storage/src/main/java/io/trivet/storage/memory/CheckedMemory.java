@@ -14,6 +14,13 @@ final class CheckedMemory {
   private static final ConcurrentSkipListMap<Long, Long> LIVING = new ConcurrentSkipListMap<>();
   private static final ConcurrentSkipListMap<Long, Long> FREED = new ConcurrentSkipListMap<>();
 
+  /// The living block of the last access, in which most of the next ones lie too.
+  private static volatile Block last = Block.NONE;
+
+  private record Block(long address, long end) {
+    static final Block NONE = new Block(0, 0);
+  }
+
   private CheckedMemory() {}
 
   static void allocated(long address, long bytes) {
@@ -23,6 +30,7 @@ final class CheckedMemory {
 
   static void freed(long address, long bytes) {
     Long known = LIVING.remove(address);
+    last = Block.NONE;
     if (known == null || known != bytes) {
       throw new AssertionError(
           "free of " + bytes + " bytes at " + address + ", which holds " + known);
@@ -38,12 +46,17 @@ final class CheckedMemory {
     if (bytes == 0) {
       return; // the end of a block may be the beginning of the next
     }
+    Block likely = last;
+    if (address >= likely.address() && address + bytes <= likely.end()) {
+      return;
+    }
     Map.Entry<Long, Long> block = LIVING.floorEntry(address);
     if (block != null && address < block.getKey() + block.getValue()) {
       if (address + bytes > block.getKey() + block.getValue()) {
         throw new AssertionError(
             "access of " + bytes + " bytes at " + address + " leaves block " + block);
       }
+      last = new Block(block.getKey(), block.getKey() + block.getValue());
       return;
     }
     Map.Entry<Long, Long> freed = FREED.floorEntry(address);

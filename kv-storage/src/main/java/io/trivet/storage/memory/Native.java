@@ -19,7 +19,8 @@ import java.util.concurrent.atomic.LongAdder;
 ///
 /// Addresses are plain longs, so that an entry costs no Java object. The price is that nothing is
 /// checked: a wrong address ends the process. The system property `trivet.memory.checked=true`
-/// (tests) routes every access through [CheckedMemory], which knows all living blocks.
+/// routes every access through [CheckedMemory], which knows all living blocks; the module's pom
+/// names the tests that run so.
 ///
 /// Threads: any; every method is safe to call concurrently on memory that the callers do not share.
 public final class Native {
