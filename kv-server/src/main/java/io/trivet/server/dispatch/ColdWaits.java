@@ -23,6 +23,7 @@ final class ColdWaits {
     private int count;
     private long heldBytes;
     private boolean isPending;
+    private boolean hasMissedKeys;
     private boolean foundNoRoom;
     private @Nullable IOException failure;
 
@@ -44,11 +45,19 @@ final class ColdWaits {
   ///
   /// @return false if they were loaded too often already: nothing follows
   boolean load(Client client, ColdMissException miss) {
-    if (!waitOf(client).reads.add(miss)) {
+    Wait wait = waitOf(client);
+    if (!wait.reads.add(miss)) {
       return false;
     }
+    wait.hasMissedKeys = true;
     loader.load(miss.keys(), resumption(client));
     return true;
+  }
+
+  /// Whether the request that the client gives now has had keys loaded.
+  boolean hasMissedKeys(Client client) {
+    Wait wait = waits.isEmpty() ? null : waits.get(client);
+    return wait != null && wait.hasMissedKeys;
   }
 
   /// How often the request that the client gives now has waited.

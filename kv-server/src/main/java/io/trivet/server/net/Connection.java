@@ -72,6 +72,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   private @Nullable LargeInput largeInput; // the memory of the input, if it is large
   private @Nullable Future<?> lastAnswerTimeout;
   private int prefetched; // requests at the front of the input
+  private int guessed; // the same whose keys have been looked for on disk
   private boolean hasArrived; // it waits among the loop's arrivals
   private boolean isParked;
   private boolean isExecuting; // elsewhere, or when others have done something
@@ -607,11 +608,23 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
       isParked = outcome != RequestState.DONE;
       isExecuting = outcome == RequestState.WAITING;
       if (outcome == RequestState.AGAIN) {
+        readAhead();
         return; // the bytes stay, the decoder finds the same request again
       }
+      guessed = Math.max(0, guessed - 1);
       decoder.authenticated(session.isAuthenticated());
     }
     input.skipBytes(decoder.consumedBytes());
+  }
+
+  /// Once for each request, so that what is read in vain is never more than what is used.
+  private void readAhead() {
+    int length = input.readableBytes() - decoder.consumedBytes();
+    if (guessed == 0 && length > 0) {
+      long address = input.memoryAddress() + input.writerIndex() - length;
+      int requests = loop.dispatcher().readAhead(this, address, length);
+      guessed = requests == 0 ? 0 : 1 + requests;
+    }
   }
 
   /// Whether there is room for one more reply.

@@ -104,6 +104,40 @@ final class CommandLoopTest {
     assertThat(number(client.ask("INFO", "stats"), "eventloop_cycles:")).isEqualTo(before + 2);
   }
 
+  @Test
+  void theColdKeysOfAPipelineAreReadTogether() throws IOException {
+    RedisTalk client = getColdKeys(100);
+    for (int i = 0; i < 100; i++) {
+      assertThat(client.next()).isEqualTo("value" + i);
+    }
+    assertThat(node.disk().loads())
+        .as("twice one that is missed, and those behind it")
+        .isEqualTo(4);
+  }
+
+  @Test
+  void aDamagedKeyThatIsReadAheadFailsOnlyItsOwnRequestAndIsReadAheadOnce() throws IOException {
+    node.disk().damage("key3");
+    RedisTalk client = getColdKeys(6);
+    for (int i = 0; i < 6; i++) {
+      assertThat(client.next()).contains(i == 3 ? "disk" : "value" + i);
+    }
+    assertThat(node.disk().loads()).as("key0, the guesses, key3, key4, key5").isEqualTo(5);
+  }
+
+  /// A client that has sent a GET for each of so many keys that are only on disk.
+  private RedisTalk getColdKeys(int count) throws IOException {
+    StringBuilder requests = new StringBuilder();
+    for (int i = 0; i < count; i++) {
+      String key = "key" + i;
+      node.disk().put(0, key, "value" + i);
+      requests.append("*2\r\n$3\r\nGET\r\n$%d\r\n%s\r\n".formatted(key.length(), key));
+    }
+    RedisTalk client = connect();
+    client.send(requests.toString().getBytes(US_ASCII));
+    return client;
+  }
+
   private RedisTalk connect() throws IOException {
     int port = listener.addresses().getFirst().getPort();
     clients.add(new RedisTalk(new Socket(InetAddress.getLoopbackAddress(), port)));

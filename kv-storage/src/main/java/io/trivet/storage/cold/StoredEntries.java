@@ -15,7 +15,6 @@ import io.trivet.storage.value.CorruptValueException;
 import io.trivet.storage.value.Encoding;
 import io.trivet.storage.value.RowsDecoder;
 import io.trivet.storage.value.ValueType;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// throws a [StoreException] (I35). Threads: any.
 final class StoredEntries {
 
-  /// Rows that are on the heap at a time.
-  private static final int KEYS_AT_ONCE = 64;
+  /// Guesses that come to more could push each other out of memory before they are used.
+  private static final int GUESSED_BYTES = 256 << 10;
 
   private final CheckpointStore store;
   private final Residence residence;
@@ -44,42 +43,32 @@ final class StoredEntries {
   /// Brings keys into memory, or the knowledge that there are none.
   void load(List<ColdKey> keys, long nowMs) throws StoreException {
     long unseenBytes = 0;
-    for (int first = 0; first < keys.size(); first += KEYS_AT_ONCE) {
-      List<ColdKey> some = keys.subList(first, Math.min(first + KEYS_AT_ONCE, keys.size()));
-      List<byte[]> rows = new ArrayList<>(some.size());
-      some.forEach(key -> rows.add(rowOf(key)));
-      List<byte @Nullable []> values = values(rows);
-      for (int i = 0; i < some.size(); i++) {
-        if (unseenBytes >= ReadRoom.Part.BYTES_AT_ONCE) {
-          unseenBytes = 0;
-          room.goOn();
-        }
-        unseenBytes += load(some.get(i), rows.get(i), values.get(i), nowMs);
+    for (ColdKey key : keys) {
+      if (key.isGuess() && unseenBytes >= GUESSED_BYTES) {
+        continue;
       }
+      if (unseenBytes >= ReadRoom.Part.BYTES_AT_ONCE) {
+        unseenBytes = 0;
+        room.goOn();
+      }
+      unseenBytes += key.blocks().isEmpty() ? loadEntry(key, nowMs) : loadBlocks(key);
     }
-  }
-
-  private List<byte @Nullable []> values(List<byte[]> rows) throws StoreException {
-    if (rows.size() > 1) {
-      return store.getAll(rows);
-    }
-    List<byte @Nullable []> one = new ArrayList<>(1);
-    one.add(store.get(rows.getFirst()));
-    return one;
   }
 
   /// Reads what memory still lacks; returns about how many bytes that were. The longer a key has
   /// waited, the likelier some entry has left memory that it cannot be told from: it is named anew.
-  private long load(ColdKey key, byte[] row, byte @Nullable [] value, long nowMs)
-      throws StoreException {
-    if (!key.blocks().isEmpty()) {
-      return loadBlocks(key);
+  ///
+  /// Each by itself: RocksDB's MultiGet is no cheaper, and does not tell a row that is absent from
+  /// one that it cannot read.
+  private long loadEntry(ColdKey missed, long nowMs) throws StoreException {
+    ColdKey key = namedAnew(missed);
+    if (!residence.lacks(key)) {
+      return 0;
     }
-    if (residence.lacks(key)) {
-      return install(key, row, value, nowMs);
-    }
-    ColdKey anew = namedAnew(key);
-    return residence.lacks(anew) ? install(anew, row, store.get(row), nowMs) : 0;
+    byte[] row = rowOf(key);
+    byte[] value = store.get(row);
+    boolean isTooLarge = missed.isGuess() && value != null && read(key, value).isInPieces();
+    return isTooLarge ? 0 : install(key, row, value, nowMs);
   }
 
   private long loadBlocks(ColdKey key) throws StoreException {

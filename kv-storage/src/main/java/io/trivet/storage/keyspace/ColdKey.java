@@ -11,21 +11,28 @@ import java.util.List;
 /// @param withValue whether a large collection is wanted itself; else only what its entry says of
 ///   it
 /// @param blocks if any: the key's stream is in memory, and these blocks of it are wanted
+/// @param isGuess whether no command has missed it yet: it is read only if that takes little
 public record ColdKey(
-    int space, int slot, Bytes key, int departures, boolean withValue, List<IndexedBlock> blocks) {
+    int space,
+    int slot,
+    Bytes key,
+    int departures,
+    boolean withValue,
+    List<IndexedBlock> blocks,
+    boolean isGuess) {
 
   /// An entry.
   public ColdKey(int space, int slot, Bytes key, int departures, boolean withValue) {
-    this(space, slot, key, departures, withValue, List.of());
+    this(space, slot, key, departures, withValue, List.of(), false);
   }
 
   /// Blocks of a stream.
   ColdKey(int space, int slot, Bytes key, List<IndexedBlock> blocks) {
-    this(space, slot, key, 0, true, blocks);
+    this(space, slot, key, 0, true, blocks, false);
   }
 
   /// What is wanted, equal whenever it is missed.
   public ColdKey timeless() {
-    return new ColdKey(space, slot, key, 0, withValue, blocks);
+    return new ColdKey(space, slot, key, 0, withValue, blocks, isGuess);
   }
 }

@@ -90,6 +90,31 @@ public final class Residence {
     }
   }
 
+  /// The name of a word in native memory that may be a key of a numbered database, if only the
+  /// store can tell; else null, and also if its slot is not free.
+  public @Nullable ColdKey guess(int database, long address, int length) {
+    int slot = Slot.of(address, length);
+    if (!keyspace.locks().tryLock(slot)) {
+      return null;
+    }
+    try {
+      Space space = keyspace.databases().space(database);
+      SlotTable table = keyspace.tableIfAny(slot, space);
+      long hash = KeyHash.of(address, length, keyspace.hashSeed());
+      if (table == null
+          || table.isComplete()
+          || table.find(address, length, hash) != SlotTable.ABSENT) {
+        return null;
+      }
+      byte[] key = new byte[length];
+      Native.copyOut(address, key, 0, length);
+      int departures = keyspace.departures().of(hash);
+      return new ColdKey(space.id(), slot, Bytes.of(key), departures, false, List.of(), true);
+    } finally {
+      keyspace.locks().unlock(slot);
+    }
+  }
+
   /// Whether [#install] would still bring in what is read of a key. If not, somebody else has
   /// brought it in, and its rows may just be being written: they are no state then.
   public boolean lacks(ColdKey key) {
@@ -327,14 +352,7 @@ public final class Residence {
   }
 
   private long hash(Bytes key) {
-    long block = Math.max(1, key.length());
-    long address = Native.allocate(block);
-    try {
-      Native.copyIn(key.array(), 0, key.length(), address);
-      return KeyHash.of(address, key.length(), keyspace.hashSeed());
-    } finally {
-      Native.free(address, block);
-    }
+    return KeyHash.of(key.array(), keyspace.hashSeed());
   }
 
   private void insert(

@@ -1,11 +1,13 @@
 package io.trivet.storage.cold;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.storage.checkpoint.SimCheckpoint;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.memory.Native;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.ModelStore;
 import io.trivet.storage.store.StoreException;
@@ -128,6 +130,43 @@ class ColdReaderTest {
               node.coldReader.visit(0, slot, 0, 1L << 32, (order, found, kind, expiry) -> true))
           .isInstanceOf(UncheckedIOException.class)
           .hasCauseInstanceOf(CorruptStoreException.class);
+    }
+  }
+
+  @Test
+  void aGuessIsOnlyOfAKeyThatMemoryDoesNotKnow() throws IOException {
+    try (SimCheckpoint node = cold(2)) {
+      node.coldReader.loadNow(List.of(requireNonNull(guess(node, "key0"))));
+      assertThat(guess(node, "key0")).isNull();
+      assertThat(guess(node, "key1")).isNotNull();
+      assertThat(guess(node, "in a slot of which the store has nothing")).isNull();
+      node.store.failAt(node.store.calls(), ModelStore.Fault.FAIL);
+      assertThat(node.get("key0")).as("memory has it").isEqualTo("value0");
+    }
+  }
+
+  @Test
+  void guessesThatTakeMuchAreNotRead() throws IOException {
+    try (SimCheckpoint node = new SimCheckpoint()) {
+      List<String> keys = List.of("in pieces", "first", "second", "third");
+      for (String key : keys) {
+        node.set(key, "x".repeat(key.equals("in pieces") ? 300_000 : 150_000));
+      }
+      node.checkpoint();
+      node.evictAll();
+      node.coldReader.loadNow(keys.stream().map(key -> requireNonNull(guess(node, key))).toList());
+      assertThat(keys.stream().filter(key -> guess(node, key) != null))
+          .containsExactly("in pieces", "third");
+    }
+  }
+
+  private static @Nullable ColdKey guess(SimCheckpoint node, String word) {
+    long address = Native.allocate(word.length());
+    try {
+      Native.copyIn(Bytes.utf8(word).array(), 0, word.length(), address);
+      return node.residence.guess(0, address, word.length());
+    } finally {
+      Native.free(address, word.length());
     }
   }
 
