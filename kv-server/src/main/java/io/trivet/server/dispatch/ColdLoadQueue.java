@@ -27,6 +27,7 @@ public final class ColdLoadQueue implements ColdLoader {
 
   private final Reader reader;
   private final Deque<Waiting> waiting = new ArrayDeque<>(); // Threads: under its own lock
+  private boolean isOffering; // Threads: likewise
   private volatile int waitingLoads;
 
   public ColdLoadQueue(Reader reader) {
@@ -51,12 +52,17 @@ public final class ColdLoadQueue implements ColdLoader {
       return;
     }
     synchronized (waiting) {
+      if (isOffering) {
+        return; // a load was done within its offer: the loop below goes on, at the same depth
+      }
+      isOffering = true;
       for (Waiting next = waiting.pollFirst(); next != null; next = waiting.pollFirst()) {
         if (!offer(next)) {
           waiting.addFirst(next);
           break;
         }
       }
+      isOffering = false;
       waitingLoads = waiting.size();
     }
   }

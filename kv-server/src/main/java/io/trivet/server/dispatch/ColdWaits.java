@@ -1,11 +1,14 @@
 package io.trivet.server.dispatch;
 
 import io.trivet.server.reply.CommandError;
+import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.keyspace.Residence;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Clients of one event loop whose command waits for keys from disk, or for memory.
@@ -23,7 +26,6 @@ final class ColdWaits {
     private int count;
     private long heldBytes;
     private boolean isPending;
-    private boolean hasMissedKeys;
     private boolean foundNoRoom;
     private @Nullable IOException failure;
 
@@ -34,9 +36,11 @@ final class ColdWaits {
 
   private final ColdLoader loader;
   private final Residence residence;
+  private final ReadAhead readAhead;
   private final IdentityHashMap<Client, Wait> waits = new IdentityHashMap<>();
 
-  ColdWaits(ColdLoader loader, Residence residence) {
+  ColdWaits(ColdLoader loader, MemoryRoom room, Residence residence) {
+    this.readAhead = new ReadAhead(room, residence);
     this.loader = loader;
     this.residence = residence;
   }
@@ -45,19 +49,13 @@ final class ColdWaits {
   ///
   /// @return false if they were loaded too often already: nothing follows
   boolean load(Client client, ColdMissException miss) {
-    Wait wait = waitOf(client);
-    if (!wait.reads.add(miss)) {
+    if (!waitOf(client).reads.add(miss)) {
       return false;
     }
-    wait.hasMissedKeys = true;
-    loader.load(miss.keys(), resumption(client));
+    List<ColdKey> keys = new ArrayList<>(miss.keys());
+    keys.addAll(readAhead.guess(client));
+    loader.load(keys, resumption(client));
     return true;
-  }
-
-  /// Whether the request that the client gives now has had keys loaded.
-  boolean hasMissedKeys(Client client) {
-    Wait wait = waits.isEmpty() ? null : waits.get(client);
-    return wait != null && wait.hasMissedKeys;
   }
 
   /// How often the request that the client gives now has waited.

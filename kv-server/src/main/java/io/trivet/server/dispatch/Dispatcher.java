@@ -62,7 +62,6 @@ public final class Dispatcher implements AutoCloseable {
   private final Scripting scripting;
   private final Prefetcher prefetcher;
   private final KeysAhead keysAhead;
-  private final ReadAhead readAhead;
   private final KeyPositions positions = new KeyPositions();
   private @Nullable Call reusedCall;
 
@@ -73,14 +72,13 @@ public final class Dispatcher implements AutoCloseable {
     Residence residence = new Residence(txn.keyspace());
     this.time = new BatchClock(shared.clock());
     this.refusals = new Refusals(shared);
-    this.coldWaits = new ColdWaits(shared.coldLoader(), residence);
+    this.coldWaits = new ColdWaits(shared.coldLoader(), shared.memoryRoom(), residence);
     this.backpressure = new Backpressure(shared, coldWaits);
     this.errands = new Errands(shared);
     this.blocking = new Blocking(shared, this);
     QueueExecution exec = new QueueExecution(shared, blocking);
     this.prefetcher = new Prefetcher(txn.keyspace());
     this.keysAhead = new KeysAhead(prefetcher::add, prefetcher::addElement);
-    this.readAhead = new ReadAhead(shared, residence);
     this.keyed = new KeyedExecution(shared, txn, time, blocking, exec, errands);
     this.retries = new Retries(shared, txn, time, blocking, keyed, residence);
     this.offload = new Offload(shared, exec, refusals);
@@ -118,16 +116,6 @@ public final class Dispatcher implements AutoCloseable {
   /// Readies the entries of the keys that were noted.
   public void prefetch() {
     prefetcher.fetch();
-  }
-
-  /// If the request that a client has to give again waits for the disk, has the keys of those
-  /// behind it read too, which lie in `length` bytes at `address`.
-  ///
-  /// @return of how many requests
-  public int readAhead(Client client, long address, int length) {
-    return coldWaits.hasMissedKeys(client)
-        ? readAhead.begin(client.session().databaseIndex(), address, length)
-        : 0;
   }
 
   /// Executes one request. Its words need to be valid only during the call.

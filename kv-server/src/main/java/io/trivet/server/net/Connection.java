@@ -14,6 +14,7 @@ import io.trivet.server.forward.Forwarding;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.resp.KeysAhead;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestDecoder;
 import io.trivet.server.resp.RequestEncoder;
@@ -72,7 +73,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   private @Nullable LargeInput largeInput; // the memory of the input, if it is large
   private @Nullable Future<?> lastAnswerTimeout;
   private int prefetched; // requests at the front of the input
-  private int guessed; // the same whose keys have been looked for on disk
   private boolean hasArrived; // it waits among the loop's arrivals
   private boolean isParked;
   private boolean isExecuting; // elsewhere, or when others have done something
@@ -237,6 +237,15 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     if (prefetched == 0 && !isParked && input.isReadable()) {
       long address = input.memoryAddress() + input.readerIndex();
       prefetched = loop.dispatcher().noteKeys(this, address, input.readableBytes());
+    }
+  }
+
+  @Override
+  public void showRequestsBehind(KeysAhead glance, int mostRequests) {
+    int length = input.readableBytes() - decoder.consumedBytes();
+    if (length > 0) {
+      var _ =
+          glance.show(input.memoryAddress() + input.writerIndex() - length, length, mostRequests);
     }
   }
 
@@ -608,23 +617,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
       isParked = outcome != RequestState.DONE;
       isExecuting = outcome == RequestState.WAITING;
       if (outcome == RequestState.AGAIN) {
-        readAhead();
         return; // the bytes stay, the decoder finds the same request again
       }
-      guessed = Math.max(0, guessed - 1);
       decoder.authenticated(session.isAuthenticated());
     }
     input.skipBytes(decoder.consumedBytes());
-  }
-
-  /// Once for each request, so that what is read in vain is never more than what is used.
-  private void readAhead() {
-    int length = input.readableBytes() - decoder.consumedBytes();
-    if (guessed == 0 && length > 0) {
-      long address = input.memoryAddress() + input.writerIndex() - length;
-      int requests = loop.dispatcher().readAhead(this, address, length);
-      guessed = requests == 0 ? 0 : 1 + requests;
-    }
   }
 
   /// Whether there is room for one more reply.

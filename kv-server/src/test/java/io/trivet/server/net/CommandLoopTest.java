@@ -110,19 +110,7 @@ final class CommandLoopTest {
     for (int i = 0; i < 100; i++) {
       assertThat(client.next()).isEqualTo("value" + i);
     }
-    assertThat(node.disk().loads())
-        .as("twice one that is missed, and those behind it")
-        .isEqualTo(4);
-  }
-
-  @Test
-  void aDamagedKeyThatIsReadAheadFailsOnlyItsOwnRequestAndIsReadAheadOnce() throws IOException {
-    node.disk().damage("key3");
-    RedisTalk client = getColdKeys(6);
-    for (int i = 0; i < 6; i++) {
-      assertThat(client.next()).contains(i == 3 ? "disk" : "value" + i);
-    }
-    assertThat(node.disk().loads()).as("key0, the guesses, key3, key4, key5").isEqualTo(5);
+    assertThat(node.disk().loads()).isEqualTo(2);
   }
 
   /// A client that has sent a GET for each of so many keys that are only on disk.

@@ -29,7 +29,11 @@ import org.jspecify.annotations.Nullable;
 /// Threads: any. The queue has a bound, at which [#load] refuses.
 public final class ColdReader implements ColdKeys, AutoCloseable {
 
-  private static final int KEYS_AT_ONCE = 64;
+  /// No guess is read when a request has taken so long.
+  static final long GUESSING_NS = 300_000;
+
+  /// Guesses that come to more could push each other out of memory before they are used.
+  private static final int GUESSED_BYTES = 256 << 10;
 
   private final Keyspace keyspace;
   private final StoredEntries entries;
@@ -109,10 +113,16 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
     return true;
   }
 
-  /// Loads keys on the caller's thread, which is never an event loop.
+  /// Loads keys on the caller's thread, which is never an event loop. Guesses come last.
   public void loadNow(List<ColdKey> keys) throws StoreException {
-    entries.load(keys, clock.wallMs());
-    loadedKeys.add(keys.size());
+    long beganNs = clock.monotonicNs();
+    int needed = keys.size();
+    while (needed > 0 && keys.get(needed - 1).isGuess()) {
+      needed--;
+    }
+    entries.load(keys.subList(0, needed), clock.wallMs());
+    loadedKeys.add(needed);
+    loadGuesses(keys.subList(needed, keys.size()), beganNs);
   }
 
   /// Loads a key on this thread if memory has room for it as it is; returns whether it had.
@@ -203,57 +213,52 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
   }
 
   private void work() {
-    List<Request> requests = new ArrayList<>();
     try {
-      while (take(requests)) {
-        serve(requests);
-        requests.clear();
+      for (Request next = take(); next != null; next = take()) {
+        StoreException failure = load(next.keys);
+        durations.accept(clock.monotonicNs() - next.queuedNs);
+        next.completion.done(failure);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /// Waits for requests and takes as many as make one good read; false at the end.
-  private boolean take(List<Request> taken) throws InterruptedException {
+  /// Waits for a request; null at the end.
+  private @Nullable Request take() throws InterruptedException {
     synchronized (queue) {
       while (queue.isEmpty() && !isClosed) {
         queue.wait();
       }
-      int keys = 0;
-      for (Request next = queue.peek(); next != null && keys < KEYS_AT_ONCE; next = queue.peek()) {
-        keys += next.keys.size();
-        taken.add(queue.remove());
-      }
-      queuedKeys -= keys;
-      return !taken.isEmpty();
+      Request next = queue.poll();
+      queuedKeys -= next == null ? 0 : next.keys.size();
+      return next;
     }
   }
 
-  /// Loads what several requests ask for at one time. If that fails each is tried alone: what is
-  /// damaged for one is nothing to the others.
-  private void serve(List<Request> requests) {
-    StoreException failure = load(requests);
-    if (failure != null && requests.size() > 1) {
-      requests.forEach(request -> end(request, load(List.of(request))));
-    } else {
-      requests.forEach(request -> end(request, failure));
-    }
-  }
-
-  private void end(Request request, @Nullable StoreException failure) {
-    durations.accept(clock.monotonicNs() - request.queuedNs);
-    request.completion.done(failure);
-  }
-
-  private @Nullable StoreException load(List<Request> requests) {
-    List<ColdKey> keys = new ArrayList<>();
-    requests.forEach(request -> keys.addAll(request.keys));
+  private @Nullable StoreException load(List<ColdKey> keys) {
     try {
       loadNow(keys);
       return null;
     } catch (StoreException e) {
       return e;
+    }
+  }
+
+  /// Guesses spare the way to this reader and back, which counts only where a read takes no longer.
+  /// So they end soon on a slow disk, and keep those who wait behind them for a moment at most.
+  private void loadGuesses(List<ColdKey> guesses, long beganNs) {
+    long bytes = 0;
+    for (ColdKey guess : guesses) {
+      if (bytes >= GUESSED_BYTES || clock.monotonicNs() - beganNs >= GUESSING_NS) {
+        return;
+      }
+      loadedKeys.increment();
+      try {
+        bytes += entries.loadEntry(guess, clock.wallMs());
+      } catch (StoreException _) {
+        return; // who needs the key has it read again, and hears why that fails
+      }
     }
   }
 

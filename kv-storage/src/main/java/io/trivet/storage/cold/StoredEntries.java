@@ -25,9 +25,6 @@ import org.jspecify.annotations.Nullable;
 /// throws a [StoreException] (I35). Threads: any.
 final class StoredEntries {
 
-  /// Guesses that come to more could push each other out of memory before they are used.
-  private static final int GUESSED_BYTES = 256 << 10;
-
   private final CheckpointStore store;
   private final Residence residence;
   private final ReadRoom room;
@@ -44,9 +41,6 @@ final class StoredEntries {
   void load(List<ColdKey> keys, long nowMs) throws StoreException {
     long unseenBytes = 0;
     for (ColdKey key : keys) {
-      if (key.isGuess() && unseenBytes >= GUESSED_BYTES) {
-        continue;
-      }
       if (unseenBytes >= ReadRoom.Part.BYTES_AT_ONCE) {
         unseenBytes = 0;
         room.goOn();
@@ -60,7 +54,7 @@ final class StoredEntries {
   ///
   /// Each by itself: RocksDB's MultiGet is no cheaper, and does not tell a row that is absent from
   /// one that it cannot read.
-  private long loadEntry(ColdKey missed, long nowMs) throws StoreException {
+  long loadEntry(ColdKey missed, long nowMs) throws StoreException {
     ColdKey key = namedAnew(missed);
     if (!residence.lacks(key)) {
       return 0;

@@ -11,7 +11,8 @@ import java.util.List;
 /// @param withValue whether a large collection is wanted itself; else only what its entry says of
 ///   it
 /// @param blocks if any: the key's stream is in memory, and these blocks of it are wanted
-/// @param isGuess whether no command has missed it yet: it is read only if that takes little
+/// @param isGuess whether no command has missed it yet: it is read only if that takes little, and a
+///   failure of that concerns nobody
 public record ColdKey(
     int space,
     int slot,

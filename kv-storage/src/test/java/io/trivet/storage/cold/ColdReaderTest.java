@@ -12,12 +12,14 @@ import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.ModelStore;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.time.Clock;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -158,6 +160,45 @@ class ColdReaderTest {
       assertThat(keys.stream().filter(key -> guess(node, key) != null))
           .containsExactly("in pieces", "third");
     }
+  }
+
+  @Test
+  void onASlowDiskGuessesEndSoon() throws IOException {
+    try (SimCheckpoint node = cold(5)) {
+      Clock byReads =
+          new Clock() {
+            @Override
+            public long wallMs() {
+              return node.clock.wallMs();
+            }
+
+            @Override
+            public long monotonicNs() {
+              return node.store.calls() * ColdReader.GUESSING_NS / 3;
+            }
+          };
+      ColdReader reader = new ColdReader(node.recovery.keyspace(), node.store, byReads, 8);
+      reader.loadNow(firstWithGuesses(node, 5));
+      assertThat(reader.loadedKeys()).isEqualTo(3);
+      assertThat(guess(node, "key2")).isNull();
+      assertThat(guess(node, "key3")).isNotNull();
+    }
+  }
+
+  @Test
+  void aGuessThatFailsIsNothingToWhoAsked() throws IOException {
+    try (SimCheckpoint node = cold(2)) {
+      node.store.failAt(node.store.calls() + 1, ModelStore.Fault.FAIL);
+      node.coldReader.loadNow(firstWithGuesses(node, 2));
+      assertThat(guess(node, "key0")).isNull();
+      assertThat(guess(node, "key1")).isNotNull();
+    }
+  }
+
+  private static List<ColdKey> firstWithGuesses(SimCheckpoint node, int count) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> i == 0 ? key(node, i) : requireNonNull(guess(node, "key" + i)))
+        .toList();
   }
 
   private static @Nullable ColdKey guess(SimCheckpoint node, String word) {
