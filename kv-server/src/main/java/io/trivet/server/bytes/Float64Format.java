@@ -40,8 +40,11 @@ final class Float64Format {
     if (isSafeInteger(value)) {
       return Long.toString((long) value);
     }
-    BigDecimal shortest = shortest(Math.abs(value));
-    return layOut(value < 0, shortest.unscaledValue().toString(), -shortest.scale());
+    if (Math.abs(value) < Double.MIN_NORMAL) {
+      BigDecimal shortest = shortestSubnormal(Math.abs(value));
+      return layOut(value < 0, shortest.unscaledValue().toString(), -shortest.scale());
+    }
+    return layOutAnew(value < 0, Double.toString(Math.abs(value)));
   }
 
   /// Whether the text is that of a long. Zero is not counted in, since it may have a sign.
@@ -49,9 +52,9 @@ final class Float64Format {
     return Math.abs(value) <= SAFE_INTEGER && value != 0 && value == Math.rint(value);
   }
 
-  /// The fewest digits that read back as `value`. Java gives at least two of them, although one may
-  /// do (4.9E-324 for 5e-324).
-  private static BigDecimal shortest(double value) {
+  /// The fewest digits that read back as `value`. Java gives at least two of them, although for so
+  /// coarse a number one may do (4.9E-324 for 5e-324).
+  private static BigDecimal shortestSubnormal(double value) {
     BigDecimal digits = new BigDecimal(Double.toString(value)).stripTrailingZeros();
     if (digits.precision() == 2) {
       for (RoundingMode mode : ONE_DIGIT) {
@@ -62,6 +65,24 @@ final class Float64Format {
       }
     }
     return digits;
+  }
+
+  /// Takes Java's text of a positive number apart: digits around a point, and perhaps an exponent.
+  private static String layOutAnew(boolean isNegative, String java) {
+    int point = java.indexOf('.');
+    int mark = java.indexOf('E');
+    int end = mark < 0 ? java.length() : mark;
+    String digits = java.substring(0, point).concat(java.substring(point + 1, end));
+    int from = 0;
+    int to = digits.length();
+    while (digits.charAt(from) == '0') {
+      from++;
+    }
+    while (digits.charAt(to - 1) == '0') {
+      to--;
+    }
+    int exponent = mark < 0 ? 0 : Integer.parseInt(java, mark + 1, java.length(), 10);
+    return layOut(isNegative, digits.substring(from, to), exponent + point - to);
   }
 
   /// Lays out `digits` times ten to `exponent`.

@@ -310,10 +310,11 @@ public final class RespEncoder {
   }
 
   private static void latin(String text, ByteBuf out) {
-    out.ensureWritable(text.length());
-    for (int i = 0; i < text.length(); i++) {
-      out.writeByte(text.charAt(i));
+    byte[] bytes = new byte[text.length()];
+    for (int i = 0; i < bytes.length; i++) {
+      bytes[i] = (byte) text.charAt(i);
     }
+    out.writeBytes(bytes);
   }
 
   /// By the byte that is written, so that no character beyond Latin-1 turns into a line end.

@@ -173,6 +173,18 @@ final class NumberFactsTest {
     }
   }
 
+  /// In the sum, in a text that is read, and in one that is written; as Valkey 8.0 answers.
+  @Test
+  void aLongDoubleInTheMiddleGoesToTheEvenOne() {
+    assertThat(sum("0x10000000000000000", "1")).isEqualTo("18446744073709551616");
+    assertThat(sum("0x10000000000000000", "3")).isEqualTo("18446744073709551620");
+    assertThat(sum("-0x10000000000000000", "-3")).isEqualTo("-18446744073709551620");
+    assertThat(sum("-0x10000000000000002", "-1")).isEqualTo("-18446744073709551620");
+    assertThat(sum("0", "18446744073709551617.0000000001")).isEqualTo("18446744073709551618");
+    assertThat(sum("0", "-0x1p-18")).isEqualTo("-0.00000381469726562");
+    assertThat(sum("0", "-0x3p-18")).isEqualTo("-0.00001144409179688");
+  }
+
   private static List<List<String>> facts() throws IOException, InterruptedException {
     return FactTable.read("numbers", NumberFactsTest::askNumbers);
   }
