@@ -113,7 +113,7 @@ public final class CheckpointBenchmark {
         "%-32s %,12d bytes in rows, %,d in files%n",
         "  of it",
         done.bytes(),
-        storage.figures().store().fileBytes());
+        storage.storeFigures().fileBytes());
   }
 
   /// A large hash: all of it is copied under its slot's lock at first, later only what changed.

@@ -74,7 +74,7 @@ final class LeadingLog implements PrimaryNode {
 
   @Override
   public ImageFeed image(UUID partial) throws IOException {
-    if (storage.figures().redoSequence() < readableFrom.get()) {
+    if (storage.redoSequence() < readableFrom.get()) {
       var _ =
           storage.checkpoint(); // not waited for: it may wait for commits. The standby asks again
       throw new IOException("no checkpoint covers the damage in the log yet");

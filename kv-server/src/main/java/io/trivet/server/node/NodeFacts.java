@@ -19,6 +19,9 @@ record NodeFacts(
   private static final int RUN_ID_BYTES = 20;
   private static final double NS_PER_SECOND = 1e9;
   private static final double TICKS_PER_SECOND = 100;
+  private static final long MACHINE_BYTES = Machine.memoryBytes();
+  private static final OperatingSystemMXBean PROCESS =
+      ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
   private static final Path STAT = Path.of("/proc/self/stat");
 
   /// Of fields behind the name of the process: time in the kernel, in ticks.
@@ -60,15 +63,11 @@ record NodeFacts(
 
   @Override
   public double cpuUserSeconds() {
-    return Math.max(0, machine().getProcessCpuTime() / NS_PER_SECOND - cpuSystemSeconds());
+    return Math.max(0, PROCESS.getProcessCpuTime() / NS_PER_SECOND - cpuSystemSeconds());
   }
 
   @Override
   public long machineBytes() {
-    return Machine.memoryBytes();
-  }
-
-  private static OperatingSystemMXBean machine() {
-    return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+    return MACHINE_BYTES;
   }
 }

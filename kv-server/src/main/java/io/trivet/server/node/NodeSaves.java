@@ -4,7 +4,6 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.trivet.server.view.Checkpoints;
 import io.trivet.server.view.SaveControl;
 import io.trivet.storage.member.Storage;
-import io.trivet.storage.member.StorageFigures;
 import io.trivet.storage.snapshot.Snapshot;
 import io.trivet.storage.snapshot.Visitor;
 import io.trivet.storage.time.Clock;
@@ -95,10 +94,9 @@ final class NodeSaves implements SaveControl {
   @Override
   public long changedKeys() {
     // A checkpoint that has not ended has taken keys, and has not saved them: 0 would say it had.
-    StorageFigures figures = storage.figures();
     boolean isUnfinished = isSaving() || failuresInARow() > 0;
-    boolean isBehind = figures.redoSequence() < appendedSequence();
-    return Math.max(figures.dirtyEntries(), isUnfinished && isBehind ? 1 : 0);
+    boolean isBehind = storage.redoSequence() < appendedSequence();
+    return Math.max(storage.keyspace().dirtyEntries(), isUnfinished && isBehind ? 1 : 0);
   }
 
   @Override

@@ -91,7 +91,7 @@ final class NodeSnapshots implements AutoCloseable {
     if (NodeStorage.isDiskShort(storage)) {
       throw new IOException("the disk is short: make space, or use kv export");
     }
-    boolean replays = storage.figures().redoSequence() < committedSequence.getAsLong();
+    boolean replays = storage.redoSequence() < committedSequence.getAsLong();
     if (replays && 2 * storage.keyspace().heapBytes() > Machine.heapBytes() / 4 * 3) {
       throw new IOException(
           "the heap has no room for a copy of the large collections: use kv export");

@@ -97,17 +97,17 @@ final class NodeStorage implements StorageFacts {
 
   @Override
   public long coldReads() {
-    return storage.figures().coldLoads();
+    return storage.coldReader().loadedKeys();
   }
 
   @Override
   public long dirtyEntries() {
-    return storage.figures().dirtyEntries();
+    return storage.keyspace().dirtyEntries();
   }
 
   @Override
   public long lastCheckpointMs() {
-    var last = storage.figures().lastCheckpoint();
+    var last = storage.lastCheckpoint();
     return last.redoSequence() == 0 ? -1 : last.durationMs();
   }
 
@@ -118,7 +118,7 @@ final class NodeStorage implements StorageFacts {
 
   @Override
   public long redoSequence() {
-    return storage.figures().redoSequence();
+    return storage.redoSequence();
   }
 
   @Override

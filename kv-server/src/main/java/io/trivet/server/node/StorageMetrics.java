@@ -11,8 +11,8 @@ import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.member.ImageOutcome;
 import io.trivet.storage.member.Storage;
-import io.trivet.storage.member.StorageFigures;
 import io.trivet.storage.replay.StartReport;
+import io.trivet.storage.store.StoreFigures;
 import java.util.function.ToDoubleFunction;
 
 /// What `/metrics` shows of a node's data: each number is read when it is asked for.
@@ -58,7 +58,7 @@ final class StorageMetrics {
     metrics.bind(MetricSpecs.EXPIRED, keyspace::expiredKeys);
     metrics.bind(MetricSpecs.EVICTED, keyspace::evictedKeys);
     metrics.bind(MetricSpecs.COOLED, keyspace::cooledKeys);
-    bind(MetricSpecs.COLD_READS, StorageFigures::coldLoads);
+    metrics.bind(MetricSpecs.COLD_READS, storage.coldReader()::loadedKeys);
   }
 
   private void bindLog(Config config, Shares shares, LogRoom logRoom) {
@@ -88,8 +88,8 @@ final class StorageMetrics {
 
   private void bindCheckpoint(NodeSaves saves) {
     metrics.bind(MetricSpecs.CHECKPOINT_AGE, saves::ageSeconds);
-    bind(MetricSpecs.CHECKPOINT_SEQUENCE, StorageFigures::redoSequence);
-    bind(MetricSpecs.CHECKPOINT_DIRTY, StorageFigures::dirtyEntries);
+    metrics.bind(MetricSpecs.CHECKPOINT_SEQUENCE, storage::redoSequence);
+    metrics.bind(MetricSpecs.CHECKPOINT_DIRTY, storage.keyspace()::dirtyEntries);
   }
 
   private void bindMemory() {
@@ -99,16 +99,16 @@ final class StorageMetrics {
   }
 
   private void bindStore() {
-    bind(MetricSpecs.ROCKSDB_BLOCK_CACHE, f -> f.store().cacheBytes());
-    bind(MetricSpecs.ROCKSDB_MEMTABLES, f -> f.store().memtableBytes());
-    bind(MetricSpecs.ROCKSDB_TABLE_READERS, f -> f.store().tableReaderBytes());
-    bind(MetricSpecs.ROCKSDB_FILES, f -> f.store().fileBytes());
-    bind(MetricSpecs.ROCKSDB_PENDING, f -> f.store().pendingCompactionBytes());
-    bind(MetricSpecs.ROCKSDB_COMPACTIONS, f -> f.store().runningCompactions());
-    bind(MetricSpecs.ROCKSDB_STOPPED, f -> f.store().isWriteStopped() ? 1 : 0);
+    bind(MetricSpecs.ROCKSDB_BLOCK_CACHE, StoreFigures::cacheBytes);
+    bind(MetricSpecs.ROCKSDB_MEMTABLES, StoreFigures::memtableBytes);
+    bind(MetricSpecs.ROCKSDB_TABLE_READERS, StoreFigures::tableReaderBytes);
+    bind(MetricSpecs.ROCKSDB_FILES, StoreFigures::fileBytes);
+    bind(MetricSpecs.ROCKSDB_PENDING, StoreFigures::pendingCompactionBytes);
+    bind(MetricSpecs.ROCKSDB_COMPACTIONS, StoreFigures::runningCompactions);
+    bind(MetricSpecs.ROCKSDB_STOPPED, store -> store.isWriteStopped() ? 1 : 0);
   }
 
-  private void bind(MetricSpec spec, ToDoubleFunction<StorageFigures> number) {
-    metrics.bind(spec, () -> number.applyAsDouble(storage.figures()));
+  private void bind(MetricSpec spec, ToDoubleFunction<StoreFigures> number) {
+    metrics.bind(spec, () -> number.applyAsDouble(storage.storeFigures()));
   }
 }

@@ -230,11 +230,6 @@ public final class Checkpointer {
     return lastReport;
   }
 
-  /// Dirty entries of all slots, roughly.
-  public long dirtyEntries() {
-    return source.dirtyEntries();
-  }
-
   public CheckpointOptions options() {
     return options;
   }

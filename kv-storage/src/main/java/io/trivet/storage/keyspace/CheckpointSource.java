@@ -147,17 +147,6 @@ public final class CheckpointSource {
     }
   }
 
-  /// Dirty entries of all slots, roughly: counted without locks.
-  public long dirtyEntries() {
-    long dirty = 0;
-    for (int slot = 0; slot < Slot.COUNT; slot++) {
-      for (SlotTable table : keyspace.tables(slot)) {
-        dirty += table.dirty();
-      }
-    }
-    return dirty;
-  }
-
   /// Frees the tombstones of some cells; returns the hash order to go on at, or [#DONE]. Dropping
   /// moves cells and may shrink the table: what this walk misses so is freed by the next one.
   private long freeCleanTombstones(SlotTable table, long fromOrder) {

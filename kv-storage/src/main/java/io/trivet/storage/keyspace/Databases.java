@@ -28,6 +28,7 @@ final class Databases {
   private final Space libraries;
   private final List<Space> changed = new ArrayList<>(2);
   private final LongAdder nativeBytes = new LongAdder();
+  private final LongAdder dirtyEntries = new LongAdder();
   private int nextSpaceId;
   private long version;
   private boolean isAssumed;
@@ -39,7 +40,7 @@ final class Databases {
     this.count = count;
     byNumber = new Space[count];
     placed = new boolean[count];
-    this.libraries = new Space(Space.LIBRARIES_ID, nativeBytes);
+    this.libraries = new Space(Space.LIBRARIES_ID, nativeBytes, dirtyEntries);
     spaces.put(Space.LIBRARIES_ID, libraries);
     placeAll(numbered);
   }
@@ -110,7 +111,8 @@ final class Databases {
     if (known != null) {
       return known;
     }
-    Space space = spaces.computeIfAbsent(id, number -> new Space(number, nativeBytes));
+    Space space =
+        spaces.computeIfAbsent(id, number -> new Space(number, nativeBytes, dirtyEntries));
     nextSpaceId = Math.max(nextSpaceId, id + 1);
     return space;
   }
@@ -118,6 +120,10 @@ final class Databases {
   /// Native memory of the entries of all spaces and of their tables.
   long nativeBytes() {
     return nativeBytes.sum();
+  }
+
+  long dirtyEntries() {
+    return dirtyEntries.sum();
   }
 
   /// Counts values that have left their tables and are not free yet; from any thread.

@@ -214,6 +214,11 @@ public final class Keyspace {
     return databases.nativeBytes();
   }
 
+  /// Entries that the store does not have as they are.
+  public long dirtyEntries() {
+    return Math.max(0, databases.dirtyEntries()); // the sum is not of one moment
+  }
+
   /// Estimated heap bytes of expanded collections.
   public long heapBytes() {
     return heapBytes.sum();

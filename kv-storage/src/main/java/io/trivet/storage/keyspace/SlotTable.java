@@ -296,7 +296,7 @@ final class SlotTable {
     long word = word(cell);
     if (word > 0) {
       word(cell, word | Cell.DIRTY);
-      dirty++;
+      addDirty(1);
     }
   }
 
@@ -304,8 +304,13 @@ final class SlotTable {
     long word = word(cell);
     if (word < 0) {
       word(cell, word & ~Cell.DIRTY);
-      dirty--;
+      addDirty(-1);
     }
+  }
+
+  private void addDirty(int entries) {
+    dirty += entries;
+    space.addDirtyEntries(entries);
   }
 
   /// Puts another record of the same key into a cell.
@@ -434,6 +439,7 @@ final class SlotTable {
       }
     }
     addNativeBytes(-bytes);
+    addDirty(-dirty);
     addLiveKeys(-liveKeys);
     addColdExpiring(-coldExpiring);
     addExpiringKeys(-expiringKeys);

@@ -27,11 +27,14 @@ final class Space {
   private final LongAdder coldExpiringKeys = new LongAdder();
   private final LongAdder timedHashes = new LongAdder();
   private final LongAdder nativeBytes;
+  private final LongAdder dirtyEntries;
   private long assignedSequence;
   private volatile int database = NONE;
 
   /// @param nativeBytes of all spaces of the keyspace: its records and tables
-  Space(int id, LongAdder nativeBytes) {
+  /// @param dirtyEntries likewise of all
+  Space(int id, LongAdder nativeBytes, LongAdder dirtyEntries) {
+    this.dirtyEntries = dirtyEntries;
     this.id = id;
     this.nativeBytes = nativeBytes;
   }
@@ -98,6 +101,10 @@ final class Space {
 
   void addNativeBytes(long bytes) {
     nativeBytes.add(bytes);
+  }
+
+  void addDirtyEntries(long entries) {
+    dirtyEntries.add(entries);
   }
 
   void addExpiringKeys(long keys) {

@@ -30,6 +30,7 @@ import io.trivet.storage.replay.StartRoom;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.RocksHome;
 import io.trivet.storage.store.StoreException;
+import io.trivet.storage.store.StoreFigures;
 import io.trivet.storage.store.StoreFullException;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.upkeep.Deletions;
@@ -607,23 +608,22 @@ public final class Storage implements AutoCloseable {
 
   /// All memory that storage uses, the caches of log and store included.
   public long memoryBytes() {
-    return Native.allocatedBytes()
-        + keyspace().heapBytes()
-        + recovery.store().figures().cacheBytes();
+    return Native.allocatedBytes() + keyspace().heapBytes() + storeFigures().cacheBytes();
   }
 
-  /// Figures for metrics.
-  public StorageFigures figures() {
-    Checkpointer current = checkpointer();
-    return new StorageFigures(
-        keyspaceBytes(),
-        current.dirtyEntries(),
-        current.redoSequence(),
-        log().appendedSequence() - current.redoSequence(),
-        current.lastReport(),
-        coldReader.loadedKeys(),
-        coldReader.queuedKeys(),
-        recovery.store().figures());
+  /// A start replays the log from here on.
+  public long redoSequence() {
+    return checkpointer().redoSequence();
+  }
+
+  /// The last complete one.
+  public CheckpointReport lastCheckpoint() {
+    return checkpointer().lastReport();
+  }
+
+  /// Not for an event loop: it may wait for RocksDB.
+  public StoreFigures storeFigures() {
+    return recovery.store().figures();
   }
 
   /// Makes a last checkpoint, if all is committed and it takes no longer than `timeoutMs`, and

@@ -20,7 +20,12 @@ final class SlotTableTest {
   private static final long MOST_BYTES_AT_ONCE = 200_000;
 
   private final SlotTable table =
-      new SlotTable(7, new Space(0, new LongAdder()), 99, StoredKeys.NONE, SlotTable.UNKNOWN);
+      new SlotTable(
+          7,
+          new Space(0, new LongAdder(), new LongAdder()),
+          99,
+          StoredKeys.NONE,
+          SlotTable.UNKNOWN);
   private final long key = Native.allocate(Long.BYTES);
 
   @AfterEach

@@ -46,7 +46,7 @@ class ForcedStartTest {
     assertThatThrownBy(() -> open(OPTIONS)).isInstanceOf(CorruptFrameException.class);
     try (TestNode node = TestNode.start(directory, FORCED);
         TestNode.Client client = node.client()) {
-      assertThat(node.storage().figures().redoSequence()).isGreaterThanOrEqualTo(end);
+      assertThat(node.storage().redoSequence()).isGreaterThanOrEqualTo(end);
       client.put(LATER, LATER);
     }
     assertThat(keys(OPTIONS)).containsExactly(STORED, LOGGED, LATER);
@@ -96,7 +96,7 @@ class ForcedStartTest {
     long end = damaged(LOGGED);
     claim(end);
     try (TestNode member = TestNode.member(directory, FORCED)) {
-      assertThat(member.storage().figures().redoSequence()).isGreaterThanOrEqualTo(end);
+      assertThat(member.storage().redoSequence()).isGreaterThanOrEqualTo(end);
     }
     TestNode.member(directory, OPTIONS).close();
     assertThat(keys(OPTIONS)).containsExactly(STORED, LOGGED);

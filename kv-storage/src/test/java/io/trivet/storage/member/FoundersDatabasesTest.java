@@ -147,7 +147,7 @@ final class FoundersDatabasesTest {
     for (int i = 0; i < 100; i++) {
       steps.checkpoint();
     }
-    assertThat(storage.figures().redoSequence()).isEqualTo(storage.log().appendedSequence());
+    assertThat(storage.redoSequence()).isEqualTo(storage.log().appendedSequence());
   }
 
   /// Goes on as a standby that has the whole log and nothing else.

@@ -137,14 +137,14 @@ class ImageRoundTripTest {
       standby.checkpointNow(TestNode.TIMEOUT_MS);
       assertThat(applier.isWhole()).isEqualTo(applier.appliedSequence() >= end);
       if (!applier.isWhole()) {
-        assertThat(standby.figures().redoSequence()).isEqualTo(manifest.redoSequence());
+        assertThat(standby.redoSequence()).isEqualTo(manifest.redoSequence());
       }
     }
     feed(primary, standby, Long.MAX_VALUE);
     while (applier.step()) {}
     assertThat(applier.isWhole()).isTrue();
     standby.checkpointNow(TestNode.TIMEOUT_MS);
-    assertThat(standby.figures().redoSequence()).isEqualTo(applier.appliedSequence());
+    assertThat(standby.redoSequence()).isEqualTo(applier.appliedSequence());
     assertThat(standby.consistentFromSequence()).isZero();
     check(standby);
   }
@@ -209,7 +209,7 @@ class ImageRoundTripTest {
       long redo = source.manifest().redoSequence();
       long first = storage.log().firstSequence();
       fillSegments(primary, workload);
-      assertThat(storage.figures().redoSequence()).isGreaterThan(redo);
+      assertThat(storage.redoSequence()).isGreaterThan(redo);
       assertThat(storage.log().firstSequence()).isEqualTo(first).isLessThanOrEqualTo(redo);
       try (LogReader reader = storage.log().reader(redo, 1 << 12)) {
         assertThat(reader.read(Long.MAX_VALUE)).isPositive();

@@ -122,7 +122,7 @@ final class MoreDatabasesTest {
     for (int i = 0; i < 100; i++) {
       steps.checkpoint();
     }
-    assertThat(storage.figures().redoSequence()).isEqualTo(storage.log().appendedSequence());
+    assertThat(storage.redoSequence()).isEqualTo(storage.log().appendedSequence());
   }
 
   private void restart(int databases) throws IOException {

@@ -91,9 +91,7 @@ final class StartMemoryTest {
           steps.checkpoint();
         }
       }
-      assertThat(storage.figures().redoSequence())
-          .as("still under way")
-          .isLessThan(txn.observedSequence());
+      assertThat(storage.redoSequence()).as("still under way").isLessThan(txn.observedSequence());
     }
   }
 

@@ -3,6 +3,7 @@ package io.trivet.storage.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.checkpoint.CheckpointOptions;
+import io.trivet.storage.checkpoint.SimCheckpoint;
 import io.trivet.storage.keyspace.KeyspaceCheck;
 import io.trivet.storage.keyspace.KeyspaceModel;
 import io.trivet.storage.keyspace.KeyspaceTxn;
@@ -107,18 +108,31 @@ class StorageTest {
   }
 
   @Test
+  void theDirtyEntriesOfAFlushedDatabaseCountNoLongerThanTheNextCheckpoint() throws IOException {
+    try (SimCheckpoint node = new SimCheckpoint()) {
+      node.set("one", "1");
+      node.set("one", "2");
+      node.set("other", "3");
+      assertThat(node.recovery.keyspace().dirtyEntries()).isEqualTo(2);
+      node.flush(0);
+      node.checkpoint();
+      node.set("one", "4");
+      assertThat(node.recovery.keyspace().dirtyEntries()).isEqualTo(1);
+    }
+  }
+
+  @Test
   void figuresTellWhatIsThere() throws IOException {
     try (TestNode node = start()) {
       run(node, new Workload(new SplittableRandom(2), 50, 40), new KeyspaceModel(3), 200);
       node.storage().checkpointNow(TestNode.TIMEOUT_MS);
-      StorageFigures figures = node.storage().figures();
-      assertThat(figures.dirtyEntries()).isZero();
-      assertThat(figures.redoLagBytes()).isZero();
-      assertThat(figures.redoSequence()).isEqualTo(node.storage().log().appendedSequence());
-      assertThat(figures.lastCheckpoint().redoSequence()).isEqualTo(figures.redoSequence());
-      assertThat(figures.store().fileBytes()).isPositive();
-      assertThat(figures.keyspaceBytes()).isPositive();
-      assertThat(node.storage().memoryBytes()).isGreaterThan(figures.keyspaceBytes());
+      Storage storage = node.storage();
+      assertThat(storage.keyspace().dirtyEntries()).isZero();
+      assertThat(storage.redoSequence()).isEqualTo(storage.log().appendedSequence());
+      assertThat(storage.lastCheckpoint().redoSequence()).isEqualTo(storage.redoSequence());
+      assertThat(storage.storeFigures().fileBytes()).isPositive();
+      assertThat(storage.keyspaceBytes()).isPositive();
+      assertThat(storage.memoryBytes()).isGreaterThan(storage.keyspaceBytes());
     }
   }
 

@@ -114,13 +114,15 @@ final class InfoServer {
   }
 
   static void cpu(InfoText text, ServerAccess server) {
+    double system = server.facts().cpuSystemSeconds();
+    double user = server.facts().cpuUserSeconds();
     text.section("CPU");
-    text.field("used_cpu_sys", server.facts().cpuSystemSeconds(), 6);
-    text.field("used_cpu_user", server.facts().cpuUserSeconds(), 6);
+    text.field("used_cpu_sys", system, 6);
+    text.field("used_cpu_user", user, 6);
     text.field("used_cpu_sys_children", 0, 6);
     text.field("used_cpu_user_children", 0, 6);
-    text.field("used_cpu_sys_main_thread", server.facts().cpuSystemSeconds(), 6);
-    text.field("used_cpu_user_main_thread", server.facts().cpuUserSeconds(), 6);
+    text.field("used_cpu_sys_main_thread", system, 6);
+    text.field("used_cpu_user_main_thread", user, 6);
   }
 
   static void modules(InfoText text, ServerAccess server) {
