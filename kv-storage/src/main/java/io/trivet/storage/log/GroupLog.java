@@ -307,11 +307,13 @@ public final class GroupLog implements AutoCloseable {
       tellRoom();
     }
     LogThreads running = threads;
-    if (running != null && supply.isWanting()) {
-      running.wakePreparer();
+    if (running != null && supply.isWanting() && !supply.isDiskFull()) {
+      running.wakePreparer(); // a full disk it asks again by itself
     }
-    if (isMine && hasUnwritten()) {
-      wakeSyncer(); // no segment, or enough done here for the others
+    // Enough is done here for the others. If a segment is lacking, who prepares it wakes the
+    // syncer.
+    if (isMine && hasUnwritten() && !supply.isAwaited()) {
+      wakeSyncer();
     }
     return written;
   }

@@ -24,6 +24,7 @@ final class SegmentSupply {
   private long wantedBytes;
   private volatile boolean isDiskFull;
   private volatile boolean isWanting = true;
+  private volatile boolean isAwaited;
 
   SegmentSupply(Disk disk, int segmentBytes) {
     this.disk = disk;
@@ -44,6 +45,11 @@ final class SegmentSupply {
     return isWanting;
   }
 
+  /// True from a [#take] in vain until the next file is ready.
+  boolean isAwaited() {
+    return isAwaited;
+  }
+
   /// Hands out a file with space for a header and `frameBytes`; null if it is not ready: then it is
   /// what the next [#prepare] makes.
   synchronized @Nullable Spare take(long frameBytes) {
@@ -52,6 +58,7 @@ final class SegmentSupply {
     if (spare == null || spare.fileBytes < needed) {
       wantedBytes = Math.max(segmentBytes, needed);
       isWanting = true;
+      isAwaited = true;
       return null;
     }
     ready = null;
@@ -123,6 +130,7 @@ final class SegmentSupply {
 
   private synchronized void offer(Spare spare) {
     ready = spare;
+    isAwaited = false;
     isWanting = spare.fileBytes < wantedBytes;
   }
 

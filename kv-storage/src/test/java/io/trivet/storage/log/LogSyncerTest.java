@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// When bytes are synced, and what a sync that fails means (I7, I19).
 class LogSyncerTest {
@@ -66,6 +68,31 @@ class LogSyncerTest {
     append(2);
     assertThat(countSyncs(() -> syncer.step(0))).isEqualTo(1);
     assertThat(countSyncs(() -> syncer.step(0))).isZero();
+  }
+
+  @Test
+  @Timeout(30)
+  void whileNoSegmentCanBeMadeItsThreadsSleepAndThenGoOn() throws Exception {
+    disk.limitTo(disk.usedBytes());
+    while (log.write() == log.appendedSequence()) {
+      append(1);
+    }
+    AtomicInteger readings = new AtomicInteger(); // of the clock: each step has one or two
+    long beganNs = System.nanoTime();
+    log.start(
+        Thread.ofPlatform().daemon().factory(),
+        () -> {
+          readings.incrementAndGet();
+          return System.nanoTime();
+        });
+    Thread.sleep(300);
+    long steps = readings.get();
+    assertThat(steps).isLessThan(20 * (1 + (System.nanoTime() - beganNs) / 1_000_000_000));
+
+    disk.limitTo(Long.MAX_VALUE);
+    while (log.writtenSequence() < log.appendedSequence()) {
+      Thread.sleep(10);
+    }
   }
 
   @Test
