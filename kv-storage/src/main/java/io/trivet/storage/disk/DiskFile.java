@@ -33,6 +33,10 @@ public interface DiskFile extends AutoCloseable {
   /// @throws DiskFullException if there is no space
   void preallocate(long bytes) throws IOException;
 
+  /// [#preallocate] without writing, where the file system can: the disk gets each byte once, but a
+  /// sync has to record which blocks are in use by then.
+  void reserve(long bytes) throws IOException;
+
   /// Makes all bytes written so far durable; with `dataOnly`, times and the like may be left behind
   /// (the length is not). After a failure nothing is known about the bytes: a second call could
   /// report success although they are lost, so there must be none (I19).

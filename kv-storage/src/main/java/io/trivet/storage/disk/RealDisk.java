@@ -92,7 +92,7 @@ public final class RealDisk implements Disk {
   @Override
   public DiskFile create(String name) throws IOException {
     try {
-      return new RealDiskFile(name, FileChannel.open(path(name), CREATE_NEW, READ, WRITE));
+      return new RealDiskFile(path(name), FileChannel.open(path(name), CREATE_NEW, READ, WRITE));
     } catch (IOException e) {
       throw DiskFullException.orSame(e);
     }
@@ -100,7 +100,7 @@ public final class RealDisk implements Disk {
 
   @Override
   public DiskFile open(String name) throws IOException {
-    return new RealDiskFile(name, FileChannel.open(path(name), READ, WRITE));
+    return new RealDiskFile(path(name), FileChannel.open(path(name), READ, WRITE));
   }
 
   @Override

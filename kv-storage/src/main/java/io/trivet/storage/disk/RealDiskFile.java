@@ -3,6 +3,7 @@ package io.trivet.storage.disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 
 /// A file of a [RealDisk], over a file channel.
 ///
@@ -14,18 +15,19 @@ final class RealDiskFile implements DiskFile {
   private static final int PAGE_BYTES = 1 << 12;
   private static final ByteBuffer ZERO_PAGE = ByteBuffer.allocateDirect(PAGE_BYTES);
 
-  private final String name;
+  private final Path path;
   private final FileChannel channel;
   private final ByteBuffer zeroPage = ZERO_PAGE.duplicate(); // Threads: the one that appends
+  private volatile boolean isReserved;
 
-  RealDiskFile(String name, FileChannel channel) {
-    this.name = name;
+  RealDiskFile(Path path, FileChannel channel) {
+    this.path = path;
     this.channel = channel;
   }
 
   @Override
   public String name() {
-    return name;
+    return path.getFileName().toString();
   }
 
   @Override
@@ -48,7 +50,7 @@ final class RealDiskFile implements DiskFile {
   public void append(ByteBuffer source, long position, long fileBytes) throws IOException {
     long end = position + source.remaining();
     long lastPage = end & -PAGE_BYTES;
-    if (position <= lastPage && lastPage < end) {
+    if (!isReserved && position <= lastPage && lastPage < end) {
       zeroPage.clear().limit((int) Math.min(PAGE_BYTES, fileBytes - lastPage));
       writeFully(zeroPage, lastPage);
     }
@@ -75,6 +77,15 @@ final class RealDiskFile implements DiskFile {
       int length = zeroes.limit();
       writeFully(zeroes, at);
       at += length;
+    }
+  }
+
+  /// Where that fails, the writes tell why.
+  @Override
+  public void reserve(long bytes) throws IOException {
+    isReserved = FileCalls.allocate(path, bytes) && size() == bytes;
+    if (!isReserved) {
+      preallocate(bytes);
     }
   }
 

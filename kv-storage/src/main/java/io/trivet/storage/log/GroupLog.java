@@ -101,7 +101,8 @@ public final class GroupLog implements AutoCloseable {
     this.segments = new SegmentIndex(recovered.segments());
     this.former = recovered.former();
     this.hasBeginning = consistentFromSequence > 0 || (ringStart > 0 && recovered.last() == null);
-    this.supply = new SegmentSupply(disk, options.segmentBytes());
+    this.supply =
+        new SegmentSupply(disk, options.segmentBytes(), () -> syncPolicy() == SyncPolicy.ALWAYS);
     this.writer = new WalWriter(disk, cache, bypass, supply, segments, ringStart, recovered.last());
     this.syncs = new WalSyncs(writer, syncLock, failure, listener);
     this.room = new RingRoom(options, publication, bypass, supply, writer);

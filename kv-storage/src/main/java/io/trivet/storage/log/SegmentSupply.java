@@ -4,12 +4,16 @@ import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.DiskFile;
 import io.trivet.storage.disk.DiskFullException;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the next segment file ready, so that a roll costs a header and a rename.
 ///
-/// A file is prepared under a temporary name: allocated, filled and synced. That is where a full
-/// disk shows, long before the bytes that need the space have been promised to anybody.
+/// A file is prepared under a temporary name: allocated and synced. That is where a full disk
+/// shows, long before the bytes that need the space have been promised to anybody.
+///
+/// Filled with zeros, it takes writes and syncs at the least cost, but the disk gets it twice. So
+/// when a writer has had to wait for one, the next [#HURRIED_FILES] are only reserved.
 ///
 /// Threads: [#prepare] by one at a time, [#take] by the holder of the log's write right.
 final class SegmentSupply {
@@ -17,16 +21,22 @@ final class SegmentSupply {
   static final String SPARE_PREFIX = "spare-";
   private static final String SPARE_SUFFIX = ".tmp";
 
+  static final int HURRIED_FILES = 32;
+
   private final Disk disk;
   private final int segmentBytes;
+  private final BooleanSupplier isSyncedOften;
   private long spares;
   private @Nullable Spare ready;
   private long wantedBytes;
+  private int hurriedFiles;
   private volatile boolean isDiskFull;
   private volatile boolean isWanting = true;
   private volatile boolean isAwaited;
 
-  SegmentSupply(Disk disk, int segmentBytes) {
+  /// @param isSyncedOften whether quick syncs are worth the zeros in any case
+  SegmentSupply(Disk disk, int segmentBytes, BooleanSupplier isSyncedOften) {
+    this.isSyncedOften = isSyncedOften;
     this.disk = disk;
     this.segmentBytes = segmentBytes;
     this.wantedBytes = segmentBytes;
@@ -59,6 +69,7 @@ final class SegmentSupply {
       wantedBytes = Math.max(segmentBytes, needed);
       isWanting = true;
       isAwaited = true;
+      hurriedFiles = HURRIED_FILES;
       return null;
     }
     ready = null;
@@ -107,7 +118,11 @@ final class SegmentSupply {
     DiskFile file = disk.create(SPARE_PREFIX + spares++ + SPARE_SUFFIX);
     boolean isReady = false;
     try {
-      file.preallocate(bytes);
+      if (takeHurry() && !isSyncedOften.getAsBoolean()) {
+        file.reserve(bytes);
+      } else {
+        file.preallocate(bytes);
+      }
       file.sync(false);
       isReady = true;
       return new Spare(file, bytes);
@@ -116,6 +131,13 @@ final class SegmentSupply {
         discard(file);
       }
     }
+  }
+
+  /// Whether the next file is one of those made in a hurry.
+  private synchronized boolean takeHurry() {
+    boolean isHurried = hurriedFiles > 0;
+    hurriedFiles -= isHurried ? 1 : 0;
+    return isHurried;
   }
 
   private long dropTooSmall() throws IOException {

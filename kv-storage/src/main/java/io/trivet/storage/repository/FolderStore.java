@@ -1,7 +1,7 @@
 package io.trivet.storage.repository;
 
+import io.trivet.storage.disk.FileCalls;
 import io.trivet.storage.disk.FileFailure;
-import io.trivet.storage.disk.PageCache;
 import io.trivet.storage.disk.RealDisk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -46,7 +46,7 @@ public final class FolderStore implements ObjectStore {
       try (FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
         channel.force(false);
       }
-      PageCache.drop(unfinished);
+      FileCalls.dropFromCache(unfinished);
       Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
       throw new IOException("%s takes no %s: %s".formatted(root, key, FileFailure.text(e)), e);

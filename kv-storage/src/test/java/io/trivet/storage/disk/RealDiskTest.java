@@ -50,8 +50,23 @@ final class RealDiskTest extends DiskContract {
   }
 
   @Test
+  void soAreReservedOnesWhichReadAsZerosAroundWhatIsAppended() throws IOException {
+    try (DiskFile file = disk().create("a")) {
+      file.reserve(1 << 20);
+      file.append(bytes("x"), 5_000, 1 << 20);
+      file.sync(false);
+    }
+    assertThat(Long.parseLong(shell("stat -c %b " + data.resolve("a")))).isGreaterThan(2000);
+    byte[] expected = new byte[1 << 20];
+    expected[5_000] = 'x';
+    assertThat(Files.readAllBytes(data.resolve("a"))).isEqualTo(expected);
+  }
+
+  @Test
   void fullDeviceIsToldFromABrokenOne() throws IOException {
-    try (DiskFile full = new RealDiskFile("full", FileChannel.open(Path.of("/dev/full"), WRITE))) {
+    Path device = Path.of("/dev/full");
+    try (DiskFile full = new RealDiskFile(device, FileChannel.open(device, WRITE))) {
+      assertThatThrownBy(() -> full.reserve(1)).isInstanceOf(DiskFullException.class);
       assertThatThrownBy(() -> full.writeFully(bytes("x"), 0))
           .isInstanceOf(DiskFullException.class);
     }

@@ -86,6 +86,12 @@ final class SimFile implements DiskFile {
   }
 
   @Override
+  public void reserve(long bytes) throws IOException {
+    disk.announce("reserve", name);
+    preallocate(bytes);
+  }
+
+  @Override
   public void sync(boolean dataOnly) throws IOException {
     disk.announce("sync", name);
     synchronized (disk) {

@@ -1,0 +1,41 @@
+package io.trivet.storage.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.storage.disk.SimDisk;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/// Which files are filled with zeros.
+final class SegmentSupplyTest {
+  private final SimDisk disk = new SimDisk(new SplittableRandom(1));
+  private boolean isSyncedOften;
+  private final SegmentSupply supply = new SegmentSupply(disk, 1 << 14, () -> isSyncedOften);
+
+  @Test
+  void afterAWriterHadToWaitSomeAreOnlyReserved() throws IOException {
+    assertThat(reservedOf(3)).isZero();
+    assertThat(supply.take(100)).isNull();
+    assertThat(reservedOf(100)).isEqualTo(SegmentSupply.HURRIED_FILES);
+  }
+
+  @Test
+  void notWhereEachWriteIsSynced() throws IOException {
+    isSyncedOften = true;
+    assertThat(supply.take(100)).isNull();
+    assertThat(reservedOf(3)).isZero();
+  }
+
+  private long reservedOf(int files) throws IOException {
+    List<String> calls = new ArrayList<>();
+    disk.onCall((operation, _) -> calls.add(operation));
+    for (int i = 0; i < files; i++) {
+      supply.prepare();
+      assertThat(supply.take(100)).isNotNull();
+    }
+    return calls.stream().filter("reserve"::equals).count();
+  }
+}
