@@ -78,7 +78,7 @@ class EvictionTest {
           makeRoomAtTimes(storage, i);
         }
       }
-      assertThat(storage.figures().coldLoads()).isGreaterThan(keys / 2);
+      assertThat(storage.coldReader().loadedKeys()).isGreaterThan(keys / 2);
       assertThat(storage.keyspaceBytes()).isLessThan(storage.evictor().maxBytes() + MIB);
       node.stop();
     }
