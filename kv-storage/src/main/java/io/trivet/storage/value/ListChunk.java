@@ -153,8 +153,7 @@ final class ListChunk {
     int end = at + encoded.length;
     return end > at
         && end <= buffer.to()
-        && bytes[at] == encoded[0]
-        && Arrays.equals(bytes, at, end, encoded, 0, encoded.length);
+        && PackedElement.is(bytes, at, end, encoded, encoded.length);
   }
 
   /// Inserts an encoded element before the one at `at`.

@@ -1,5 +1,7 @@
 package io.trivet.storage.value;
 
+import java.util.Arrays;
+
 /// One element of a packed collection: a byte string, or a number if the string is exactly how that
 /// number is written in decimal.
 ///
@@ -21,6 +23,7 @@ package io.trivet.storage.value;
 /// first that fits, numbers before strings), so equal strings are equal bytes: a search compares
 /// encoded forms. The forms are as long as those of a Redis listpack, so that limits in bytes meet
 /// at the same point.
+
 final class PackedElement {
   static final int FORM_U32_BYTES = 0xF0;
   static final int FORM_I16 = 0xF1;
@@ -79,6 +82,14 @@ final class PackedElement {
     encoded[0] = (byte) (width == 8 ? FORM_I64 : FORM_I16 + width - 2);
     putLittleEndian(encoded, 1, number, width);
     return encoded;
+  }
+
+  /// Whether `[at, end)`, which is not empty, holds the first `length` bytes of `encoded`. Names
+  /// that are alike mostly differ at their end.
+  static boolean is(byte[] array, int at, int end, byte[] encoded, int length) {
+    return end - at == length
+        && array[end - 1] == encoded[length - 1]
+        && Arrays.equals(array, at, end, encoded, 0, length);
   }
 
   /// The position behind the element that begins at `at`.

@@ -1,6 +1,5 @@
 package io.trivet.storage.value;
 
-import java.util.Arrays;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +36,7 @@ final class PackedFields {
     int at = buffer.from();
     while (at < limit) {
       int end = PackedElement.end(bytes, at, limit);
-      if (bytes[at] == field[0] && Arrays.equals(bytes, at, end, field, 0, field.length)) {
+      if (PackedElement.is(bytes, at, end, field, field.length)) {
         return at;
       }
       at = PackedElement.end(bytes, end, limit);

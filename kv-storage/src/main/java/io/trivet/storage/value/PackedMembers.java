@@ -1,6 +1,5 @@
 package io.trivet.storage.value;
 
-import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
 /// A packed set that is not all integers: its members in the order they came. Persistent: never
@@ -35,7 +34,7 @@ final class PackedMembers implements SetForm {
     int at = buffer.from();
     while (at < limit) {
       int end = PackedElement.end(bytes, at, limit);
-      if (bytes[at] == member[0] && Arrays.equals(bytes, at, end, member, 0, member.length)) {
+      if (PackedElement.is(bytes, at, end, member, member.length)) {
         return at;
       }
       at = end;

@@ -3,7 +3,6 @@ package io.trivet.storage.value;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
-import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
 /// A packed sorted set: elements in the order of score and member.
@@ -55,7 +54,7 @@ final class PackedScores {
     int at = buffer.from();
     while (at < limit) {
       int end = PackedElement.end(bytes, at, limit);
-      if (bytes[at] == member[0] && Arrays.equals(bytes, at, end, member, 0, length)) {
+      if (PackedElement.is(bytes, at, end, member, length)) {
         return at;
       }
       at = end + SCORE_BYTES;
