@@ -77,6 +77,20 @@ public final class CommandMetrics {
     return byName;
   }
 
+  /// The sum of all durations of [#sinceReset], for which no histogram is copied.
+  public long durationNsSinceReset() {
+    long sumNs = 0;
+    synchronized (lock) {
+      for (int i = 0; i < names.size(); i++) {
+        for (CommandStats part : parts) {
+          sumNs += part.durationNs(i);
+        }
+        sumNs -= atReset[i].durations().sumNs();
+      }
+    }
+    return sumNs;
+  }
+
   /// Lets [#sinceReset] count from here, as CONFIG RESETSTAT asks.
   public void reset() {
     synchronized (lock) {

@@ -48,6 +48,11 @@ public final class CommandStats {
     LONGS.setOpaque(rejected, commandIndex, rejected[commandIndex] + 1);
   }
 
+  long durationNs(int commandIndex) {
+    Object histogram = HISTOGRAMS.getAcquire(durations, commandIndex);
+    return histogram instanceof LatencyHistogram some ? some.sumNs() : 0;
+  }
+
   CommandTotals totals(int commandIndex) {
     Object histogram = HISTOGRAMS.getAcquire(durations, commandIndex);
     return new CommandTotals(

@@ -31,12 +31,17 @@ public final class LatencyHistogram {
     SUM_NS.setOpaque(this, sumNs + Math.max(0, durationNs));
   }
 
+  /// The sum of the durations until now.
+  long sumNs() {
+    return (long) SUM_NS.getOpaque(this);
+  }
+
   /// What has been counted until now.
   public LatencySnapshot snapshot() {
     long[] copy = new long[LatencyBuckets.COUNT];
     for (int i = 0; i < copy.length; i++) {
       copy[i] = (long) COUNTS.getOpaque(counts, i);
     }
-    return new LatencySnapshot(copy, (long) SUM_NS.getOpaque(this));
+    return new LatencySnapshot(copy, sumNs());
   }
 }

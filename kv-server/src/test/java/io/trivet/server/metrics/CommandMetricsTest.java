@@ -41,6 +41,7 @@ final class CommandMetricsTest {
     stats.record(GET, 50, false);
     assertThat(commands.sinceReset().get("get").calls()).isEqualTo(1);
     assertThat(commands.sinceReset().get("get").failedCalls()).isZero();
+    assertThat(commands.durationNsSinceReset()).isEqualTo(50);
     assertThat(commands.sinceStart(GET).calls()).isEqualTo(2);
   }
 

@@ -85,10 +85,7 @@ final class InfoStats {
   }
 
   private static void eventLoops(InfoText text, LoopFacts loops, ServerAccess server) {
-    long commandsNs =
-        server.statistics().commands().sinceReset().values().stream()
-            .mapToLong(totals -> totals.durations().sumNs())
-            .sum();
+    long commandsNs = server.statistics().commands().durationNsSinceReset();
     text.field("eventloop_cycles", loops.turns());
     text.field("eventloop_duration_sum", TimeUnit.NANOSECONDS.toMicros(loops.turnsNs()));
     text.field("eventloop_duration_cmd_sum", TimeUnit.NANOSECONDS.toMicros(commandsNs));
