@@ -87,6 +87,9 @@ final class SegmentSupply {
       return;
     }
     long bytes = dropTooSmall();
+    if (isDiskFull && isTooLittle(disk.usableBytes(), bytes)) {
+      return; // an attempt would take the rest from the store and the vote for a moment
+    }
     try {
       offer(prepared(bytes));
       isDiskFull = false;
@@ -131,6 +134,11 @@ final class SegmentSupply {
         discard(file);
       }
     }
+  }
+
+  /// Also a system that cannot tell says 0.
+  private static boolean isTooLittle(long usableBytes, long bytes) {
+    return usableBytes > 0 && usableBytes < bytes;
   }
 
   /// Whether the next file is one of those made in a hurry.

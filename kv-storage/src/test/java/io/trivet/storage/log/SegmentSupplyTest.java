@@ -29,6 +29,19 @@ final class SegmentSupplyTest {
     assertThat(reservedOf(3)).isZero();
   }
 
+  @Test
+  void noneOnAFullDiskUntilItHasSpaceForOne() throws IOException {
+    disk.limitTo(10_000);
+    supply.prepare();
+    long calls = disk.calls();
+    supply.prepare();
+    assertThat(supply.isDiskFull()).isTrue();
+    assertThat(disk.calls()).isEqualTo(calls);
+    disk.limitTo(1 << 14);
+    supply.prepare();
+    assertThat(supply.isDiskFull()).isFalse();
+  }
+
   private long reservedOf(int files) throws IOException {
     List<String> calls = new ArrayList<>();
     disk.onCall((operation, _) -> calls.add(operation));
