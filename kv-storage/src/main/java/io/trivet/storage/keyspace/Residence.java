@@ -44,7 +44,8 @@ public final class Residence {
       return switch (this) {
         case EVERYTHING -> table.dirty() < table.used() || !table.expanded().isEmpty();
         case COLLECTIONS -> !table.expanded().isEmpty();
-        case TOMBSTONES -> table.tombstones() > 0;
+        // Where memory knows all keys, the checkpoint that cleans a tombstone frees it.
+        case TOMBSTONES -> table.tombstones() > (table.isComplete() ? table.dirty() : 0);
       };
     }
 

@@ -21,7 +21,8 @@ public final class Housekeeping {
 
   private static final int MANY = 1000;
 
-  /// After a look into the store in vain, so many times as long passes before the next.
+  /// After a look in vain, into the store or for what can leave memory, so many times as long
+  /// passes before the next.
   private static final int RESTS_A_LOOK = 20;
 
   private static final long LONGEST_REST_NS = 30_000 * Clock.NS_PER_MS;
@@ -38,6 +39,7 @@ public final class Housekeeping {
   private final RandomGenerator random;
   private final BooleanSupplier mayWrite;
   private long nextLookNs;
+  private long restNs;
 
   /// @param spareDisk hears how many bytes are free beyond the reserve
   /// @param mayWrite whether keys may be expired here and now: the node is primary
@@ -79,18 +81,24 @@ public final class Housekeeping {
     spareDisk.accept(reserve.spareBytes());
     defragmenter.step(clock.monotonicNs());
     boolean isPrimary = mayWrite.getAsBoolean();
-    boolean deletes = isPrimary && evictor.policy().deletes();
-    boolean hasMore = !deletes && evictor.step(random, nowMs);
+    boolean hasMore = evict(isPrimary && evictor.policy().deletes(), nowMs);
     if (!isPrimary) {
       return hasMore;
-    }
-    if (deletes) {
-      hasMore = deletions.step(random, nowMs);
     }
     int expired = expiry.stepInMemory(nowMs) + expireInStore(nowMs);
     verification.step(nowMs);
     log.endBatch();
     return hasMore || expired >= MANY;
+  }
+
+  /// To find that nothing can go takes a walk over all slots.
+  private boolean evict(boolean deletes, long nowMs) {
+    long startNs = clock.monotonicNs();
+    long goneKeys = evictor.goneKeys();
+    boolean hasMore = deletes ? deletions.step(random, nowMs) : evictor.step(random, nowMs);
+    boolean isInVain = evictor.isAbove() && evictor.goneKeys() == goneKeys;
+    restNs = isInVain ? RESTS_A_LOOK * (clock.monotonicNs() - startNs) : 0;
+    return hasMore;
   }
 
   /// Until the store compacts them away, a look passes over the deleted rows of all keys that have
@@ -116,6 +124,11 @@ public final class Housekeeping {
   /// Whether no key in memory can expire here, so that turns may be rare.
   boolean isAtRest() {
     return !mayWrite.getAsBoolean() || !expiry.hasExpiringKeys();
+  }
+
+  /// How long to wait after the last turn, if that found nothing to evict; else 0.
+  long restMs() {
+    return restNs / Clock.NS_PER_MS;
   }
 
   /// Whether clients wait for the next turn.

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Threads: [#run] is the housekeeping's, the rest any.
 public final class HousekeepingThread implements Runnable {
 
-  /// The longest wait while memory is nearly full.
+  /// The wait while memory is nearly full, and something can leave it.
   private static final long HURRIED_TICK_MS = 10;
 
   /// While clients wait for memory: what a checkpoint has written may go.
@@ -111,7 +111,8 @@ public final class HousekeepingThread implements Runnable {
       return AWAITED_TICK_MS;
     }
     if (housekeeping.isHurried()) {
-      return Math.min(tickMs, HURRIED_TICK_MS);
+      long hurriedMs = Math.min(tickMs, HURRIED_TICK_MS);
+      return Math.clamp(housekeeping.restMs(), hurriedMs, REST_TICK_MS);
     }
     return housekeeping.isAtRest() ? Math.max(tickMs, REST_TICK_MS) : tickMs;
   }

@@ -15,6 +15,7 @@ import io.trivet.storage.time.Clock;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /// Expiry that nobody asks for, and eviction.
@@ -49,6 +50,29 @@ class HousekeepingTest {
       node.checkpoint();
       assertThat(node.rows(StoreKey.ENTRY)).isEqualTo(KEYS / 2 + 1);
       assertThat(node.rows(StoreKey.EXPIRY)).isEqualTo(KEYS / 2);
+    }
+  }
+
+  @Test
+  void longSearchForWhatCanLeaveMemoryInVainIsFollowedByARest() throws IOException {
+    try (SimCheckpoint node = new SimCheckpoint()) {
+      node.set("dirty", "value");
+      BooleanSupplier atTheEndOfASearch =
+          () -> {
+            node.clock.advanceMs(3);
+            return false;
+          };
+      Evictor evictor =
+          new Evictor(
+              keyspace(node),
+              () -> 20_000,
+              10_000,
+              MemoryBudget.unlimited().share(),
+              () -> {},
+              atTheEndOfASearch);
+      assertThat(turns(node, evictor, true, node.clock)).isEqualTo(60);
+      evictor.maxBytes(0);
+      assertThat(turns(node, evictor, true, node.clock)).isZero();
     }
   }
 
@@ -173,7 +197,8 @@ class HousekeepingTest {
     turns(node, evictor, mayWrite, node.clock);
   }
 
-  private static void turns(SimCheckpoint node, Evictor evictor, boolean mayWrite, Clock clock)
+  /// Returns how long to rest after them.
+  private static long turns(SimCheckpoint node, Evictor evictor, boolean mayWrite, Clock clock)
       throws IOException {
     try (KeyspaceTxn txn = keyspace(node).transaction(node.log().appender());
         VerificationStep verification =
@@ -196,6 +221,7 @@ class HousekeepingTest {
       for (int i = 0; i < 40; i++) {
         housekeeping.turn();
       }
+      return housekeeping.restMs();
     }
   }
 
