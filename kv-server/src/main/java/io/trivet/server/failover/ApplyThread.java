@@ -11,6 +11,9 @@ final class ApplyThread implements Applying.Worker {
   /// In case a wake-up is missed for a reason nobody thought of.
   private static final long LONGEST_PARK_NS = 1_000_000_000;
 
+  /// Frames before a large one can be read only when they are written, of which nobody tells.
+  private static final long UNWRITTEN_PARK_NS = 1_000_000;
+
   private final Applying.Work work;
   private final Thread thread;
   private volatile boolean isParked;
@@ -60,6 +63,8 @@ final class ApplyThread implements Applying.Worker {
     isParked = true;
     if (!isEnding && !work.hasMore()) {
       LockSupport.parkNanos(this, LONGEST_PARK_NS);
+    } else if (!isEnding && work.isHeldUp()) {
+      LockSupport.parkNanos(this, UNWRITTEN_PARK_NS);
     }
     isParked = false;
   }

@@ -27,6 +27,9 @@ final class Applying {
 
     /// Whether there is something to apply.
     boolean hasMore();
+
+    /// Whether the last [#applyAll] has left something that was in the log when it began.
+    boolean isHeldUp();
   }
 
   /// Who does the work from the start to the end of a following.
@@ -117,6 +120,7 @@ final class Applying {
   /// The steps of an applier.
   private final class Steps implements Work {
     private final StandbyApplier steps;
+    private long wantedSequence;
 
     private Steps(StandbyApplier steps) {
       this.steps = steps;
@@ -124,6 +128,7 @@ final class Applying {
 
     @Override
     public boolean applyAll() {
+      wantedSequence = storage.log().publishedSequence();
       try {
         boolean hasMore = true;
         while (hasMore) {
@@ -145,6 +150,11 @@ final class Applying {
     @Override
     public boolean hasMore() {
       return steps.appliedSequence() < storage.log().publishedSequence();
+    }
+
+    @Override
+    public boolean isHeldUp() {
+      return steps.appliedSequence() < wantedSequence;
     }
   }
 }

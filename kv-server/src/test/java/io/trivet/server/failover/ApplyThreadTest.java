@@ -1,0 +1,43 @@
+package io.trivet.server.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(30)
+final class ApplyThreadTest {
+  private final AtomicLong attempts = new AtomicLong();
+
+  @Test
+  void whatCannotBeReadYetIsTriedAgainByItselfButNotWithoutAPause() throws InterruptedException {
+    long beganNs = System.nanoTime();
+    ApplyThread thread = ApplyThread.start(new HeldUp(), Thread::new);
+    while (attempts.get() < 200) {
+      Thread.sleep(1);
+    }
+    thread.finish();
+    long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNs);
+    assertThat(tookMs).isGreaterThan(attempts.get() / 2);
+  }
+
+  private final class HeldUp implements Applying.Work {
+    @Override
+    public boolean applyAll() {
+      attempts.incrementAndGet();
+      return true;
+    }
+
+    @Override
+    public boolean hasMore() {
+      return true;
+    }
+
+    @Override
+    public boolean isHeldUp() {
+      return true;
+    }
+  }
+}
