@@ -3,7 +3,7 @@ package io.trivet.storage.keyspace;
 /// The word in a cell of a [SlotTable], and where it belongs.
 ///
 /// ```
-///  63 dirty | 62..48 tag | 47..0 record address; 0 = empty
+///  63 dirty | 62..48 tag | 47..1 record address, which is even | 0 tombstone; all 0 = empty
 /// ```
 ///
 /// An array of cells is for the `2^widthShift` hash orders from some order on. The tag is the upper
@@ -14,12 +14,15 @@ final class Cell {
 
   static final long DIRTY = 1L << 63;
 
+  /// What the record says too: walks for tombstones, or past them, need not wait for memory.
+  static final long TOMBSTONE = 1;
+
   /// Of an array that is for all orders.
   static final int WHOLE_SHIFT = 32;
 
   private static final int TAG_SHIFT = 48;
   private static final int TAG_BITS = 15;
-  private static final long ADDRESS_MASK = (1L << TAG_SHIFT) - 1;
+  private static final long ADDRESS_MASK = (1L << TAG_SHIFT) - 1 - TOMBSTONE;
 
   private Cell() {}
 
@@ -36,7 +39,7 @@ final class Cell {
   }
 
   static long withTag(long word, int tag) {
-    return (word & (DIRTY | ADDRESS_MASK)) | ((long) tag << TAG_SHIFT);
+    return (word & (DIRTY | ADDRESS_MASK | TOMBSTONE)) | ((long) tag << TAG_SHIFT);
   }
 
   /// The tag of the order that lies so far into a range.

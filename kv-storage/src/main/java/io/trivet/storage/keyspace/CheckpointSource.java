@@ -157,8 +157,7 @@ public final class CheckpointSource {
     int last = table.stepEnd(first, CELLS_AT_ONCE);
     long next = last < table.capacity() ? table.orderOfBucket(last) : DONE;
     for (int cell = last - 1; cell >= first; cell--) {
-      long record = cell < table.cellCount() ? table.record(cell) : 0;
-      if (record != 0 && !table.isDirty(cell) && RecordDescriptor.isTombstone(record)) {
+      if (cell < table.cellCount() && table.isTombstone(cell) && !table.isDirty(cell)) {
         keyspace.drop(table, cell);
       }
     }

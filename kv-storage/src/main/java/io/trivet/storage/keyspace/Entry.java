@@ -534,7 +534,7 @@ final class Entry implements FrameKey {
     if (liveAfter != (live ? 1 : 0)) {
       table.addLiveKeys(liveAfter - (live ? 1 : 0));
       if (record != 0) {
-        table.addTombstones(live ? 1 : -1);
+        table.markTombstone(cell(), live);
       }
     }
     int expiring = live && RecordDescriptor.expires(record) ? 1 : 0;

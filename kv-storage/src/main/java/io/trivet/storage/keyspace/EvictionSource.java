@@ -16,6 +16,9 @@ public final class EvictionSource {
   /// Cells of one table that are looked at for a sample.
   private static final int CELLS_AT_ONCE = 256;
 
+  /// So many wait for memory together.
+  private static final int RECORDS_AT_ONCE = 16;
+
   private final Keyspace keyspace;
 
   public EvictionSource(Keyspace keyspace) {
@@ -79,6 +82,12 @@ public final class EvictionSource {
     private final RandomGenerator random;
     private final long nowMs;
     private final boolean onlyCollections;
+    private final long[] records = new long[RECORDS_AT_ONCE];
+
+    /// Of what was read, so that the compiler cannot leave the reads out.
+    @SuppressWarnings("UnusedVariable")
+    private int touched;
+
     private int seen;
     private long bestRank;
     private @Nullable Victim best;
@@ -111,17 +120,24 @@ public final class EvictionSource {
       }
       int first = random.nextInt(table.cellCount());
       int cells = onlyCollections ? table.cellCount() : Math.min(CELLS_AT_ONCE, table.cellCount());
-      for (int i = 0; i < cells && !isComplete(); i++) {
-        long record = table.record((first + i) % table.cellCount());
-        if (record != 0 && mayGo(record)) {
-          compare(record, database, table.slot());
+      for (int i = 0; i < cells && !isComplete(); ) {
+        int count = 0;
+        for (; i < cells && count < Math.min(records.length, size - seen); i++) {
+          int cell = (first + i) % table.cellCount();
+          records[count] = table.isTombstone(cell) ? 0 : table.record(cell);
+          count += Long.signum(records[count]);
+        }
+        touched = RecordDescriptor.touchHeaders(records, count);
+        for (int r = 0; r < count; r++) {
+          if (mayGo(records[r])) {
+            compare(records[r], database, table.slot());
+          }
         }
       }
     }
 
     private boolean mayGo(long record) {
-      return !RecordDescriptor.isTombstone(record)
-          && policy.mayDelete(RecordDescriptor.expires(record))
+      return policy.mayDelete(RecordDescriptor.expires(record))
           && (!onlyCollections || RecordDescriptor.isExpanded(record));
     }
 

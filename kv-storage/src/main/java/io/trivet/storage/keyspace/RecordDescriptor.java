@@ -125,15 +125,21 @@ final class RecordDescriptor {
   /// Reads the first two or three cache lines of some records, as far as they have them. The loops
   /// do nothing else, so that many waits for memory overlap.
   static int touch(long[] records, int count) {
-    int read = 0;
-    for (int i = 0; i < count; i++) {
-      read += Native.getByte(records[i]) + Native.getInt(records[i] + LENGTHS_OFFSET);
-    }
+    int read = touchHeaders(records, count);
     for (int i = 0; i < count; i++) {
       long record = records[i];
       int last = HEADER_BYTES - 1 + keyLength(record) + valueLength(record);
       read += Native.getByte(record + Math.min(last, CACHE_LINE_BYTES));
       read += Native.getByte(record + Math.min(last, 2 * CACHE_LINE_BYTES));
+    }
+    return read;
+  }
+
+  /// The same of their headers only.
+  static int touchHeaders(long[] records, int count) {
+    int read = 0;
+    for (int i = 0; i < count; i++) {
+      read += Native.getByte(records[i]) + Native.getInt(records[i] + LENGTHS_OFFSET);
     }
     return read;
   }

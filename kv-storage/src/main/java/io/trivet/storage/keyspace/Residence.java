@@ -437,7 +437,7 @@ public final class Residence {
     for (int i = 0; i < table.cellCount() && seen < samples; i++) {
       int cell = (first + i) % table.cellCount();
       long record = table.record(cell);
-      if (record == 0) {
+      if (record == 0 || (choice == Choice.TOMBSTONES && !table.isTombstone(cell))) {
         continue;
       }
       boolean hasBlocks = choice != Choice.TOMBSTONES && BlockResidence.canCool(table, record);

@@ -1,5 +1,6 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.Invariant;
 import io.trivet.storage.memory.Native;
 import org.jspecify.annotations.Nullable;
 
@@ -103,8 +104,10 @@ final class SlotTable {
     return tombstones;
   }
 
-  void addTombstones(int count) {
-    tombstones += count;
+  /// The record in a cell becomes a tombstone, or ceases to be one.
+  void markTombstone(int cell, boolean isOne) {
+    word(cell, isOne ? word(cell) | Cell.TOMBSTONE : word(cell) & ~Cell.TOMBSTONE);
+    tombstones += isOne ? 1 : -1;
   }
 
   /// Memory of the table, its records and their collections; walks over the collections.
@@ -292,6 +295,10 @@ final class SlotTable {
     return word(cell) < 0;
   }
 
+  boolean isTombstone(int cell) {
+    return (word(cell) & Cell.TOMBSTONE) != 0;
+  }
+
   void markDirty(int cell) {
     long word = word(cell);
     if (word > 0) {
@@ -362,14 +369,15 @@ final class SlotTable {
 
   /// Adds the tombstone of a key that the store does not have.
   void insertAbsent(long hash, long tombstone) {
-    insert(hash, tombstone);
-    tombstones++;
+    markTombstone(insert(hash, tombstone), true);
   }
 
   /// Takes a record out of the table and frees it.
   void drop(int cell) {
     long record = record(cell);
-    if (RecordDescriptor.isTombstone(record)) {
+    boolean isTombstone = RecordDescriptor.isTombstone(record);
+    Invariant.check(isTombstone == isTombstone(cell), "cell and record differ", slot, cell);
+    if (isTombstone) {
       tombstones--;
       if (!isDirty(cell)) { // else its deletion is being taken back
         lastForgottenDeletion = Math.max(lastForgottenDeletion, RecordDescriptor.version(record));
