@@ -335,10 +335,6 @@ final class Entry implements FrameKey {
     return reshape(kind, valueLength, expiresAtMs(), true);
   }
 
-  void kind(RecordKind kind) {
-    RecordDescriptor.kind(record, kind);
-  }
-
   /// The collection of this type, empty if the key is absent.
   ///
   /// @throws WrongTypeException if the key holds something else

@@ -198,10 +198,11 @@ public final class Evictor implements ReadRoom {
     return waits.first() != null;
   }
 
-  /// True if commands that need memory must be refused. Two volatile reads: meant for each command.
+  /// True if commands that need memory must be refused. Meant for each command: two volatile reads,
+  /// unless the last step was stuck.
   public boolean isFull() {
     long allowedBytes = maxBytes;
-    return isFull || (allowedBytes != 0 && allowedBytes < SMALLEST_LIMIT_BYTES);
+    return (isFull && isAbove()) || (allowedBytes != 0 && allowedBytes < SMALLEST_LIMIT_BYTES);
   }
 
   /// Whether a command may bring so many bytes now. Looks at memory itself, which costs more than

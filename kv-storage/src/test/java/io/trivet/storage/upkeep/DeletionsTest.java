@@ -86,6 +86,14 @@ class DeletionsTest {
       assertThat(evictor.isFull()).isTrue();
       evictor.maxBytes(0);
       assertThat(evictor.isFull()).isFalse();
+
+      evictor.maxBytes(maxBytes);
+      deletions.step(new SplittableRandom(7), node.clock.wallMs());
+      assertThat(evictor.isFull()).isTrue();
+      for (int i = 0; i < KEYS; i += 2) {
+        node.remove(key(i).toString());
+      }
+      assertThat(evictor.isFull()).as("when keys have gone, before the next step").isFalse();
     }
   }
 
