@@ -36,8 +36,7 @@ final class PositiveControlIT {
                       (ground, folder) -> new TrivetCluster(ground, folder, Set.of(), settings),
                       PositiveControlIT::killWhatIsCutOff,
                       new GapTable());
-          // A worker may miss the group that it has just made: that is such a loss.
-          assertThat(report.troubles()).allMatch(trouble -> trouble.contains("NOGROUP"));
+          assertThat(report.troubles()).isEmpty();
           return report;
         });
     assertThat(lost).as("lost by write-policy primary").isPositive();
