@@ -2,6 +2,7 @@ package io.trivet.server.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -10,14 +11,13 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 final class ApplyThreadTest {
   private final AtomicLong attempts = new AtomicLong();
+  private final CountDownLatch manyAttempts = new CountDownLatch(200);
 
   @Test
   void whatCannotBeReadYetIsTriedAgainByItselfButNotWithoutAPause() throws InterruptedException {
     long beganNs = System.nanoTime();
     ApplyThread thread = ApplyThread.start(new HeldUp(), Thread::new);
-    while (attempts.get() < 200) {
-      Thread.sleep(1);
-    }
+    manyAttempts.await();
     thread.finish();
     long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNs);
     assertThat(tookMs).isGreaterThan(attempts.get() / 2);
@@ -27,6 +27,7 @@ final class ApplyThreadTest {
     @Override
     public boolean applyAll() {
       attempts.incrementAndGet();
+      manyAttempts.countDown();
       return true;
     }
 

@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -77,21 +77,24 @@ class LogSyncerTest {
     while (log.write() == log.appendedSequence()) {
       append(1);
     }
-    AtomicInteger readings = new AtomicInteger(); // of the clock: each step has one or two
+    Semaphore readings = new Semaphore(0); // of the clock: each step has one or two
     long beganNs = System.nanoTime();
     log.start(
         Thread.ofPlatform().daemon().factory(),
         () -> {
-          readings.incrementAndGet();
+          readings.release();
           return System.nanoTime();
         });
-    Thread.sleep(300);
-    long steps = readings.get();
+    long steps = 0;
+    while (System.nanoTime() - beganNs < ms(300)) {
+      readings.acquire();
+      steps += 1 + readings.drainPermits();
+    }
     assertThat(steps).isLessThan(20 * (1 + (System.nanoTime() - beganNs) / 1_000_000_000));
 
     disk.limitTo(Long.MAX_VALUE);
     while (log.writtenSequence() < log.appendedSequence()) {
-      Thread.sleep(10);
+      readings.acquire();
     }
   }
 
