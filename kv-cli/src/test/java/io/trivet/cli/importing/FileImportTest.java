@@ -105,7 +105,8 @@ final class FileImportTest {
               .flatMap(commands -> Stream.of(commands.split("\\|")))
               .toArray(String[]::new));
       redis.say("XGROUP CREATE x g 0", "XREADGROUP GROUP g c COUNT 3 STREAMS x >", "EXPIRE l 9000");
-      redis.say("RPUSH huge " + "x".repeat(1_100_000), "SAVE");
+      redis.say("RPUSH huge " + "x".repeat(1_100_000));
+      redis.save();
 
       assertThat(Run.of(folder.resolve("redis/dump.rdb"), node.port(), folder).failure())
           .contains("1 could not be taken");
@@ -172,7 +173,8 @@ final class FileImportTest {
           redis.say("XADD %s %d-1 a %s".formatted(key, i, "w".repeat(i == 1 ? 1 : 250_000)));
         }
         redis.say("XGROUP CREATE " + key + " g 0", "XREADGROUP GROUP g c STREAMS " + key + " >");
-        redis.say("XDEL " + key + " 1-1", "SAVE");
+        redis.say("XDEL " + key + " 1-1");
+        redis.save();
       }
       Run.of(folder.resolve("redis"), node.port(), folder).failure();
       assertThat(node.say("XPENDING whole g")).startsWith("[4, 1-1");

@@ -37,7 +37,8 @@ final class FolderImportTest {
               .flatMap(commands -> Stream.of(commands.split("\\|")))
               .toArray(String[]::new));
       redis.say("XGROUP CREATE x g 0", "XREADGROUP GROUP g c COUNT 3 STREAMS x >", "EXPIRE l 9000");
-      redis.say("HSET wide f " + "w".repeat(100_000), "SELECT 3", "SET l 3 EX 9000", "SAVE");
+      redis.say("HSET wide f " + "w".repeat(100_000), "SELECT 3", "SET l 3 EX 9000");
+      redis.save();
 
       Run.intoFolder(folder.resolve("redis"), dir(), folder).success();
 
@@ -59,7 +60,8 @@ final class FolderImportTest {
   @Test
   void keyExpiresThoughNobodyAsksForIt() throws IOException {
     try (Server redis = Server.redis(folder.resolve("redis"))) {
-      redis.say("SET soon 1 PX 3000", "SET gone 1 PX 1", "SET kept 1", "SAVE");
+      redis.say("SET soon 1 PX 3000", "SET gone 1 PX 1", "SET kept 1");
+      redis.save();
     }
     Run.intoFolder(folder.resolve("redis"), dir(), folder).success();
     try (Server node = Server.node(dir())) {

@@ -69,7 +69,7 @@ final class LateRequestTest {
           IntStream.range(0, 1000)
               .mapToObj(i -> "RPUSH l <" + i + ">" + "w".repeat(1000))
               .toArray(String[]::new));
-      redis.say("SAVE");
+      redis.save();
 
       Run.of(folder.resolve("redis/dump.rdb"), late.port(), folder).success();
       late.deliver();

@@ -154,9 +154,10 @@ final class LiveImportTest {
   void endsIfTheSourceHasRestartedAndGoesOnWhenItIsGivenAgain() throws IOException {
     redis.say("SET a 1");
     Following run = new Following(redis, node, folder);
-    redis.say("SAVE");
+    redis.save();
     redis.close();
     try (Server again = Server.redis(folder.resolve("redis"))) {
+      assertThat(again.say("GET a")).isEqualTo("1");
       assertThat(again.say("CONFIG SET port " + redis.port())).isEqualTo("OK");
       assertThat(run.cutOver().failure()).contains("it has restarted");
 

@@ -141,6 +141,11 @@ final class Server implements AutoCloseable {
     }
   }
 
+  /// redis-server refuses SAVE until it has noticed the end of a child that fed a replica.
+  void save() throws IOException {
+    await(() -> say("SAVE").equals("OK"));
+  }
+
   static String text(RespValue reply) throws IOException {
     return switch (reply) {
       case RespValue.Failure(String message) -> message;
