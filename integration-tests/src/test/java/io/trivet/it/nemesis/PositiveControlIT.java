@@ -3,6 +3,8 @@ package io.trivet.it.nemesis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.it.history.Anomaly;
+import io.trivet.it.history.Workload;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -26,20 +28,26 @@ final class PositiveControlIT {
 
   @Test
   void convictsClusterThatDoesNotWaitForItsStandbysOfLosingAcknowledgedWrites() throws Exception {
-    List<String> settings = List.of("write-policy primary");
     long lost =
         lost(seed -> {
           RunReport report =
               new NemesisRun(seed, LEAST_SECONDS)
                   .run(
                       new NamespaceGround(MEMBERS),
-                      (ground, folder) -> new TrivetCluster(ground, folder, Set.of(), settings),
+                      PositiveControlIT::carelessCluster,
                       PositiveControlIT::killWhatIsCutOff,
                       new GapTable());
           assertThat(report.troubles()).isEmpty();
           return report;
         });
     assertThat(lost).as("lost by write-policy primary").isPositive();
+  }
+
+  /// Without the workers of a queue: they count on the group that they have just made, and its loss
+  /// would be a reply that no history can hold.
+  private static Target carelessCluster(Ground ground, Path folder) {
+    return new TrivetCluster(ground, folder, Set.of(), List.of("write-policy primary"))
+        .without(Workload.QUEUE);
   }
 
   /// A primary that is cut off from the other copy acknowledges what only it has. Each node has its

@@ -66,7 +66,6 @@ final class Scene {
     isWhole = health.isWhole();
     boolean isTooMuch = fault.kind() == FaultKind.WIPED_DISK && !isWhole;
     inject(isTooMuch ? FaultKind.KILL : fault.kind(), victim, fault.other());
-    mayStall |= !isWhole;
     if (fault.kind() == FaultKind.WIPED_DISK && isWhole) {
       wipe(target.members().get(victim - 1));
     }
@@ -130,6 +129,7 @@ final class Scene {
     String role = !hasRole ? "" : isPrimary ? " primary" : " other";
     long atNs = recorder.fault(kind.word() + " " + victim + role);
     isWhole &= !target.isGroup() || health.isCopiedWithout(number);
+    mayStall |= !isWhole;
     boolean isAlone = notHealed == 0 && (isWhole || !target.isGroup());
     gaps.add(new GapStart(kind.word() + role, atNs, isAlone));
     notHealed++;
@@ -200,6 +200,7 @@ final class Scene {
       }
       Nemesis.last(LOOK_MS);
     }
+    isWhole = true;
   }
 
   /// To be called when nothing writes any more: both copies must become the same.

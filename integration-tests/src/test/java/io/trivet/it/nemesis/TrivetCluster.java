@@ -25,6 +25,7 @@ final class TrivetCluster implements Target {
 
   private final Ground ground;
   private final TrivetNodes nodes;
+  private final Set<Workload> workloads = EnumSet.complementOf(EnumSet.of(Workload.FLUSH));
 
   /// @param kinds of faults that it must be possible to do
   /// @param seed chooses the settings
@@ -61,7 +62,12 @@ final class TrivetCluster implements Target {
   /// A cluster has one database.
   @Override
   public Set<Workload> workloads() {
-    return EnumSet.complementOf(EnumSet.of(Workload.FLUSH));
+    return workloads;
+  }
+
+  TrivetCluster without(Workload workload) {
+    workloads.remove(workload);
+    return this;
   }
 
   @Override
