@@ -187,13 +187,6 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
     return loadedKeys.sum();
   }
 
-  /// Keys that wait to be loaded.
-  public int queuedKeys() {
-    synchronized (queue) {
-      return queuedKeys;
-    }
-  }
-
   /// Ends the threads after what they are at; requests that still wait fail.
   @Override
   public void close() {

@@ -52,7 +52,7 @@ class ColdReaderTest {
         assertThat(node.coldReader.load(List.of(key(node, i)), failure -> done.add("" + failure)))
             .isTrue();
       }
-      assertThat(node.coldReader.queuedKeys()).isEqualTo(8);
+      assertThat(done).isEmpty();
       assertThat(node.coldReader.load(List.of(key(node, 9)), failure -> done.add("refused")))
           .isFalse();
       node.coldReader.close();
