@@ -1,6 +1,7 @@
 package io.trivet.server.failover;
 
 import io.trivet.server.replication.ImageFeed;
+import io.trivet.storage.disk.DiskFullException;
 import io.trivet.storage.image.ImageSource;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.value.Bytes;
@@ -40,6 +41,9 @@ final class Images {
     ImageSource present = kept;
     if (present == null || present.isVoid() || !idOf(present).equals(begun)) {
       letGo();
+      if (storage.diskReserve().isTouched()) { // it would be void at once
+        throw new DiskFullException("the disk has no space beside its reserve");
+      }
       present = ImageSource.make(storage, random, maxPinnedBytes);
       kept = present;
       LOG.info(

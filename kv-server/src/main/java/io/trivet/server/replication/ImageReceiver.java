@@ -3,6 +3,7 @@ package io.trivet.server.replication;
 import io.trivet.server.replication.ImageTarget.Missing;
 import io.trivet.server.replication.LinkMessage.Chunk;
 import io.trivet.server.replication.LinkMessage.ImageRequest;
+import io.trivet.storage.disk.DiskFullException;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.concurrent.Executor;
@@ -162,6 +163,12 @@ final class ImageReceiver {
     Runnable then;
     try {
       then = step.run();
+    } catch (DiskFullException e) {
+      LOG.warn("image not taken epoch={} session={} reason={}", epoch, session, e.getMessage());
+      then =
+          () ->
+              link.after(
+                  ImageSender.NO_SPACE_PAUSE_MS, () -> failed.accept("no space for an image"));
     } catch (IOException | RuntimeException e) {
       LOG.warn("image not taken epoch={} session={}", epoch, session, e);
       then = () -> failed.accept("the image cannot be taken: " + e.getMessage());

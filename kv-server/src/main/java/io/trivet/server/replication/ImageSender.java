@@ -5,6 +5,7 @@ import io.trivet.server.replication.LinkMessage.Chunk;
 import io.trivet.server.replication.LinkMessage.ImageOffer;
 import io.trivet.server.replication.LinkMessage.ImageRequest;
 import io.trivet.server.thread.BufferShortage;
+import io.trivet.storage.disk.DiskFullException;
 import io.trivet.storage.store.CorruptStoreException;
 import java.io.IOException;
 import java.util.UUID;
@@ -25,6 +26,10 @@ final class ImageSender {
 
   /// Of one request.
   static final int MAX_REQUEST_BYTES = 1 << 22;
+
+  /// So long an end that has no space for an image keeps the session before it gives up: the next
+  /// attempt follows at once, and would fail like this one and fill the disk with its lines.
+  static final long NO_SPACE_PAUSE_MS = 3_000;
 
   /// What a pause gives back of the rate.
   private static final long MAX_LATE_NS = 20_000_000;
@@ -182,6 +187,9 @@ final class ImageSender {
     Runnable then;
     try {
       then = step.run();
+    } catch (DiskFullException e) {
+      LOG.warn("no image for a standby session={} reason={}", session, e.getMessage());
+      then = () -> link.after(NO_SPACE_PAUSE_MS, () -> failed("no space for an image"));
     } catch (IOException | RuntimeException e) {
       if (!(e instanceof CorruptStoreException)) { // the image logs that, and more seldom
         LOG.warn("image not read for a standby session={}", session, e);

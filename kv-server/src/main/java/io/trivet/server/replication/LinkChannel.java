@@ -118,6 +118,11 @@ final class LinkChannel {
     var _ = loop().schedule(task, dueNs, TimeUnit.NANOSECONDS);
   }
 
+  /// Runs a task on the event loop when so many milliseconds have passed.
+  void after(long ms, Runnable task) {
+    var _ = loop().schedule(task, ms, TimeUnit.MILLISECONDS);
+  }
+
   /// What is wrong with the other end; null if nothing is. Asked at each beat: an event loop that
   /// was busy asks before it reads what came meanwhile.
   @Nullable Fault fault() {

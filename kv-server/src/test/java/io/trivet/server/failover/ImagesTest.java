@@ -1,7 +1,9 @@
 package io.trivet.server.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.trivet.storage.disk.DiskFullException;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.member.StorageListener;
 import io.trivet.storage.member.StorageOptions;
@@ -30,6 +32,25 @@ final class ImagesTest {
       SomeFrames.fill(storage.log(), 1);
       storage.log().pruneBefore(0);
       images.look(Runnable::run);
+      assertThat(folder).isDirectoryNotContaining(IMAGE);
+    }
+  }
+
+  @Test
+  void noneIsMadeWhileTheDiskIsShort(@TempDir Path folder) throws IOException {
+    Random random = new Random(1);
+    SettableClock clock = new SettableClock();
+    try (Storage storage =
+        Storage.open(folder, StorageOptions.defaults(), clock, random, new StorageListener() {})) {
+      storage.start(() -> 0, () -> false, Thread.ofPlatform().daemon().factory());
+      storage.diskReserve().bytes(Long.MAX_VALUE);
+      clock.advanceMs(1_000);
+      while (!storage.diskReserve().isTouched()) {
+        assertThat(Thread.interrupted()).as("the time is up").isFalse();
+      }
+
+      assertThatThrownBy(() -> new Images(storage, random, Long.MAX_VALUE).open(Images.idOf(0)))
+          .isInstanceOf(DiskFullException.class);
       assertThat(folder).isDirectoryNotContaining(IMAGE);
     }
   }

@@ -6,6 +6,7 @@ import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.group.Lineage;
 import io.trivet.raft.group.Lineage.EpochStart;
+import io.trivet.storage.disk.DiskFullException;
 import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
@@ -13,6 +14,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -33,6 +35,7 @@ final class CopyInMemory implements StandbyCopy {
   volatile Supplier<Meeting> answer = () -> new Follow(end());
   volatile List<EpochStart> epochsOfPrimary = List.of();
   volatile @Nullable ImageTarget target;
+  final AtomicBoolean lacksSpaceOnce = new AtomicBoolean();
   volatile long lead;
   private volatile long end;
 
@@ -115,6 +118,9 @@ final class CopyInMemory implements StandbyCopy {
 
   @Override
   public ImageTarget image(Bytes manifest) throws IOException {
+    if (lacksSpaceOnce.getAndSet(false)) {
+      throw new DiskFullException("no space");
+    }
     ImageTarget there = target;
     if (there == null) {
       throw new IOException("no place for an image");

@@ -25,6 +25,8 @@ import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A standby whose log has no use gets an image, and then the log behind it.
 final class ImageTransferTest {
@@ -112,6 +114,19 @@ final class ImageTransferTest {
     Await.until("lost", () -> primaries.count("lost 1 RESET") >= 2);
     log.image = image;
     Await.until("joined", () -> standbys.count("joined") == 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void endThatHasNoSpaceLetsTimePassBeforeTheNextAttempt(boolean isPrimary) {
+    (isPrimary ? log.lacksSpaceOnce : copy.lacksSpaceOnce).set(true);
+    long startNs = System.nanoTime();
+    follow();
+    Await.until("joined", () -> standbys.count("joined") == 1);
+    assertThat(System.nanoTime() - startNs)
+        .isGreaterThan(ImageSender.NO_SPACE_PAUSE_MS * 1_000_000);
+    assertThat(standbys.lines).as("in the second session").containsExactly("joined 1 n2 2");
+    assertThat(target.isCopyOf(image)).isTrue();
   }
 
   @Test

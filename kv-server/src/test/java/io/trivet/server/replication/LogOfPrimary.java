@@ -1,6 +1,7 @@
 package io.trivet.server.replication;
 
 import io.trivet.raft.group.Lineage;
+import io.trivet.storage.disk.DiskFullException;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogAppender;
@@ -10,6 +11,7 @@ import io.trivet.storage.log.LogReader;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,7 @@ final class LogOfPrimary implements PrimaryNode, AutoCloseable {
   final AtomicInteger diskReads = new AtomicInteger();
   volatile boolean isHealthy = true;
   volatile @Nullable ImageFeed image;
+  final AtomicBoolean lacksSpaceOnce = new AtomicBoolean();
   volatile UUID wantedImage = new UUID(7, 7);
   private final LogAppender appender;
 
@@ -102,6 +105,9 @@ final class LogOfPrimary implements PrimaryNode, AutoCloseable {
   @Override
   public ImageFeed image(UUID partial) throws IOException {
     wantedImage = partial;
+    if (lacksSpaceOnce.getAndSet(false)) {
+      throw new DiskFullException("no space");
+    }
     ImageFeed there = image;
     if (there == null) {
       throw new IOException("no image");
