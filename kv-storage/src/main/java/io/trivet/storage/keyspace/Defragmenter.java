@@ -24,6 +24,7 @@ public final class Defragmenter {
   /// What could be freed when the round began, or, between two, what the last one could not free.
   private long knownBytes;
 
+  private long compactedBeforeBytes;
   private boolean isIdle;
   private long idleSinceNs;
   private int slot = Slot.COUNT;
@@ -49,8 +50,9 @@ public final class Defragmenter {
       cells += 1 + compactSome();
     }
     if (!isActive()) {
-      long left = Native.fragmentedBytes();
-      knownBytes = left < knownBytes - knownBytes / SHARE ? 0 : left;
+      // What is left does not tell: keys may have gone meanwhile.
+      boolean hasHelped = Native.compactedBytes() - compactedBeforeBytes > knownBytes / SHARE;
+      knownBytes = hasHelped ? 0 : Math.min(knownBytes, Native.fragmentedBytes());
     }
   }
 
@@ -72,6 +74,7 @@ public final class Defragmenter {
     knownBytes = Math.min(knownBytes, bytes);
     if (bytes - knownBytes > Math.max(LEAST_BYTES, keyspace.nativeBytes() / SHARE)) {
       knownBytes = bytes;
+      compactedBeforeBytes = Native.compactedBytes();
       slot = 0;
     }
     return isActive();

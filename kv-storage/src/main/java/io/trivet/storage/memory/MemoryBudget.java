@@ -53,6 +53,7 @@ public final class MemoryBudget {
   private final List<MemoryShare> shares = new CopyOnWriteArrayList<>();
   private volatile long heapBytes;
   private volatile long otherBytes;
+  private volatile boolean isTight;
   private long knownBytes;
   private int looksToSpare;
 
@@ -144,13 +145,19 @@ public final class MemoryBudget {
     long present = process.privateBytes();
     looksToSpare = present < machineBytes / 2 ? LOOKS_AT_REST : 1;
     long unknown = present - knownBytes;
-    if (present <= machineBytes - machineBytes / LEAST_FREE_SHARE) {
+    isTight = present > machineBytes - machineBytes / LEAST_FREE_SHARE;
+    if (!isTight) {
       otherBytes = Math.max(plannedBytes, Math.min(unknown, otherBytes));
-    } else if (unknown - otherBytes > machineBytes / WORTH_SHARE) {
+    } else if (Math.max(unknown - otherBytes, process.freedBytes()) > machineBytes / WORTH_SHARE) {
       process.trim();
       unknown -= present - process.privateBytes();
       otherBytes = Math.max(plannedBytes, unknown);
     }
+  }
+
+  /// Whether less than 1/8 of the machine was free at the last look.
+  boolean isTight() {
+    return isTight;
   }
 
   private boolean isUnlimited() {

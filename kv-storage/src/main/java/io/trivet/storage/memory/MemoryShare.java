@@ -44,6 +44,11 @@ public final class MemoryShare implements AutoCloseable {
     budget.look(budget.sum(share -> share.nativeBytes));
   }
 
+  /// Whether the process has nearly filled the machine, whatever keys and values take of it.
+  public boolean isTight() {
+    return budget.isTight();
+  }
+
   @Override
   public void close() {
     budget.remove(this);

@@ -126,6 +126,11 @@ public final class Native {
     return SLABS.spareBytes();
   }
 
+  /// What compacting has freed so far.
+  public static long compactedBytes() {
+    return SLABS.compactedBytes();
+  }
+
   /// Of empty slabs that stay in RAM because they share a huge page with others.
   public static long idleBytes() {
     return SLABS.idleBytes();

@@ -24,6 +24,11 @@ public interface ProcessMemory {
         }
 
         @Override
+        public long freedBytes() {
+          return Native.idleBytes();
+        }
+
+        @Override
         public void trim() {
           Native.trim();
         }
@@ -35,6 +40,9 @@ public interface ProcessMemory {
 
   /// What the JVM's heap takes, garbage and free space included.
   long heapBytes();
+
+  /// What [#trim] would give back at least.
+  long freedBytes();
 
   /// Gives memory back that was freed.
   void trim();

@@ -19,6 +19,7 @@ final class SlabBin {
 
   private long slabs;
   private long blocks;
+  private long compactedSlabs;
 
   SlabBin(SlabPool pool, int blockBytes) {
     this.pool = pool;
@@ -65,8 +66,14 @@ final class SlabBin {
     }
     long moved = allocate();
     MemorySegment.copy(LibC.ALL, block, LibC.ALL, moved, blockBytes);
+    compactedSlabs += slab.used() == 1 ? 1 : 0;
     free(slab, block);
     return moved;
+  }
+
+  /// How many slabs [#compact] has emptied so far.
+  synchronized long compactedSlabs() {
+    return compactedSlabs;
   }
 
   /// How many slabs fewer would do, with one in reserve.

@@ -1,6 +1,7 @@
 package io.trivet.storage.memory;
 
 import java.util.Objects;
+import java.util.function.ToLongFunction;
 
 /// The allocator of small blocks, which records are (ADR 0035).
 ///
@@ -65,10 +66,19 @@ final class Slabs {
 
   /// What [#compact] could free at most.
   long spareBytes() {
+    return bytesOf(SlabBin::spareSlabs);
+  }
+
+  /// What [#compact] has freed so far.
+  long compactedBytes() {
+    return bytesOf(SlabBin::compactedSlabs);
+  }
+
+  private long bytesOf(ToLongFunction<SlabBin> slabsOfABin) {
     long slabs = 0;
     for (SlabBin[] bins : sets) {
       for (SlabBin bin : bins) {
-        slabs += bin == null ? 0 : bin.spareSlabs();
+        slabs += bin == null ? 0 : slabsOfABin.applyAsLong(bin);
       }
     }
     return slabs * Slab.BYTES;

@@ -188,6 +188,11 @@ public final class Evictor implements ReadRoom {
     return bytes > limit - (limit >> SLACK_SHIFT);
   }
 
+  /// [MemoryShare#isTight].
+  boolean isTight() {
+    return memory.isTight();
+  }
+
   /// Keys that have left memory so far, for the store or for good.
   long goneKeys() {
     return keyspace.cooledKeys() + keyspace.evictedKeys();

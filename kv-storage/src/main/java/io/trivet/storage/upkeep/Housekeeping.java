@@ -21,6 +21,9 @@ public final class Housekeeping {
 
   private static final int MANY = 1000;
 
+  /// Of the defragmenter in one turn, while the process nearly fills the machine.
+  private static final int TIGHT_STEPS = 32;
+
   /// After a look in vain, into the store or for what can leave memory, so many times as long
   /// passes before the next.
   private static final int RESTS_A_LOOK = 20;
@@ -79,7 +82,7 @@ public final class Housekeeping {
     reserve.look();
     log.pins().spareBytes(reserve.spareBytes());
     spareDisk.accept(reserve.spareBytes());
-    defragmenter.step(clock.monotonicNs());
+    defragment();
     boolean isPrimary = mayWrite.getAsBoolean();
     boolean hasMore = evict(isPrimary && evictor.policy().deletes(), nowMs);
     if (!isPrimary) {
@@ -89,6 +92,14 @@ public final class Housekeeping {
     verification.step(nowMs);
     log.endBatch();
     return hasMore || expired >= MANY;
+  }
+
+  /// Keys that leave memory give the machine nothing back until their slabs are empty.
+  private void defragment() {
+    int steps = evictor.isTight() ? TIGHT_STEPS : 1;
+    do {
+      defragmenter.step(clock.monotonicNs());
+    } while (--steps > 0 && defragmenter.isActive());
   }
 
   /// To find that nothing can go takes a walk over all slots.

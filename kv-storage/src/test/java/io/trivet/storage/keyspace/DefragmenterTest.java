@@ -17,11 +17,7 @@ class DefragmenterTest {
       for (int i = 0; i < KEYS; i++) {
         node.set(key(i), value(i));
       }
-      for (int i = 0; i < KEYS; i++) {
-        if (i % 9 > 0) {
-          node.remove(key(i));
-        }
-      }
+      keepOneOf(9, node, 0);
       long before = Native.fragmentedBytes();
 
       Defragmenter defragmenter = new Defragmenter(node.recovery.keyspace());
@@ -35,6 +31,28 @@ class DefragmenterTest {
       for (int i = 0; i < KEYS; i++) {
         assertThat(node.get(key(i))).isEqualTo(i % 9 > 0 ? null : value(i));
       }
+    }
+  }
+
+  @Test
+  void roundThatHasHelpedIsFollowedByAnotherThoughKeysWentMeanwhile() throws IOException {
+    try (SimCheckpoint node = new SimCheckpoint()) {
+      long ofOthers = Native.fragmentedBytes();
+      for (int i = 0; i < 2 * KEYS; i++) {
+        node.set(key(i), value(i));
+      }
+      keepOneOf(3, node, 0);
+      Defragmenter defragmenter = new Defragmenter(node.recovery.keyspace());
+      defragmenter.step(0);
+      defragmenter.step(0);
+      assertThat(defragmenter.isActive()).isTrue();
+
+      keepOneOf(9, node, KEYS);
+      for (int step = 0; step < 100; step++) {
+        defragmenter.step(0);
+      }
+
+      assertThat(Native.fragmentedBytes() - ofOthers).isLessThanOrEqualTo(4 << 20);
     }
   }
 
@@ -55,6 +73,14 @@ class DefragmenterTest {
       assertThat(Native.idleBytes()).isGreaterThan(4 << 20);
       defragmenter.step(TimeUnit.SECONDS.toNanos(10));
       assertThat(Native.idleBytes()).isZero();
+    }
+  }
+
+  private static void keepOneOf(int count, SimCheckpoint node, int first) throws IOException {
+    for (int i = first; i < first + KEYS; i++) {
+      if (i % count > 0) {
+        node.remove(key(i));
+      }
     }
   }
 

@@ -17,6 +17,7 @@ class MemoryBudgetTest {
     private long heap;
     private long others;
     private long freed;
+    private long emptySlabs; // of the freed
     private int trims;
     private int questions;
 
@@ -32,8 +33,14 @@ class MemoryBudgetTest {
     }
 
     @Override
+    public long freedBytes() {
+      return emptySlabs * MIB;
+    }
+
+    @Override
     public void trim() {
       freed = 0;
+      emptySlabs = 0;
       trims++;
     }
   }
@@ -78,6 +85,22 @@ class MemoryBudgetTest {
     budget.look(900 * MIB);
     assertThat(process.trims).isEqualTo(1);
     assertThat(budget.limitBytes(0, 0)).isEqualTo(planned);
+  }
+
+  @Test
+  void slabsThatBecomeEmptyAreGivenBackThoughTheProcessDoesNotGrow() {
+    long planned = budget.limitBytes(0, 0);
+    process.others = 1100;
+    budget.look(600 * MIB);
+    assertThat(budget.isTight()).isTrue();
+    process.others = 700;
+    process.freed = 400;
+    process.emptySlabs = 400;
+    budget.look(600 * MIB);
+    assertThat(process.freed).isZero();
+    assertThat(budget.limitBytes(0, 0)).isEqualTo(planned);
+    budget.look(600 * MIB);
+    assertThat(budget.isTight()).isFalse();
   }
 
   @Test

@@ -10,6 +10,9 @@ import io.trivet.storage.keyspace.EvictionPolicy;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.memory.MemoryBudget;
+import io.trivet.storage.memory.MemoryShare;
+import io.trivet.storage.memory.Native;
+import io.trivet.storage.memory.ProcessMemory;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.value.Bytes;
@@ -17,6 +20,8 @@ import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /// Expiry that nobody asks for, and eviction.
 class HousekeepingTest {
@@ -174,6 +179,34 @@ class HousekeepingTest {
     }
   }
 
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void slabsAreEmptiedInOneTurnWhenTheProcessFillsTheMachine() throws IOException {
+    long machineBytes = ProcessMemory.OWN.privateBytes() / 8;
+    try (SimCheckpoint node = new SimCheckpoint();
+        MemoryShare share = MemoryBudget.of(machineBytes, 0, 0, ProcessMemory.OWN).share()) {
+      for (int i = 0; i < 8_000; i++) {
+        node.set("key" + i, "v".repeat(3000));
+      }
+      for (int i = 0; i < 8_000; i++) {
+        if (i % 9 > 0) {
+          node.remove("key" + i);
+        }
+      }
+      share.look(0, 0);
+      long before = Native.compactedBytes();
+
+      turns(
+          1,
+          node,
+          new Evictor(keyspace(node), () -> 0, 0, share, () -> {}, () -> false),
+          false,
+          node.clock);
+
+      assertThat(Native.compactedBytes() - before).isGreaterThan(8 << 20);
+    }
+  }
+
   private static void fill(SimCheckpoint node) throws IOException {
     long soon = node.clock.wallMs() + 500;
     for (int i = 0; i < KEYS; i++) {
@@ -200,6 +233,12 @@ class HousekeepingTest {
   /// Returns how long to rest after them.
   private static long turns(SimCheckpoint node, Evictor evictor, boolean mayWrite, Clock clock)
       throws IOException {
+    return turns(40, node, evictor, mayWrite, clock);
+  }
+
+  private static long turns(
+      int count, SimCheckpoint node, Evictor evictor, boolean mayWrite, Clock clock)
+      throws IOException {
     try (KeyspaceTxn txn = keyspace(node).transaction(node.log().appender());
         VerificationStep verification =
             new VerificationStep(keyspace(node), txn, node.log(), node.store, node.clock)) {
@@ -218,7 +257,7 @@ class HousekeepingTest {
               clock,
               new SplittableRandom(1),
               () -> mayWrite);
-      for (int i = 0; i < 40; i++) {
+      for (int i = 0; i < count; i++) {
         housekeeping.turn();
       }
       return housekeeping.restMs();
