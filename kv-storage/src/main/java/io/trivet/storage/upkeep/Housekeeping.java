@@ -21,7 +21,8 @@ public final class Housekeeping {
 
   private static final int MANY = 1000;
 
-  /// Of the defragmenter in one turn, while the process nearly fills the machine.
+  /// Of the defragmenter in one turn, while the process nearly fills the machine and eviction is
+  /// not behind: keys that leave memory give nothing back until their slabs are empty.
   private static final int TIGHT_STEPS = 32;
 
   /// After a look in vain, into the store or for what can leave memory, so many times as long
@@ -82,9 +83,9 @@ public final class Housekeeping {
     reserve.look();
     log.pins().spareBytes(reserve.spareBytes());
     spareDisk.accept(reserve.spareBytes());
-    defragment();
     boolean isPrimary = mayWrite.getAsBoolean();
     boolean hasMore = evict(isPrimary && evictor.policy().deletes(), nowMs);
+    defragment(evictor.isTight() && !hasMore ? TIGHT_STEPS : 1);
     if (!isPrimary) {
       return hasMore;
     }
@@ -94,12 +95,11 @@ public final class Housekeeping {
     return hasMore || expired >= MANY;
   }
 
-  /// Keys that leave memory give the machine nothing back until their slabs are empty.
-  private void defragment() {
-    int steps = evictor.isTight() ? TIGHT_STEPS : 1;
+  private void defragment(int mostSteps) {
+    int steps = 0;
     do {
       defragmenter.step(clock.monotonicNs());
-    } while (--steps > 0 && defragmenter.isActive());
+    } while (++steps < mostSteps && defragmenter.isActive());
   }
 
   /// To find that nothing can go takes a walk over all slots.

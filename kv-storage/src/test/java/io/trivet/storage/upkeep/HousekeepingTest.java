@@ -182,6 +182,16 @@ class HousekeepingTest {
   @Test
   @EnabledOnOs(OS.LINUX)
   void slabsAreEmptiedInOneTurnWhenTheProcessFillsTheMachine() throws IOException {
+    assertThat(compactedInATurnOnAFullMachine(0)).isGreaterThan(6 << 20);
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void evictionThatIsBehindDoesNotWaitForThat() throws IOException {
+    assertThat(compactedInATurnOnAFullMachine(Integer.MAX_VALUE)).isLessThan(3 << 20);
+  }
+
+  private static long compactedInATurnOnAFullMachine(long usedBytes) throws IOException {
     long machineBytes = ProcessMemory.OWN.privateBytes() / 8;
     try (SimCheckpoint node = new SimCheckpoint();
         MemoryShare share = MemoryBudget.of(machineBytes, 0, 0, ProcessMemory.OWN).share()) {
@@ -189,21 +199,18 @@ class HousekeepingTest {
         node.set("key" + i, "v".repeat(3000));
       }
       for (int i = 0; i < 8_000; i++) {
-        if (i % 9 > 0) {
+        if (i % 6 > 0) {
           node.remove("key" + i);
         }
       }
+      node.checkpoint();
       share.look(0, 0);
+      Evictor evictor =
+          new Evictor(keyspace(node), () -> usedBytes, 0, share, () -> {}, () -> false);
+      evictor.options(HousekeepingOptions.defaults().withPolicy(EvictionPolicy.ALLKEYS_LRU));
       long before = Native.compactedBytes();
-
-      turns(
-          1,
-          node,
-          new Evictor(keyspace(node), () -> 0, 0, share, () -> {}, () -> false),
-          false,
-          node.clock);
-
-      assertThat(Native.compactedBytes() - before).isGreaterThan(8 << 20);
+      turns(1, node, evictor, true, node.clock);
+      return Native.compactedBytes() - before;
     }
   }
 
