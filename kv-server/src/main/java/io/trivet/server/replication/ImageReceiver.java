@@ -33,6 +33,7 @@ final class ImageReceiver {
   private boolean isOpening;
   private boolean isClosed;
   private @Nullable ImageTarget target; // the blocking executor's
+  private boolean lacksSpace; // the same; chunks that are on their way must not end the pause
   private volatile long totalBytes;
   private volatile long presentBytes;
 
@@ -96,7 +97,7 @@ final class ImageReceiver {
     onDisk(() -> {
       write(chunk);
       ImageTarget open = target;
-      return isLast && open != null ? next(open) : () -> {};
+      return isLast && open != null && !lacksSpace ? next(open) : () -> {};
     });
   }
 
@@ -125,7 +126,7 @@ final class ImageReceiver {
   private void write(Chunk chunk) throws IOException {
     try {
       ImageTarget open = target;
-      if (open == null) {
+      if (open == null || lacksSpace) {
         return;
       }
       if (new LinkCodec().sum(chunk.bytes()) != chunk.crc()) {
@@ -164,6 +165,7 @@ final class ImageReceiver {
     try {
       then = step.run();
     } catch (DiskFullException e) {
+      lacksSpace = true;
       LOG.warn("image not taken epoch={} session={} reason={}", epoch, session, e.getMessage());
       then =
           () ->

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ImagesTest {
@@ -37,6 +38,7 @@ final class ImagesTest {
   }
 
   @Test
+  @Timeout(60)
   void noneIsMadeWhileTheDiskIsShort(@TempDir Path folder) throws IOException {
     Random random = new Random(1);
     SettableClock clock = new SettableClock();

@@ -1,5 +1,6 @@
 package io.trivet.server.replication;
 
+import io.trivet.storage.disk.DiskFullException;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -77,7 +78,7 @@ final class ImageInMemory implements ImageFeed {
     public void write(int file, long offset, ByteBuffer bytes) throws IOException {
       if (presentBytes >= failAtBytes) {
         failAtBytes = Integer.MAX_VALUE;
-        throw new IOException("no space");
+        throw new DiskFullException("no space");
       }
       if (offset != present[file]) {
         throw new IOException("offset " + offset + " where " + present[file] + " is the next");

@@ -84,8 +84,12 @@ final class ImageTransferTest {
   @Test
   void imageThatStopsInTheMiddleGoesOnWhereItWas() {
     target.failAtBytes = 3 << 20;
+    long startNs = System.nanoTime();
     follow();
     Await.until("joined", () -> standbys.count("joined") == 1);
+    assertThat(System.nanoTime() - startNs)
+        .as("after a pause")
+        .isGreaterThan(ImageSender.NO_SPACE_PAUSE_MS * 1_000_000);
     assertThat(target.isCopyOf(image)).isTrue();
     assertThat(primaries.lines).contains("lost 1 CLOSED");
     assertThat(standbys.lines).containsExactly("joined 1 n2 2");
