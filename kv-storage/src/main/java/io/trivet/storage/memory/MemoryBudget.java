@@ -36,6 +36,10 @@ public final class MemoryBudget {
   /// The least that data gets, on machines that are too small for the rest.
   private static final long LEAST_BYTES = 8 * MIB;
 
+  /// By so many times what stays in it the heap grows, until it has its greatest size. It does so
+  /// in leaps, faster than keys could leave memory.
+  private static final int HEAP_GROWTH = 3;
+
   private static final int FREE_SHARE = 6;
   private static final int LEAST_FREE_SHARE = 8;
 
@@ -125,7 +129,8 @@ public final class MemoryBudget {
   }
 
   private long machineLimitBytes(long presentCollectionBytes) {
-    long heap = Math.max(heapBytes, HEAP_BASE_BYTES + presentCollectionBytes * 2);
+    long expected = Math.min(presentCollectionBytes * HEAP_GROWTH, collectionBytes * 2);
+    long heap = Math.max(heapBytes, HEAP_BASE_BYTES + expected);
     long rest = machineBytes - machineBytes / FREE_SHARE - heap - otherBytes;
     return presentCollectionBytes + Math.max(LEAST_BYTES, rest / 9 * 8);
   }
@@ -145,8 +150,8 @@ public final class MemoryBudget {
     long present = process.privateBytes();
     looksToSpare = present < machineBytes / 2 ? LOOKS_AT_REST : 1;
     long unknown = present - knownBytes;
-    isTight = present > machineBytes - machineBytes / LEAST_FREE_SHARE;
-    if (!isTight) {
+    isTight = present > machineBytes - machineBytes / FREE_SHARE;
+    if (present <= machineBytes - machineBytes / LEAST_FREE_SHARE) {
       otherBytes = Math.max(plannedBytes, Math.min(unknown, otherBytes));
     } else if (Math.max(unknown - otherBytes, process.freedBytes()) > machineBytes / WORTH_SHARE) {
       process.trim();
@@ -155,7 +160,7 @@ public final class MemoryBudget {
     }
   }
 
-  /// Whether less than 1/8 of the machine was free at the last look.
+  /// Whether less of the machine was free at the last look than is planned.
   boolean isTight() {
     return isTight;
   }

@@ -21,9 +21,8 @@ public final class Housekeeping {
 
   private static final int MANY = 1000;
 
-  /// Of the defragmenter in one turn, while the process nearly fills the machine and eviction is
-  /// not behind: keys that leave memory give nothing back until their slabs are empty.
-  private static final int TIGHT_STEPS = 32;
+  /// What the defragmenter gets of a turn at least, while the process nearly fills the machine.
+  private static final long TIGHT_NS = 10 * Clock.NS_PER_MS;
 
   /// After a look in vain, into the store or for what can leave memory, so many times as long
   /// passes before the next.
@@ -84,8 +83,9 @@ public final class Housekeeping {
     log.pins().spareBytes(reserve.spareBytes());
     spareDisk.accept(reserve.spareBytes());
     boolean isPrimary = mayWrite.getAsBoolean();
+    long startNs = clock.monotonicNs();
     boolean hasMore = evict(isPrimary && evictor.policy().deletes(), nowMs);
-    defragment(evictor.isTight() && !hasMore ? TIGHT_STEPS : 1);
+    defragment(clock.monotonicNs() - startNs);
     if (!isPrimary) {
       return hasMore;
     }
@@ -95,11 +95,18 @@ public final class Housekeeping {
     return hasMore || expired >= MANY;
   }
 
-  private void defragment(int mostSteps) {
-    int steps = 0;
-    do {
-      defragmenter.step(clock.monotonicNs());
-    } while (++steps < mostSteps && defragmenter.isActive());
+  /// Keys that leave memory give the machine nothing back until their slabs are empty. So when it
+  /// is nearly full, that gets as much time as eviction has had, and no rest.
+  private void defragment(long evictionNs) {
+    long startNs = clock.monotonicNs();
+    defragmenter.step(startNs);
+    while (defragmenter.isActive() && evictor.isTight()) {
+      restNs = 0;
+      if (clock.monotonicNs() - startNs >= Math.max(TIGHT_NS, evictionNs)) {
+        return;
+      }
+      defragmenter.step(startNs);
+    }
   }
 
   /// To find that nothing can go takes a walk over all slots.

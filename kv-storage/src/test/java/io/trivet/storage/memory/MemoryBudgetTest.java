@@ -49,7 +49,10 @@ class MemoryBudgetTest {
   void collectionsTakeMoreThanTheirBytes() {
     long without = budget.limitBytes(0, 0);
     assertThat(without).isBetween(710 * MIB, 720 * MIB);
-    assertThat(without - budget.limitBytes(0, 100 * MIB)).isBetween(75 * MIB, 80 * MIB);
+    assertThat(without - budget.limitBytes(0, 100 * MIB)).isBetween(165 * MIB, 170 * MIB);
+    assertThat(budget.limitBytes(0, 200 * MIB) - budget.limitBytes(0, 150 * MIB))
+        .as("the heap has its greatest size")
+        .isEqualTo(50 * MIB);
     assertThat(budget.collectionBytes()).isEqualTo(224 * MIB);
   }
 

@@ -187,11 +187,12 @@ class HousekeepingTest {
 
   @Test
   @EnabledOnOs(OS.LINUX)
-  void evictionThatIsBehindDoesNotWaitForThat() throws IOException {
-    assertThat(compactedInATurnOnAFullMachine(Integer.MAX_VALUE)).isLessThan(3 << 20);
+  void evictionDoesNotWaitLongForThat() throws IOException {
+    assertThat(compactedInATurnOnAFullMachine(10)).isLessThan(3 << 20);
   }
 
-  private static long compactedInATurnOnAFullMachine(long usedBytes) throws IOException {
+  /// @param stepMs passes between two readings of the clock
+  private static long compactedInATurnOnAFullMachine(long stepMs) throws IOException {
     long machineBytes = ProcessMemory.OWN.privateBytes() / 8;
     try (SimCheckpoint node = new SimCheckpoint();
         MemoryShare share = MemoryBudget.of(machineBytes, 0, 0, ProcessMemory.OWN).share()) {
@@ -203,13 +204,23 @@ class HousekeepingTest {
           node.remove("key" + i);
         }
       }
-      node.checkpoint();
       share.look(0, 0);
-      Evictor evictor =
-          new Evictor(keyspace(node), () -> usedBytes, 0, share, () -> {}, () -> false);
-      evictor.options(HousekeepingOptions.defaults().withPolicy(EvictionPolicy.ALLKEYS_LRU));
+      Evictor evictor = new Evictor(keyspace(node), () -> 0, 0, share, () -> {}, () -> false);
+      Clock clock =
+          new Clock() {
+            @Override
+            public long wallMs() {
+              return node.clock.wallMs();
+            }
+
+            @Override
+            public long monotonicNs() {
+              node.clock.advanceMs(stepMs);
+              return node.clock.monotonicNs();
+            }
+          };
       long before = Native.compactedBytes();
-      turns(1, node, evictor, true, node.clock);
+      turns(1, node, evictor, false, clock);
       return Native.compactedBytes() - before;
     }
   }
