@@ -213,7 +213,7 @@ final class RaftLogFile implements AutoCloseable {
       if (Files.size(path) > MAX_FILE_BYTES) {
         throw new CorruptRaftFileException(path, 0, Files.size(path) + " bytes are too many");
       }
-      return Files.readAllBytes(path);
+      return SealedFile.readAll(path);
     } catch (NoSuchFileException e) {
       throw new CorruptRaftFileException(path, 0, "the file is gone");
     }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -107,6 +108,21 @@ final class SealedFile {
     syncName(path);
   }
 
+  /// The bytes of a whole file.
+  ///
+  /// @throws CorruptRaftFileException if it opens and cannot be read: at a bad sector, and at a
+  ///   flipped bit on btrfs or ZFS, which check their own checksums
+  /// @throws FileSystemException if it does not open, as for lack of permission or descriptors
+  static byte[] readAll(Path path) throws IOException {
+    try {
+      return Files.readAllBytes(path);
+    } catch (FileSystemException e) {
+      throw e;
+    } catch (IOException e) {
+      throw new CorruptRaftFileException(path, 0, "the file is unreadable (" + e.getMessage() + ")");
+    }
+  }
+
   /// Whether it is the temporary file of a replacement.
   static boolean isUnfinished(Path file) {
     return file.toString().endsWith(UNFINISHED);
@@ -149,7 +165,7 @@ final class SealedFile {
       if (size > HEADER_BYTES + MAX_PAYLOAD_BYTES) {
         throw new CorruptRaftFileException(path, 0, "a length of " + size + " bytes");
       }
-      return Files.readAllBytes(path);
+      return readAll(path);
     } catch (NoSuchFileException e) {
       throw new CorruptRaftFileException(path, 0, "the file is gone");
     }

@@ -72,12 +72,20 @@ record SnapshotFiles(long index, Map<String, ByteBuffer> files) {
     Path directory = directory(snapshots, index);
     for (Map.Entry<String, ByteBuffer> each : files.entrySet()) {
       Path file = directory.resolve(each.getKey());
-      if (!Files.isRegularFile(file) || !read(file).equals(each.getValue())) {
+      if (!holds(file, each.getValue())) {
         LOG.warn(
             "Raft snapshot file is corrupt; rewritten from memory. Check the disk file={}", file);
         Files.createDirectories(directory);
         SealedFile.replace(file, each.getValue().duplicate());
       }
+    }
+  }
+
+  private static boolean holds(Path file, ByteBuffer bytes) throws IOException {
+    try {
+      return Files.isRegularFile(file) && read(file).equals(bytes);
+    } catch (CorruptRaftFileException _) {
+      return false;
     }
   }
 
@@ -141,6 +149,6 @@ record SnapshotFiles(long index, Map<String, ByteBuffer> files) {
   }
 
   private static ByteBuffer read(Path file) throws IOException {
-    return ByteBuffer.wrap(Files.readAllBytes(file));
+    return ByteBuffer.wrap(SealedFile.readAll(file));
   }
 }

@@ -11,9 +11,19 @@ enum FileFault {
   FLIPPED_BIT,
   ZEROED_SECTOR,
   TRUNCATION,
-  DELETION;
+  DELETION,
+  /// The file opens, and reading it fails with EIO.
+  BAD_SECTOR;
 
   private static final int SECTOR_BYTES = 512;
+
+  /// A regular file whose first byte Linux refuses with EIO, because address 0 is not mapped.
+  private static final Path UNREADABLE = Path.of("/proc/self/mem");
+
+  /// Whether the result depends on the place.
+  boolean isRandom() {
+    return this != DELETION && this != BAD_SECTOR;
+  }
 
   /// Changes a file that is not empty, at a random place.
   void inject(Path file, RandomGenerator random) throws IOException {
@@ -31,6 +41,10 @@ enum FileFault {
       }
       case TRUNCATION -> Files.write(file, Arrays.copyOf(bytes, at));
       case DELETION -> Files.delete(file);
+      case BAD_SECTOR -> {
+        Files.delete(file);
+        Files.createSymbolicLink(file, UNREADABLE);
+      }
     }
   }
 }

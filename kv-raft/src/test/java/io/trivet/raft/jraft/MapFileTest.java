@@ -7,6 +7,7 @@ import io.trivet.raft.map.ClusterMap;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -85,6 +86,14 @@ class MapFileTest {
         assertThat(directory.resolve("map.copy")).hasSameBinaryContentAs(path);
       }
     }
+  }
+
+  @Test
+  void fileThatCannotBeOpenedIsNotSetAside() throws IOException {
+    Files.createSymbolicLink(path, path);
+
+    assertThatThrownBy(file::repair).isExactlyInstanceOf(FileSystemException.class);
+    assertThat(path).isSymbolicLink();
   }
 
   @Test

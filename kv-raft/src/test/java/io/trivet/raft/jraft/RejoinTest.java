@@ -67,7 +67,7 @@ class RejoinTest {
     for (String file : files) {
       boolean isNeeded = !file.equals("attempt") && !file.equals("progress");
       for (FileFault fault : FileFault.values()) {
-        for (int trial = 0; trial < (fault == FileFault.DELETION ? 1 : TRIALS_PER_FAULT); trial++) {
+        for (int trial = 0; trial < (fault.isRandom() ? TRIALS_PER_FAULT : 1); trial++) {
           boolean isOfOlderVersion = fault == FileFault.DELETION && file.endsWith("meta-copy");
           long seed = random.nextLong();
           assertThat(progress(member, image, path -> fault.inject(path, new Random(seed)), file))
