@@ -173,6 +173,10 @@ public final class ImageSource implements AutoCloseable {
       StoreFile.check(path(file), WAY_OUT);
       soundFiles.set(file);
     } catch (CorruptStoreException e) {
+      if (Files.notExists(path(file))) { // a deleted link says nothing about the store's own
+        isVoid = true;
+        throw new VoidImageException("image file %s was deleted".formatted(path(file)));
+      }
       LOG.error("gives no copy to a backup or a standby dir={} reason={}", store, e.getMessage());
       damagedFiles.put(file, e);
       if (Files.exists(store.resolve(manifest.files().get(file).name()))) {

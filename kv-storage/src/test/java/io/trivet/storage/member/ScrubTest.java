@@ -1,11 +1,16 @@
 package io.trivet.storage.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.trivet.storage.disk.RealDisk;
+import io.trivet.storage.image.ImageSource;
+import io.trivet.storage.image.VoidImageException;
 import io.trivet.storage.time.SystemClock;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -101,6 +106,20 @@ final class ScrubTest implements StorageListener {
     }
     assertThat(inCheckpoint).isEmpty();
     assertThat(inLog).isEmpty();
+  }
+
+  @Test
+  void aDeletedImageIsVoidAndNoFinding() throws IOException {
+    try (ImageSource image = ImageSource.make(node.storage(), random, Long.MAX_VALUE)) {
+      RealDisk.deleteAt(node.storage().imageDirectory(image.manifest().id()));
+
+      assertThat(image.manifest().files().getFirst().name()).endsWith(".sst");
+      Throwable failure = catchThrowable(() -> image.read(0, 0, ByteBuffer.allocate(1)));
+
+      assertThat(inCheckpoint).isEmpty();
+      assertThat(failure).isInstanceOf(VoidImageException.class);
+      assertThat(image.isVoid()).isTrue();
+    }
   }
 
   @ParameterizedTest
