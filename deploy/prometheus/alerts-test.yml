@@ -64,6 +64,20 @@ tests:
           - {value: 1, labels: '{alertname="TrivetMetadataRepaired", job="trivet", instance="n2"}'}
           - {value: 1, labels: '{alertname="TrivetMemberWithoutVote", job="trivet", instance="n3"}'}
 
+  - name: n1 and n2 were down for over an hour, and repair their files before the first scrape
+    interval: 1m
+    input_series:
+      - {series: 'up{job="trivet", instance="n1"}', values: 1x140}
+      - {series: 'trivet_raft_rejoins_total{job="trivet", instance="n1", cause="rolled_back"}', values: 0 _x69 1x70}
+      - {series: 'trivet_cluster_map_repairs_total{job="trivet", instance="n2"}', values: 0 _x69 1x70}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 75m
+        exp_samples:
+          - {value: 1, labels: '{alertname="TrivetMetadataRepaired", job="trivet", instance="n1"}'}
+          - {value: 1, labels: '{alertname="TrivetMetadataRepaired", job="trivet", instance="n2"}'}
+      - {expr: *firing, eval_time: 135m}
+
   - name: n1 is back from a crash between two scrapes, n2 from an orderly stop
     interval: 1m
     input_series:

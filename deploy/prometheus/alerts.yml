@@ -104,7 +104,9 @@ groups:
       - alert: TrivetMetadataRepaired
         expr: >-
           group by (job, instance) (increase(trivet_raft_rejoins_total{cause=~"corrupt|rolled_back"}[1h]) > 0
-          or increase(trivet_cluster_map_repairs_total[1h]) > 0)
+          or trivet_raft_rejoins_total{cause=~"corrupt|rolled_back"} > 0 unless trivet_raft_rejoins_total offset 1h
+          or increase(trivet_cluster_map_repairs_total[1h]) > 0
+          or trivet_cluster_map_repairs_total > 0 unless trivet_cluster_map_repairs_total offset 1h)
         labels: {severity: warning}
         annotations:
           summary: A node found its Raft files or its map corrupt or out of date, and replaced them.

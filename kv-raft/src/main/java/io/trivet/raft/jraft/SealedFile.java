@@ -119,7 +119,8 @@ final class SealedFile {
     } catch (FileSystemException e) {
       throw e;
     } catch (IOException e) {
-      throw new CorruptRaftFileException(path, 0, "the file is unreadable (" + e.getMessage() + ")");
+      throw new CorruptRaftFileException(
+          path, 0, "the file is unreadable (" + e.getMessage() + ")");
     }
   }
 

@@ -37,7 +37,8 @@ final class SnapshotsTest {
   @Test
   void corruptFileIsRewrittenFromMemory() throws IOException {
     Path file = Files.createDirectory(folder.resolve("snapshot_7")).resolve(SnapshotFiles.STATE);
-    var known = new SnapshotFiles(7, Map.of(SnapshotFiles.STATE, StandardCharsets.UTF_8.encode("state")));
+    var known =
+        new SnapshotFiles(7, Map.of(SnapshotFiles.STATE, StandardCharsets.UTF_8.encode("state")));
     known.repair(folder);
     for (FileFault fault : FileFault.values()) {
       fault.inject(file, new Random(44));
