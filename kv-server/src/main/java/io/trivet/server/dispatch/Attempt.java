@@ -219,9 +219,20 @@ final class Attempt {
     if (mode != Mode.DECLARED || txn.holdsAll()) {
       requireKeys(call); // what came before may have changed which they are, and where
     }
+    if (Dispatcher.publishes(call.spec())) {
+      return publish(call);
+    }
     return call.spec().handler() instanceof ScriptHandler handler
         ? handler.execute(call, new ScriptCall(this, call))
         : call.spec().handler().executeAtOnce(call, session, txn);
+  }
+
+  /// Messages are kept until the transaction ends, each with an entry per subscriber (I36).
+  private Reply publish(Call call) {
+    long before = session.publishedBytes();
+    Reply reply = call.spec().handler().executeAtOnce(call, session, txn);
+    txn.heap().hold(session.publishedBytes() - before);
+    return reply;
   }
 
   /// Has the keys of a command locked and in memory, before it changes anything. A single key is

@@ -79,17 +79,16 @@ public final class Channels {
     if (subscribers == null && patterns.isEmpty() && others == null) {
       return Publication.TO_NOBODY;
     }
-    Publication publication = new Publication(transit, (long) channel.length() + payload.length());
+    Publication publication = new Publication(transit, ChannelKind.CHANNEL, channel, payload);
     if (others != null) {
       publication.relay(() -> others.take(ChannelKind.CHANNEL, channel, payload));
     }
     if (subscribers != null) {
-      publication.add(subscribers, Message.ofChannel(ChannelKind.CHANNEL, channel, payload));
+      publication.add(subscribers);
     }
     patterns.forEach((name, matching) -> {
       if (matching.pattern().matches(channel)) {
-        Message message = Message.ofPattern(name, channel, payload);
-        publication.add(matching.subscribers(), message);
+        publication.add(matching.subscribers(), name);
       }
     });
     return publication;
@@ -147,12 +146,12 @@ public final class Channels {
     if (subscribers == null && others == null) {
       return Publication.TO_NOBODY;
     }
-    Publication publication = new Publication(transit, (long) channel.length() + payload.length());
+    Publication publication = new Publication(transit, ChannelKind.SHARD, channel, payload);
     if (others != null) {
       publication.relay(() -> others.take(ChannelKind.SHARD, channel, payload));
     }
     if (subscribers != null) {
-      publication.add(subscribers, Message.ofChannel(ChannelKind.SHARD, channel, payload));
+      publication.add(subscribers);
     }
     return publication;
   }

@@ -1,5 +1,6 @@
 package io.trivet.server.pubsub;
 
+import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,24 +17,53 @@ public final class Publication {
   private record Delivery(Subscriber subscriber, Message message) {}
 
   /// Found nobody.
-  static final Publication TO_NOBODY = new Publication(new Transit(), 0);
+  static final Publication TO_NOBODY = 
+      new Publication(new Transit(), ChannelKind.CHANNEL, Bytes.EMPTY, Bytes.EMPTY);
 
   /// What one takes of the heap, with its place in a list.
   private static final int DELIVERY_BYTES = 32;
 
+  /// What the message for a pattern takes of the heap besides its head, about.
+  private static final int PATTERN_BYTES = 48;
+
   private final Transit transit;
+  private final ChannelKind kind;
+  private final Bytes channel;
+  private final Bytes payload;
   private final List<Delivery> deliveries = new ArrayList<>(0);
   private @Nullable Runnable relay;
+  private @Nullable Message byName; // null until there is a subscriber on this node
   private long messageBytes;
 
-  /// @param wordBytes of channel and payload
-  Publication(Transit transit, long wordBytes) {
+  Publication(Transit transit, ChannelKind kind, Bytes channel, Bytes payload) {
     this.transit = transit;
-    this.messageBytes = Transit.MESSAGE_BYTES + wordBytes;
+    this.kind = kind;
+    this.channel = channel;
+    this.payload = payload;
+    this.messageBytes = (long) Transit.MESSAGE_BYTES + channel.length() + payload.length();
   }
 
-  void add(Set<Subscriber> subscribers, Message message) {
-    messageBytes += message.encoded().length;
+  /// Adds the subscribers of the channel.
+  void add(Set<Subscriber> subscribers) {
+    addDeliveries(subscribers, byName());
+  }
+
+  /// Adds the subscribers of a pattern that matches the channel.
+  void add(Set<Subscriber> subscribers, Bytes pattern) {
+    Message message = byName().forPattern(pattern);
+    messageBytes += PATTERN_BYTES + message.head().length;
+    addDeliveries(subscribers, message);
+  }
+
+  private Message byName() {
+    if (byName == null) {
+      byName = Message.ofChannel(kind, channel, payload);
+      messageBytes += byName.body().length;
+    }
+    return byName;
+  }
+
+  private void addDeliveries(Set<Subscriber> subscribers, Message message) {
     for (Subscriber each : subscribers) {
       if (each.mayHear(message)) {
         deliveries.add(new Delivery(each, message));

@@ -24,6 +24,7 @@ final class Publisher {
   private final Outbox outbox;
   private final Transaction transaction;
   private final List<Publication> publications = new ArrayList<>(0);
+  private long publishedBytes;
   private long uncommittedBytes;
   private boolean hasPublishedInTurn;
   private boolean runsScript;
@@ -60,7 +61,13 @@ final class Publisher {
       publication.deliver(link.loop(), 0); // what it may speak of is committed there
     } else if (publication.isWanted()) {
       publications.add(publication);
+      publishedBytes += publication.heapBytes();
     }
+  }
+
+  /// Memory of the messages of the current request.
+  long publishedBytes() {
+    return publishedBytes;
   }
 
   /// The request is answered, with bytes that leave when `sequence` is committed.
@@ -73,6 +80,7 @@ final class Publisher {
   /// Forgets what the request under way has published.
   void drop() {
     publications.clear();
+    publishedBytes = 0;
   }
 
   void endTurn() {
@@ -98,7 +106,7 @@ final class Publisher {
       all.forEach(publication -> uncommittedBytes += publication.heapBytes());
       outbox.whenCommitted(known, () -> all.forEach(this::deliverCommitted));
     }
-    publications.clear();
+    drop();
   }
 
   private void deliverCommitted(Publication publication) {

@@ -559,6 +559,11 @@ public final class Session implements SessionAccess, Subscriber {
     publisher.publish(publication);
   }
 
+  /// The heap that the messages of the current request take until it is answered.
+  public long publishedBytes() {
+    return publisher.publishedBytes();
+  }
+
   /// The request under way has been taken back: nobody hears what it published.
   public void dropPublications() {
     publisher.drop();
@@ -572,7 +577,7 @@ public final class Session implements SessionAccess, Subscriber {
 
   @Override
   public void post(Message message, long sequence) {
-    inbox.post(message.encoded().length, () -> put(message, sequence));
+    inbox.post((long) message.head().length + message.body().length, () -> put(message, sequence));
   }
 
   @Override
@@ -624,8 +629,8 @@ public final class Session implements SessionAccess, Subscriber {
         || !user.mayListen(message.kind(), message.name())) {
       return;
     }
-    byte[] encoded = message.encoded();
-    buffers.put(message.first(protocol == RespEncoder.RESP3), encoded, sequence);
+    byte first = message.first(protocol == RespEncoder.RESP3);
+    buffers.put(first, message.head(), message.body(), sequence);
   }
 
   /// Puts a line of MONITOR that has reached the loop.

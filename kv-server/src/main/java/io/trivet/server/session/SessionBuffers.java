@@ -18,6 +18,8 @@ public final class SessionBuffers {
   /// Unread replies to a client that has not said who it is (CVE-2025-21605).
   private static final int UNAUTHENTICATED_OUTPUT_BYTES = 16 * 1024;
 
+  private static final byte[] NO_BYTES = {};
+
   private final Session session;
   private final ClientLink link;
   private final Outbox outbox;
@@ -108,13 +110,19 @@ public final class SessionBuffers {
     return !isEvicted;
   }
 
+  /// Puts a line that is in one piece.
+  void put(byte first, byte[] line, long sequence) {
+    put(first, line, NO_BYTES, sequence);
+  }
+
   /// One message may be copied for thousands of clients before the turn ends: so what is large is
   /// sent and counted at once.
-  void put(byte first, byte[] line, long sequence) {
+  void put(byte first, byte[] head, byte[] body, long sequence) {
+    int length = head.length + body.length;
     int largeBytes = memoryPart.stepBytes();
-    if (!isEvicted && outbox.openBytes() + line.length > largeBytes) {
+    if (!isEvicted && outbox.openBytes() + length > largeBytes) {
       handOn();
-      if (!isEvicted && memoryPart.wouldOverdraw(outputBytes() + line.length)) {
+      if (!isEvicted && memoryPart.wouldOverdraw(outputBytes() + length)) {
         evict();
       }
     }
@@ -123,10 +131,10 @@ public final class SessionBuffers {
     }
     try {
       ByteBuf out = outbox.open();
-      if (line.length > largeBytes) {
-        out.capacity(out.writerIndex() + line.length); // and not the next power of two
+      if (length > largeBytes) {
+        out.capacity(out.writerIndex() + length); // and not the next power of two
       }
-      out.writeByte(first).writeBytes(line, 1, line.length - 1);
+      out.writeByte(first).writeBytes(head, 1, head.length - 1).writeBytes(body);
     } catch (OutOfMemoryError e) {
       isEvicted = true; // each further attempt would hold up the loop
       closeForBuffers(e);
@@ -135,7 +143,7 @@ public final class SessionBuffers {
     outbox.need(sequence);
     link.touch();
     checkOutput();
-    if (line.length > largeBytes) {
+    if (length > largeBytes) {
       handOn();
     }
   }
