@@ -23,8 +23,11 @@ public final class RequestSize {
   /// What an argument and its part of the reply take of the heap besides their bytes, about.
   private static final int ARGUMENT_BYTES = 128;
 
-  /// What an argument takes as an element of a collection besides its bytes, about.
+  /// What an element of a collection takes besides its bytes, about.
   private static final int ELEMENT_BYTES = 64;
+
+  /// The same in a list, whose elements are packed into chunks.
+  private static final int LIST_ELEMENT_BYTES = 16;
 
   private RequestSize() {}
 
@@ -58,8 +61,18 @@ public final class RequestSize {
       return request.wordBytes() + (long) ARGUMENT_BYTES * request.count();
     }
     return spec.has(CommandFlag.DENY_OOM)
-        ? keyBytes(spec, request) + (long) ELEMENT_BYTES * request.count()
+        ? keyBytes(spec, request) + (long) storedArgumentBytes(spec) * request.count()
         : request.wordBytes();
+  }
+
+  /// Strings are stored outside the heap, and a field of a hash is two arguments.
+  private static int storedArgumentBytes(CommandSpec spec) {
+    return switch (spec.group()) {
+      case STRING -> 0;
+      case LIST -> LIST_ELEMENT_BYTES;
+      case HASH -> ELEMENT_BYTES / 2;
+      default -> ELEMENT_BYTES;
+    };
   }
 
   private static long keyBytes(CommandSpec spec, Request request) {

@@ -17,7 +17,7 @@ public final class Publication {
   private record Delivery(Subscriber subscriber, Message message) {}
 
   /// Found nobody.
-  static final Publication TO_NOBODY = 
+  static final Publication TO_NOBODY =
       new Publication(new Transit(), ChannelKind.CHANNEL, Bytes.EMPTY, Bytes.EMPTY);
 
   /// What one takes of the heap, with its place in a list.

@@ -104,6 +104,21 @@ final class ClientLimitsTest {
     assertThat(RequestSize.refusal(eval, request, () -> 4 * excess)).isNull();
   }
 
+  @ParameterizedTest
+  @CsvSource({"sadd, true", "hset, false", "rpush, false", "mset, false"})
+  void theArgumentsOfAWriteCountByTheTypeThatStoresThem(String command, boolean isRefused) {
+    CommandSpec spec =
+        AllCommands.declared().stream()
+            .filter(each -> each.name().equals(command))
+            .findAny()
+            .orElseThrow();
+    long eighth = Runtime.getRuntime().maxMemory() / 8;
+    int count = (int) (eighth / 500) | 1;
+    Request request = Request.of(Collections.nCopies(count, "k").toArray(String[]::new));
+    long freeHeap = 4 * (50L * count - eighth); // a deficit that leaves 50 bytes per argument
+    assertThat(RequestSize.refusal(spec, request, () -> freeHeap) != null).isEqualTo(isRefused);
+  }
+
   private static void queue(NodeClient client, int commands) {
     client.ask("MULTI");
     for (int i = 0; i < commands; i++) {
