@@ -254,7 +254,7 @@ final class DataMember implements LogListener {
     if (agent.status().isPrimary()) {
       sessions.written(sequence);
       files.logEnd().advance(log);
-      agent.commitPoint().own(sequence, log.durableSequence());
+      agent.commitPoint().own(sequence, files.logEnd().durableSequence());
     } else {
       files.logEnd().advance(log);
       following.logGrew();

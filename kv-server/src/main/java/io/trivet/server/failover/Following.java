@@ -329,14 +329,16 @@ final class Following implements StandbyCopy, LinkListener {
     return taken;
   }
 
+  /// {@inheritDoc} Only as far as the mark has recorded it, or a loss of acknowledged frames could go
+  /// undetected (ADR 0038).
   @Override
   public long writtenSequence() {
-    return storage.log().writtenSequence();
+    return files.logEnd().writtenSequence();
   }
 
   @Override
   public long durableSequence() {
-    return storage.log().durableSequence();
+    return files.logEnd().durableSequence();
   }
 
   @Override
@@ -450,6 +452,7 @@ final class Following implements StandbyCopy, LinkListener {
         watermark.restart(epoch, sequence);
         received.openAt(sequence);
       }
+      files.logEnd().advance(storage.log()); // the first acknowledgement must reach `sequence`
       keepsItsData();
       storage.forgetIncoming(); // or the next start puts it in the place of what follows
       confirmedAtSequence = Math.min(confirmedAtSequence, primary.endSequence());

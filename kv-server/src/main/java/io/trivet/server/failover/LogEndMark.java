@@ -53,6 +53,8 @@ final class LogEndMark implements AutoCloseable {
   private final Disk disk;
   private volatile boolean hasPeer;
   private volatile boolean isDirty;
+  private volatile long writtenSequence;
+  private volatile long durableSequence;
 
   @GuardedBy("this")
   private final ByteBuffer record = ByteBuffer.allocateDirect(BYTES).order(ByteOrder.LITTLE_ENDIAN);
@@ -132,6 +134,18 @@ final class LogEndMark implements AutoCloseable {
     disk.rename(unfinished, NAME);
     disk.syncDirectory();
     file = disk.open(NAME);
+    publish();
+  }
+
+  /// The written sequence that is recorded; nothing beyond it may be acknowledged. Never waits for
+  /// the disk.
+  long writtenSequence() {
+    return writtenSequence;
+  }
+
+  /// Likewise, the durable sequence.
+  long durableSequence() {
+    return durableSequence;
   }
 
   /// The log has grown, or is synced further. One write to the page cache.
@@ -213,6 +227,13 @@ final class LogEndMark implements AutoCloseable {
     } catch (IOException e) {
       warn(e);
     }
+    publish(); // also after a failed write, which must not stop replication
+  }
+
+  @GuardedBy("this")
+  private void publish() {
+    writtenSequence = record.getLong(WRITTEN_AT);
+    durableSequence = record.getLong(DURABLE_AT);
   }
 
   @GuardedBy("this")

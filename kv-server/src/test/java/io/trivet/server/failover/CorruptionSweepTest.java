@@ -1,7 +1,9 @@
 package io.trivet.server.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -19,6 +21,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class CorruptionSweepTest {
   private static final int TRIALS =
       Integer.getInteger("trivet.corruption.trials", CorruptionTrial.COMBINATIONS);
+
+  /// In real time; a trial takes about a second. Simulated time stands still while one blocks.
+  private static final Duration TRIAL_LIMIT = Duration.ofMinutes(1);
 
   /// Seeds that have failed. 190 prunes a segment that was deleted under the running member.
   private static final long[] REGRESSIONS = {190, 509, 872};
@@ -47,8 +52,7 @@ final class CorruptionSweepTest {
   void twoCorruptCopiesAreReplacedOneAfterTheOther() {
     for (long seed = 0; seed < 3; seed++) {
       CorruptionTrial trial = new CorruptionTrial(seed, SimPlant.NONE);
-      assertThat(SimSeeds.<Integer>run(CorruptionSweepTest.class, seed, trial::runOnBoth))
-          .isEqualTo(2);
+      assertThat(play(seed, trial::runOnBoth)).isEqualTo(2);
     }
   }
 
@@ -57,10 +61,7 @@ final class CorruptionSweepTest {
   void corruptLastCopyKeepsItsLogUntilTheOtherHasCaughtUp(boolean isKnown) {
     for (long seed = 0; seed < 3; seed++) {
       CorruptionTrial trial = new CorruptionTrial(seed, SimPlant.NONE);
-      assertThat(
-              SimSeeds.<Integer>run(
-                  CorruptionSweepTest.class, seed, () -> trial.runOnLastCopy(isKnown)))
-          .isOne();
+      assertThat(play(seed, () -> trial.runOnLastCopy(isKnown))).isOne();
     }
   }
 
@@ -68,8 +69,7 @@ final class CorruptionSweepTest {
   void soundLastCopyPrunesItsLogAfterAScrubPass() {
     for (long seed = 0; seed < 3; seed++) {
       CorruptionTrial trial = new CorruptionTrial(seed, SimPlant.NONE);
-      assertThat(SimSeeds.<Integer>run(CorruptionSweepTest.class, seed, trial::runOnSoundLastCopy))
-          .isZero();
+      assertThat(play(seed, trial::runOnSoundLastCopy)).isZero();
     }
   }
 
@@ -79,7 +79,7 @@ final class CorruptionSweepTest {
     int sentFirst = 0;
     for (long seed = 0; seed < 6; seed++) {
       CorruptionTrial trial = new CorruptionTrial(seed, SimPlant.NONE);
-      sentFirst += SimSeeds.<Integer>run(CorruptionSweepTest.class, seed, trial::watchLogEndMark);
+      sentFirst += play(seed, trial::watchLogEndMark);
     }
     System.out.printf("%,d batches were sent before their mark%n", sentFirst);
     assertThat(sentFirst).isPositive();
@@ -94,7 +94,11 @@ final class CorruptionSweepTest {
   }
 
   private static int run(long seed, SimPlant plant) {
+    return play(seed, () -> new CorruptionTrial(seed, plant).run());
+  }
+
+  private static int play(long seed, SimSeeds.Play<Integer> trial) {
     return SimSeeds.run(
-        CorruptionSweepTest.class, seed, () -> new CorruptionTrial(seed, plant).run());
+        CorruptionSweepTest.class, seed, () -> assertTimeoutPreemptively(TRIAL_LIMIT, trial::run));
   }
 }

@@ -3,6 +3,7 @@ package io.trivet.server.failover;
 import static io.trivet.raft.agent.SimWorld.MS;
 
 import io.trivet.raft.AckLevel;
+import io.trivet.raft.LogPosition;
 import io.trivet.raft.agent.SimWorld;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.log.GroupLog;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
 
 /// One history in which one copy of a group is corrupted under load. The seed counts through every
 /// kind of file, damage and start order; the rest is drawn from it.
@@ -23,6 +25,10 @@ final class CorruptionTrial {
 
   private static final int SEGMENT_HEADER_BYTES = 4096;
   private static final long PATIENCE_NS = 40_000 * MS;
+
+  /// Clients pause after so many. Each answer costs the observer time in proportion to all before
+  /// it, so a wait that fails would take minutes.
+  private static final long MOST_ANSWERS_PER_WAIT = 2_000;
 
   /// What is corrupted.
   enum Target {
@@ -149,25 +155,46 @@ final class CorruptionTrial {
     return setAside();
   }
 
-  /// Nothing is committed beyond the primary's mark. Returns how often the standby had been sent
-  /// frames when the mark was about to cover them.
+  /// Nothing is committed beyond the primary's mark, or acknowledged beyond the standby's. Returns
+  /// how often the standby had been sent frames when the primary's mark was about to cover them.
   int watchLogEndMark() throws IOException {
     AtomicInteger sentFirst = new AtomicInteger();
     simulation.runWith(() -> {
       awaitRedundancy();
       SimCopy primary = group.copy(group.quorum.newest().isPrimary(group.copy(0).id) ? 0 : 1);
       SimServer server = Objects.requireNonNull(primary.server());
-      primary.promises.onCall((operation, name) -> {
-        if (operation.equals("write") && name.equals(LogEndMark.NAME)) {
-          long marked = Objects.requireNonNull(LogEndMark.read(primary.promises)).writtenSequence();
-          SimWatch.check(server.committed() <= marked, "a commit overtakes the mark");
-          sentFirst.addAndGet(server.sent() > marked ? 1 : 0);
-        }
-      });
+      SimCopy standby = group.peerOf(primary);
+      SimServer follower = Objects.requireNonNull(standby.server());
+      beforeEachMark(
+          primary,
+          marked -> {
+            if (server.committed() > marked) {
+              machines.broken("a commit overtakes the mark", null);
+            }
+            sentFirst.addAndGet(server.sent() > marked ? 1 : 0);
+          });
+      beforeEachMark(
+          standby,
+          marked -> {
+            if (follower.acknowledges() > marked) {
+              machines.broken("an acknowledgement overtakes the mark", null);
+            }
+          });
       simulation.pass(500 * MS);
       primary.promises.onCall((_, _) -> {});
+      standby.promises.onCall((_, _) -> {});
     });
     return sentFirst.get();
+  }
+
+  /// Tells `check` the written sequence that is about to be overwritten. It runs inside the WAL's
+  /// listener, so it must not throw.
+  private static void beforeEachMark(SimCopy copy, LongConsumer check) {
+    copy.promises.onCall((operation, name) -> {
+      if (operation.equals("write") && name.equals(LogEndMark.NAME)) {
+        check.accept(Objects.requireNonNull(LogEndMark.read(copy.promises)).writtenSequence());
+      }
+    });
   }
 
   private int setAside() {
@@ -226,8 +253,8 @@ final class CorruptionTrial {
     }
     if (isPowerCut && !isToOneFile()) {
       // It keeps its identity; the floor and the comparison of logs keep it from being promoted.
-      SimServer running = Objects.requireNonNull(victim.server());
-      victim.endBeforeCorruption = running.storage().log().appendedSequence();
+      GroupLog log = Objects.requireNonNull(victim.server()).storage().log();
+      victim.endBeforeRollback = new LogPosition(log.lastEpoch(), log.writtenSequence());
     }
     stop(victim.machine, isPowerCut);
     if (order != Order.SOUND_KEEPS_RUNNING) {
@@ -309,8 +336,12 @@ final class CorruptionTrial {
     long answers = group.watch.answers();
     simulation.await(
         PATIENCE_NS,
-        () -> group.watch.answers() > answers + 20 && isSound(0) && isSound(1),
+        () -> {
+          group.holdClients(group.watch.answers() > answers + MOST_ANSWERS_PER_WAIT);
+          return group.watch.answers() > answers + 20 && isSound(0) && isSound(1);
+        },
         () -> "redundancy is not back: " + this);
+    group.holdClients(false);
   }
 
   private boolean isSound(int index) {

@@ -3,6 +3,7 @@ package io.trivet.server.failover;
 import io.trivet.raft.ConfigQuorum;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.Incarnation;
+import io.trivet.raft.LogPosition;
 import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.agent.AgentScheduler;
@@ -51,8 +52,8 @@ final class SimCopy implements SimPart {
   /// Whether a test has corrupted its files.
   boolean isCorrupted;
 
-  /// Its log ended there when it was stopped to be corrupted: what it acknowledged may be gone.
-  long endBeforeCorruption;
+  /// Where its log ended before its directory was rolled back across a reboot; null if it was not.
+  @Nullable LogPosition endBeforeRollback;
 
   /// How often its data was set aside.
   int setAside;

@@ -42,6 +42,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// One run of a server that keeps data: everything of it between the clients' commands and the
 /// disk, wired as [GroupNode] does, on threads that the simulation steps.
@@ -64,6 +65,7 @@ final class SimServer implements StorageListener, AgentScheduler {
   private final StandbySessions sessions;
   private final GroupView view;
   private final DataMember member;
+  private @Nullable StandbyCopy linked;
   private boolean isAlways;
   private boolean isWired;
   private boolean isClosed;
@@ -216,6 +218,12 @@ final class SimServer implements StorageListener, AgentScheduler {
 
   long committed() {
     return watermark.committedSequence();
+  }
+
+  /// Up to where it would acknowledge its log to a primary now.
+  long acknowledges() {
+    StandbyCopy standby = Objects.requireNonNull(linked);
+    return Math.max(standby.writtenSequence(), standby.durableSequence());
   }
 
   /// Up to where it has sent its log to the standby.
@@ -573,6 +581,7 @@ final class SimServer implements StorageListener, AgentScheduler {
   }
 
   private PrimaryLink way(StandbyCopy standby, LinkListener listener, Executor blocking) {
+    linked = standby;
     PlantedCopy planted = new PlantedCopy(this, standby, listener);
     return new PrimaryLink(
         LinkSettings.of(group.name),

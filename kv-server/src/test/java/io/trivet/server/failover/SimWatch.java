@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.FormatString;
 import io.trivet.raft.AckLevel;
 import io.trivet.raft.ConfigVersion;
 import io.trivet.raft.GroupConfig;
+import io.trivet.raft.LogPosition;
 import io.trivet.raft.WritePolicy;
 import io.trivet.raft.agent.SimWorld;
 import io.trivet.storage.checkpoint.CheckpointReport;
@@ -136,7 +137,7 @@ final class SimWatch {
         servingEpoch);
     answers++;
     if (!history.isAstray(server)) {
-      isHeld(needed, epoch);
+      isHeld(needed, epoch, server.storage().log().epochs().epochOf(needed));
       neededSequence = Math.max(neededSequence, needed);
     }
   }
@@ -255,7 +256,7 @@ final class SimWatch {
 
   /// I7: what is answered is held by every copy that counts, as firmly as is asked for. A machine
   /// that is down shows it when it is back.
-  private void isHeld(long needed, int epoch) {
+  private void isHeld(long needed, int epoch, int neededEpoch) {
     GroupConfig config = group.quorum.newest();
     boolean isOfWrites = needed > KeyspaceTxn.INITIAL_STATE;
     for (int i = 0; i < 2 && isOfWrites && config.epoch() == epoch; i++) {
@@ -267,10 +268,17 @@ final class SimWatch {
         GroupLog log = holder.storage().log();
         boolean isSynced = config.ackLevel() == AckLevel.SYNCED;
         long held = isSynced ? log.durableSequence() : log.writtenSequence();
-        boolean mayBeLost = needed <= copy.endBeforeCorruption;
+        boolean mayBeLost = !config.isPrimary(copy.id) && wasRolledBack(copy, neededEpoch, needed);
         check(held >= needed || mayBeLost, "I7: answered is %d, %s holds %d", needed, holder, held);
       }
     }
+  }
+
+  /// Whether the copy had written this very frame before a rollback that it cannot detect (ADR
+  /// 0038). A frame of a later epoch may have the same sequence, and is not exempt.
+  private static boolean wasRolledBack(SimCopy copy, int epoch, long sequence) {
+    LogPosition end = copy.endBeforeRollback;
+    return end != null && epoch <= end.epoch() && sequence <= end.sequence();
   }
 
   private void read(SimRequest request, List<Long> elements, long needed) {
