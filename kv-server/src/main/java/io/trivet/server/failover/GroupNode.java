@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///  DIR/raft/   the vote (RaftDirectory)
 ///  DIR/group/  identity and promises of the copy (MemberFiles)
+///  DIR/group-data  says that the data is the group's (GroupDataMark)
 /// ```
 ///
 /// Threads: started and closed by one.
@@ -146,7 +147,7 @@ public final class GroupNode implements AutoCloseable {
   }
 
   /// Refuses the directory of a member to a node without a group: its frames would get epochs that
-  /// the group gives to others (I1).
+  /// the group gives to others (I1). Any other directory stops counting as a copy of a group's.
   ///
   /// @throws IOException if it is one; the message says what to do
   public static void requireNoMember(Path directory) throws IOException {
@@ -157,6 +158,9 @@ public final class GroupNode implements AutoCloseable {
                   .formatted(directory.toAbsolutePath())
               + " Put them back; or, to take the data out of the group for good, delete the folders"
               + " group and raft in it: it can found another group then, and join none");
+    }
+    if (Files.exists(directory.resolve(GroupDataMark.NAME))) {
+      new GroupDataMark(RealDisk.at(directory)).clear();
     }
   }
 
@@ -272,7 +276,10 @@ public final class GroupNode implements AutoCloseable {
       @Nullable MemberData data)
       throws IOException {
     links.open(sessions);
-    RealDisk.at(directory); // durably: it is to hold votes
+    Disk own = RealDisk.at(directory); // durably: it is to hold votes
+    if (!Files.exists(directory.resolve("raft"))) {
+      new GroupDataMark(own).clear(); // this may be another group
+    }
     JRaftConfigQuorum joined =
         QuorumMember.start(
             settings,
@@ -308,12 +315,17 @@ public final class GroupNode implements AutoCloseable {
       throws IOException {
     GroupLog log = data.storage().log();
     Disk known = RealDisk.at(directory.resolve(MEMBER));
+    GroupDataMark groupData = new GroupDataMark(RealDisk.at(directory));
+    if (log.lastEpoch() > 0 && MemberFiles.replaceIfDeleted(known, node.random(), groupData)) {
+      node.copy().countRepaired();
+    }
     if (!MemberFiles.areIn(known)) {
       data.storage().requireWhole(); // it can only found the group
     }
     UUID bootId = UUID.fromString(Files.readString(BOOT_ID).strip());
     MemberFiles files =
         MemberFiles.start(known, node.random(), log, data.storage().imageOutcome(), bootId);
+    files.maintain(groupData);
     MemberThreads threads =
         new MemberThreads(group, disk, work -> ApplyThread.start(work, node.threads()));
     member =

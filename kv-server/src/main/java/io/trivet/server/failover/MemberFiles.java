@@ -94,6 +94,7 @@ final class MemberFiles {
   private volatile boolean awaitsData;
   private EpochFence fence;
   private boolean wasCorrupt;
+  private @Nullable GroupDataMark groupData;
   private volatile @Nullable SlotDifference difference;
 
   /// What was found, and of which copy.
@@ -155,6 +156,18 @@ final class MemberFiles {
     files.logEnd.begin(
         files.storageId, machineBootId, log.writtenSequence(), mark != null && mark.hasPeer());
     return files;
+  }
+
+  /// Gives a copy of the group's data whose files were all deleted a new identity, before [#start]
+  /// would take the data for a single node's. Returns whether it did.
+  static boolean replaceIfDeleted(Disk disk, RandomGenerator random, GroupDataMark groupData)
+      throws IOException {
+    if (areIn(disk) || !groupData.isSet()) {
+      return false;
+    }
+    renew(disk, random);
+    warnOfNewIdentity(disk, "its member files were deleted");
+    return true;
   }
 
   /// Replaces files that are corrupt or were deleted; returns whether there were any.
@@ -368,6 +381,19 @@ final class MemberFiles {
     if (originEpoch > 0) {
       originFile.replace(allocate(Integer.BYTES).putInt(0).flip());
       originEpoch = 0;
+      if (groupData != null) {
+        groupData.set();
+      }
+    }
+  }
+
+  /// Keeps this mark set whenever the log is the group's, from now on.
+  void maintain(GroupDataMark mark) throws IOException {
+    groupData = mark;
+    if (originEpoch == 0) {
+      mark.set();
+    } else {
+      mark.clear();
     }
   }
 

@@ -173,6 +173,34 @@ final class MemberStartTest {
     assertThat(wal.bytes(SEGMENT)).isEqualTo(frames);
   }
 
+  @Test
+  void deletedMemberDirectoryIsReplacedWhereTheDataIsMarkedAsTheGroups() throws IOException {
+    GroupDataMark groupData = new GroupDataMark(new SimDisk(random.split()));
+    start().maintain(groupData);
+    member = new SimDisk(random.split());
+
+    assertThat(MemberFiles.replaceIfDeleted(member, random, groupData)).isTrue();
+
+    MemberFiles files = start();
+    assertThat(files.isOfNoGroup(1)).isFalse();
+    assertThat(files.incarnation().isOnDiskOf(before)).isFalse();
+    assertThat(MemberFiles.replaceIfDeleted(member, random, groupData)).isFalse();
+  }
+
+  @Test
+  void dataOfASingleNodeIsMarkedOnlyWhenItHasBootstrappedTheGroup() throws IOException {
+    GroupDataMark groupData = new GroupDataMark(new SimDisk(random.split()));
+    member = new SimDisk(random.split());
+    MemberFiles files = start();
+    files.maintain(groupData);
+    assertThat(files.isOfNoGroup(1)).isTrue();
+    assertThat(MemberFiles.replaceIfDeleted(new SimDisk(random), random, groupData)).isFalse();
+
+    files.ofGroup();
+
+    assertThat(MemberFiles.replaceIfDeleted(new SimDisk(random), random, groupData)).isTrue();
+  }
+
   /// Reads of the file fail until it is replaced.
   private static void badSector(SimDisk disk, String file) {
     disk.onCall((operation, name) -> {
