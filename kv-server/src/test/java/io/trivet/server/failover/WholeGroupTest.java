@@ -1,5 +1,6 @@
 package io.trivet.server.failover;
 
+import static io.trivet.raft.agent.SimWorld.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.LongStream;
@@ -61,11 +62,56 @@ final class WholeGroupTest {
   /// The positive control.
   @Tag("controls")
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "NONE|NODE_.*|CORRUPTION_.*")
+  @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "NONE|NODE_.*|CORRUPTION_.*|READERS_.*")
   void isConvicted(SimPlant plant) {
     long first = Long.getLong("trivet.seed", 0);
     assertThat(SimSeeds.conviction(plant, first, SEEDS_TO_CONVICT, (bug, seed) -> run(seed, bug)))
         .isNotEmpty();
+  }
+
+  @Test
+  void readersOfADeposedPrimaryAreDisconnectedBeforeItsRollback() {
+    for (long seed = 0; seed < Math.ceilDiv(SEEDS, 40); seed++) {
+      runDeposed(SimPlant.NONE, seed);
+    }
+  }
+
+  /// The positive control. Random faults almost never leave a reader waiting during a rollback.
+  @Tag("controls")
+  @Test
+  void readersThatStayAreConvicted() {
+    SimPlant plant = SimPlant.READERS_STAY_WHILE_FRAMES_ARE_TAKEN_BACK;
+    assertThat(SimSeeds.conviction(plant, 0, 100, WholeGroupTest::runDeposed)).contains("I21");
+  }
+
+  /// A standby is promoted, cut off with uncommitted frames, and deposed. It was a standby so
+  /// recently that it takes readers again, who wait for frames that it then rolls back.
+  private static void runDeposed(SimPlant plant, long seed) {
+    Simulation simulation = Simulation.ofGroup(seed, plant);
+    SimulatedGroup group = simulation.group();
+    SimSeeds.run(
+        WholeGroupTest.class,
+        seed,
+        () -> {
+          simulation.runWith(() -> deposeNewPrimary(simulation, group));
+          return group.watch;
+        });
+  }
+
+  private static void deposeNewPrimary(Simulation simulation, SimulatedGroup group) {
+    simulation.await(
+        30_000 * MS,
+        () -> group.isServed() && group.quorum.newest().inSync().size() == 2,
+        () -> "the group does not form: " + group);
+    simulation.pass(200 * MS);
+    SimCopy first = group.copy(group.quorum.newest().isPrimary(group.copy(0).id) ? 0 : 1);
+    SimCopy second = group.peerOf(first);
+    first.handOver();
+    simulation.pass(500 * MS);
+    group.network.cut(first.machine, second.machine, 2_000 * MS);
+    group.network.cut(second.machine, first.machine, 2_000 * MS);
+    group.quorum.cut(second.index, 1_200 * MS);
+    simulation.pass(3_000 * MS);
   }
 
   /// Tells how many images were taken.
