@@ -432,7 +432,7 @@ public final class Dispatcher implements AutoCloseable {
       return Backpressure.awaitDelivery(client);
     }
     if (QueueExecution.queues(transaction, ScriptHandler.class)
-        || scripting.mustReadChunksItself(session, time.nowMs())) {
+        || scripting.mustReadDiskItself(session, time.nowMs())) {
       return runScripts(client, call.spec(), call.request());
     }
     if (QueueExecution.queues(transaction, WholeKeyspaceHandler.class)) {

@@ -95,10 +95,10 @@ final class KeyLocks {
     prefetcher.fetchHeld();
   }
 
-  /// Whether one of the values that are used is a paged list; after [#requireResident].
-  boolean hasPagedList(KeyspaceTxn txn) {
+  /// Whether one of the values that are used is a stream or a paged list; after [#requireResident].
+  boolean hasPagedValue(KeyspaceTxn txn) {
     return keys.stream()
-        .anyMatch(key -> key.withValue() && ColdPages.isPagedList(txn, key.database(), key.key()));
+        .anyMatch(key -> key.withValue() && ColdPages.isPaged(txn, key.database(), key.key()));
   }
 
   /// Has all that is to be known of the keys in memory; the slots are locked.

@@ -121,7 +121,7 @@ final class QueueExecution {
     int database = session.databaseIndex();
     txn.keepUndo(); // nobody knows yet how large the frame will be
     try {
-      return Reply.array(executeAll(attempt, database));
+      return executeAll(attempt, database);
     } catch (FrameTooLargeException | NoRoomException e) {
       attempt.takeBack(database);
       return aborted(
@@ -134,7 +134,7 @@ final class QueueExecution {
     return Reply.error(ErrorText.EXEC_ABORTED_BECAUSE, new CommandError(reason).sentence());
   }
 
-  private static List<Reply> executeAll(Attempt attempt, int database) {
+  private static Reply executeAll(Attempt attempt, int database) {
     List<Transaction.Queued> queue = attempt.session().transaction().queued();
     List<Reply> replies = new ArrayList<>(queue.size());
     ReplySize size = new ReplySize();
@@ -144,15 +144,15 @@ final class QueueExecution {
       try {
         replies.add(attempt.executeQueued(queued.spec(), queued.request(), size));
       } catch (ColdMissException miss) {
+        attempt.takeBack(database);
         if (mayBeginAnew || attempt.mode() != Attempt.Mode.DECLARED) {
-          attempt.takeBack(database);
           throw miss;
         }
-        replies.add(Reply.error(ErrorText.COLD_KEY_IN_TRANSACTION));
+        return aborted(ErrorText.COLD_KEY_IN_TRANSACTION);
       }
       attempt.countError(replies.getLast());
     }
-    return replies;
+    return Reply.array(replies);
   }
 
   /// Whether the command may be taken back and repeated unnoticed.

@@ -6,6 +6,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.ScriptHandler;
 import io.trivet.server.command.ScriptRunner;
+import io.trivet.server.command.WholeKeyspaceHandler;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -19,6 +20,7 @@ import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.Libraries;
 import io.trivet.storage.keyspace.SlotTakenException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /// Finds the place for a transaction with scripts: it is attempted on the event loop, and where it
 /// cannot end there it is taken back and done on a worker (ADR 0019).
@@ -50,7 +52,7 @@ final class Scripting {
   }
 
   /// Executes a command of scripts, or an EXEC that has one in its queue or
-  /// [#mustReadChunksItself].
+  /// [#mustReadDiskItself].
   ///
   /// @throws SlotTakenException if it needs the slots or the turn that a long run has
   RequestState run(Client client, CommandSpec spec, Request request, long nowMs) {
@@ -83,27 +85,35 @@ final class Scripting {
         turn::end);
   }
 
-  /// Whether the session's transaction may need a cold chunk of a list when it can no longer be
-  /// restarted. Then it needs a worker too, which reads the chunk and continues.
+  /// Whether the session's transaction may need a cold page, or a key that SORT finds by a pattern,
+  /// when it can no longer be restarted. Then it needs a worker too, which reads that and continues.
   ///
   /// @throws ColdMissException if keys must be loaded first
-  boolean mustReadChunksItself(Session session, long nowMs) {
-    if (!usesKeysAfterUnrepeatable(session.transaction())) {
+  boolean mustReadDiskItself(Session session, long nowMs) {
+    if (!hasAfterUnrepeatable(session.transaction(), CommandSpec::hasKeys)) {
       return false;
+    }
+    if (hasAfterUnrepeatable(session.transaction(), Scripting::usesUnnamedKeys)) {
+      return true;
     }
     shared.begin(txn, session.databaseIndex(), nowMs);
     try {
-      return QueueExecution.lock(session.transaction(), txn).hasPagedList(txn);
+      return QueueExecution.lock(session.transaction(), txn).hasPagedValue(txn);
     } finally {
       txn.commit();
       txn.unlock();
     }
   }
 
-  private static boolean usesKeysAfterUnrepeatable(Transaction transaction) {
+  private static boolean usesUnnamedKeys(CommandSpec spec) {
+    return spec.hasKeys() && spec.handler() instanceof WholeKeyspaceHandler;
+  }
+
+  private static boolean hasAfterUnrepeatable(
+      Transaction transaction, Predicate<CommandSpec> isWanted) {
     boolean isRepeatable = true;
     for (Transaction.Queued queued : transaction.queued()) {
-      if (!isRepeatable && queued.spec().hasKeys()) {
+      if (!isRepeatable && isWanted.test(queued.spec())) {
         return true;
       }
       isRepeatable &= QueueExecution.isRepeatable(queued.spec());

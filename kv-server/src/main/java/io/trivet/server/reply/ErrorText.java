@@ -65,7 +65,8 @@ public enum ErrorText {
       "ERR the keys of this command leave memory as fast as they are read from disk: raise"
           + " maxmemory"),
   COLD_KEY_IN_TRANSACTION(
-      "ERR the transaction came to need a key that is on disk: this command was not executed"),
+      "ERR the transaction came to need a key that is on disk, and cannot be restarted: move"
+          + " commands such as PING and CLIENT to its end"),
   CHANGE_TOO_LARGE(
       "ERR changes exceed what one command or transaction may make (1 GiB): nothing was changed"),
   REPLY_TOO_LARGE(

@@ -257,24 +257,18 @@ final class ColdKeysTest {
   }
 
   @Test
-  void whatComesTooLateInATransactionIsSaid() {
+  void aTransactionThatCannotBeRestartedReadsTheKeysOfSort() {
     node.disk().put(0, "w_1", "2");
     client.ask("MULTI");
     client.ask("RPUSH", "list", "1");
     client.ask("CLIENT", "SETNAME", "once");
     client.ask("SORT", "list", "BY", "w_*");
-    assertThat(client.ask("EXEC"))
-        .isEqualTo(
-            "*3\r\n"
-                + ":1\r\n"
-                + "+OK\r\n"
-                + "-ERR the transaction came to need a key that is on disk: this command was not"
-                + " executed\r\n");
+    assertThat(client.ask("EXEC")).isEqualTo("*3\r\n:1\r\n+OK\r\n*1\r\n$1\r\n1\r\n");
   }
 
-  /// As nothing should, but if it did: a command is not executed by half.
+  /// As nothing should, but if it did: a transaction is not executed by half.
   @Test
-  void aMissComesBeforeTheFirstChange() {
+  void anUnforeseenMissRollsTheTransactionBack() {
     CommandSpec turn =
         CommandSpec.named("TURN")
             .since("1.0.0")
@@ -292,12 +286,16 @@ final class ColdKeysTest {
       turning.disk().put(1, "b", "2");
       its.ask("MULTI");
       its.ask("CLIENT", "SETNAME", "once");
+      its.ask("SET", "early", "1");
       its.ask("TURN");
       its.ask("MSET", "a", "x", "b", "y");
       its.ask("MGET", "a");
       assertThat(its.ask("EXEC"))
-          .startsWith("*4\r\n+OK\r\n+OK\r\n-ERR the transaction came to need a key")
-          .endsWith("*1\r\n$-1\r\n");
+          .startsWith("-EXECABORT")
+          .contains("the transaction came to need a key");
+      assertThat(its.ask("EXISTS", "early", "a", "b")).isEqualTo(":0\r\n");
+      its.ask("SELECT", "1");
+      assertThat(its.ask("MGET", "early", "a", "b")).isEqualTo("*3\r\n$-1\r\n$-1\r\n$1\r\n2\r\n");
     }
   }
 }

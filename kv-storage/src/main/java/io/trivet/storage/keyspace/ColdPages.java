@@ -34,9 +34,13 @@ public final class ColdPages {
     }
   }
 
-  /// Whether the key holds a list in memory that has cold chunks, or is long enough to get some.
-  public static boolean isPagedList(KeyspaceTxn txn, int database, Bytes key) {
+  /// Whether the key holds a stream, or a list in memory that has cold chunks or is long enough to
+  /// get some.
+  public static boolean isPaged(KeyspaceTxn txn, int database, Bytes key) {
     Entry entry = txn.lookup().entry(database, key);
+    if (entry.kind().type() == ValueType.STREAM) {
+      return true;
+    }
     return entry.kind().type() == ValueType.LIST
         && entry.isExpanded()
         && (hasColdChunks(entry) || entry.contentBytes() > txn.keyspace().pagedListBytes());
