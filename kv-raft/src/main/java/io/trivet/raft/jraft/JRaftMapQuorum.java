@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,12 +56,14 @@ public final class JRaftMapQuorum implements MapQuorum {
       Executors.newSingleThreadExecutor(new DefaultThreadFactory("map-keeper", true));
   private final CompletableFuture<RaftQuorum<ClusterMap, MapOutcome>> entered =
       new CompletableFuture<>();
+  private volatile Supplier<ClusterMap> newest;
 
   private JRaftMapQuorum(
       QuorumSettings settings, RaftPort port, ClusterMap adopted, Consumer<Throwable> onFailure) {
     this.settings = settings;
     this.port = port;
     this.adopted = adopted;
+    this.newest = () -> adopted;
     this.onFailure = onFailure;
   }
 
@@ -115,6 +118,12 @@ public final class JRaftMapQuorum implements MapQuorum {
         directory,
         electionTimeoutMs,
         ANSWER_ELECTIONS * electionTimeoutMs);
+  }
+
+  /// Says where this node has its newest map. A quorum that is rebuilt here continues with that
+  /// one, unless its own is newer (ADR 0042).
+  public void rebuildFrom(Supplier<ClusterMap> newest) {
+    this.newest = newest;
   }
 
   @Override
@@ -199,8 +208,9 @@ public final class JRaftMapQuorum implements MapQuorum {
             settings.directory(),
             port,
             random);
+    MapDecider decider = new MapDecider(() -> newest.get());
     RaftQuorum<ClusterMap, MapOutcome> raft =
-        RaftQuorum.start(settings.as(identity), port, new MapDecider(), _ -> false, onFailure);
+        RaftQuorum.start(settings.as(identity), port, decider, _ -> false, onFailure);
     entered.complete(raft);
     found(raft);
   }

@@ -48,23 +48,36 @@ final class LostQuorums implements QuorumRecovery {
       }
       Decider<S, O> decider = running().machine().decider();
       Salvage<S> salvage = Salvage.read(lifecycle.storage(), decider);
-      long rejoining =
-          running().member().applicants().stream()
-              .filter(each -> !running().machine().membership().contains(each.peerId()))
-              .filter(each -> !lifecycle.storage().hasAdmitted(each))
-              .count();
       List<NodeId> inSync =
           salvage.state() instanceof GroupConfig config
               ? config.inSync().members().stream().map(Member::node).toList()
               : List.of();
       return new Status(
-          settings.groupId(), false, (int) rejoining, decider.version(salvage.state()), inSync);
+          settings.groupId(), false, rejoining(), decider.version(salvage.state()), inSync);
+    }
+
+    private int rejoining() {
+      return (int)
+          running().member().applicants().stream()
+              .filter(each -> !running().machine().membership().contains(each.peerId()))
+              .filter(each -> !lifecycle.storage().hasAdmitted(each))
+              .count();
+    }
+
+    /// A survivor that still leads begins to admit a returning member, whose heartbeats confirm its
+    /// reads until it steps down. A rebuilt quorum has fewer members until it has admitted all.
+    private boolean isMajorityInDoubt() {
+      return rejoining() > 0
+          && running().machine().membership().size() == settings.members().size();
     }
 
     private @Nullable String rebuild() throws IOException {
       Status status = status(hasMajority().join());
       if (status.hasMajority()) {
-        return null; // as after a request that is repeated
+        return isMajorityInDoubt()
+            ? "a member is being admitted, so it is not known yet whether the quorum is lost;"
+                + " repeat the command"
+            : null; // as after a request that is repeated
       }
       // Every node keeps the map outside the quorum too, and proposes it to an empty one.
       if (status.version() == 0 && !(running().machine().decider() instanceof MapDecider)) {

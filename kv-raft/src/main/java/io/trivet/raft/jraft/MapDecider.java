@@ -8,13 +8,16 @@ import io.trivet.raft.map.MapText;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The keepers decide on the cluster's map. Persistent: never change, never reuse.
 ///
 /// A proposal and a snapshot are a [MapText] in UTF-8; a snapshot from before the first map is
 /// empty.
-record MapDecider() implements Decider<ClusterMap, MapOutcome> {
+///
+/// @param known the newest map that this node has, from the quorum or by gossip
+record MapDecider(Supplier<ClusterMap> known) implements Decider<ClusterMap, MapOutcome> {
 
   /// Before the first map.
   static final ClusterMap NONE =
@@ -22,6 +25,10 @@ record MapDecider() implements Decider<ClusterMap, MapOutcome> {
 
   /// Of a map in a [SealedFile].
   static final int FILE_KIND = 6;
+
+  /// More changes than the survivor of a lost quorum is expected to have missed. Not many more:
+  /// voters that all start empty propose a node's map once for each version.
+  private static final long SKIPPED_VERSIONS = 1_000;
 
   @Override
   public ClusterMap first() {
@@ -48,6 +55,21 @@ record MapDecider() implements Decider<ClusterMap, MapOutcome> {
   @Override
   public MapOutcome unknown() {
     return new MapOutcome.Unknown();
+  }
+
+  /// {@inheritDoc} Nodes take the map with the highest version, so the version jumps: otherwise a
+  /// node that returns with a map of the lost quorum would undo the changes made since.
+  @Override
+  public ClusterMap rebuilt(ClusterMap last) {
+    ClusterMap heard = known.get();
+    ClusterMap map = heard.version() > last.version() ? heard : last;
+    return new ClusterMap(
+        map.clusterId(),
+        map.version() + SKIPPED_VERSIONS,
+        map.keepers(),
+        map.nodes(),
+        map.shards(),
+        map.settings());
   }
 
   @Override

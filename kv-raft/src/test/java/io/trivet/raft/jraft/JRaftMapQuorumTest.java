@@ -147,6 +147,27 @@ class JRaftMapQuorumTest {
     committed(0, ThreeKeepers.next(third, "no"));
   }
 
+  /// The survivor's node has heard of the second map by gossip; a node that is down has a later one.
+  @Test
+  void rebuiltQuorumContinuesAboveTheMapsThatItMissed() throws Exception {
+    keepers.startAll().awaitAll(first);
+    ClusterMap heard = ThreeKeepers.next(first, "heard");
+    ClusterMap missed = ThreeKeepers.next(ThreeKeepers.next(heard, "lost"), "missed");
+    Keeper survivor = keepers.running.get(0);
+    survivor.quorum.rebuildFrom(() -> heard);
+    List.of(1, 2).forEach(keepers::kill);
+    for (int lost : List.of(1, 2)) {
+      Directories.delete(keepers.directory(lost));
+      keepers.start(lost);
+    }
+    Await.until("rebuilt", () -> survivor.rebuild() == null && survivor.shown.size() > 1);
+
+    ClusterMap rebuilt = survivor.shown.getLast();
+    assertThat(rebuilt.settings()).isEqualTo(heard.settings());
+    assertThat(rebuilt.version()).isGreaterThan(missed.version());
+    keepers.awaitAll(rebuilt);
+  }
+
   @Test
   void withoutAMajorityTheOutcomeIsUnknown() throws Exception {
     keepers.startAll().awaitAll(first);

@@ -154,8 +154,9 @@ final class LostQuorumTest {
     for (int index : lost) {
       enter(index);
     }
-    awaitRejoining(leader, 2);
 
+    Await.until("it reports success", () -> peers.peer(leader).recovery().rebuild(GROUP) == null);
+    assertThat(peers.peer(leader).generation()).isPositive();
     assertThat(peers.peer(leader).recovery().rebuild(GROUP)).isNull();
     peers.kill(leader);
     enter(leader);

@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// The keepers of a cluster's map in one JVM, on free ports of the loopback address.
 final class ThreeKeepers implements AutoCloseable {
@@ -126,6 +127,10 @@ final class ThreeKeepers implements AutoCloseable {
 
     MapOutcome propose(ClusterMap map) throws Exception {
       return begin(map).get(20, TimeUnit.SECONDS);
+    }
+
+    @Nullable String rebuild() {
+      return port.raft.recovery().rebuild("map-" + first.clusterId());
     }
 
     private boolean leads() {

@@ -546,8 +546,9 @@ final class ClusterNode implements ServingPart, MapAccess {
   private void keep(ClusterMap map, PeerSide side) {
     Path directory = config.get(DurabilityOptions.DIR).resolve("keeper");
     try {
-      MapQuorum begun =
+      JRaftMapQuorum begun =
           JRaftMapQuorum.start(map, self, directory, side.raft(), new SecureRandom(), node.fail());
+      begun.rebuildFrom(() -> Objects.requireNonNull(table.facts().map()));
       begun.watch(this::follow);
       keeper = begun;
     } catch (IOException e) {
