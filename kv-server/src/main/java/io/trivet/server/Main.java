@@ -4,6 +4,7 @@ import io.trivet.server.config.Config;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.ConfigSource;
+import io.trivet.server.config.ProcessOptions;
 import io.trivet.server.node.Server;
 import io.trivet.server.process.DescriptorLimit;
 import io.trivet.server.process.FatalError;
@@ -60,11 +61,19 @@ public final class Main {
   /// failure. Before a server runs there is nothing to stop: a start may be cut off anywhere.
   private static void stopBySignal(@Nullable Server server) {
     if (server != null) {
-      server.stop();
+      server.stop(
+          isSigint() ? ProcessOptions.SHUTDOWN_ON_SIGINT : ProcessOptions.SHUTDOWN_ON_SIGTERM);
       server.awaitStop();
     }
     boolean isWell = server == null || server.isStoppedWell();
     Runtime.getRuntime().halt(isWell ? 0 : 1);
+  }
+
+  /// No supported API tells a shutdown hook its signal. The JVM waits for the hooks on a thread
+  /// that it names after the signal.
+  private static boolean isSigint() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .anyMatch(thread -> thread.getName().equals("SIGINT handler"));
   }
 
   private static void forget(Thread stopper) {

@@ -147,7 +147,8 @@ class JRaftMapQuorumTest {
     committed(0, ThreeKeepers.next(third, "no"));
   }
 
-  /// The survivor's node has heard of the second map by gossip; a node that is down has a later one.
+  /// The survivor's node has heard of the second map by gossip; a node that is down has a later
+  /// one.
   @Test
   void rebuiltQuorumContinuesAboveTheMapsThatItMissed() throws Exception {
     keepers.startAll().awaitAll(first);

@@ -34,11 +34,26 @@ public final class ProcessOptions {
                   + " meanwhile. That usually takes less than a second, and longer while a standby"
                   + " catches up. 0, like SHUTDOWN NOW, stops at once: the other nodes then fail"
                   + " over as after a crash. Give the service manager a longer stop timeout.");
+  public static final Option<String> SHUTDOWN_ON_SIGINT = shutdownOn("sigint", "SIGINT");
+  public static final Option<String> SHUTDOWN_ON_SIGTERM = shutdownOn("sigterm", "SIGTERM");
 
   private ProcessOptions() {}
 
+  private static Option<String> shutdownOn(String suffix, String signal) {
+    return OptionDraft.of("shutdown-on-" + suffix, new WordKind(STOPS, true))
+        .atRunTime()
+        .byDefault("default")
+        .means(
+            "The SHUTDOWN options that apply to "
+                + signal
+                + ": now skips the drain, and nosave the final checkpoint. The WAL is always"
+                + " flushed, and force has no effect.");
+  }
+
   static OptionSection section() {
-    return new OptionSection("Service manager", List.of(SUPERVISED, PIDFILE, SHUTDOWN_TIMEOUT));
+    return new OptionSection(
+        "Service manager",
+        List.of(SUPERVISED, PIDFILE, SHUTDOWN_TIMEOUT, SHUTDOWN_ON_SIGINT, SHUTDOWN_ON_SIGTERM));
   }
 
   static OptionSection sectionWithoutEffect() {
@@ -49,12 +64,6 @@ public final class ProcessOptions {
             + " when it is stopped.",
         List.of(
             yesNo("daemonize").byDefault(false),
-            OptionDraft.of("shutdown-on-sigint", new WordKind(STOPS, true))
-                .atRunTime()
-                .byDefault("default"),
-            OptionDraft.of("shutdown-on-sigterm", new WordKind(STOPS, true))
-                .atRunTime()
-                .byDefault("default"),
             yesNo("set-proc-title").byDefault(true),
             text("proc-title-template")
                 .atRunTime()

@@ -5,8 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// One word out of a list, or several of them, kept as text: for options whose choice changes
-/// nothing here.
+/// One word out of a list, or several of them, kept as text.
 record WordKind(List<String> choices, boolean takesSeveral) implements ValueKind<String> {
   @Override
   public String parse(List<String> words, String current) throws BadValueException {

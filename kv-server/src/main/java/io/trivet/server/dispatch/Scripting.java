@@ -51,8 +51,7 @@ final class Scripting {
     this.coldWaits = coldWaits;
   }
 
-  /// Executes a command of scripts, or an EXEC that has one in its queue or
-  /// [#mustReadDiskItself].
+  /// Executes a command of scripts, or an EXEC that has one in its queue or [#mustReadDiskItself].
   ///
   /// @throws SlotTakenException if it needs the slots or the turn that a long run has
   RequestState run(Client client, CommandSpec spec, Request request, long nowMs) {
@@ -86,7 +85,8 @@ final class Scripting {
   }
 
   /// Whether the session's transaction may need a cold page, or a key that SORT finds by a pattern,
-  /// when it can no longer be restarted. Then it needs a worker too, which reads that and continues.
+  /// when it can no longer be restarted. Then it needs a worker too, which reads that and
+  /// continues.
   ///
   /// @throws ColdMissException if keys must be loaded first
   boolean mustReadDiskItself(Session session, long nowMs) {

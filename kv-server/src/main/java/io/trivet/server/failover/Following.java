@@ -329,8 +329,8 @@ final class Following implements StandbyCopy, LinkListener {
     return taken;
   }
 
-  /// {@inheritDoc} Only as far as the mark has recorded it, or a loss of acknowledged frames could go
-  /// undetected (ADR 0038).
+  /// {@inheritDoc} Only as far as the mark has recorded it, or a loss of acknowledged frames could
+  /// go undetected (ADR 0038).
   @Override
   public long writtenSequence() {
     return files.logEnd().writtenSequence();

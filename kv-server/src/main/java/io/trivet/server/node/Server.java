@@ -11,6 +11,7 @@ import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.server.config.ObservabilityOptions;
+import io.trivet.server.config.Option;
 import io.trivet.server.config.ProcessOptions;
 import io.trivet.server.config.SecurityOptions;
 import io.trivet.server.dispatch.NativeCommands;
@@ -256,6 +257,12 @@ public final class Server {
   /// Returns when it is done.
   public void stop() {
     stop(true, false);
+  }
+
+  /// Stops as `shutdown-on-sigint` or `shutdown-on-sigterm` says. Returns when it is done.
+  public void stop(Option<String> signalOptions) {
+    List<String> words = List.of(config.get(signalOptions).split(" ", -1));
+    stop(words.contains("save") || !words.contains("nosave"), words.contains("now"));
   }
 
   private void stop(boolean withCheckpoint, boolean isNow) {
