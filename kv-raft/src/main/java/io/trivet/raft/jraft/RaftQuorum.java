@@ -35,7 +35,9 @@ final class RaftQuorum<S, O> implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(RaftQuorum.class);
   private static final int RESEND_MS = 20;
-  private static final int TELL_AGAIN_MS = 50;
+
+  /// The delays after a commit at which the followers are told of it again.
+  private static final List<Integer> TELL_AGAIN_MS = List.of(3, 8, 15, 25, 50, 100, 200);
 
   private final Decider<S, O> decider;
   private final RaftPort port;
@@ -363,7 +365,14 @@ final class RaftQuorum<S, O> implements AutoCloseable {
 
   /// The library tells the others what is committed with its next heartbeat. A read sends one now,
   /// which tells nothing to a member whose own copy of the entry is not acknowledged yet: so they
-  /// are told twice.
+  /// are told again, soon at first. Writes are paused until a standby learns of a planned failover.
+  private void announceCommit() {
+    tellFollowers();
+    for (int delayMs : TELL_AGAIN_MS) {
+      var _ = callbacks.after(delayMs, this::tellFollowers);
+    }
+  }
+
   private void tellFollowers() {
     Running<S, O> running = lifecycle.running();
     if (running != null && running.machine().isLeader()) {
@@ -391,8 +400,7 @@ final class RaftQuorum<S, O> implements AutoCloseable {
           show(made);
         }
         proposals.decided(proposalId, outcome);
-        tellFollowers();
-        var _ = callbacks.after(TELL_AGAIN_MS, RaftQuorum.this::tellFollowers);
+        announceCommit();
       });
     }
 
@@ -408,6 +416,8 @@ final class RaftQuorum<S, O> implements AutoCloseable {
     public void leaderFound() {
       exchange.changed();
       callbacks.execute(proposals::leaderFound);
+      // A new leader commits an entry of its own; a follower's reads and proposals wait for it.
+      callbacks.execute(RaftQuorum.this::announceCommit);
       keepPace();
     }
 

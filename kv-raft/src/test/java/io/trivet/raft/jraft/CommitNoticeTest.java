@@ -2,10 +2,12 @@ package io.trivet.raft.jraft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.raft.ConfigQuorum.Reading;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.Outcome;
 import io.trivet.raft.Proposal;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +20,7 @@ class CommitNoticeTest {
 
   private static final long LATE_MS = 300;
   private static final int DECISIONS = 40;
+  private static final int TRANSFERS = 50;
 
   /// A disk or a machine that is busy for a moment may hold some up.
   private static final int MOST_LATE = 5;
@@ -39,6 +42,35 @@ class CommitNoticeTest {
       }
       assertThat(late).isLessThanOrEqualTo(MOST_LATE);
     }
+  }
+
+  /// A stopping primary transfers the leadership, pauses writes and proposes its failover. Every
+  /// proposal begins with a read, which waits until the new leader's first entry is applied.
+  @Test
+  void readRightAfterALeadershipTransferDoesNotWaitForTheNextHeartbeat() throws Exception {
+    try (ThreePeers peers = ThreePeers.create(parent, ELECTION_TIMEOUT_MS, 10_000).startAll()) {
+      int late = 0;
+      for (int i = 1; i <= TRANSFERS; i++) {
+        QuorumPeer former = peers.leading();
+        Await.until(
+            "it follows",
+            () -> {
+              former.quorum.transferLeadership();
+              return former.quorum.isFollower();
+            });
+        long startNs = System.nanoTime();
+        Await.until("a read is confirmed", () -> confirmsARead(former));
+        long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+        late += tookMs > ELECTION_TIMEOUT_MS / 4 ? 1 : 0;
+      }
+      assertThat(late).isLessThanOrEqualTo(1);
+    }
+  }
+
+  private static boolean confirmsARead(QuorumPeer peer) {
+    CompletableFuture<Reading> reading = new CompletableFuture<>();
+    peer.quorum.read(reading::complete);
+    return reading.join() instanceof Reading.Confirmed;
   }
 
   private static GroupConfig committed(QuorumPeer leader, Proposal proposal) throws Exception {
