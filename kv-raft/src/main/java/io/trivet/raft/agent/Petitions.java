@@ -297,13 +297,13 @@ final class Petitions {
     if (!commitPoint.propose(proposal, isServing)) {
       return false;
     }
-    LOG.info("proposes {}", proposal);
     isOpen = true;
     isPolicyProposed |= proposal instanceof ChangePolicy;
     floor = floorOf(proposal);
     world
         .quorum()
         .propose(proposal, outcome -> world.scheduler().execute(() -> decided(outcome, told)));
+    LOG.info("proposes {}", proposal); // last: a record's first toString is slow
     return true;
   }
 

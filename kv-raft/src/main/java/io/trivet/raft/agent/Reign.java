@@ -109,8 +109,12 @@ final class Reign {
     keeper.missed();
   }
 
+  /// The standby's first acknowledgement is usually the last thing that a new primary waits for.
   void joined(Member standby) {
     petitions.joined(standby);
+    if (isBegun && !isStopped) {
+      serve(world.scheduler().nowNs());
+    }
   }
 
   void left(Member standby) {

@@ -49,6 +49,22 @@ final class ReignTest {
     assertThat(point.committedSequence()).isEqualTo(TAIL);
   }
 
+  @Test
+  void servesWithoutWaitingForATickOnceTheStandbyHasJoinedWithTheTail() {
+    Reign reign = reign(PAIR);
+    reign.start();
+    quorum.confirm(PAIR);
+    point.joined(PAIR.epoch(), member(B));
+    point.heard(PAIR.epoch(), member(B), TAIL - 1, TAIL - 1);
+    reign.joined(member(B));
+    assertThat(reign.isServing()).isFalse();
+
+    point.heard(PAIR.epoch(), member(B), TAIL, TAIL);
+    reign.joined(member(B));
+
+    assertThat(reign.isServing()).isTrue();
+  }
+
   /// It may have been taken out while the failover waited for it, and be back: it could not stand.
   @Test
   void epochIsNotGivenUpForAStandbyThatIsNotInSync() {
