@@ -176,10 +176,11 @@ final class Lane {
     }
   }
 
+  /// Tries again after a pause, or as soon as there is news, such as a new primary.
   private void seekLater() {
     if (!isSeeking) {
       isSeeking = true;
-      loop.schedule(this::seek, RETRY_MS);
+      loop.cluster().await(loop.cluster().facts(), RETRY_MS, loop.executor(), this::seek);
     }
   }
 

@@ -15,6 +15,7 @@ import io.trivet.server.view.MapAccess;
 import io.trivet.server.view.NodeLinkFacts;
 import io.trivet.storage.time.SettableClock;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
@@ -82,6 +83,36 @@ final class LaneTest {
       clock.advanceMs(PATIENCE_MS + 1);
       cluster.waits.removeFirst().run();
       assertThat(replies).hasSize(1);
+      replies.forEach(WholeReply::release);
+    }
+  }
+
+  /// After a planned failover, the new primary may serve before the retry delay is over.
+  @Test
+  void refusedRequestIsTriedAgainAsSoonAsTheClusterChanges() throws IOException {
+    try (LiveMembers members = new LiveMembers()) {
+      ClusterAccess live = members.member(1, 1).node().access().cluster();
+      Unchanging cluster =
+          new Unchanging(live.facts(), live.self(), 1, List.of(), null, new ArrayList<>());
+      EmbeddedChannel turns = new EmbeddedChannel();
+      SettableClock clock = new SettableClock();
+      LaneLoop loop =
+          new LaneLoop(
+              turns.eventLoop(), null, cluster, () -> PATIENCE_MS, clock, ByteBufAllocator.DEFAULT);
+      Lane lane = new Lane(loop, new Target.Node(new NodeId("away")), 2);
+      List<WholeReply> replies = new ArrayList<>();
+      Parcel parcel = new Parcel(new Question(loop, this, true, replies::add), loop.deadlineNs());
+      lane.begin(parcel, RequestEncoder.mostBytes(MESSAGE));
+      parcel.add(MESSAGE, RequestEncoder.mostBytes(MESSAGE), true);
+
+      lane.ended(new ArrayDeque<>(), true, loop.nowNs());
+      assertThat(cluster.waits).hasSize(1);
+
+      turns.runPendingTasks();
+      clock.advanceMs(PATIENCE_MS + 1);
+      cluster.waits.removeFirst().run();
+      assertThat(replies).hasSize(1);
+      assertThat(cluster.waits).isEmpty();
       replies.forEach(WholeReply::release);
     }
   }
