@@ -164,6 +164,9 @@ final class PrimaryRole implements AgentListener, SessionListener {
   public void config(GroupConfig config) {
     storage.log().demandSync(config.ackLevel() == AckLevel.SYNCED);
     sessions.primaryIs(config.epoch(), config.primary());
+    if (config.isReleased()) {
+      sessions.expectPromotion();
+    }
     sessions.agreedOn(config.peerVersion());
     storage.keyspace().mustListsFit(config.peerVersion() < PeerVersions.WITH_RECOVERY);
     view.observed(config);

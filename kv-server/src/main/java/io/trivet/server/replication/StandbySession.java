@@ -19,6 +19,7 @@ import io.trivet.server.replication.StandbySessions.Tenure;
 import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.thread.ThreadRoots;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,9 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
 
   /// For which frames may come that tell a standby what is committed.
   private static final int MARK_DELAY_MS = 10;
+
+  /// A handshake waits for an expected promotion for a quarter of its timeout at most.
+  private static final int HOLDS_PER_HELLO = 4;
 
   private final StandbySessions sessions;
   private final LinkChannel link;
@@ -224,6 +228,23 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
   }
 
   private void greet(Hello hello) {
+    state = State.OPENING;
+    CompletableFuture<Void> promotion = sessions.promotion();
+    if (promotion.isDone()) {
+      answer(hello);
+      return;
+    }
+    EventLoop loop = link.loop();
+    Runnable giveUp = () -> promotion.complete(null);
+    int holdMs = sessions.settings().helloMs() / HOLDS_PER_HELLO;
+    var _ = loop.schedule(giveUp, holdMs, TimeUnit.MILLISECONDS);
+    var _ = promotion.thenRun(() -> loop.execute(() -> answer(hello)));
+  }
+
+  private void answer(Hello hello) {
+    if (state != State.OPENING) {
+      return;
+    }
     Tenure tenure = sessions.tenure();
     Refused refused = sessions.judge(link.channel(), hello, tenure);
     if (refused != null) {
@@ -241,7 +262,6 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
     } else if (tenure != null) {
       PrimaryMarks marks = new PrimaryMarks(tenure.node(), link.clock());
       greeted = new Greeted(tenure, hello.member(), sessions.nextSession(), marks);
-      state = State.OPENING;
       decoder.trust();
       goHome();
     }

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -41,6 +42,7 @@ public final class StandbySessions {
   private final JoinCounts joins = new JoinCounts();
   private volatile StandbySession[] fed = {};
   private volatile @Nullable Tenure tenure;
+  private volatile CompletableFuture<Void> promotion = CompletableFuture.completedFuture(null);
   private volatile KnownPrimary known = new KnownPrimary(0, null);
   private volatile int agreedVersion = PeerVersions.FIRST;
   private volatile BooleanSupplier isWithoutData = () -> false;
@@ -83,7 +85,17 @@ public final class StandbySessions {
   /// This node is primary from now on, until [#end].
   public void begin(PrimaryNode node, SessionListener listener) {
     tenure = new Tenure(node, listener);
+    promotion.complete(null);
     LOG.info("replication link open epoch={}", node.epoch());
+  }
+
+  /// A planned failover is in progress. The old primary may learn of this node's promotion before
+  /// [#begin], so its handshake is held for a moment: if it were refused, writes would stay paused
+  /// during its reconnect delay. Called on the same thread as [#begin].
+  public void expectPromotion() {
+    if (tenure == null && promotion.isDone()) {
+      promotion = new CompletableFuture<>();
+    }
   }
 
   /// This node is primary no more: its sessions are closed, soon.
@@ -143,6 +155,11 @@ public final class StandbySessions {
 
   @Nullable Tenure tenure() {
     return tenure;
+  }
+
+  /// Done unless a promotion is expected; a session that has waited too long completes it.
+  CompletableFuture<Void> promotion() {
+    return promotion;
   }
 
   long nextSession() {
