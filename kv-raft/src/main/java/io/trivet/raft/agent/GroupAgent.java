@@ -16,6 +16,7 @@ import io.trivet.raft.group.JoinRule.Join;
 import io.trivet.raft.group.JoinRule.NotKnownYet;
 import io.trivet.raft.group.JoinRule.TakeImage;
 import io.trivet.raft.group.Lineage;
+import io.trivet.raft.group.RebuildRule;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -358,7 +359,11 @@ public final class GroupAgent {
   }
 
   private void observed(GroupConfig config) {
+    GroupConfig before = promises.known();
     if (promises.observe(config) && isStarted) {
+      if (RebuildRule.isBetween(before, config)) {
+        resumption.quorumRebuilt();
+      }
       settle(config);
     }
   }

@@ -37,6 +37,7 @@ final class Resumption {
   private long notBeforeNs;
   private long toldNs;
   private long comparedSinceNs;
+  private int rebuiltEpoch = -1;
   private int reportCount;
   private boolean isProposing;
   private @Nullable ResumeWait waiting;
@@ -51,6 +52,13 @@ final class Resumption {
 
   /// The quorum has answered for the first time.
   void start() {
+    comparedSinceNs = world.scheduler().nowNs();
+  }
+
+  /// An operator has rebuilt the quorum. The other copy may have served meanwhile without this one,
+  /// which the in-sync set no longer shows, so the logs are compared as after a restart.
+  void quorumRebuilt() {
+    rebuiltEpoch = promises.known().epoch();
     comparedSinceNs = world.scheduler().nowNs();
   }
 
@@ -113,7 +121,7 @@ final class Resumption {
 
   private boolean isComparing() {
     return world.scheduler().nowNs() - comparedSinceNs < COMPARE_NS
-        && world.replica().isUnconfirmed();
+        && (promises.known().epoch() == rebuiltEpoch || world.replica().isUnconfirmed());
   }
 
   /// Frames of the old primary may still be on their way into the log, so the member detaches.

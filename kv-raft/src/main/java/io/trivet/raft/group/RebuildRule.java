@@ -17,6 +17,11 @@ public final class RebuildRule {
 
   private RebuildRule() {}
 
+  /// Whether the quorum was rebuilt after the first configuration and no later than the second.
+  public static boolean isBetween(GroupConfig before, GroupConfig after) {
+    return after.epoch() - before.epoch() >= SKIPPED_EPOCHS;
+  }
+
   /// Continues from the newest configuration that the survivor has, committed or not. No process
   /// leads the new epoch: a member is promoted, resumes or is forced as after any other failure.
   public static GroupConfig rebuilt(GroupConfig last) {
