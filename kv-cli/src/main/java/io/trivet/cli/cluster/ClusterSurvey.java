@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 public record ClusterSurvey(ClusterMap map, List<NodeInfo> nodes, List<ShardView> shards) {
   /// Ends the problem of a node that has no map.
   static final String NO_MAP =
-      " has lost its data: give the kv cluster create that made the cluster again";
+      " has lost its data and has no cluster map. If shards are down, run kv cluster recover."
+          + " Otherwise check its log and cluster-seeds, or repeat kv cluster create";
 
   public ClusterSurvey {
     nodes = List.copyOf(nodes);

@@ -6,6 +6,7 @@ import io.trivet.cli.node.Login;
 import io.trivet.cli.node.NodeInfo;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapNode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -40,21 +41,24 @@ public final class Lookout {
 
   /// Asks all nodes.
   ///
-  /// @throws IOException if no node has ever told who the nodes are
+  /// @throws IOException if no node has ever told who the nodes are, or only a clone has
   public ClusterSurvey look() throws IOException {
     String problem = "";
     for (ClientPort port : ports) {
       try {
         ClusterMap map = Founder.map(port);
         if (map != null) {
-          known = map;
           if (port.login().tls() != null && !teller.isAnswer()) {
             teller = NodeInfo.ask(port);
           }
+          if (known == null) {
+            requireOriginal(port, map);
+          }
+          known = map;
           ports = Stream.concat(Stream.of(port), nodes(map).stream()).distinct().toList();
           break;
         }
-        problem = port.address() + " is in no cluster yet: kv cluster create makes one";
+        problem = port.address() + " is in no cluster yet: kv cluster create makes one. If it has lost its disk, name a node that has kept its disk";
       } catch (IOException e) {
         problem = String.valueOf(e.getMessage());
       }
@@ -69,6 +73,46 @@ public final class Lookout {
   /// The same, as what a cluster has in common with a group.
   public Overview overview() throws IOException {
     return look().overview(this::login);
+  }
+
+  /// Refuses a restored or cloned node. Its map names the nodes of the original cluster, so a
+  /// command that was meant for the copy would report on those nodes and change them.
+  private void requireOriginal(ClientPort port, ClusterMap map) throws IOException {
+    if (nodes(map).stream().anyMatch(node -> node.address().equals(port.address()))) {
+      return;
+    }
+    MapNode node = listedAs(port, map);
+    if (node == null) {
+      return;
+    }
+    NodeInfo named = NodeInfo.ask(port);
+    NodeInfo listed = NodeInfo.ask(ClusterSurvey.port(node, login(node.id())));
+    // Asking again rules out a member that restarted between the first two questions.
+    if (isOtherRun(named, listed)
+        && NodeInfo.ask(port).field("run_id").equals(named.field("run_id"))) {
+      throw new IOException(
+          "%s is a restored or cloned copy of %s, which runs at %s. The copy serves nothing: stop it, or run it in a separate network"
+              .formatted(port.address(), node.id(), node.client()));
+    }
+  }
+
+  /// The map's entry for the node on a port; null if unknown, as for a user without CLUSTER SELF.
+  private static @Nullable MapNode listedAs(ClientPort port, ClusterMap map) {
+    try {
+      return map.node(Founder.ask(port).node().id());
+    } catch (IOException unknown) {
+      return null;
+    }
+  }
+
+  /// Whether a port and a node port are served by different runs of the same member. A node port
+  /// reports no group until its member is admitted; a shard port always reports one.
+  private static boolean isOtherRun(NodeInfo port, NodeInfo nodePort) {
+    String group = port.field("group_id");
+    return port.isAnswer()
+        && nodePort.isAnswer()
+        && (group.isEmpty() || group.equals(nodePort.field("group_id")))
+        && !port.field("run_id").equals(nodePort.field("run_id"));
   }
 
   private List<ClientPort> nodes(ClusterMap map) {

@@ -66,7 +66,8 @@ final class ClusterStatusTest {
       cluster.wipe(2);
       status(cluster.address(1));
       assertThat(printed.toString())
-          .contains("n2: " + cluster.address(2) + " has lost its data: give the kv cluster create");
+          .contains("n2: " + cluster.address(2) + " has lost its data")
+          .contains("If shards are down, run kv cluster recover", "repeat kv cluster create");
     }
   }
 
@@ -87,6 +88,25 @@ final class ClusterStatusTest {
       assertThat(status(waiting.address())).isEqualTo(1);
       assertThat(printed.toString())
           .contains(waiting.address() + " is in no cluster yet: kv cluster create makes one");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "shard-1-001122334455, 1-1, 0, 3 of 3 standbys in sync",
+    "shard-3-001122334455, 1-3, 0, 3 of 3 standbys in sync",
+    "shard-1-001122334455, other, 1, is a restored or cloned copy of n1",
+    "'', other, 1, is a restored or cloned copy of n1"
+  })
+  void unlistedAddressStandsForTheClusterUnlessItIsAClone(String group, String runId, int code, String text)
+      throws IOException {
+    try (FakeCluster cluster = new FakeCluster();
+        FakeNode unlisted = new FakeNode("n1 *:7000 *:17000")) {
+      ClientPort first = new ClientPort(ServerAddress.parse(cluster.address(1)), Login.NONE);
+      unlisted.having(Lookout.through(first).look().map());
+      unlisted.reports("group_id:" + group, "run_id:" + runId);
+      assertThat(status(unlisted.address())).isEqualTo(code);
+      assertThat(printed.toString()).contains(text);
     }
   }
 

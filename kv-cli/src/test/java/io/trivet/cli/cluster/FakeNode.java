@@ -43,6 +43,11 @@ final class FakeNode implements AutoCloseable {
     info += "cluster_tls_port_distance:" + distance + "\r\n";
   }
 
+  /// Adds lines to its INFO.
+  void reports(String... lines) {
+    info += String.join("\r\n", lines) + "\r\n";
+  }
+
   FakeNode refusing(String reason) {
     refusal = reason;
     return this;
