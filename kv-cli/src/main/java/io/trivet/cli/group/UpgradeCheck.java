@@ -65,12 +65,12 @@ public final class UpgradeCheck {
     String id = node;
     int code;
     if (id == null) {
-      UpgradePlan plan = Polling.await(plans, UpgradePlan::isClear, waitMs);
+      UpgradePlan plan = Polling.await(plans, now -> now.isClear() || now.isRefused(), waitMs);
       out.print(plan.picture());
       code = plan.isClear() ? codeOfClear(plan) : ExitCode.SOFTWARE;
     } else {
       UpgradePlan plan =
-          Polling.await(plans, now -> now.obstacles(known(now, id)).isEmpty(), waitMs);
+          Polling.await(plans, now -> now.obstacles(known(now, id)).isEmpty() || now.isRefused(), waitMs);
       if (handsOver && plan.obstacles(id).isEmpty()) {
         plan = Polling.await(plans, now -> handOver(out, now, id), Math.max(waitMs, HAND_OVER_MS));
       }

@@ -49,9 +49,8 @@ record UpgradePlan(Overview view) {
         part.members().stream().filter(id -> !id.equals(node)).map(view::node).toList();
     for (NodeView other : others) {
       if (!other.votesIn(Integer.toString(part.number()))) {
-        return "would have no majority: "
-            + other.id()
-            + (other.isUp() ? " has no vote in it yet" : " is down");
+        return "would have no majority: %s %s"
+            .formatted(other.id(), other.isUp() ? "has no vote in it yet" : absence(other));
       }
     }
     NodeView first = others.getFirst();
@@ -65,6 +64,16 @@ record UpgradePlan(Overview view) {
       return "has no primary";
     }
     return node.equals(part.voter()) ? "" : lackOfCopies(part, primary, node);
+  }
+
+  private static String absence(NodeView node) {
+    return node.info().refusesUser() ? "refuses this user or password" : "is down";
+  }
+
+  /// Whether a node refuses the login. Waiting does not change that, and repeated attempts make the
+  /// node delay all logins from this machine.
+  boolean isRefused() {
+    return view.nodes().stream().anyMatch(node -> node.info().refusesUser());
   }
 
   private static String lackOfCopies(Part part, MemberView primary, String node) {
@@ -160,7 +169,7 @@ record UpgradePlan(Overview view) {
 
   private List<String> line(NodeView node) {
     if (!node.isUp()) {
-      return List.of(node.id(), "-", "-", "-", "is down");
+      return List.of(node.id(), "-", "-", "-", absence(node));
     }
     String primaries = primaries(node.id());
     String verdict = primaries.isEmpty() ? "yes" : "after a hand-over";

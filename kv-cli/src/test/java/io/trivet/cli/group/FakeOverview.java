@@ -16,6 +16,7 @@ public final class FakeOverview {
   private final Map<String, Map<String, String>> nodes = new TreeMap<>();
   private final Map<String, Map<String, String>> members = new HashMap<>();
   private final Map<String, String> hosts = new HashMap<>();
+  private final Map<String, String> problems = new HashMap<>();
   private final int shards;
   private int mapPeerVersion = 2;
   private String keeperZone = "";
@@ -65,6 +66,12 @@ public final class FakeOverview {
     return this;
   }
 
+  /// Lets a node refuse the login.
+  public FakeOverview refusing(String id) {
+    problems.put(id, Login.MISSING);
+    return down(id);
+  }
+
   /// Makes one copy of a shard its primary, and the other one its standby.
   public FakeOverview serve(int shard, String primary, String standby) {
     members.put(
@@ -107,7 +114,7 @@ public final class FakeOverview {
   }
 
   private String problem(String id) {
-    return nodes.get(id).isEmpty() ? "does not answer" : "";
+    return nodes.get(id).isEmpty() ? problems.getOrDefault(id, "does not answer") : "";
   }
 
   private String id(int number) {

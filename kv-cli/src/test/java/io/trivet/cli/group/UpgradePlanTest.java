@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,23 @@ final class UpgradePlanTest {
             "the map would have 1 of its 3 keepers");
     assertThat(obstacles("n3")).isEmpty();
     assertThat(plan().isClear()).isFalse();
+  }
+
+  @Test
+  void nodeThatRefusesTheLoginIsNotCalledDownOrAskedAgain() throws IOException {
+    cluster.refusing("n3");
+    Checking command = new Checking();
+    StringWriter printed = new StringWriter();
+    new CommandLine(command).setOut(new PrintWriter(printed)).parseArgs("--node=n1", "--wait=1");
+    Iterator<Overview> once = List.of(cluster.view()).iterator();
+    assertThat(command.check.run(once::next)).isOne();
+    assertThat(printed.toString()).contains("n3 refuses this user or password");
+  }
+
+  @Test
+  void shardWithoutAnAnsweringCopyDoesNotLowerThePeerVersion() {
+    cluster.down("n2").down("n3").member(3, "n1", "peer_version", "2");
+    assertThat(cluster.view().peerVersion()).isEqualTo(2);
   }
 
   @Test
