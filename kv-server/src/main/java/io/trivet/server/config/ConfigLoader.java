@@ -82,6 +82,10 @@ public final class ConfigLoader {
     if (values.get(SecurityOptions.REQUIREPASS).isEmpty() && !password.isEmpty()) {
       values = values.with(SecurityOptions.REQUIREPASS, password);
       unwritten = unwritten.with(SecurityOptions.REQUIREPASS, password);
+    } else if (!password.isEmpty() && !password.equals(values.get(SecurityOptions.REQUIREPASS))) {
+      warnings.add(
+          "requirepass overrides the different password in requirepass-file: remove one of the two"
+              + " directives");
     }
     Options.all().forEach(this::check);
     ConfigRelations.check(values, places, problems);

@@ -179,6 +179,15 @@ final class ConfigLoaderTest {
   }
 
   @Test
+  void warnsIfRequirepassOverridesThePasswordFile() throws Exception {
+    String file = "requirepass-file " + write("secret", "new\n") + "\n";
+    assertThat(load(file + "requirepass old\n").warnings())
+        .anyMatch(warning -> warning.startsWith("requirepass overrides"));
+    assertThat(load(file + "requirepass new\n").warnings())
+        .noneMatch(warning -> warning.startsWith("requirepass overrides"));
+  }
+
+  @Test
   void warnsOfTheFilesThatHaveThePasswordAndOfNoOther() throws Exception {
     Path file = write("kv.conf", "port 7001\n");
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
