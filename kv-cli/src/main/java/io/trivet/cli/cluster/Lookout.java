@@ -58,7 +58,9 @@ public final class Lookout {
           ports = Stream.concat(Stream.of(port), nodes(map).stream()).distinct().toList();
           break;
         }
-        problem = port.address() + " is in no cluster yet: kv cluster create makes one. If it has lost its disk, name a node that has kept its disk";
+        problem =
+            port.address()
+                + " is in no cluster yet: kv cluster create makes one. If it has lost its disk, name a node that has kept its disk";
       } catch (IOException e) {
         problem = String.valueOf(e.getMessage());
       }

@@ -143,6 +143,9 @@ public record Overview(
   /// The peer version that the map and every group have reached. A group of which no copy answers
   /// does not count, because its version is unknown.
   public int peerVersion() {
-    return parts.stream().filter(part -> part.copies().stream().anyMatch(copy -> copy.info().isAnswer())).mapToInt(Part::peerVersion).reduce(mapPeerVersion, Math::min);
+    return parts.stream()
+        .filter(part -> part.copies().stream().anyMatch(copy -> copy.info().isAnswer()))
+        .mapToInt(Part::peerVersion)
+        .reduce(mapPeerVersion, Math::min);
   }
 }

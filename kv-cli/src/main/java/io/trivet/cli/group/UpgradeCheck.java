@@ -70,7 +70,8 @@ public final class UpgradeCheck {
       code = plan.isClear() ? codeOfClear(plan) : ExitCode.SOFTWARE;
     } else {
       UpgradePlan plan =
-          Polling.await(plans, now -> now.obstacles(known(now, id)).isEmpty() || now.isRefused(), waitMs);
+          Polling.await(
+              plans, now -> now.obstacles(known(now, id)).isEmpty() || now.isRefused(), waitMs);
       if (handsOver && plan.obstacles(id).isEmpty()) {
         plan = Polling.await(plans, now -> handOver(out, now, id), Math.max(waitMs, HAND_OVER_MS));
       }

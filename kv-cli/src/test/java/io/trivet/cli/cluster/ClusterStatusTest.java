@@ -98,8 +98,8 @@ final class ClusterStatusTest {
     "shard-1-001122334455, other, 1, is a restored or cloned copy of n1",
     "'', other, 1, is a restored or cloned copy of n1"
   })
-  void unlistedAddressStandsForTheClusterUnlessItIsAClone(String group, String runId, int code, String text)
-      throws IOException {
+  void unlistedAddressStandsForTheClusterUnlessItIsAClone(
+      String group, String runId, int code, String text) throws IOException {
     try (FakeCluster cluster = new FakeCluster();
         FakeNode unlisted = new FakeNode("n1 *:7000 *:17000")) {
       ClientPort first = new ClientPort(ServerAddress.parse(cluster.address(1)), Login.NONE);
