@@ -17,6 +17,9 @@ public final class RequestSize {
   /// How often a request may be on the heap at once; a script's argument is copied most.
   private static final int COPIES = 4;
 
+  /// The same for a new element: as an argument, and in its collection.
+  private static final int ELEMENT_COPIES = 2;
+
   /// Administrative commands turn their arguments into strings.
   private static final long MOST_ADMINISTRATIVE_BYTES = MOST_BYTES / 4;
 
@@ -47,11 +50,17 @@ public final class RequestSize {
     long limit =
         switch (spec.group()) {
           case SERVER, CLUSTER, SENTINEL -> MOST_ADMINISTRATIVE_BYTES;
-          default -> MOST_BYTES + freeBytes / COPIES;
+          default -> MOST_BYTES + freeBytes / (addsElements(spec) ? ELEMENT_COPIES : COPIES);
         };
     return copiedBytes(spec, request) > limit
         ? new CommandError(ErrorText.REQUEST_TOO_LARGE, spec.name(), limit)
         : null;
+  }
+
+  private static boolean addsElements(CommandSpec spec) {
+    return spec.handler() instanceof KeyspaceHandler
+        && spec.has(CommandFlag.DENY_OOM)
+        && spec.group() != CommandGroup.STRING;
   }
 
   /// The transaction of a command on keys accounts for the number of its arguments itself, but not

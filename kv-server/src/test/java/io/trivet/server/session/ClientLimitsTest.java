@@ -115,7 +115,7 @@ final class ClientLimitsTest {
     long eighth = Runtime.getRuntime().maxMemory() / 8;
     int count = (int) (eighth / 500) | 1;
     Request request = Request.of(Collections.nCopies(count, "k").toArray(String[]::new));
-    long freeHeap = 4 * (50L * count - eighth); // a deficit that leaves 50 bytes per argument
+    long freeHeap = 2 * (50L * count - eighth); // half of it counts: 50 bytes per argument
     assertThat(RequestSize.refusal(spec, request, () -> freeHeap) != null).isEqualTo(isRefused);
   }
 
