@@ -67,8 +67,8 @@ final class LostQuorums implements QuorumRecovery {
     /// A survivor that still leads begins to admit a returning member, whose heartbeats confirm its
     /// reads until it steps down. A rebuilt quorum has fewer members until it has admitted all.
     private boolean isMajorityInDoubt() {
-      return rejoining() > 0
-          && running().machine().membership().size() == settings.members().size();
+      int voters = running().machine().membership().size(); // 0 while the founders are unchanged
+      return rejoining() > 0 && (voters == 0 || voters == settings.members().size());
     }
 
     private @Nullable String rebuild() throws IOException {
