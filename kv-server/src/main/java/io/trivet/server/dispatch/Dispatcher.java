@@ -159,7 +159,7 @@ public final class Dispatcher implements AutoCloseable {
       }
     }
     if (refusal != null) {
-      if (session.entrance() != Entrance.PEER && session.awaitsPrimary(client::resume)) {
+      if (session.entrance() != Entrance.PEER && session.awaitsPrimary(refusal, client::resume)) {
         return RequestState.AGAIN;
       }
       refusals.refuse(session, spec, refusal);

@@ -24,6 +24,7 @@ import io.trivet.server.view.VerifyControl;
 import io.trivet.storage.time.Clock;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -84,7 +85,7 @@ final class GroupView implements GroupAccess {
       Consumer<CommitPolicy> policyChanged,
       Clock clock,
       ThreadFactory threads) {
-    this.roles = new RoleState(settings);
+    this.roles = new RoleState(settings, clock);
     this.clients = clients;
     this.policyChanged = policyChanged;
     this.clock = clock;
@@ -242,6 +243,11 @@ final class GroupView implements GroupAccess {
   @Override
   public ServingState serving() {
     return roles.serving();
+  }
+
+  @Override
+  public boolean awaitRole(ScheduledExecutorService loop, Runnable resume) {
+    return roles.held().hold(loop, resume);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.trivet.raft.NodeId;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.server.view.ServingState;
+import io.trivet.storage.time.Clock;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Threads: changed and read by any.
 final class RoleState {
 
+  private final HeldCommands held;
   private volatile GroupSettings settings;
   private volatile LongSupplier stalenessMs = () -> Long.MAX_VALUE;
   private volatile GroupConfig config = GroupConfig.NONE;
@@ -38,7 +40,8 @@ final class RoleState {
   private volatile ServingState serving;
   private volatile Runnable listener = () -> {};
 
-  RoleState(GroupSettings settings) {
+  RoleState(GroupSettings settings, Clock clock) {
+    this.held = new HeldCommands(clock);
     this.settings = settings;
     synchronized (this) {
       this.serving = derived();
@@ -47,6 +50,10 @@ final class RoleState {
 
   ServingState serving() {
     return serving;
+  }
+
+  HeldCommands held() {
+    return held;
   }
 
   /// Has a standby's answers judged by this: how old they may be.
@@ -62,7 +69,7 @@ final class RoleState {
   /// Clients reach the members elsewhere from now on.
   synchronized void moved(List<GroupMember> members) {
     settings = settings.with(members);
-    serving = derived();
+    update();
   }
 
   /// Runs this after each change, from now on; it must not block.
@@ -74,7 +81,7 @@ final class RoleState {
   void config(GroupConfig newest) {
     synchronized (this) {
       config = newest;
-      serving = derived();
+      update();
     }
     listener.run();
   }
@@ -88,7 +95,7 @@ final class RoleState {
       isServing = serves;
       hasLease = isLeased;
       isCutOff = false;
-      serving = derived();
+      update();
     }
     listener.run();
   }
@@ -96,19 +103,32 @@ final class RoleState {
   /// This primary is cut off, until it has a lease again or is primary no more.
   synchronized void cutOff() {
     isCutOff = true;
-    serving = derived();
+    update();
   }
 
   /// Whether a standby's data must not be read now.
   synchronized void closed(boolean isShut) {
     isClosed = isShut;
-    serving = derived();
+    update();
   }
 
   /// This member has no data open, and answers as a voter does.
   synchronized void withoutData() {
     isWithoutData = true;
-    serving = derived();
+    update();
+  }
+
+  @GuardedBy("this")
+  private void update() {
+    ServingState next = derived();
+    boolean isUnsettled = next instanceof ServingState.Unsettled;
+    if (isUnsettled && !(serving instanceof ServingState.Unsettled)) {
+      held.changeBegan(); // before any command can see the new state
+    }
+    serving = next;
+    if (!isUnsettled) {
+      held.changeEnded();
+    }
   }
 
   @GuardedBy("this")

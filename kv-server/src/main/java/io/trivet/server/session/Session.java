@@ -399,8 +399,8 @@ public final class Session implements SessionAccess, Subscriber {
   /// moment: it comes again when there is one, or after a second.
   ///
   /// @return false if the refusal stands
-  public boolean awaitsPrimary(Runnable resume) {
-    isHeld = cluster != null && cluster.holds(resume);
+  public boolean awaitsPrimary(CommandError refusal, Runnable resume) {
+    isHeld = cluster != null ? cluster.holds(resume) : refusal.isOfRole() && stray.holds(resume);
     return isHeld;
   }
 

@@ -3,6 +3,7 @@ package io.trivet.server.session;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.pubsub.ChannelKind;
+import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.ServingState;
@@ -50,6 +51,23 @@ final class StrayClient {
             || connectedAtMs < knownAtMs())) {
       session.closeAfterReply();
     }
+  }
+
+  /// Holds a refused command while this member changes its role. If it comes out as a standby, the
+  /// client is closed like those before it: libraries retry after that, but not after READONLY.
+  ///
+  /// @return false if the refusal stands
+  boolean holds(Runnable resume) {
+    GroupAccess group = session.server().group();
+    return group.awaitRole(
+        session.loop(),
+        () -> {
+          if (group.serving() instanceof ServingState.Standby && !RoleRules.readsHere(session)) {
+            session.abort();
+          } else {
+            resume.run();
+          }
+        });
   }
 
   /// Whether this node may have such subscribers; any thread may ask.

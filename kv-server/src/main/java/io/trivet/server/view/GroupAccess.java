@@ -6,6 +6,7 @@ import io.trivet.raft.QuorumRecovery;
 import io.trivet.server.commit.StandbyCopies;
 import io.trivet.server.replication.JoinCounts;
 import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /// What commands may see and ask of the node's replication group.
@@ -24,6 +25,14 @@ public interface GroupAccess {
   /// What the node may answer now. Asked for each command, so it is no more than the read of a
   /// volatile field.
   ServingState serving();
+
+  /// Waits briefly for a member that has just lost its role to have one again.
+  ///
+  /// @param resume runs once on the loop when the wait is over
+  /// @return false if there is nothing to wait for
+  default boolean awaitRole(ScheduledExecutorService loop, Runnable resume) {
+    return false;
+  }
 
   /// The peer version that the group has agreed on: nothing newer may go into the log (ADR-0028).
   /// It never falls, and is no more than the read of a volatile field. A single node has the

@@ -164,7 +164,7 @@ final class FollowingTest {
         new Member(self.id(), files.incarnation()),
         () -> false,
         data.watermark(),
-        new ClientDoor(data, new RoleState(settings), new SimNode.Nobody()),
+        new ClientDoor(data, new RoleState(settings, new SettableClock()), new SimNode.Nobody()),
         work -> ApplyThread.start(work, Thread::new),
         Runnable::run,
         () -> 0,

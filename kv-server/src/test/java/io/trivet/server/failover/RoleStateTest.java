@@ -2,6 +2,7 @@ package io.trivet.server.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.ConfigVersion;
 import io.trivet.raft.GroupConfig;
@@ -14,9 +15,13 @@ import io.trivet.raft.NodeId;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.server.view.ServingState;
+import io.trivet.storage.time.SettableClock;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class RoleStateTest {
@@ -27,6 +32,15 @@ final class RoleStateTest {
           member("n1", GroupMember.Kind.DATA, 1),
           member("n2", GroupMember.Kind.DATA, 2),
           member("n3", GroupMember.Kind.VOTER, 3));
+
+  private final SettableClock clock = new SettableClock();
+  private final EmbeddedChannel loop = new EmbeddedChannel();
+  private final AtomicInteger resumed = new AtomicInteger();
+
+  @BeforeEach
+  void freezeTime() {
+    loop.freezeTime();
+  }
 
   @Test
   void nodeThatKnowsNoConfigurationIsUnsettled() {
@@ -100,9 +114,54 @@ final class RoleStateTest {
     assertThat(state.serving()).isEqualTo(new ServingState.Voter(MEMBERS.get(1).client()));
   }
 
-  private static RoleState of(int self) {
+  @Test
+  void commandWaitsUntilThePromotedStandbyServes() {
+    RoleState state = of(1);
+    assertThat(hold(state)).as("before the first role").isFalse();
+    state.config(config("n1", CommitPolicy.DEFAULT, "n1", "n2"));
+    assertThat(hold(state)).as("as a standby").isFalse();
+
+    state.config(config("n2", CommitPolicy.DEFAULT, "n1", "n2"));
+    assertThat(hold(state)).isTrue();
+    loop.runPendingTasks();
+    assertThat(resumed).hasValue(0);
+    state.primary(true, true);
+    loop.runPendingTasks();
+    assertThat(resumed).hasValue(1);
+    pass(2_000);
+    assertThat(resumed).hasValue(1);
+  }
+
+  @Test
+  void commandsWaitOnlyAtTheBeginningOfAnOutage() {
+    RoleState state = of(0);
+    state.config(config("n1", CommitPolicy.DEFAULT, "n1", "n2"));
+    state.primary(true, true);
+    state.primary(true, false);
+    pass(1_000);
+    state.config(config("n1", CommitPolicy.DEFAULT, "n1"));
+
+    assertThat(hold(state)).isTrue();
+    pass(500);
+    assertThat(resumed).hasValue(1);
+    assertThat(hold(state)).isFalse();
+  }
+
+  private boolean hold(RoleState state) {
+    return state.held().hold(loop.eventLoop(), resumed::incrementAndGet);
+  }
+
+  private void pass(long ms) {
+    clock.advanceMs(ms);
+    loop.advanceTimeBy(ms, TimeUnit.MILLISECONDS);
+    loop.runPendingTasks();
+    loop.runPendingTasks();
+  }
+
+  private RoleState of(int self) {
     return new RoleState(
-        new GroupSettings("main", MEMBERS.get(self), MEMBERS, CommitPolicy.DEFAULT, 250, 500, 300));
+        new GroupSettings("main", MEMBERS.get(self), MEMBERS, CommitPolicy.DEFAULT, 250, 500, 300),
+        clock);
   }
 
   private static GroupConfig config(String primary, CommitPolicy policy, String... inSync) {

@@ -22,6 +22,7 @@ import io.trivet.server.view.PolicyControl;
 import io.trivet.server.view.ServingState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ public final class FakeGroup implements GroupAccess, FailoverControl {
   private final List<Standby> standbys = new ArrayList<>();
   private final List<Request> requests = new ArrayList<>();
   private volatile ServingState serving = ServingState.SERVING;
+  private @Nullable List<Runnable> held;
   private Role role = Role.PRIMARY;
   private int epoch;
   private @Nullable NodeId primary;
@@ -88,6 +90,21 @@ public final class FakeGroup implements GroupAccess, FailoverControl {
   /// What the node may answer from now on.
   public void serving(ServingState state) {
     serving = state;
+  }
+
+  /// The member has no role while `change` runs, and holds commands until its end.
+  public void changeRole(Runnable change) {
+    serving = new ServingState.Unsettled();
+    List<Runnable> waiting = new ArrayList<>();
+    held = waiting;
+    change.run();
+    held = null;
+    waiting.forEach(Runnable::run);
+  }
+
+  @Override
+  public boolean awaitRole(ScheduledExecutorService loop, Runnable resume) {
+    return held != null && held.add(() -> loop.execute(resume));
   }
 
   public void epoch(int newEpoch) {

@@ -153,6 +153,30 @@ final class RoleRulesTest {
   }
 
   @Test
+  void commandThatArrivesDuringAPromotionIsServedAfterIt() {
+    node.group()
+        .changeRole(() -> {
+          assertThat(client.ask("GET")).startsWith("-ERR wrong number of arguments");
+          assertThat(client.ask("INCR", "foo")).isEmpty();
+          node.group().becomePrimary(3, "n1", "n2");
+        });
+    node.settle();
+    assertThat(client.take()).isEqualTo(":1\r\n");
+  }
+
+  @Test
+  void clientThatArrivesDuringADemotionIsClosedWithoutAnError() {
+    node.group()
+        .changeRole(() -> {
+          assertThat(client.ask("INCR", "foo")).isEmpty();
+          node.group().becomeStandby("n2");
+        });
+    node.settle();
+    assertThat(client.isClosed()).isTrue();
+    assertThat(client.take()).isEqualTo("<closed>");
+  }
+
+  @Test
   void nodeThatDoesNotServeYetIsDown() {
     node.group().serving(new ServingState.Unsettled());
     client.ask("READONLY");
