@@ -281,10 +281,17 @@ final class Petitions {
     }
   }
 
+  /// A primary with too few copies takes no write, so its floor never rises. It proposes the floor
+  /// all the same: a copy whose forced promotion got no answer follows only after a newer
+  /// configuration (I5).
   private void raiseFloor(long nowNs, boolean isServing) {
     boolean isDue = nowNs - floorNs >= AgentTimes.ns(world.times().floorMs());
     boolean isHigher = commitPoint.floorSequence() > config.floor().sequence();
-    if (isUnsettled || (isDue && isHigher)) {
+    boolean isStalled = isDue && config.inSync().size() < config.policy().minInSync();
+    if (isStalled) {
+      floorNs = nowNs;
+    }
+    if (isUnsettled || isStalled || (isDue && isHigher)) {
       propose(new RaiseFloor(config.at(), world.self().node(), floor()), isServing);
     }
   }

@@ -24,6 +24,8 @@ import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// How a standby that has caught up comes into the in-sync set (I4), and what that costs commits.
 final class PetitionsTest {
@@ -248,6 +250,30 @@ final class PetitionsTest {
     tickAfter(20);
     assertThat(told).containsExactly(PolicyOutcome.REPLACED, PolicyOutcome.COMMITTED);
     assertThat(quorum.proposals).isEmpty();
+  }
+
+  /// The other copy may be fenced by a forced promotion that got no answer.
+  @ParameterizedTest
+  @CsvSource({"1, 1", "2, 3"})
+  void idlePrimaryRenewsTheConfigurationOnlyWhileItHasTooFewCopies(int minInSync, int proposals) {
+    petitions.left(member(B));
+    ConfigVersion next = new ConfigVersion(LONE.epoch(), LONE.at().version() + 1);
+    CommitPolicy policy = new CommitPolicy(WritePolicy.IN_SYNC, AckLevel.WRITTEN, minInSync);
+    GroupConfig config = new GroupConfig(next, A, false, LONE.inSync(), policy, LONE.floor(), 0);
+    point.observing(config);
+    petitions.observed(config);
+
+    for (int tick = 0; tick < 30; tick++) {
+      int before = quorum.proposals.size();
+      tickAfter(AgentTimes.DEFAULT.floorMs() / 10);
+      if (quorum.proposals.size() > before) {
+        config = commitLast(config);
+      }
+    }
+
+    assertThat(quorum.proposals)
+        .hasSize(proposals)
+        .hasOnlyElementsOfType(Proposal.RaiseFloor.class);
   }
 
   private GroupConfig commitLast(GroupConfig before) {
