@@ -583,10 +583,12 @@ final class SimServer implements StorageListener, AgentScheduler {
   private PrimaryLink way(StandbyCopy standby, LinkListener listener, Executor blocking) {
     linked = standby;
     PlantedCopy planted = new PlantedCopy(this, standby, listener);
+    // As in a node, lookups do not wait for the disk, and the last good address ends a slow one.
+    Executor lookups = new SimThread(run, false, MS, 50 * MS);
     return new PrimaryLink(
         LinkSettings.of(group.name),
         loop,
-        new PeerDialer(SimChannel.class, null, new PeerNames(blocking)),
+        new PeerDialer(SimChannel.class, null, new PeerNames(lookups)),
         planted,
         planted,
         blocking,
