@@ -364,7 +364,7 @@ final class Candidacy {
   }
 
   private void answered(int mine, Outcome outcome) {
-    LOG.info("nomination answered {}", outcome);
+    LOG.info("nomination answered outcome={}", outcome.getClass().getSimpleName());
     switch (outcome) {
       case Outcome.Committed(GroupConfig config) -> host.observed(config);
       case Outcome.Rejected(GroupConfig current, _) -> host.observed(current);

@@ -310,7 +310,7 @@ final class Petitions {
     world
         .quorum()
         .propose(proposal, outcome -> world.scheduler().execute(() -> decided(outcome, told)));
-    LOG.info("proposes {}", proposal); // last: a record's first toString is slow
+    LOG.info("proposes {} on={}", proposal.getClass().getSimpleName(), proposal.expected());
     return true;
   }
 

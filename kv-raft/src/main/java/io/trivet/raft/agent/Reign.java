@@ -62,8 +62,15 @@ final class Reign {
 
   /// Begins the epoch in the log, then tells the server.
   void start() {
+    // Only plain fields: writes are paused, and the first toString of a record generates classes.
+    GroupConfig config = tenure.config();
     LOG.info(
-        "appointed epoch={} tail={} config={}", epoch(), tenure.tailSequence(), tenure.config());
+        "appointed epoch={} tail={} config={} inSync={} floor={}",
+        epoch(),
+        tenure.tailSequence(),
+        config.at(),
+        config.inSync(),
+        config.floor());
     keeper.tick(appointedNs);
     confirmations.begin(epoch());
     world.replica().beginEpoch(epoch(), this::begin);

@@ -58,6 +58,11 @@ sealed interface LinkMessage {
     public long session() {
       return 0;
     }
+
+    @Override
+    public String toString() {
+      return refusal + " at epoch " + epoch;
+    }
   }
 
   /// Standby: its log is the primary's up to `fromSequence` and ends there; the frames behind are
