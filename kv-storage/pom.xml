@@ -49,10 +49,6 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Most of these tests are single-threaded simulations, and none opens a port. -->
-          <forkCount>2</forkCount>
-        </configuration>
         <executions>
           <execution>
             <id>default-test</id>
