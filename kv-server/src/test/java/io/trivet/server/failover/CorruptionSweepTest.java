@@ -26,7 +26,7 @@ final class CorruptionSweepTest {
   private static final Duration TRIAL_LIMIT = Duration.ofMinutes(1);
 
   /// Seeds that have failed. 190 prunes a segment that was deleted under the running member.
-  private static final long[] REGRESSIONS = {190, 509, 650, 872};
+  private static final long[] REGRESSIONS = {160, 190, 509, 650, 872};
 
   @Test
   void losesNothingAndRegainsRedundancyWithoutAnOperator() {

@@ -275,7 +275,7 @@ final class CorruptionTrial {
       simulation.pass(isToOneFile() ? 2_500 * MS : 6_500 * MS);
       group.holdClients(false);
     }
-    if (isPowerCut && !isToOneFile()) {
+    if (isPowerCut && (!isToOneFile() || mayLoseLastSecondUnseen())) {
       // It keeps its identity; the floor and the comparison of logs keep it from being promoted.
       GroupLog log = Objects.requireNonNull(victim.server()).storage().log();
       victim.endBeforeRollback = new LogPosition(log.lastEpoch(), log.writtenSequence());
@@ -300,6 +300,14 @@ final class CorruptionTrial {
         PATIENCE_NS, () -> group.isServed() || world.nowNs() >= untilNs, this::toString);
     simulation.pass(100 * MS);
     machines.all().forEach(machines::start);
+  }
+
+  /// Whether whole frames that are newer than the synced mark may vanish without a trace, which
+  /// ADR 0038 states as a limit. A flipped bit always leaves a trace.
+  private boolean mayLoseLastSecondUnseen() {
+    return order == Order.SOUND_KEEPS_RUNNING
+        && (target == Target.WAL_SEGMENT || target == Target.WAL_END)
+        && damage != SimDamage.FLIPPED_BIT;
   }
 
   private void stop(SimMachine machine, boolean isPowerCut) {

@@ -52,7 +52,7 @@ final class SimCopy implements SimPart {
   /// Whether a test has corrupted its files.
   boolean isCorrupted;
 
-  /// Where its log ended before its directory was rolled back across a reboot; null if it was not.
+  /// Where its log ended before a rollback across a reboot that it may not detect; null if none.
   @Nullable LogPosition endBeforeRollback;
 
   /// How often its data was set aside.
