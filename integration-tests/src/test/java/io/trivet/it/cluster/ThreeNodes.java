@@ -73,6 +73,13 @@ public final class ThreeNodes implements AutoCloseable {
     nodes.parallelStream().forEach(node -> processes.get(node - 1).kill());
   }
 
+  /// Waits for a node to end by itself, and returns its exit code.
+  int awaitExit(int node) {
+    ServerProcess process = processes.get(node - 1);
+    Patience.until(() -> log(node), () -> process.endedWith().isPresent());
+    return process.endedWith().orElseThrow();
+  }
+
   /// Returns when `kv cluster status` finds nothing wrong.
   public void awaitWhole() {
     Patience.until(() -> kv("status").output() + logs(), () -> kv("status").exitCode() == 0);

@@ -32,6 +32,7 @@ import io.trivet.server.metrics.Health;
 import io.trivet.server.metrics.MetricSpecs;
 import io.trivet.server.net.Listener;
 import io.trivet.server.process.DescriptorLimit;
+import io.trivet.server.process.FatalError;
 import io.trivet.server.process.Probe;
 import io.trivet.server.thread.RootTask;
 import io.trivet.server.view.ClusterAccess;
@@ -574,7 +575,7 @@ final class ClusterNode implements ServingPart, MapAccess {
     }
     Path directory = config.get(DurabilityOptions.DIR).resolve("keeper");
     JRaftMapQuorum begun =
-        JRaftMapQuorum.start(map, self, directory, side.raft(), new SecureRandom(), node.fail());
+        JRaftMapQuorum.start(map, self, directory, side.raft(), new SecureRandom(), FatalError::halt);
     begun.rebuildFrom(() -> Objects.requireNonNull(table.facts().map()));
     begun.watch(this::follow);
     keeper = begun;
@@ -758,7 +759,7 @@ final class ClusterNode implements ServingPart, MapAccess {
       try {
         if (table.isNews(map)) { // also than one that came meanwhile
           requirePeerVersion(map);
-          file.write(map);
+          store(map);
           table.adopt(map);
           users.follow(map);
           Objects.requireNonNull(peering).agreedOn(map.peerVersion());
@@ -767,6 +768,14 @@ final class ClusterNode implements ServingPart, MapAccess {
         node.fail().accept(e);
       }
     });
+  }
+
+  private void store(ClusterMap map) {
+    try {
+      file.write(map);
+    } catch (IOException e) {
+      FatalError.halt(e);
+    }
   }
 
   private String absence() {

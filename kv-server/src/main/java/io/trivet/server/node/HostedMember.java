@@ -99,6 +99,7 @@ final class HostedMember implements ServingPart {
     MemberRun begun =
         MemberRun.recover(node, plan, copy, () -> Server.startThread("restart", this::restart));
     isRecovered = true;
+    absence = RECOVERING; // replaces the error of an earlier attempt
     boolean isServing = false;
     try {
       join(begun);

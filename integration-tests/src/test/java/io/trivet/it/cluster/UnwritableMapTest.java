@@ -1,0 +1,41 @@
+package io.trivet.it.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A node that cannot store the cluster map, or its vote on it, exits like one that cannot write
+/// its WAL.
+@Tag("servers")
+final class UnwritableMapTest {
+  private static final int EXIT_IO_ERROR = 74;
+
+  @TempDir Path folder;
+
+  @Test
+  void failedWriteOfTheMapOrOfAVoteExitsWithTheCodeForDiskErrors() throws IOException {
+    try (ThreeNodes nodes = new ThreeNodes(folder, (_, command) -> command)) {
+      nodes.create();
+
+      Path copy = nodes.directory(2).resolve("map.copy");
+      Files.delete(copy);
+      Files.createDirectory(copy);
+      nodes.served(1, "ACL", "SETUSER", "app", "on", "nopass");
+      assertThat(nodes.awaitExit(2)).as(nodes.log(2)).isEqualTo(EXIT_IO_ERROR);
+      Files.delete(copy);
+
+      Path votes = nodes.directory(1).resolve("keeper");
+      Files.move(votes, folder.resolve("votes"));
+      Files.createFile(votes);
+      nodes.kill(List.of(2, 3));
+      nodes.start(List.of(2, 3));
+      assertThat(nodes.awaitExit(1)).as(nodes.log(1)).isEqualTo(EXIT_IO_ERROR);
+    }
+  }
+}
