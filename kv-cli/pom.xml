@@ -13,6 +13,10 @@
   <artifactId>kv-cli</artifactId>
   <description>The kv command.</description>
 
+  <properties>
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.trivet</groupId>

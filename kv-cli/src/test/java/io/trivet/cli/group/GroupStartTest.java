@@ -11,10 +11,12 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
+@Tag("servers")
 final class GroupStartTest {
   private static final String SERVES = "member_role:primary\r\nprimary_serves:1\r\nepoch:1\r\n";
 

@@ -9,10 +9,12 @@ import io.trivet.raft.Proposal;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// How soon the followers see what is committed: a hand-over waits for it twice.
+@Tag("servers")
 class CommitNoticeTest {
 
   /// So long that a heartbeat of the library comes each two seconds only.

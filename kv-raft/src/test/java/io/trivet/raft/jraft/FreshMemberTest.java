@@ -21,10 +21,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Members without a directory: founders only together, and else somebody new (I6, H8).
+@Tag("servers")
 class FreshMemberTest {
 
   private static final int ELECTION_TIMEOUT_MS = 300;

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A member whose directory cannot be trusted never votes from it, and gets a new vote without an
 /// operator (I6, I37).
+@Tag("servers")
 class RejoinTest {
   private static final int VOTER = ThreePeers.VOTER;
   private static final int TRIALS_PER_FAULT = 12;

@@ -575,7 +575,8 @@ final class ClusterNode implements ServingPart, MapAccess {
     }
     Path directory = config.get(DurabilityOptions.DIR).resolve("keeper");
     JRaftMapQuorum begun =
-        JRaftMapQuorum.start(map, self, directory, side.raft(), new SecureRandom(), FatalError::halt);
+        JRaftMapQuorum.start(
+            map, self, directory, side.raft(), new SecureRandom(), FatalError::halt);
     begun.rebuildFrom(() -> Objects.requireNonNull(table.facts().map()));
     begun.watch(this::follow);
     keeper = begun;

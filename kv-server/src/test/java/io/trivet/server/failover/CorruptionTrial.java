@@ -302,8 +302,8 @@ final class CorruptionTrial {
     machines.all().forEach(machines::start);
   }
 
-  /// Whether whole frames that are newer than the synced mark may vanish without a trace, which
-  /// ADR 0038 states as a limit. A flipped bit always leaves a trace.
+  /// Whether whole frames that are newer than the synced mark may vanish without a trace, which ADR
+  /// 0038 states as a limit. A flipped bit always leaves a trace.
   private boolean mayLoseLastSecondUnseen() {
     return order == Order.SOUND_KEEPS_RUNNING
         && (target == Target.WAL_SEGMENT || target == Target.WAL_END)

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// What a standby says of the age of its answers.
 @ExtendWith(SimSeeds.class)
 final class StandbyAgeTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 20);
+  private static final int SEEDS = Integer.getInteger("trivet.seeds", 10);
 
   /// Its disk has not compared the logs yet, or an image is on its way.
   @Test

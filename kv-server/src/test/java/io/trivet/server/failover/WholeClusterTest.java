@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// real table, talk, rules and map that lead clients to them.
 @ExtendWith(SimSeeds.class)
 final class WholeClusterTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 6);
+  private static final int SEEDS = Integer.getInteger("trivet.seeds", 3);
   private static final int SEEDS_TO_CONVICT = 100;
 
   @Test

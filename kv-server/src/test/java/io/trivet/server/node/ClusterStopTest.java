@@ -17,12 +17,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node of a cluster with three shards stops, each node a whole one in this process.
 @Timeout(120)
+@Tag("servers")
 final class ClusterStopTest {
   private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(10);
 

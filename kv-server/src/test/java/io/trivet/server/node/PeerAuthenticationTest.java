@@ -25,12 +25,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Whole nodes whose passwords change while they must go on finding each other (ADR-0043).
 @Timeout(60)
+@Tag("servers")
 final class PeerAuthenticationTest {
   private static final String HOST = "127.0.0.1";
   private static final List<Integer> NODES = List.of(1, 2, 3);

@@ -10,12 +10,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Options do what they say, over real connections, at the start and by CONFIG SET.
 @Timeout(60)
+@Tag("servers")
 final class ServerOptionsTest {
   private static final String OOM = "OOM command not allowed when used memory > 'maxmemory'.";
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// SYNC and the commands about checkpoints, on whole nodes. What is in the file is proven with a
 /// real Redis, by ExportTest.
 @Timeout(60)
+@Tag("servers")
 final class SyncTest {
   private static final String HOST = "127.0.0.1";
 

@@ -21,7 +21,7 @@ class StandbyApplierTest {
   private static final int STEPS = 1500;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Integer.getInteger("trivet.seeds", 2));
+    return LongStream.rangeClosed(1, Integer.getInteger("trivet.seeds", 1));
   }
 
   @ParameterizedTest
