@@ -59,10 +59,7 @@ final class GroupThread implements AgentScheduler, AutoCloseable {
     try {
       var _ = executor.schedule(() -> run(task), delayNs, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException e) {
-      LOG.debug(
-          "the group thread failed; this member cannot take part in failovers until it"
-              + " restarts",
-          e);
+      LOG.debug("the group thread has stopped; a task was dropped", e);
     }
   }
 
