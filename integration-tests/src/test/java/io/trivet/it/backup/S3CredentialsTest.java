@@ -105,13 +105,28 @@ final class S3CredentialsTest {
 
   @Test
   void missingCredentialsAreExplainedAndNothingIsSent() throws IOException {
-    config("[default]\ncredential_process = false\n");
     KvCommand list = kv(NodeProcess.kv(256), "backup", "list", MockAws.BUCKET);
     assertThat(list.exitCode()).isNotZero();
     assertThat(list.output())
-        .contains("no credentials for S3: set AWS_ACCESS_KEY_ID", "[Profile] Failed to refresh")
+        .contains("no credentials for S3: set AWS_ACCESS_KEY_ID", "[InstanceProfile] IMDS")
         .doesNotContain("CredentialsProvider(", "\tat ");
     assertThat(aws.signers()).isEmpty();
+  }
+
+  @Test
+  void configuredSourceThatFailsIsNotReplacedByTheInstanceRole() throws IOException {
+    assertThat(variables).containsEntry("AWS_EC2_METADATA_SERVICE_ENDPOINT", aws.url());
+    variables.put("AWS_EC2_METADATA_DISABLED", "false");
+    variables.put("AWS_CONTAINER_CREDENTIALS_FULL_URI", aws.url() + "/role");
+    variables.put("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", home.resolve("absent").toString());
+    assertFails("the container's role", "absent");
+    config("[default]\ncredential_process = echo vault is sealed >&2; exit 3\n");
+    assertFails("the AWS profile 'default'", "Failed to refresh", "vault is sealed");
+    config("[default]\naws_access_key_id = FILE\n");
+    assertFails("the AWS profile 'default'", "aws_secret_access_key");
+    useWebIdentity();
+    Files.delete(home.resolve("token"));
+    assertFails("the web identity", "token");
   }
 
   @Test
@@ -149,6 +164,12 @@ final class S3CredentialsTest {
     assertThat(kv(command, "backup", "list", home.toString()).output())
         .contains("io.trivet.server.backup.Places")
         .doesNotContain("] software.amazon.");
+  }
+
+  private void assertFails(String... reasons) throws IOException {
+    KvCommand list = kv(NodeProcess.kv(256), "backup", "list", MockAws.BUCKET);
+    assertThat(aws.signers()).isEmpty();
+    assertThat(list.output()).contains(reasons).doesNotContain("CredentialsProvider(", "\tat ");
   }
 
   private void useWebIdentity() throws IOException {

@@ -7,15 +7,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import software.amazon.awssdk.profiles.Profile;
 import software.amazon.awssdk.profiles.ProfileFile;
 
 /// The selected profile of the AWS `credentials` and `config` files.
 ///
 /// @param files both files, merged; empty if neither exists
-record AwsProfile(String name, ProfileFile files) {
+/// @param environment the variables that selected them
+record AwsProfile(String name, ProfileFile files, Map<String, String> environment) {
   static final String DEFAULT = "default";
+
+  /// The SDK skips a section whose name has any of these.
+  private static final Pattern ODD_CHARACTER = Pattern.compile("[^\\w/.%@:+-]");
+
+  private static final Pattern SECTION =
+      Pattern.compile("\\[\\s*((?:profile|sso-session|services)\\s+)?([^#;\\]]+?)\\s*].*");
 
   /// Reads the files that the environment names, or else those in `~/.aws`.
   ///
@@ -31,17 +41,34 @@ record AwsProfile(String name, ProfileFile files) {
             .addFile(
                 parse(
                     text(environment, "AWS_CONFIG_FILE", "config"), ProfileFile.Type.CONFIGURATION))
-            .build());
+            .build(),
+        environment);
+  }
+
+  /// The same profile as the files have it now.
+  AwsProfile reread() throws IOException {
+    return read(environment);
+  }
+
+  /// The name of its section in [#files].
+  String section() {
+    return escaped(name);
+  }
+
+  /// The variables may contain secrets.
+  @Override
+  public String toString() {
+    return "the AWS profile '" + name + "'";
   }
 
   /// Whether either file has a section for the profile.
   boolean exists() {
-    return files.profile(name).isPresent();
+    return files.profile(section()).isPresent();
   }
 
   /// The first of these settings that has a value. One nested below `s3 =` is called `s3.NAME`.
   Optional<String> setting(String... names) {
-    return S3Account.first(files.profile(name).map(Profile::properties).orElse(Map.of()), names);
+    return S3Account.first(files.profile(section()).map(Profile::properties).orElse(Map.of()), names);
   }
 
   private static String text(Map<String, String> environment, String variable, String name)
@@ -61,7 +88,7 @@ record AwsProfile(String name, ProfileFile files) {
   }
 
   /// The SDK's parser is stricter than the AWS CLI and than released versions of Trivet, which
-  /// accept indented lines and upper-case names. Stray lines are dropped.
+  /// accept indented lines, upper-case settings and any profile name. Stray lines are dropped.
   private static String normalized(String text) {
     StringBuilder normal = new StringBuilder();
     boolean isInSection = false;
@@ -70,9 +97,13 @@ record AwsProfile(String name, ProfileFile files) {
       String line = raw.strip();
       int equals = line.indexOf('=');
       if (line.startsWith("[")) {
-        isInSection = line.matches("\\[[^#;]*].*");
+        Matcher section = SECTION.matcher(line);
+        isInSection = section.matches();
         hasParent = false;
-        normal.append(isInSection ? line.substring(0, line.indexOf(']') + 1) : "");
+        if (isInSection) {
+          normal.append('[').append(Objects.requireNonNullElse(section.group(1), ""));
+          normal.append(escaped(section.group(2))).append(']');
+        }
       } else if (isInSection && line.matches("[\\w.-]+\\s*=.*")) {
         boolean isNested = hasParent && Character.isWhitespace(raw.charAt(0));
         hasParent = isNested || equals == line.length() - 1;
@@ -83,5 +114,11 @@ record AwsProfile(String name, ProfileFile files) {
       normal.append('\n');
     }
     return normal.toString();
+  }
+
+  private static String escaped(String name) {
+    return ODD_CHARACTER
+        .matcher(name)
+        .replaceAll(odd -> "%" + Integer.toHexString(odd.group().codePointAt(0)));
   }
 }

@@ -3,25 +3,30 @@ package io.trivet.server.backup;
 import com.github.davidmoten.aws.lw.client.Credentials;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
+import java.net.SocketException;
+import java.nio.file.FileSystemException;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.EnvironmentVariableCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsProvider;
 import software.amazon.awssdk.core.SdkSystemSetting;
 
-/// Credentials from the AWS SDK's provider chain, which caches temporary ones and refreshes them
-/// before they expire (ADR-0055).
+/// Credentials from the AWS SDK's providers, which cache temporary ones and refresh them before
+/// they expire (ADR-0055).
 ///
-/// Threads: any. Refreshes run on the calling thread, so a chain owns no thread and needs no close.
+/// Threads: any. Refreshes run on the calling thread, so a provider owns no thread to close.
 final class S3Credentials {
 
-  /// No provider of the chain has credentials.
+  /// The chosen source has no credentials.
   static final class MissingException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -30,15 +35,32 @@ final class S3Credentials {
     }
   }
 
+  /// @param advice begins the message if the provider fails
+  private record Source(String advice, AwsCredentialsProvider provider) {
+    static Source of(String name, AwsCredentialsProvider provider) {
+      return new Source("check " + name + "; no other source is tried", provider);
+    }
+  }
+
+  /// A profile with any of these is meant to supply the credentials.
+  private static final List<String> IDENTITY_SETTINGS =
+      List.of(
+          "aws_access_key_id",
+          "aws_secret_access_key",
+          "credential_process",
+          "login_session",
+          "role_arn",
+          "web_identity_token_file");
+
   @GuardedBy("S3Credentials.class")
   private static @Nullable S3Credentials shared;
 
   private final S3Account account;
-  private volatile AwsCredentialsProvider chain;
+  private volatile Source source;
 
   private S3Credentials(S3Account account) {
     this.account = account;
-    this.chain = newChain(account);
+    this.source = choose(account.profile(), account.region());
   }
 
   /// The same instance as long as the account and its files are unchanged. Each standby opens its
@@ -52,15 +74,13 @@ final class S3Credentials {
 
   /// Credentials to sign one request with. May block on the network or on `credential_process`.
   Credentials current() throws MissingException {
+    Source asked = source;
     AwsCredentials found;
     try {
-      found = chain.resolveCredentials();
+      found = asked.provider().resolveCredentials();
     } catch (RuntimeException e) {
-      discard(); // a chain retries only the provider that last succeeded
-      throw new MissingException(
-          "no credentials for S3: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, configure the AWS profile '%s', or give this process a role. %s"
-              .formatted(account.profile().name(), reasons(e)),
-          e);
+      discard(); // some providers remember their failure
+      throw new MissingException("no credentials for S3: " + asked.advice() + ". " + reasons(e), e);
     }
     return found instanceof AwsSessionCredentials session
         ? Credentials.of(found.accessKeyId(), found.secretAccessKey(), session.sessionToken())
@@ -69,25 +89,71 @@ final class S3Credentials {
 
   /// Drops cached credentials, for example after the store has rejected them.
   void discard() {
-    chain = newChain(account);
+    source = choose(withRenewedKeys(account.profile()), account.region());
   }
 
-  private static AwsCredentialsProvider newChain(S3Account account) {
-    AwsProfile profile = account.profile();
+  /// Login tools write new session keys into the credentials file, also during a long backup.
+  private static AwsProfile withRenewedKeys(AwsProfile profile) {
+    if (storedKeys(profile) == null) {
+      return profile;
+    }
+    try {
+      AwsProfile now = profile.reread();
+      return storedKeys(now) == null ? profile : now;
+    } catch (IOException _) {
+      return profile; // the store's rejection of the old keys is reported
+    }
+  }
+
+  /// The first source that is configured, and no other. After a failure the SDK's chain would
+  /// continue to the machine's role, and keep that identity.
+  private static Source choose(AwsProfile profile, String region) {
+    if (isSet("AWS_ACCESS_KEY_ID")) {
+      return Source.of("the AWS variables", EnvironmentVariableCredentialsProvider.create());
+    }
     AwsCredentials keys = storedKeys(profile);
     if (keys != null) {
       // Released versions use these keys even where a role is available too.
-      return AwsCredentialsProviderChain.of(
-          EnvironmentVariableCredentialsProvider.create(), StaticCredentialsProvider.create(keys));
+      return Source.of(profile.toString(), StaticCredentialsProvider.create(keys));
     }
-    // The chain builds its own STS clients, which only these properties configure. Without a region
-    // they would ignore AWS_ENDPOINT_URL and send the token to Amazon's global endpoint.
-    System.setProperty(SdkSystemSetting.AWS_REGION.property(), account.region());
+    // Providers build their own STS clients, which only these properties configure. Without a
+    // region they would ignore AWS_ENDPOINT_URL and send the token to Amazon's global endpoint.
+    System.setProperty(SdkSystemSetting.AWS_REGION.property(), region);
     System.setProperty(
         SdkSystemSetting.SYNC_HTTP_SERVICE_IMPL.property(), StsHttpService.class.getName());
-    return DefaultCredentialsProvider.builder()
+    if (isSet("AWS_WEB_IDENTITY_TOKEN_FILE")) {
+      return Source.of("the web identity", WebIdentityTokenFileCredentialsProvider.create());
+    }
+    if (profile.setting("sso_session", "sso_start_url").isPresent()) {
+      return new Source(
+          "SSO is not supported. Select a profile with credential_process = aws configure"
+              + " export-credentials --profile "
+              + profile.name(),
+          providerOf(profile));
+    }
+    if (IDENTITY_SETTINGS.stream().anyMatch(name -> profile.setting(name).isPresent())) {
+      return Source.of(profile.toString(), providerOf(profile));
+    }
+    if (isSet("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "AWS_CONTAINER_CREDENTIALS_FULL_URI")) {
+      return Source.of("the container's role", ContainerCredentialsProvider.builder().build());
+    }
+    return new Source(
+        "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, configure %s, or give this process a role"
+            .formatted(profile),
+        DefaultCredentialsProvider.builder()
+            .profileFile(profile.files())
+            .profileName(profile.section())
+            .build());
+  }
+
+  private static boolean isSet(String... variables) {
+    return S3Account.first(System.getenv(), variables).isPresent();
+  }
+
+  private static AwsCredentialsProvider providerOf(AwsProfile profile) {
+    return ProfileCredentialsProvider.builder()
         .profileFile(profile.files())
-        .profileName(profile.name())
+        .profileName(profile.section())
         .build();
   }
 
@@ -105,11 +171,25 @@ final class S3Credentials {
 
   /// Why each provider failed, without the SDK's dumps of its objects.
   private static String reasons(RuntimeException failure) {
-    return String.valueOf(failure.getMessage())
+    return (failure.getMessage() + detail(failure.getCause()))
         .replaceFirst(
             "(?s)^Unable to load credentials from any .*?, (WebIdentity\\w+\\(\\): .*)]$", "$1")
         .replaceAll("(?:, )?(\\w+?)(?:Token|TokenFile)?CredentialsProvider\\(.*?\\): ", " [$1] ")
-        .replaceAll(": ProfileFile\\(.*?]\\)(?= \\[)", "")
+        .replaceAll(": ProfileFile\\(.*?]\\)(?= \\[|$)", "")
         .strip();
+  }
+
+  /// A missing file, a failed connection or a command's stderr. Other causes may quote a response
+  /// that contains secrets.
+  private static String detail(@Nullable Throwable cause) {
+    if (cause == null) {
+      return "";
+    }
+    String text = String.valueOf(cause.getMessage());
+    boolean isSafe =
+        cause instanceof FileSystemException
+            || cause instanceof SocketException
+            || text.startsWith("Command returned non-zero");
+    return isSafe ? " (" + text.strip() + ")" : detail(cause.getCause());
   }
 }

@@ -106,6 +106,29 @@ class S3AccountTest {
   }
 
   @Test
+  void rejectedKeysAreReadAgainFromTheFile() throws IOException {
+    write("credentials", CREDENTIALS.getBytes(StandardCharsets.UTF_8));
+    S3Credentials credentials = S3Credentials.of(of());
+    write("credentials", CREDENTIALS.replace("first", "renewed").getBytes(StandardCharsets.UTF_8));
+    credentials.discard();
+    assertThat(credentials.current().accessKey()).isEqualTo("renewed");
+
+    write("credentials", new byte[0]); // as while a tool rewrites it
+    credentials.discard();
+    assertThat(credentials.current().accessKey()).isEqualTo("first");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"my backups", "b\u00fcro", "ops(eu)"})
+  void profileNameMayHaveAnyCharacter(String name) throws IOException {
+    write("credentials", CREDENTIALS.replace("backups", name).getBytes(StandardCharsets.UTF_8));
+    write("config", ("[profile " + name + "]\nregion = here").getBytes(StandardCharsets.UTF_8));
+    S3Account account = of("AWS_PROFILE=" + name);
+    assertThat(account.region()).isEqualTo("here");
+    assertThat(keys(account)).startsWith("second");
+  }
+
+  @Test
   void whatIsMissingOrWrongIsNamed() {
     assertThatThrownBy(() -> of("AWS_PROFILE=typo"))
         .hasMessageContainingAll("no credentials", "typo");
