@@ -60,7 +60,7 @@ public final class Main {
   /// Runs the command line and ends the process with its exit code.
   public static void main(String[] args) {
     Locale.setDefault(Locale.ROOT); // programs read our numbers, and not all locales have 0 to 9
-    System.exit(commandLine().execute(ServerCommand.shieldValues(args)));
+    System.exit(commandLine().execute(AtSigns.escape(ServerCommand.shieldValues(args))));
   }
 
   /// The whole command with its subcommands and its way to tell errors, ready to execute.

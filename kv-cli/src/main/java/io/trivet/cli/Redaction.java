@@ -26,7 +26,9 @@ final class Redaction {
       Matcher attached = ATTACHED.matcher(argument);
       Matcher credentials = CREDENTIALS.matcher(argument);
       if (FLAG.matcher(previous).matches()) {
+        String unescaped = argument.replaceFirst("^@@", "@"); // see AtSigns
         text = text.replace("'" + argument + "'", "'" + MASK + "'");
+        text = text.replace("'" + unescaped + "'", "'" + MASK + "'");
       } else if (attached.matches()) {
         text = text.replace(argument, argument.substring(0, attached.start(1)) + MASK);
         text = text.replace("'" + attached.group(1) + "'", "'" + MASK + "'");

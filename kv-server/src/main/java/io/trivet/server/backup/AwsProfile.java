@@ -68,7 +68,8 @@ record AwsProfile(String name, ProfileFile files, Map<String, String> environmen
 
   /// The first of these settings that has a value. One nested below `s3 =` is called `s3.NAME`.
   Optional<String> setting(String... names) {
-    return S3Account.first(files.profile(section()).map(Profile::properties).orElse(Map.of()), names);
+    return S3Account.first(
+        files.profile(section()).map(Profile::properties).orElse(Map.of()), names);
   }
 
   private static String text(Map<String, String> environment, String variable, String name)
