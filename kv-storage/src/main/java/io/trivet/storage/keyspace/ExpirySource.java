@@ -38,14 +38,16 @@ public final class ExpirySource {
     return false;
   }
 
-  /// True if no key of the slot can expire; looks without the lock, so it may be out of date.
-  public boolean isIdle(int slot) {
+  /// How many cells a walk of the slot covers; 0 if none of its keys can expire. Looks without the
+  /// lock, so it may be out of date.
+  public long cellsToWalk(int slot) {
+    long cells = 0;
     for (SlotTable table : keyspace.tables(slot)) {
       if (mayBeDue(table)) {
-        return false;
+        cells += table.cellCount();
       }
     }
-    return true;
+    return cells;
   }
 
   /// Looks at about `cells` cells of a slot.

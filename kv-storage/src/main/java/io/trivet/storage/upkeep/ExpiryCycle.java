@@ -29,6 +29,9 @@ public final class ExpiryCycle {
   private static final int COLD_KEYS_A_STEP = 256;
   private static final int FRAME_BYTES = 64 << 10;
 
+  /// What a walk of a smaller slot counts against the budget of a step, for taking its lock.
+  private static final int LEAST_CELLS_A_WALK = 16;
+
   /// Between two looks into a store where nothing is due.
   private static final long STORE_REST_MS = 1_000;
 
@@ -87,7 +90,8 @@ public final class ExpiryCycle {
     int cells = 0;
     int most = CELLS_A_STEP * effort;
     for (int slots = 0; slots < Slot.COUNT && cells < most; slots++) {
-      if (source.isIdle(slot)) {
+      long slotCells = source.cellsToWalk(slot);
+      if (slotCells == 0) {
         nextSlot();
         continue;
       }
@@ -100,7 +104,7 @@ public final class ExpiryCycle {
               CELLS_AT_ONCE,
               nowMs,
               (space, key) -> due.add(new ColdKey(space, here, key, 0, false)));
-      cells += CELLS_AT_ONCE;
+      cells += Math.clamp(slotCells, LEAST_CELLS_A_WALK, CELLS_AT_ONCE);
       if (position == ExpirySource.DONE) {
         nextSlot();
       }

@@ -42,6 +42,16 @@ class HousekeepingTest {
   }
 
   @Test
+  void keysInManySmallSlotsExpirePromptly() throws IOException {
+    try (SimCheckpoint node = new SimCheckpoint()) {
+      fill(node);
+      node.clock.advanceMs(1000);
+      turns(2, node, unlimited(node), true, node.clock);
+      assertThat(keyspace(node).expiredKeys()).isEqualTo(KEYS / 2);
+    }
+  }
+
+  @Test
   void keysExpireThatOnlyTheStoreHas() throws IOException {
     try (SimCheckpoint node = new SimCheckpoint()) {
       fill(node);
