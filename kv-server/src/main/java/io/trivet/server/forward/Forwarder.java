@@ -3,6 +3,7 @@ package io.trivet.server.forward;
 import io.trivet.server.acl.OnBehalf;
 import io.trivet.server.command.AclCategory;
 import io.trivet.server.command.CommandFlag;
+import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.DeferredHandler;
 import io.trivet.server.command.KeyPositions;
@@ -203,7 +204,12 @@ final class Forwarder implements Elsewhere {
     if (spec.has(CommandFlag.WRITE)) {
       facts.shards().forEach(shard -> written.set(shard.number()));
     }
-    Asker asker = pending.slowly(scripts.leaves(spec, request));
+    // Only on the client's own lanes does the invalidation of a flush arrive with its reply.
+    boolean isFlush = spec.has(CommandFlag.WRITE) && spec.group() != CommandGroup.SCRIPTING;
+    Asker asker =
+        isFlush && pending.tracked() != null
+            ? pending
+            : pending.slowly(scripts.leaves(spec, request));
     if (!spec.hints().contains("response_policy:special")) {
       Gathering.of(asker, spec, request, facts.shards());
     } else if (spec.hints().contains("request_policy:special")) {

@@ -81,6 +81,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   private boolean isProcessing;
   private boolean isClosing;
   private boolean hasInputEnded;
+  private boolean isNodeStopping;
 
   /// @param forwarding for a client of the node's own port; else null
   Connection(
@@ -360,6 +361,20 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   }
 
   @Override
+  public void dismiss() {
+    invalidateCache();
+    abort();
+  }
+
+  /// Bypasses the outbox, where replies may wait that never leave.
+  private void invalidateCache() {
+    byte[] push = session.lastInvalidation();
+    if (push.length > 0 && channel.isActive()) {
+      send(Unpooled.wrappedBuffer(push));
+    }
+  }
+
+  @Override
   public void touch() {
     if (!isTouched) {
       isTouched = true;
@@ -481,6 +496,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   /// @param isAnswering whether the whole node ends, and answers to what was executed leave still
   /// @return whether nothing is under way here any more; else the connection is about to close
   boolean endService(boolean isAnswering) {
+    isNodeStopping |= isAnswering;
     if (entrance == Entrance.NODE) {
       if (isAnswering && (!isExecutingHere() || session.waitsForOthers())) {
         if (!isClosing) {
@@ -656,7 +672,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
       isParked = false;
       var _ = loop.eventLoop().schedule(this::abort, LAST_WORD_MS, TimeUnit.MILLISECONDS);
     } else {
-      outbox.whenEmpty(writer::closeWhenSent);
+      outbox.whenEmpty(this::closeWhenSent);
     }
+  }
+
+  private void closeWhenSent() {
+    if (isNodeStopping) {
+      invalidateCache();
+    }
+    writer.closeWhenSent();
   }
 }

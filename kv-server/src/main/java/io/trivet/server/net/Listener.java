@@ -292,8 +292,11 @@ public final class Listener implements AutoCloseable {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     channel.closeFuture().addListener(_ -> done.complete(true));
     Connection client = channel.pipeline().get(Connection.class);
-    if (client == null || client.entrance() == Entrance.MEMBER) {
+    if (client == null
+        || (client.entrance() == Entrance.MEMBER && client.session().tracker() == null)) {
       var _ = channel.close();
+    } else if (client.entrance() == Entrance.MEMBER) {
+      client.onLoop(RootTask.of(client::dismiss));
     } else {
       channel
           .eventLoop()

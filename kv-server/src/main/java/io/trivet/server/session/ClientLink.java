@@ -55,6 +55,13 @@ public interface ClientLink {
   /// Closes without another word.
   void abort();
 
+  /// Closes between two replies, dropping those that have not left. A client that caches keys is
+  /// first told to invalidate them all, because some libraries do not notice a closed connection
+  /// while they answer from their cache.
+  default void dismiss() {
+    abort();
+  }
+
   /// Bytes handed to the socket that it has not taken.
   long unsentBytes();
 

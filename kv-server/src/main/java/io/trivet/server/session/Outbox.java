@@ -79,6 +79,7 @@ public final class Outbox implements ReplyGate.Held {
   private int lastBatchBytes = FIRST_BYTES;
   private int lastReplyBytes;
   private boolean isClosed;
+  private boolean joinsWrites;
   private @Nullable Runnable whenEmpty;
 
   public Outbox(ByteBufAllocator allocator, ReplyGate gate, Sender sender) {
@@ -218,6 +219,12 @@ public final class Outbox implements ReplyGate.Held {
     }
   }
 
+  /// From now on, small buffers that are released together leave in one write, even if the first
+  /// has no room for the others.
+  void joinWrites() {
+    joinsWrites = true;
+  }
+
   /// The next batch begins with no more room than this, however large the last one was.
   void expectAtMost(int bytes) {
     lastBatchBytes = Math.min(lastBatchBytes, bytes);
@@ -313,10 +320,27 @@ public final class Outbox implements ReplyGate.Held {
       bytes.release();
       return;
     }
+    if (before != null && joinsWrites && before.readableBytes() < LARGE_BYTES) {
+      leaving = joined(before, bytes);
+      return;
+    }
     leaving = bytes;
     if (before != null) {
       sender.send(before);
     }
+  }
+
+  private ByteBuf joined(ByteBuf first, ByteBuf next) {
+    if (first.refCnt() == 1 && first.writableBytes() >= next.readableBytes()) {
+      first.writeBytes(next);
+      next.release();
+      return first;
+    }
+    CompositeByteBuf all =
+        first instanceof CompositeByteBuf several
+            ? several
+            : allocator.compositeDirectBuffer(Integer.MAX_VALUE).addComponent(true, first);
+    return all.addComponent(true, next);
   }
 
   private boolean leaves(Batch first) {
@@ -461,19 +485,6 @@ public final class Outbox implements ReplyGate.Held {
         heldBytes -= bytes.readableBytes();
         bytes.release();
       }
-    }
-
-    private ByteBuf joined(ByteBuf first, ByteBuf next) {
-      if (first.refCnt() == 1 && first.writableBytes() >= next.readableBytes()) {
-        first.writeBytes(next);
-        next.release();
-        return first;
-      }
-      CompositeByteBuf all =
-          first instanceof CompositeByteBuf several
-              ? several
-              : allocator.compositeDirectBuffer(Integer.MAX_VALUE).addComponent(true, first);
-      return all.addComponent(true, next);
     }
   }
 }

@@ -588,6 +588,7 @@ public final class Session implements SessionAccess, Subscriber {
 
   /// Has the notices that were posted leave together with what stands before them.
   public void sealNotices() {
+    outbox.joinWrites();
     inbox.deliver();
     outbox.seal();
   }
@@ -690,9 +691,17 @@ public final class Session implements SessionAccess, Subscriber {
 
   // The end
 
-  /// Closes without another word.
+  /// Closes without another reply.
   void abort() {
-    link.abort();
+    link.dismiss();
+  }
+
+  /// The push that invalidates all keys; empty unless this connection receives the invalidations of
+  /// its own reads.
+  public byte[] lastInvalidation() {
+    return Tracker.redirectOf(tracker) == 0 && !isOtherNode()
+        ? new Notice.Invalidation(null, false).encode(protocol == RespEncoder.RESP3, false)
+        : new byte[0];
   }
 
   /// Runs something when the connection is gone.

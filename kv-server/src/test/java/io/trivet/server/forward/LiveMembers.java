@@ -270,7 +270,8 @@ final class LiveMembers implements AutoCloseable {
     }
   }
 
-  private Socket socket() throws IOException {
+  /// A connection to the node port.
+  Socket socket() throws IOException {
     Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
     socket.setSoTimeout(4 * PATIENCE_MS);
     return socket;

@@ -3,16 +3,23 @@ package io.trivet.server.forward;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
+import io.trivet.server.net.ListenAddress;
+import io.trivet.server.net.Listener;
 import io.trivet.server.redis.RedisTalk;
 import io.trivet.server.view.ClientDirectory;
 import io.trivet.server.view.PauseControl;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A client of the node's own port is told of every change of what it has cached, or is closed.
 ///
@@ -20,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class TrackedLanesTest {
   private static final int PATIENCE_MS = 20_000;
+  private static final String EMPTIED_AND_CLOSED = ">2\r\n$10\r\ninvalidate\r\n_\r\n<closed>";
 
   private LiveMembers members;
   private RedisTalk client;
@@ -39,7 +47,7 @@ final class TrackedLanesTest {
     beside = members.key(2, 2);
     far = members.key(3, 1);
     writer.ask("MSET", here, "1", there, "2", beside, "3", far, "4");
-    speakResp3();
+    speakResp3(client);
   }
 
   @AfterEach
@@ -149,12 +157,31 @@ final class TrackedLanesTest {
     assertInvalidated(there);
   }
 
+  /// A library answers from its cache as soon as it has the reply, unless more has arrived by then.
+  @ParameterizedTest
+  @ValueSource(strings = {"DEL %s %s", "MSET %s 0 %s 0", "FLUSHDB", "FLUSHALL"})
+  void theInvalidationOfAnOwnWriteArrivesWithItsReply(String write) throws IOException {
+    try (Socket socket = members.socket();
+        RedisTalk cache = new RedisTalk(socket)) {
+      speakResp3(cache);
+      cache.ask("CLIENT", "TRACKING", "ON");
+      byte[] received = new byte[1024];
+      for (int round = 0; round < 20; round++) {
+        cache.askAll(List.of("SET " + there + " 1", "GET " + there));
+        cache.send((write.formatted(there, far) + "\r\n").getBytes(StandardCharsets.US_ASCII));
+        int length = socket.getInputStream().read(received);
+        assertThat(new String(received, 0, length, StandardCharsets.US_ASCII))
+            .matches("(?s)[+:].*invalidate.*");
+      }
+    }
+  }
+
   @Test
   void theProtocolMayChangeWhileKeysAreTracked() throws IOException {
     String none = members.key(2, 3);
     all("CLIENT TRACKING ON", "GET " + there, "HELLO 2");
     assertThat(client.ask("GET", none)).isEqualTo("(nil)");
-    speakResp3();
+    speakResp3(client);
     assertThat(client.ask("GET", none)).isEmpty();
     writer.ask("INCR", there);
     assertInvalidated(there);
@@ -176,7 +203,35 @@ final class TrackedLanesTest {
       assertThat(told.rest(PATIENCE_MS)).isEqualTo("<closed>");
       assertThat(client.ask("PING")).isEqualTo("PONG");
       members.move(1, 2);
-      assertThat(client.rest(PATIENCE_MS)).isEqualTo("<closed>");
+      assertThat(client.rest(PATIENCE_MS)).isEqualTo(EMPTIED_AND_CLOSED);
+    }
+  }
+
+  @Test
+  void aKilledClientIsToldToEmptyItsCache() throws IOException {
+    writer.ask("CLIENT", "KILL", "ID", all("CLIENT TRACKING ON", "CLIENT ID").getLast());
+    assertThat(client.rest(PATIENCE_MS)).isEqualTo(EMPTIED_AND_CLOSED);
+  }
+
+  @Test
+  void aStoppingNodeTellsTheClientToEmptyItsCache() throws IOException {
+    all("CLIENT TRACKING ON", "GET " + there);
+    members.member(1, 1).listener().close();
+    assertThat(client.rest(PATIENCE_MS)).isEqualTo(EMPTIED_AND_CLOSED);
+  }
+
+  @Test
+  void aDemotedPrimaryTellsAClientOfItsShardPortToEmptyItsCache() throws IOException {
+    Listener listener = members.member(2, 2).listener();
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    listener.bind(new ListenAddress(new InetSocketAddress(loopback, 0), false), 10);
+    int port = listener.addresses().getLast().getPort();
+    try (RedisTalk direct = new RedisTalk(new Socket(loopback, port))) {
+      speakResp3(direct);
+      assertThat(direct.askAll(List.of("CLIENT TRACKING ON", "GET " + there)))
+          .containsExactly("OK", "2");
+      members.move(2, 3);
+      assertThat(direct.rest(PATIENCE_MS)).isEqualTo(EMPTIED_AND_CLOSED);
     }
   }
 
@@ -192,7 +247,7 @@ final class TrackedLanesTest {
   void aPrimaryThatIsReplacedWithoutAWordClosesTheClient() throws IOException {
     all("CLIENT TRACKING ON", "GET " + there);
     members.hear(3, 2, 2, 3);
-    assertThat(client.rest(PATIENCE_MS)).isEqualTo("<closed>");
+    assertThat(client.rest(PATIENCE_MS)).isEqualTo(EMPTIED_AND_CLOSED);
   }
 
   @Test
@@ -206,7 +261,7 @@ final class TrackedLanesTest {
           var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(answers));
         });
     send("GET " + there);
-    assertThat(client.rest(PATIENCE_MS)).isEqualTo("<closed>");
+    assertThat(client.rest(PATIENCE_MS)).isEqualTo(EMPTIED_AND_CLOSED);
   }
 
   private ClientDirectory clients(int shard) {
@@ -222,9 +277,9 @@ final class TrackedLanesTest {
   }
 
   /// Of a map or a push the talk reads only the first line.
-  private void speakResp3() throws IOException {
-    for (int left = 2 * Integer.parseInt(client.ask("HELLO", "3")); left > 0; left--) {
-      client.next();
+  private static void speakResp3(RedisTalk talk) throws IOException {
+    for (int left = 2 * Integer.parseInt(talk.ask("HELLO", "3")); left > 0; left--) {
+      talk.next();
     }
   }
 

@@ -46,6 +46,29 @@ final class OutboxTest {
   }
 
   @Test
+  void joinedWritesDoNotDependOnRoomInTheFirstBuffer() {
+    outbox =
+        new Outbox(
+            allocator,
+            gate,
+            bytes -> {
+              take(bytes);
+              sent.append('|');
+            });
+    outbox.joinWrites();
+    Outbox.Place place = outbox.reserve();
+    put("b".repeat(1_000), 0);
+    outbox.seal();
+    put("c", 0);
+    outbox.seal();
+    place.put(bytes("a"));
+    place.close();
+    assertThat(sent).hasToString("a" + "b".repeat(1_000) + "c|");
+    assertThat(outbox.heldBytes()).isZero();
+    assertThat(allocator.metric().usedDirectMemory()).isZero();
+  }
+
+  @Test
   void requestsCountUntilTheyAreAnsweredButNotAsReplies() {
     Outbox.Place first = outbox.reserve();
     Outbox.Place second = outbox.reserve();
