@@ -167,11 +167,16 @@ final class ClusterRules {
       case ServingState.Serving _ -> null;
       case ServingState.TooFewCopies _ -> writes ? new CommandError(ErrorText.NO_REPLICAS) : null;
       case ServingState.Standby standby
-          when !writes && !wantsPrimary() && RoleRules.readsHere(session) ->
+          when !writes && mayReadStandby() ->
           RoleRules.stale(standby, spec, session);
       case ServingState.Standby _, ServingState.Voter _, ServingState.Unsettled _ ->
           elsewhere(shard, slot, facts);
     };
+  }
+
+  /// A standby does not invalidate all that it applies, so a client that tracks keys may not.
+  private boolean mayReadStandby() {
+    return !wantsPrimary() && session.tracker() == null && RoleRules.readsHere(session);
   }
 
   /// In a transaction only an EXEC that executes it needs a shard.

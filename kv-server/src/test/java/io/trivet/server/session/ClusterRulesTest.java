@@ -217,6 +217,19 @@ final class ClusterRulesTest {
   }
 
   @Test
+  void standbyAcceptsTrackingAndSendsTrackedReadsToThePrimary() {
+    port.node().group().becomeStandby("n2");
+    port.hear("n1", 2);
+    port.hear("n2", 2, 1, 2);
+    client.ask("READONLY");
+    assertThat(client.ask("CLIENT", "TRACKING", "ON", "BCAST")).contains("by a primary only");
+    assertThat(client.ask("CLIENT", "TRACKING", "ON")).isEqualTo("+OK\r\n");
+    assertThat(client.ask("GET", "bar")).isEqualTo(MOVED_1);
+    client.ask("CLIENT", "TRACKING", "OFF");
+    assertThat(client.ask("GET", "bar")).isEqualTo("$-1\r\n");
+  }
+
+  @Test
   void primaryWithTooFewCopiesReads() {
     port.node().group().serving(new ServingState.TooFewCopies());
     assertThat(client.ask("SET", "bar", "2")).startsWith("-NOREPLICAS");

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /// CLIENT TRACKING and its like: a client asks to be told when keys change that it keeps.
 ///
-/// Only a primary tracks, and only for clients that it closes when it is primary no more: a client
-/// empties its cache when its connection ends, and no other failover flush is needed. On a node's
-/// own port the primaries track for the client, and its tracker passes on what they say.
+/// Only a primary serves tracked reads. When it is demoted, it invalidates all keys of its clients
+/// and closes them. On the node port the primaries track for the client, and its tracker passes on
+/// what they say.
 final class ClientTracking {
 
   private enum Status {
@@ -93,7 +93,7 @@ final class ClientTracking {
     Tracker before = session.tracker();
     TrackingOptions options =
         new TrackingOptions(mode(call, before), call.get(REDIRECT, 0), call.has(NOLOOP));
-    requireServed(session);
+    requireServed(session, options.mode());
     Tracker tracker =
         before == null ? new Tracker(table, session, options, session.isOnOwnPort()) : before;
     List<Bytes> prefixes = call.all(PREFIXES);
@@ -127,13 +127,19 @@ final class ClientTracking {
   }
 
   /// Makes sure that the client can be told of all changes of what it reads.
-  private static void requireServed(SessionAccess session) {
+  ///
+  /// Any shard port accepts a client that tracks its reads, and redirects those to the primary.
+  /// Cluster libraries enable tracking on every connection, also to a former primary, and do not
+  /// look for the new one if that fails.
+  private static void requireServed(SessionAccess session, Mode mode) {
     ClusterAccess cluster = session.server().cluster();
     if (session.isEarly() || (cluster != null && cluster.facts().map() == null)) {
       throw new CommandError(ErrorText.CLUSTER_DOWN);
     }
     ServingState state = session.server().group().serving();
+    boolean isRedirected = session.isOnShardPort() && mode != Mode.BCAST;
     if (!session.isOnOwnPort()
+        && !isRedirected
         && !(state instanceof ServingState.Serving || state instanceof ServingState.TooFewCopies)) {
       throw new CommandError(ErrorText.TRACKING_ONLY_ON_PRIMARY);
     }
