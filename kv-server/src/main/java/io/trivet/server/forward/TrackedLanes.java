@@ -17,8 +17,8 @@ import java.util.Set;
 /// too. The primary tracks for that connection as for any client, and what it pushes is passed on
 /// (ADR 0026).
 ///
-/// Nothing is mended. When an invalidation may have been lost the client is told to empty its cache,
-/// and is closed.
+/// Nothing is mended. When an invalidation may have been lost the client is told to empty its
+/// cache, and is closed.
 ///
 /// Threads: the client's event loop.
 final class TrackedLanes implements Lane.Owner {

@@ -166,8 +166,7 @@ final class ClusterRules {
     return switch (session.server().group().serving()) {
       case ServingState.Serving _ -> null;
       case ServingState.TooFewCopies _ -> writes ? new CommandError(ErrorText.NO_REPLICAS) : null;
-      case ServingState.Standby standby
-          when !writes && mayReadStandby() ->
+      case ServingState.Standby standby when !writes && mayReadStandby() ->
           RoleRules.stale(standby, spec, session);
       case ServingState.Standby _, ServingState.Voter _, ServingState.Unsettled _ ->
           elsewhere(shard, slot, facts);
