@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /// Puts what any version of Redis or Valkey logs into commands that Trivet has, with the times that
 /// an [ExpiryHold] asks for. A command is logged if it had an effect. So a condition on all of it
@@ -59,6 +60,13 @@ final class Dialect {
           end\
           """);
 
+  /// XTRIM with ACKED, of which the target does only a bounded part per call. Arguments: options.
+  private static final Bytes TRIM_FULLY =
+      Bytes.utf8("while redis.call('XTRIM', KEYS[1], unpack(ARGV)) > 0 do end");
+
+  private static final Set<String> TRIM_OPTIONS =
+      Set.of("MAXLEN", "MINID", "LIMIT", "DELREF", "ACKED");
+
   private final ExpiryHold hold;
 
   /// By their SHA-1. The target's own cache is bounded, and gone after a failover.
@@ -105,7 +113,8 @@ final class Dialect {
 
   /// Whether a command that it has made is a script that is known to set no time.
   static boolean isScriptWithoutTimes(Request request) {
-    return request.name().equals("EVAL") && request.word(1).equals(DELETE_PENDING);
+    return request.name().equals("EVAL")
+        && (request.word(1).equals(DELETE_PENDING) || request.word(1).equals(TRIM_FULLY));
   }
 
   private void remember(Bytes script) {
@@ -216,9 +225,13 @@ final class Dialect {
   /// KEEPREF is what happens anyway. Redis logs `~` as `=` and leaves its LIMIT, which then means
   /// nothing and is refused from a client. An entry that IDMP has found new is logged with its id;
   /// one that still has `*` was not, and has done nothing. A client cannot combine IDMP with an id,
-  /// so XIDMPRECORD follows instead.
+  /// so XIDMPRECORD follows instead. That needs the entry, which the trim may remove, so the trim
+  /// comes last.
   private static List<Request> withoutNewOptions(Request request) {
-    List<Bytes> words = new ArrayList<>(List.of(request.word(0), request.word(1)));
+    List<Bytes> words = new ArrayList<>();
+    List<Bytes> trim = new ArrayList<>();
+    boolean trims = false;
+    boolean isAcked = false;
     boolean isRough = false;
     boolean isOnce = false;
     List<Bytes> producer = List.of();
@@ -241,17 +254,33 @@ final class Dialect {
             case "MAXLEN", "MINID" -> request.is(i + 1, "=") || request.is(i + 1, "~") ? 3 : 2;
             default -> request.size() - i;
           };
-      isRough |= (option.equals("MAXLEN") || option.equals("MINID")) && request.is(i + 1, "~");
+      boolean isStrategy = option.equals("MAXLEN") || option.equals("MINID");
+      trims |= isStrategy;
+      isAcked |= option.equals("ACKED");
+      isRough |= isStrategy && request.is(i + 1, "~");
       boolean isIdle = option.equals("KEEPREF") || (option.equals("LIMIT") && !isRough);
       if (!isIdle && !option.startsWith("IDMP")) {
-        words.addAll(request.words().subList(i, Math.min(request.size(), i + length)));
+        (TRIM_OPTIONS.contains(option) ? trim : words)
+            .addAll(request.words().subList(i, Math.min(request.size(), i + length)));
       }
       i += length;
     }
-    Request plain = new Request(request.name(), words);
-    return producer.isEmpty()
-        ? List.of(plain)
-        : List.of(plain, Request.of(Words.of("XIDMPRECORD", request.word(1), producer, id)));
+    Bytes key = request.word(1);
+    boolean repeats = trims && isAcked && !isRough;
+    if (producer.isEmpty() && !repeats) {
+      return one(request.name(), key, trim, words);
+    }
+    List<Request> commands = new ArrayList<>();
+    if (request.name().equals("XADD")) {
+      commands.addAll(one("XADD", key, words));
+    }
+    if (!producer.isEmpty()) {
+      commands.addAll(one("XIDMPRECORD", key, producer, id));
+    }
+    if (trims) {
+      commands.addAll(repeats ? one("EVAL", TRIM_FULLY, 1, key, trim) : one("XTRIM", key, trim));
+    }
+    return commands;
   }
 
   private static List<Request> one(Object... words) {

@@ -325,6 +325,36 @@ final class FileImportTest {
   }
 
   @Test
+  void keepsTheIdempotentIdOfAnEntryThatItsOwnXaddTrims() throws IOException {
+    long ms = System.currentTimeMillis();
+    Path file =
+        aof(
+            "XADD s IDMP p i MAXLEN 0 " + ms + "-0 a 1",
+            "XADD s " + ms + "-1 a 2",
+            "XGROUP CREATE s g 0",
+            "XCLAIM s g c 0 " + ms + "-1 FORCE JUSTID",
+            "XADD s NOMKSTREAM DELREF IDMP p j MINID = " + ms + "-9 LIMIT 5 " + ms + "-2 a 3");
+    Run.of(file, node.port(), folder).success();
+    assertThat(node.say("XADD s IDMP p i * a 1")).isEqualTo(ms + "-0");
+    assertThat(node.say("XADD s IDMP p j * a 3")).isEqualTo(ms + "-2");
+    assertThat(node.say("XINFO STREAM s FULL")).contains("length, 0", "pel-count, 0");
+  }
+
+  /// One XTRIM ACKED of the target examines only about 4 MB after a pending entry.
+  @ParameterizedTest
+  @ValueSource(strings = {"XTRIM s MAXLEN 2 ACKED", "XADD s ACKED MAXLEN = 2 LIMIT 9 15-0 a 1"})
+  void completesALargeTrimOfAcknowledgedEntries(String trim) throws IOException {
+    List<String> lines = new ArrayList<>(List.of("XADD s 1-0 a 1"));
+    for (int i = 2; i <= 14; i++) {
+      lines.add("XADD s " + i + "-0 a " + "v".repeat(500_000));
+    }
+    lines.addAll(List.of("XGROUP CREATE s g 14-0", "XCLAIM s g c 0 1-0 FORCE JUSTID", trim));
+    Run.of(aof(lines.toArray(String[]::new)), node.port(), folder).success();
+    assertThat(node.say("XLEN s")).isEqualTo("2");
+    assertThat(node.say("XRANGE s - + COUNT 1")).isEqualTo("[[1-0, [a, 1]]]");
+  }
+
+  @Test
   void buildsAStreamWithNewStateFromItsParts() throws IOException {
     node.say("XADD s 1-1 a 1", "XADD s 2-1 a 1", "XCFGSET s IDMP-MAXSIZE 7", "XGROUP CREATE s g 0");
     node.say("XREADGROUP GROUP g c STREAMS s >", "XNACK s g FAIL IDS 1 2-1");
