@@ -5,6 +5,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.resp.Request;
 import io.trivet.server.view.SlowCommands;
 import io.trivet.server.web.ConsolePolling;
+import io.trivet.storage.value.Bytes;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -40,11 +41,17 @@ public final class SlowLog implements SlowCommands {
   /// Notes a slow command, if it may be shown.
   public void note(
       CommandSpec spec, Session session, Request request, long durationNs, long nowMs) {
-    if (spec.has(CommandFlag.SKIP_SLOWLOG)
-        || ConsolePolling.isPoll(session.traits().name().toString(), spec.name())) {
+    if (spec.has(CommandFlag.SKIP_SLOWLOG) || isConsolePoll(spec, session, request)) {
       return;
     }
     log.add(spec, session, request, TimeUnit.NANOSECONDS.toMicros(durationNs), nowMs);
+  }
+
+  private static boolean isConsolePoll(CommandSpec spec, Session session, Request request) {
+    return session.traits().name().toString().equals(ConsolePolling.CLIENT_NAME)
+        && request.count() + request.wordBytes() <= ConsolePolling.MAX_BYTES
+        && ConsolePolling.isPoll(
+            spec.name(), request.words(1, request.count()).stream().map(Bytes::toString).toList());
   }
 
   @Override

@@ -59,12 +59,27 @@ final class SlowLogTest {
     client.ask("CONFIG", "SET", "slowlog-log-slower-than", "0");
     console.ask("HELLO", "2", "SETNAME", "trivet-console");
     console.ask("INFO");
-    console.ask("SLOWLOG", "GET");
+    console.ask("SLOWLOG", "GET", "50");
+    console.ask("CONFIG", "GET", "group-member");
     console.ask("GET", "key");
     client.ask("INFO");
     assertThat(node.access().slowCommands().newest(10))
         .extracting(entry -> entry.words().getFirst().toString())
         .containsExactly("INFO", "GET", "CONFIG");
+  }
+
+  @Test
+  void keepsOtherUsesOfTheConsolesCommandsUnderItsName() {
+    client.ask("CLIENT", "SETNAME", "trivet-console");
+    client.ask("CONFIG", "SET", "slowlog-log-slower-than", "0");
+    for (String line :
+        new String[] {
+          "CONFIG GET *a*b*", "CONFIG GET * group-member", "SLOWLOG GET -1", "INFO all all"
+        }) {
+      int before = node.access().slowCommands().count();
+      client.ask(line.split(" "));
+      assertThat(node.access().slowCommands().count()).as(line).isEqualTo(before + 1);
+    }
   }
 
   @Test
