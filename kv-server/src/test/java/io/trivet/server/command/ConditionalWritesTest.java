@@ -92,9 +92,11 @@ final class ConditionalWritesTest {
     ask("AUTH u any");
     for (String line :
         List.of(
-            "SET w 1 IFEQ GET",
-            "DELEX w IFEQ 1",
-            "DELIFEQ w 1",
+            "SET w IFEQ XX",
+            "DELEX w",
+            "SET both 1 IFEQ GET",
+            "DELEX both IFEQ 1",
+            "DELIFEQ both 1",
             "MSETEX 2 w1 r both r",
             "HSETEX wh FIELDS 1 f 1",
             "DIGEST r")) {
@@ -103,6 +105,13 @@ final class ConditionalWritesTest {
     for (String line :
         List.of(
             "SET w 1 IFEQ IFEQ GET",
+            "SET w 1 IFEQ guess",
+            "SET w 1 EX 5 ifne guess",
+            "SET w 1 IFDEQ 9555e8555c62dcfd",
+            "SET w 1 IFDNE 9555e8555c62dcfd",
+            "DELEX w IFEQ guess",
+            "DELEX w IFDNE 9555e8555c62dcfd",
+            "DELIFEQ w guess",
             "DIGEST w",
             "INCREX w",
             "DELEX r",

@@ -6,6 +6,7 @@ import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.FAST;
 import static io.trivet.server.command.CommandFlag.WRITE;
 import static io.trivet.server.command.CommandGroup.STRING;
+import static io.trivet.server.command.KeyFlag.ACCESS;
 import static io.trivet.server.command.KeyFlag.DELETE;
 import static io.trivet.server.command.KeyFlag.RM;
 import static io.trivet.server.command.KeyFlag.RW;
@@ -25,15 +26,16 @@ import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueType;
 
-/// DELEX (Redis) and DELIFEQ (Valkey): delete a key if its string meets a condition.
+/// DELEX (Redis) and DELIFEQ (Valkey): delete a key if its string meets a condition. The reply
+/// confirms a guess at the value, so unlike in those servers a condition needs permission to read.
 final class DelEx {
   private static final int WORDS_WITH_CONDITION = 3;
 
-  private static final KeyArg KEY = key("key", RW, DELETE, VARIABLE_FLAGS);
+  private static final KeyArg KEY = key("key", RW, ACCESS, DELETE, VARIABLE_FLAGS);
   private static final Alternatives CONDITION =
       either("condition", Comparison.IFEQ, Comparison.IFNE, Comparison.IFDEQ, Comparison.IFDNE)
           .optional();
-  private static final KeyArg COMPARED_KEY = key("key", RM, DELETE);
+  private static final KeyArg COMPARED_KEY = key("key", RW, ACCESS, DELETE);
   private static final BytesArg VALUE = bytes("value");
 
   static final CommandSpec DELEX =
@@ -46,7 +48,8 @@ final class DelEx {
           .arguments(KEY, CONDITION)
           .optionsOnce()
           .mistake(DelEx::mistake)
-          .variableFlags(request -> (request.count() > 2 ? RW : RM).bit() | DELETE.bit())
+          .variableFlags(
+              request -> (request.count() > 2 ? RW.bit() | ACCESS.bit() : RM.bit()) | DELETE.bit())
           .entryHandler(DelEx::deleteIfMet);
 
   static final CommandSpec DELIFEQ =

@@ -29,9 +29,10 @@ import java.util.stream.Stream;
 
 /// SET: stores a string at a key, whatever the key held.
 public final class Set {
-  private static final byte[] GET_WORD = {'G', 'E', 'T'};
-  private static final List<byte[]> COMPARISON_WORDS =
-      Stream.of("IFEQ", "IFNE", "IFDEQ", "IFDNE").map(word -> Bytes.utf8(word).array()).toList();
+  private static final List<byte[]> READING_WORDS =
+      Stream.of("GET", "IFEQ", "IFNE", "IFDEQ", "IFDNE")
+          .map(word -> Bytes.utf8(word).array())
+          .toList();
   private static final int FIRST_OPTION = 3;
 
   private static final KeyArg KEY = key("key", RW, ACCESS, UPDATE, VARIABLE_FLAGS);
@@ -69,25 +70,19 @@ public final class Set {
 
   private Set() {}
 
-  /// Only with GET does the old value get out. A comparison needs no permission to read.
+  /// GET returns the old value, and a comparison confirms a guess at it. Both need permission to
+  /// read, although Redis and Valkey do not ask for it in a comparison.
   private static int keyFlags(Request request) {
-    KeyFlag use = KeyFlag.OW;
-    int word = FIRST_OPTION;
-    while (word < request.count()) {
-      if (request.isWord(word, GET_WORD)) {
+    for (int word = FIRST_OPTION; word < request.count(); word++) {
+      if (readsValue(request, word)) {
         return RW.bit() | ACCESS.bit() | UPDATE.bit();
       }
-      if (isComparison(request, word)) {
-        use = RW;
-        word++; // its operand is no option
-      }
-      word++;
     }
-    return use.bit() | UPDATE.bit();
+    return KeyFlag.OW.bit() | UPDATE.bit();
   }
 
-  private static boolean isComparison(Request request, int word) {
-    for (byte[] option : COMPARISON_WORDS) {
+  private static boolean readsValue(Request request, int word) {
+    for (byte[] option : READING_WORDS) {
       if (request.isWord(word, option)) {
         return true;
       }
