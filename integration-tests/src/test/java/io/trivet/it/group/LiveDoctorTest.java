@@ -27,7 +27,7 @@ final class LiveDoctorTest {
     KvCommand well = KvCall.run(new Doctor(), group.address(LiveGroup.VOTER));
     assertThat(well.output())
         .startsWith("a group, peer version ")
-        .contains("keys in memory", "disk free", "fsync p99", "clock", "no problems")
+        .contains("keys in memory", "disk free", "  sync p99", "clock", "no problems")
         .doesNotContain("partly examined", "warning  settings", "warning  clock");
     group.call(
         standby, "CONFIG", "SET", "maxmemory-policy", "allkeys-lru", "maxmemory", "999999gb");

@@ -69,9 +69,10 @@ final class BackupList implements Callable<Integer> {
         .with("sequence", history.last().sequence());
   }
 
-  private static String backups(List<BackupManifest> backups) {
+  /// The table of backups. Scripts parse its released headings.
+  static String backups(List<BackupManifest> backups) {
     List<List<String>> lines = new ArrayList<>();
-    lines.add(List.of("backup", "time", "of", "sequence", "size", "digests"));
+    lines.add(List.of("backup", "moment", "of", "sequence", "size", "digests"));
     for (BackupManifest backup : backups) {
       lines.add(
           List.of(
@@ -87,9 +88,10 @@ final class BackupList implements Callable<Integer> {
     return Columns.render(lines);
   }
 
-  private static String histories(List<History> histories) {
+  /// The table of timelines. Scripts find its start by the released heading `history`.
+  static String histories(List<History> histories) {
     List<List<String>> lines = new ArrayList<>();
-    lines.add(List.of("timeline", "from", "to", "sequence"));
+    lines.add(List.of("history", "from", "to", "sequence"));
     for (History history : histories) {
       lines.add(
           List.of(

@@ -50,7 +50,7 @@ record Checkup(
             "primary of",
             "keys in memory",
             "disk free",
-            "fsync p99",
+            "sync p99",
             "clock",
             "certificate"));
     nodes.forEach(node -> lines.add(line(node)));

@@ -194,7 +194,7 @@ record UpgradePlan(Overview view) {
       return List.of(node.id(), "-", "-", "-", absence(node));
     }
     String primaries = primaries(node.id());
-    String verdict = primaries.isEmpty() ? "yes" : "after --hand-over";
+    String verdict = primaries.isEmpty() ? "yes" : "after a hand-over";
     return List.of(
         node.id(),
         node.release(),

@@ -107,8 +107,9 @@ final class LiveOptions {
             file
                 + " already exists and would start the cut-over at once. Delete it, or pass --cut-over");
       }
+      // Scripts wait for this released line before they create the file.
       return new CutOver.Plan(
-          "Create " + file + " to cut over.", () -> Files.exists(file), maxPauseMs);
+          "Make " + file + " to cut over.", () -> Files.exists(file), maxPauseMs);
     }
     if (!isTerminal) {
       throw new IOException(

@@ -80,10 +80,10 @@ final class CheckupTest {
             """
             three
 
-            node  at    primary of  keys in memory      disk free  fsync p99  clock
-            n1    here  1           4.0 KiB of 8.9 KiB  9.3 GiB    100 ms     0 ms
-            n2    here  2           4.0 KiB of 8.9 KiB  9.3 GiB    100 ms     0 ms
-            n3    here  3           4.0 KiB of 8.9 KiB  9.3 GiB    100 ms     0 ms
+            node  at    primary of  keys in memory      disk free  sync p99  clock
+            n1    here  1           4.0 KiB of 8.9 KiB  9.3 GiB    100 ms    0 ms
+            n2    here  2           4.0 KiB of 8.9 KiB  9.3 GiB    100 ms    0 ms
+            n3    here  3           4.0 KiB of 8.9 KiB  9.3 GiB    100 ms    0 ms
             last backup: 2 h ago
 
             no problems, no warnings

@@ -31,8 +31,8 @@ final class UpgradePlanTest {
             """
             node  version  peer versions  primary of        may stop
             n1    1.10.0   1-2            -                 yes
-            n2    1.9.0    1-2            shard 1, shard 2  after --hand-over
-            n3    1.9.0    1-2            shard 3           after --hand-over
+            n2    1.9.0    1-2            shard 1, shard 2  after a hand-over
+            n3    1.9.0    1-2            shard 3           after a hand-over
 
             peer version in force: 2
             order: n3 n2
