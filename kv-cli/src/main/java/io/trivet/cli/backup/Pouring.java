@@ -71,8 +71,9 @@ final class Pouring implements Listener {
     if (things > 0) {
       throw new IOException(
           target.address()
-              + " has keys or function libraries: FLUSHALL and FUNCTION FLUSH make room for a"
-              + " restore");
+              + " has keys or function libraries, so nothing was restored. To get some keys back,"
+              + " restore into a new, empty server and copy them with MIGRATE. To replace all data,"
+              + " delete it first with FLUSHALL and FUNCTION FLUSH");
     }
   }
 

@@ -113,7 +113,10 @@ public record RestorePlan(
     long lastBegunMs = all.stream().mapToLong(History::begunMs).max().orElse(0);
     List<History> found = all.stream().filter(each -> has(each, moment, lastBegunMs)).toList();
     if (found.isEmpty()) {
-      throw new RepositoryException("no timeline contains that time. Timelines:%s", describe(all));
+      throw new RepositoryException(
+          "no timeline contains that time. The newest writes take up to archive-interval-ms to"
+              + " reach the archive; --to-latest restores all that it has. Timelines%s:%s",
+          shard == 0 ? "" : " of shard " + shard, describe(all));
     }
     if (found.size() > 1) {
       throw new RepositoryException(

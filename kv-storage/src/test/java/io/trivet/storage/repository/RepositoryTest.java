@@ -111,6 +111,7 @@ class RepositoryTest {
     part(history(log, 0, 999), log, 0, 2_000);
     assertRefused(new Moment.AtTime(29), "before the backup");
     assertRefused(new Moment.AtTime(1_000), "no timeline contains");
+    assertRefused(new Moment.AtTime(1_000), "--to-latest");
     assertRefused(new Moment.AtSequence(2_001), "no timeline contains");
   }
 
