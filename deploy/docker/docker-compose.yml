@@ -102,10 +102,13 @@ services:
     <<: *tool
     profiles: [tools]
     command: --help
-    # Writable, for the work directory of kv import.
-    working_dir: /data
+    # An export, and the rejects and progress of an import, must outlive the container.
+    working_dir: /backups
     extra_hosts: ["host.docker.internal:host-gateway"]
-    volumes: ["backups:/backups"]
+    volumes:
+      - backups:/backups
+      # Not a node's data: a restore into it must fail, not vanish with the container.
+      - {type: tmpfs, target: /data, read_only: true}
 
   # With --profile monitoring: docs/operate/monitoring.md
   prometheus:

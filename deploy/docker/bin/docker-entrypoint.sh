@@ -2,6 +2,9 @@
 # Runs a container's command: a subcommand of kv, or what the redis image takes. docs/operate/docker.md
 set -euo pipefail
 
+# Compose passes an unset password as an empty one. redis-cli would send it, and skip -n when it fails.
+if [[ -z ${REDISCLI_AUTH:-} ]]; then unset REDISCLI_AUTH; fi
+
 case ${1:-} in
   '' | -h | --help | -V | --version) exec kv "$@" ;;
   -* | *.conf) exec redis-server "$@" ;;

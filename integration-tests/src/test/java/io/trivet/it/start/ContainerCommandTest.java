@@ -47,6 +47,15 @@ final class ContainerCommandTest {
         .isEqualTo(expected);
   }
 
+  @ParameterizedTest
+  @CsvSource({"'', unset", "secret, secret"})
+  void emptyPasswordIsNotPassedOn(String password, String expected) {
+    String entryPoint = PROGRAMS.resolve("docker-entrypoint.sh").toString();
+    String print = "printf %s ${REDISCLI_AUTH-unset}";
+    assertThat(Command.run("env", "REDISCLI_AUTH=" + password, entryPoint, "sh", "-c", print))
+        .isEqualTo(expected);
+  }
+
   /// The default `dir` is relative. From any other directory than `/`, a container that is upgraded
   /// with a configuration without `dir` would start empty.
   @Test
