@@ -36,9 +36,10 @@ public record NodeView(String id, ClientPort port, NodeInfo info) {
 
   /// Whether its vote counts now.
   ///
-  /// @param quorum the number of a shard, or `map`
+  /// @param quorum the number of a shard, `map`, or 0 for the group of the member that answered,
+  ///   which may be a shard
   public boolean votesIn(String quorum) {
-    boolean isInCluster = info.fields().containsKey("cluster_votes");
+    boolean isInCluster = !quorum.equals("0") && info.fields().containsKey("cluster_votes");
     return isUp() && (isInCluster ? lists("cluster_votes", quorum) : lists("group_has_vote", "1"));
   }
 
