@@ -74,7 +74,8 @@ final class Settings {
         .withRocks(rocks)
         .withColdReadThreads(config.get(DurabilityOptions.COLD_READ_THREADS))
         .withMaxMemoryBytes(config.get(MemoryOptions.MAXMEMORY))
-        .withMemory(shares.memory());
+        .withMemory(shares.memory())
+        .withEncodingLimits(encodingLimits(config));
   }
 
   /// Log that is kept for standbys: at most a quarter of the volume.

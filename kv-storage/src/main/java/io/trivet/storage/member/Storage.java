@@ -186,6 +186,7 @@ public final class Storage implements AutoCloseable {
                   : options.log(),
               signals.watch(new RocksHome(directory.checkpoint(), options.rocks())),
               options.databases(),
+              options.encodingLimits(),
               random::nextLong,
               clock,
               loaders,

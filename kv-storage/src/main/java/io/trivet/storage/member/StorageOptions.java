@@ -1,5 +1,6 @@
 package io.trivet.storage.member;
 
+import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.checkpoint.CheckpointOptions;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.memory.MemoryBudget;
@@ -16,6 +17,7 @@ import io.trivet.storage.store.RocksOptions;
 /// @param maxMemoryBytes what keys and values may take in memory; 0: no limit
 /// @param memory what the machine allows them to take
 /// @param tickMs time between two turns of the housekeeping
+/// @param encodingLimits in force from the replay of the WAL on, until the keyspace gets others
 public record StorageOptions(
     int databases,
     LogOptions log,
@@ -25,7 +27,8 @@ public record StorageOptions(
     int maxQueuedKeys,
     long maxMemoryBytes,
     MemoryBudget memory,
-    long tickMs) {
+    long tickMs,
+    EncodingLimits encodingLimits) {
 
   public StorageOptions {
     require(databases > 0, "databases", databases);
@@ -46,7 +49,8 @@ public record StorageOptions(
         1 << 14,
         0,
         MemoryBudget.unlimited(),
-        100);
+        100,
+        EncodingLimits.defaults());
   }
 
   public StorageOptions withDatabases(int count) {
@@ -59,7 +63,7 @@ public record StorageOptions(
         maxQueuedKeys,
         maxMemoryBytes,
         memory,
-        tickMs);
+        tickMs, encodingLimits);
   }
 
   public StorageOptions withLog(LogOptions options) {
@@ -72,7 +76,7 @@ public record StorageOptions(
         maxQueuedKeys,
         maxMemoryBytes,
         memory,
-        tickMs);
+        tickMs, encodingLimits);
   }
 
   public StorageOptions withCheckpoint(CheckpointOptions options) {
@@ -85,7 +89,7 @@ public record StorageOptions(
         maxQueuedKeys,
         maxMemoryBytes,
         memory,
-        tickMs);
+        tickMs, encodingLimits);
   }
 
   public StorageOptions withRocks(RocksOptions options) {
@@ -98,17 +102,17 @@ public record StorageOptions(
         maxQueuedKeys,
         maxMemoryBytes,
         memory,
-        tickMs);
+        tickMs, encodingLimits);
   }
 
   public StorageOptions withColdReadThreads(int threads) {
     return new StorageOptions(
-        databases, log, checkpoint, rocks, threads, maxQueuedKeys, maxMemoryBytes, memory, tickMs);
+        databases, log, checkpoint, rocks, threads, maxQueuedKeys, maxMemoryBytes, memory, tickMs, encodingLimits);
   }
 
   public StorageOptions withMaxMemoryBytes(long bytes) {
     return new StorageOptions(
-        databases, log, checkpoint, rocks, coldReadThreads, maxQueuedKeys, bytes, memory, tickMs);
+        databases, log, checkpoint, rocks, coldReadThreads, maxQueuedKeys, bytes, memory, tickMs, encodingLimits);
   }
 
   public StorageOptions withMemory(MemoryBudget budget) {
@@ -121,7 +125,7 @@ public record StorageOptions(
         maxQueuedKeys,
         maxMemoryBytes,
         budget,
-        tickMs);
+        tickMs, encodingLimits);
   }
 
   public StorageOptions withTickMs(long ms) {
@@ -134,7 +138,12 @@ public record StorageOptions(
         maxQueuedKeys,
         maxMemoryBytes,
         memory,
-        ms);
+        ms, encodingLimits);
+  }
+
+  public StorageOptions withEncodingLimits(EncodingLimits limits) {
+    return new StorageOptions(
+        databases, log, checkpoint, rocks, coldReadThreads, maxQueuedKeys, maxMemoryBytes, memory, tickMs, limits);
   }
 
   private static void require(boolean isValid, String name, long value) {

@@ -1,5 +1,6 @@
 package io.trivet.storage.replay;
 
+import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.cold.BulkLoad;
 import io.trivet.storage.disk.Disk;
 import io.trivet.storage.keyspace.Keyspace;
@@ -45,6 +46,7 @@ public record Recovery(
   /// Starts from a directory of log segments and a store.
   ///
   /// @param databases how many there are to be; not fewer than before
+  /// @param limits up to which the collections that the log changes stay packed
   /// @param hashSeed of keys, if there is no store yet
   /// @param loaders on which keys are read that the log changes; the call waits for them
   /// @param room for these keys
@@ -55,6 +57,7 @@ public record Recovery(
       LogOptions logOptions,
       StoreHome home,
       int databases,
+      EncodingLimits limits,
       LongSupplier hashSeed,
       Clock clock,
       Executor loaders,
@@ -78,6 +81,7 @@ public record Recovery(
       EarlierStore.mend(store, manifest);
       Keyspace keyspace = keyspace(databases, store, manifest);
       made = keyspace;
+      keyspace.limits(limits);
       long storedSequence = restore(keyspace, store, manifest);
       long openNs = clock.monotonicNs();
       keyspace.room((bytes, isCollection) -> room.isFor(keyspace, bytes, isCollection));

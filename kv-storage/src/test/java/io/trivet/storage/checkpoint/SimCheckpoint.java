@@ -1,5 +1,6 @@
 package io.trivet.storage.checkpoint;
 
+import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.Interlude;
 import io.trivet.storage.cold.ColdReader;
 import io.trivet.storage.disk.SimDisk;
@@ -81,6 +82,7 @@ public final class SimCheckpoint implements AutoCloseable {
             logOptions,
             store,
             2,
+            EncodingLimits.defaults(),
             () -> 99,
             clock,
             Runnable::run,

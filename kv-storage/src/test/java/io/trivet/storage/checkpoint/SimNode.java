@@ -2,6 +2,7 @@ package io.trivet.storage.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.cold.ColdReader;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.keyspace.ColdKey;
@@ -78,6 +79,7 @@ final class SimNode {
             LOG.withSyncPolicy(policy),
             store,
             DATABASES,
+            EncodingLimits.defaults(),
             () -> 4711,
             clock,
             Runnable::run,

@@ -49,6 +49,7 @@ public final class SimStorage {
             options.log(),
             signals.watch(store.model()),
             options.databases(),
+            options.encodingLimits(),
             random::nextLong,
             clock,
             Runnable::run,

@@ -2,6 +2,10 @@ package io.trivet.storage.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.storage.value.EncodingLimits;
+import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.keyspace.CollectionType;
+import io.trivet.storage.keyspace.HashEditor;
 import io.trivet.storage.checkpoint.CheckpointOptions;
 import io.trivet.storage.checkpoint.SimCheckpoint;
 import io.trivet.storage.keyspace.KeyspaceCheck;
@@ -89,6 +93,32 @@ class StorageTest {
     }
     try (TestNode node = start()) {
       check(node, model);
+    }
+  }
+
+  @Test
+  void replayKeepsAHashPackedUpToTheConfiguredLimit() throws IOException {
+    EncodingLimits large = new EncodingLimits(1000, 64, -2, 512, 128, 64, 128, 64, 3000, 100, 4096);
+    StorageOptions options =
+        OPTIONS.withCheckpoint(CheckpointOptions.defaults()).withEncodingLimits(large);
+    Bytes key = Bytes.utf8("hash");
+    for (int life = 0; life < 2; life++) {
+      try (TestNode node = TestNode.start(directory.resolve("data"), options);
+          KeyspaceTxn txn = node.storage().transaction()) {
+        txn.begin(0, node.nowMs());
+        txn.lock(Slot.of(key.array()));
+        HashEditor hash = txn.edit(CollectionType.HASH, key);
+        for (int field = 0; life == 0 && field < 200; field++) {
+          hash.put(Bytes.utf8("f" + field), key);
+        }
+        int size = hash.value().size();
+        boolean isPacked = hash.value().isPacked();
+        txn.commit();
+        txn.unlock();
+        node.storage().log().endBatch();
+        assertThat(size).isEqualTo(200);
+        assertThat(isPacked).as("life %d", life).isTrue();
+      }
     }
   }
 

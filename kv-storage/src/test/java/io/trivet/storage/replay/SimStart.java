@@ -1,5 +1,6 @@
 package io.trivet.storage.replay;
 
+import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.checkpoint.CheckpointOptions;
 import io.trivet.storage.cold.ColdReader;
 import io.trivet.storage.disk.SimDisk;
@@ -32,6 +33,7 @@ final class SimStart {
             LOG,
             store,
             DATABASES,
+            EncodingLimits.defaults(),
             () -> 4711,
             clock,
             Runnable::run,
