@@ -253,6 +253,7 @@ public enum ErrorText {
   FIELD_CONDITIONS("ERR Only one of FXX or FNX arguments can be specified"),
   FIELDS_ABSENT("ERR missing FIELDS argument"),
   FIELDS_REPEATED("ERR FIELDS keyword specified multiple times"),
+  FIELDS_CUT_SHORT("ERR FIELDS requires at least numfields and one field argument"),
   FIELDS_TOO_FEW("ERR wrong number of arguments"),
   FIELDS_UNKNOWN_ARGUMENT("ERR unknown argument: %s"),
   NUMFIELDS_INVALID("ERR invalid number of fields"),

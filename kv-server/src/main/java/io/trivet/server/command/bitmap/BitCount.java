@@ -24,7 +24,8 @@ public final class BitCount {
   private static final Int64Arg START = int64("start");
   private static final Int64Arg END = int64("end");
   private static final Choice<BitRange.Unit> UNIT = oneOf("unit", BitRange.Unit.class);
-  private static final Block RANGE = block("range", START, END, UNIT).optional();
+  private static final Block END_AND_UNIT = block("end-unit-block", END, UNIT).optional();
+  private static final Block RANGE = block("range", START, END_AND_UNIT).optional();
 
   /// The declaration of BITCOUNT.
   public static final CommandSpec SPEC =
@@ -34,6 +35,7 @@ public final class BitCount {
           .summary("Counts the bits that are 1 in a string or a part of it.")
           .complexity("O(N), N being the length of the part")
           .history("7.0.0", "BYTE and BIT.")
+          .history("8.0.0", "The end is optional, as in Valkey.")
           .flags(READONLY)
           .arguments(KEY, RANGE)
           .handler(BitCount::execute);

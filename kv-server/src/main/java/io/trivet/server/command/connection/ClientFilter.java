@@ -135,8 +135,8 @@ final class ClientFilter {
         throw new CommandError(ErrorText.SYNTAX_ERROR);
       }
       switch (name) {
-        case "ID" -> ids.addAll(takeIds(words));
-        case "NOT-ID" -> excludedIds.addAll(takeIds(words));
+        case "ID" -> ids.addAll(takeIds(words, isKill));
+        case "NOT-ID" -> excludedIds.addAll(takeIds(words, true));
         case "SKIPME" -> skipsCaller = takeAnswer(words);
         default -> {
           Predicate<ClientFacts> test = takeTest(name, words);
@@ -157,11 +157,12 @@ final class ClientFilter {
     return null;
   }
 
-  private List<Long> takeIds(CallWords words) {
+  /// @param mustBePositive false only for the ID filter of CLIENT LIST, where Redis takes any number
+  private List<Long> takeIds(CallWords words, boolean mustBePositive) {
     List<Long> taken = new ArrayList<>();
     do {
       long id = words.takeInt64(isKill ? ErrorText.CLIENT_ID : ErrorText.INVALID_CLIENT_ID);
-      if (isKill && id < 1) {
+      if (mustBePositive && id < 1) {
         throw new CommandError(ErrorText.CLIENT_ID);
       }
       taken.add(id);

@@ -70,7 +70,7 @@ final class ClientNaming {
       throw new CommandError(ErrorText.CLIENT_UNRECOGNIZED_OPTION, given);
     }
     if (!ClientWords.isNameable(value)) {
-      throw new CommandError(ErrorText.CLIENT_LIBRARY, attribute);
+      throw new CommandError(ErrorText.CLIENT_LIBRARY, given);
     }
     if (isName) {
       session.traits().libraryName(value);

@@ -16,20 +16,34 @@ import java.util.function.Predicate;
 /// @param step 1 for fields, 2 for fields with values
 record FieldSpan(Request request, int first, int count, int step) {
 
+  /// The commands differ in what follows a field, and in Redis's errors.
+  enum Form {
+    EXPIRE(1, ErrorText.NUMFIELDS_NOT_ABOVE_ZERO),
+    GET(1, ErrorText.NUMFIELDS_INVALID),
+    SET(2, ErrorText.NUMFIELDS_INVALID);
+
+    private final int step;
+    private final ErrorText badCount;
+
+    Form(int step, ErrorText badCount) {
+      this.step = step;
+      this.badCount = badCount;
+    }
+  }
+
   /// Reads all remaining arguments.
   ///
-  /// @param notPositive the error for a number of fields that is no integer, or below 1
   /// @param option takes the option at the next argument; false if there is none
   /// @throws CommandError if an argument is unknown, or the fields are missing or miscounted
   static FieldSpan read(
-      Call call, CallWords words, int step, ErrorText notPositive, Predicate<CallWords> option) {
+      Call call, CallWords words, Form form, Predicate<CallWords> option) {
     FieldSpan span = null;
     while (words.left() > 0) {
       if (words.take("FIELDS")) {
         if (span != null) {
           throw new CommandError(ErrorText.FIELDS_REPEATED);
         }
-        span = take(call, words, step, notPositive);
+        span = take(call, words, form);
       } else if (!option.test(words)) {
         throw new CommandError(ErrorText.FIELDS_UNKNOWN_ARGUMENT, words.peek());
       }
@@ -40,14 +54,18 @@ record FieldSpan(Request request, int first, int count, int step) {
     return span;
   }
 
-  private static FieldSpan take(Call call, CallWords words, int step, ErrorText notPositive) {
+  private static FieldSpan take(Call call, CallWords words, Form form) {
+    if (form == Form.EXPIRE && words.left() < 2) {
+      throw new CommandError(ErrorText.FIELDS_CUT_SHORT);
+    }
     if (words.left() == 0) {
       throw new CommandError(ErrorText.WRONG_ARITY, call.spec().name());
     }
     long count = words.isInt64() ? words.takeInt64() : 0;
-    if (count < 1) {
-      throw new CommandError(notPositive);
+    if (count < 1 || count > Integer.MAX_VALUE) {
+      throw new CommandError(form.badCount);
     }
+    int step = form.step;
     if (count > words.left() / step) {
       throw new CommandError(ErrorText.FIELDS_TOO_FEW);
     }

@@ -118,8 +118,7 @@ public final class HExpire {
         FieldSpan.read(
             call,
             words,
-            1,
-            ErrorText.NUMFIELDS_NOT_ABOVE_ZERO,
+            FieldSpan.Form.EXPIRE,
             next -> Condition.take(next, conditions));
     boolean hasPassed = expiresAtMs <= txn.nowMs();
     boolean isChanged = false;

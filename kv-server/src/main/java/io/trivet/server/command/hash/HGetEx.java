@@ -46,7 +46,7 @@ final class HGetEx {
     Bytes key = words.take();
     FieldExpiry expiry = new FieldExpiry(call, txn.nowMs(), PERSIST);
     List<Bytes> fields =
-        FieldSpan.read(call, words, 1, ErrorText.NUMFIELDS_INVALID, expiry::take).fields();
+        FieldSpan.read(call, words, FieldSpan.Form.GET, expiry::take).fields();
     if (expiry.hasPassed()) {
       return HGetDel.take(key, fields, txn);
     }

@@ -75,7 +75,7 @@ final class HSetEx {
     FieldExpiry expiry = new FieldExpiry(call, txn.nowMs(), KEEPTTL);
     Conditions conditions = new Conditions();
     Predicate<CallWords> option = next -> expiry.take(next) || conditions.take(next);
-    FieldSpan pairs = FieldSpan.read(call, words, 2, ErrorText.NUMFIELDS_INVALID, option);
+    FieldSpan pairs = FieldSpan.read(call, words, FieldSpan.Form.SET, option);
     for (int i = 0; i < pairs.count(); i++) {
       LongWords.requireElement(pairs.pairBytes(i)); // options hide the pairs from the dispatcher
     }

@@ -12,6 +12,7 @@ import static io.trivet.server.command.KeyFlag.INSERT;
 import static io.trivet.server.command.KeyFlag.RW;
 import static io.trivet.server.command.KeyFlag.UPDATE;
 
+import io.trivet.storage.value.StreamHead;
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CallWords;
@@ -121,8 +122,10 @@ final class XGroup {
     }
 
     StreamChange in(StreamEditor stream, Function<Bytes, StreamId> grammar) {
-      StreamId behind = IdText.is(id, '$') ? stream.value().head().lastId() : grammar.apply(id);
-      return new StreamChange.PutGroup(group, behind, entriesRead);
+      StreamHead head = stream.value().head();
+      StreamId behind = IdText.is(id, '$') ? head.lastId() : grammar.apply(id);
+      // A greater count would make the group's lag negative.
+      return new StreamChange.PutGroup(group, behind, Math.min(entriesRead, head.entriesAdded()));
     }
   }
 

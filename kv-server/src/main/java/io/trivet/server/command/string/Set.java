@@ -102,7 +102,12 @@ public final class Set {
     if (call.has(CONDITION) && !conditionHolds(call, key, txn)) {
       return Reply.bulkOrAbsent(old);
     }
-    put(key, call.get(VALUE), call.has(Expiration.KEEPTTL), expiresAtMs, txn);
+    if (hasPassed(expiresAtMs, txn)) {
+      txn.remove(key);
+      txn.raise(KeyEvent.DEL, key);
+    } else {
+      put(key, call.get(VALUE), call.has(Expiration.KEEPTTL), expiresAtMs, txn);
+    }
     return returnsOld ? Reply.bulkOrAbsent(old) : Reply.OK;
   }
 
@@ -119,7 +124,7 @@ public final class Set {
     if (keepsExpiry) {
       txn.putStringKeepingExpiry(key, value);
       txn.raise(KeyEvent.SET, key);
-    } else if (expiresAtMs != KeyspaceTxn.NEVER && expiresAtMs <= txn.nowMs()) {
+    } else if (hasPassed(expiresAtMs, txn)) {
       expireAtOnce(key, txn);
     } else {
       txn.putString(key, value, expiresAtMs);
@@ -130,7 +135,11 @@ public final class Set {
     }
   }
 
-  /// The time has passed already: the key is set and expires, and no value is kept for that.
+  private static boolean hasPassed(long expiresAtMs, KeyspaceTxn txn) {
+    return expiresAtMs != KeyspaceTxn.NEVER && expiresAtMs <= txn.nowMs();
+  }
+
+  /// MSETEX with a time that has passed: the key is set and expires, and no value is kept for that.
   private static void expireAtOnce(Bytes key, KeyspaceTxn txn) {
     txn.putString(key, Bytes.EMPTY);
     txn.raise(KeyEvent.SET, key);

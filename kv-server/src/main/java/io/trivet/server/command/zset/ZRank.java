@@ -9,6 +9,10 @@ import static io.trivet.server.command.CommandGroup.SORTED_SET;
 import static io.trivet.server.command.KeyFlag.ACCESS;
 import static io.trivet.server.command.KeyFlag.RO;
 
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.command.CallWords;
+import java.util.Locale;
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
@@ -22,6 +26,8 @@ import io.trivet.storage.value.ZSetValue;
 
 /// ZRANK and ZREVRANK: find the place of a member.
 public final class ZRank {
+  private static final int MOST_ARGUMENTS = 3;
+
   private static final KeyArg KEY = key("key", RO, ACCESS);
   private static final BytesArg MEMBER = bytes("member");
   private static final Token WITHSCORE = token("WITHSCORE");
@@ -45,7 +51,15 @@ public final class ZRank {
         .complexity("O(log(N)), N being the size of the sorted set")
         .flags(READONLY, FAST)
         .arguments(KEY, MEMBER, WITHSCORE)
+        .optionsOnce()
+        .mistake(words -> mistake(name, words))
         .history("7.2.0", "Has the option `WITHSCORE`.");
+  }
+
+  private static CommandError mistake(String name, CallWords words) {
+    return words.left() > MOST_ARGUMENTS
+        ? new CommandError(ErrorText.WRONG_ARITY, name.toLowerCase(Locale.ROOT))
+        : new CommandError(ErrorText.SYNTAX_ERROR);
   }
 
   /// Replies with the rank, with WITHSCORE with rank and score, or with null if there is no such
