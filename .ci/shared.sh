@@ -19,7 +19,7 @@ install_missing() {
   DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $packages
 }
 
-# Installs what every check needs. redis-server is the reference of the differential tests.
+# Installs what every check needs. The quick tests check their recorded replies against redis-server.
 install_basics() {
   command -v mvn >/dev/null || fail "Maven (mvn) is needed and was not found."
   install_missing redis-server redis-server redis-cli redis-tools
