@@ -18,6 +18,11 @@ record Argument(
     boolean hasTokenEachTime,
     List<Argument> arguments) {
 
+  /// An option without a value.
+  static Argument ofToken(String token) {
+    return new Argument(token, "pure-token", token, true, false, false, List.of());
+  }
+
   /// Reads the list under `arguments`.
   static List<Argument> list(WireReply reply) {
     List<Argument> arguments = new ArrayList<>();

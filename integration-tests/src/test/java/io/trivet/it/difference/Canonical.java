@@ -7,12 +7,17 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /// Whether two replies say the same, where a command does not promise every byte: the order of what
 /// has none, random choices, cursors, time that goes on, digits of a score.
 final class Canonical {
   private static final long TTL_TOLERANCE_MS = 5_000;
   private static final long IDLE_TOLERANCE_S = 60;
+
+  /// Coordinates have 17 decimals, as in Valkey; Redis prints those that the double needs.
+  private static final double COORDINATE_TOLERANCE = 2e-17;
+
   private static final String FIRST_CURSOR = "0";
 
   private static final Set<String> UNORDERED =
@@ -35,11 +40,16 @@ final class Canonical {
       case "function" -> exchange.word(1).equals("DUMP");
       case "dump" -> redis.isNil() == ours.isNil(); // PayloadExchangeTest has what they mean
       case "xpending" -> withoutIdleTimes(redis).equals(withoutIdleTimes(ours));
+      case "xinfo" -> StreamReplies.withoutClock(redis).equals(StreamReplies.withoutClock(ours));
+      case "xreadgroup" ->
+          StreamReplies.withoutIdleTimes(redis).equals(StreamReplies.withoutIdleTimes(ours));
       case "hgetall" -> pairs(redis).equals(pairs(ours));
       case "scan", "sscan" -> isSamePage(exchange, false);
-      case "hscan", "zscan" -> isSamePage(exchange, true);
-      case "ttl", "expiretime" -> isNear(redis, ours, TTL_TOLERANCE_MS / 1000);
-      case "pttl", "pexpiretime" -> isNear(redis, ours, TTL_TOLERANCE_MS);
+      case "hscan", "zscan" ->
+          isSamePage(exchange, !exchange.has("NOVALUES") && !exchange.has("NOSCORES"));
+      case "ttl", "expiretime", "httl", "hexpiretime" ->
+          isNear(redis, ours, TTL_TOLERANCE_MS / 1000);
+      case "pttl", "pexpiretime", "hpttl", "hpexpiretime" -> isNear(redis, ours, TTL_TOLERANCE_MS);
       case "object" -> exchange.word(1).equals("IDLETIME") && isNear(redis, ours, IDLE_TOLERANCE_S);
       case "sort", "sort_ro" -> isUnsorted(exchange) && isSameUnsorted(exchange);
       default -> {
@@ -48,7 +58,9 @@ final class Canonical {
         }
         yield RANDOM.contains(exchange.command())
             ? isChoice(exchange)
-            : exchange.command().matches(".*z.*|geo.*") && isSameButDigits(redis, ours);
+            : exchange.command().startsWith("geo")
+                ? isSameButDigits(redis, ours, COORDINATE_TOLERANCE)
+                : exchange.command().contains("z") && isSameButDigits(redis, ours, 0);
       }
     };
   }
@@ -106,6 +118,14 @@ final class Canonical {
     return pairs;
   }
 
+  private static double number(WireReply reply) {
+    try {
+      return Double.parseDouble(reply.text());
+    } catch (NumberFormatException e) {
+      return Double.NaN;
+    }
+  }
+
   private static String numberText(WireReply reply) {
     try {
       // Without the sign of zero, which Redis drops from a score while the set is small.
@@ -116,12 +136,24 @@ final class Canonical {
   }
 
   private static boolean isNear(WireReply redis, WireReply ours, long tolerance) {
-    if (!(redis instanceof Leaf first && ours instanceof Leaf second && first.type() == ':')) {
-      return false;
+    if (redis.type() == ':' && ours.type() == ':') {
+      return isNear(Long.parseLong(redis.text()), Long.parseLong(ours.text()), tolerance);
     }
-    long a = Long.parseLong(first.text());
-    long b = Long.parseLong(second.text());
-    return a >= 0 && b >= 0 && Math.abs(a - b) <= tolerance;
+    List<WireReply> first = redis.children();
+    List<WireReply> second = ours.children();
+    return !first.isEmpty()
+        && first.size() == second.size()
+        && IntStream.range(0, first.size())
+            .allMatch(i -> isNear(first.get(i), second.get(i), tolerance));
+  }
+
+  /// Whether two expiry times in milliseconds can come from the same request.
+  static boolean isNearMs(long redis, long ours) {
+    return isNear(redis, ours, TTL_TOLERANCE_MS);
+  }
+
+  private static boolean isNear(long a, long b, long tolerance) {
+    return a == b || (a >= 0 && b >= 0 && Math.abs(a - b) <= tolerance);
   }
 
   /// `BY nosort` leaves the order of a set as it is, `BY x* ALPHA` that of elements whose keys hold
@@ -149,7 +181,7 @@ final class Canonical {
         && isAmong(exchange.ours(), exchange.choices().getLast());
   }
 
-  private static boolean isSameForm(WireReply redis, WireReply ours) {
+  static boolean isSameForm(WireReply redis, WireReply ours) {
     List<WireReply> first = redis.children();
     List<WireReply> second = ours.children();
     if (redis.type() != ours.type()
@@ -180,13 +212,13 @@ final class Canonical {
     reply.children().forEach(child -> collect(child, texts));
   }
 
-  /// Redis 7.0 prints seventeen digits of a score, we the shortest that are the same number.
-  private static boolean isSameButDigits(WireReply redis, WireReply ours) {
+  /// Redis drops the sign of a zero score, and does not always print the fewest digits.
+  private static boolean isSameButDigits(WireReply redis, WireReply ours, double tolerance) {
     if (redis instanceof Leaf && ours instanceof Leaf) {
       return redis.equals(ours)
           || redis.type() == ours.type()
               && "$,".indexOf(redis.type()) >= 0
-              && numberText(redis).equals(numberText(ours));
+              && Math.abs(number(redis) - number(ours)) <= tolerance;
     }
     if (!(redis instanceof Aggregate(char type, List<WireReply> first)
         && ours instanceof Aggregate(char otherType, List<WireReply> second)
@@ -195,7 +227,7 @@ final class Canonical {
       return false;
     }
     for (int i = 0; i < first.size(); i++) {
-      if (!isSameButDigits(first.get(i), second.get(i))) {
+      if (!isSameButDigits(first.get(i), second.get(i), tolerance)) {
         return false;
       }
     }

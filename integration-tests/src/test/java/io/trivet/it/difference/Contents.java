@@ -7,34 +7,40 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
-/// All that a server holds in the first databases, as texts that can be compared: type, encoding,
-/// value, what is pending in a stream, and whether it expires. The encoding of a list is left out:
-/// 7.2 has packed ones, 7.0 has not.
+/// All that a server holds in some databases: type, encoding and value of each key, the groups and
+/// producers of a stream, and the expiry of keys and fields.
 final class Contents {
-  private static final List<String> DATABASES = List.of("0", "1", "2");
-
   private Contents() {}
 
-  /// Whether a request is SORT, by which Redis unpacks a sorted set although it only reads it.
-  static boolean sorts(List<String> request) {
-    return request.getFirst().regionMatches(true, 0, "SORT", 0, "SORT".length())
-        || ScriptedCalls.in(request).stream().anyMatch(Contents::sorts);
+  /// One key.
+  ///
+  /// @param expiresAtMs of the key and then of its sorted fields; -1 for never
+  record Held(String text, List<Long> expiresAtMs) {
+    boolean isSame(Held other) {
+      return text.equals(other.text)
+          && IntStream.range(0, expiresAtMs.size())
+              .allMatch(i -> Canonical.isNearMs(expiresAtMs.get(i), other.expiresAtMs.get(i)));
+    }
   }
 
-  /// A line for each key.
+  /// Reads them by database and key. Resets the connection first.
   ///
-  /// @param isAfterSort whether the encodings of sorted sets say nothing
-  static Map<String, String> of(Wire wire, boolean isAfterSort) throws IOException {
-    Map<String, String> contents = new TreeMap<>();
-    for (String database : DATABASES) {
-      wire.send(List.of("SELECT", database));
+  /// @param encoded the types whose encoding is compared
+  static Map<String, Held> of(Wire wire, List<Integer> databases, Set<String> encoded)
+      throws IOException {
+    wire.call("RESET");
+    Map<String, Held> contents = new TreeMap<>();
+    for (int database : databases) {
+      wire.send(List.of("SELECT", "" + database));
       wire.send(List.of("KEYS", "*"));
       wire.read();
       List<String> keys = wire.read().children().stream().map(WireReply::text).toList();
       List<String> types = types(wire, keys);
-      List<String> values = values(wire, keys, types, isAfterSort);
+      List<Held> values = values(wire, keys, types, encoded);
       for (int i = 0; i < keys.size(); i++) {
         contents.put(database + " " + Quoted.of(keys.get(i)), values.get(i));
       }
@@ -53,41 +59,42 @@ final class Contents {
     return types;
   }
 
-  private static List<String> values(
-      Wire wire, List<String> keys, List<String> types, boolean isAfterSort) throws IOException {
+  private static List<Held> values(
+      Wire wire, List<String> keys, List<String> types, Set<String> encoded) throws IOException {
     for (int i = 0; i < keys.size(); i++) {
       wire.send(List.of("OBJECT", "ENCODING", keys.get(i)));
-      wire.send(List.of("PTTL", keys.get(i)));
+      wire.send(List.of("PEXPIRETIME", keys.get(i)));
       wire.send(question(types.get(i), keys.get(i)));
-      for (String group : groups(types.get(i))) {
-        wire.send(List.of("XPENDING", keys.get(i), group, "-", "+", "100"));
-      }
     }
-    List<String> values = new ArrayList<>();
-    for (String type : types) {
-      String encoding = wire.read().text();
-      String expires = wire.read().text().equals("-1") ? "" : " expires";
-      StringBuilder value = new StringBuilder(value(type, wire.read()));
-      for (String group : groups(type)) {
-        WireReply pending = wire.read();
-        value
-            .append(" ")
-            .append(pending.isError() ? "no " + group : Canonical.withoutIdleTimes(pending));
+    List<WireReply> replies = new ArrayList<>();
+    while (replies.size() < 3 * keys.size()) {
+      replies.add(wire.read());
+    }
+    List<Held> values = new ArrayList<>();
+    for (int i = 0; i < keys.size(); i++) {
+      String type = types.get(i);
+      String encoding = encoded.contains(type) ? replies.get(3 * i).text() : "";
+      encoding = encoding.replace("listpackex", "listpack"); // Redis never changes back
+      List<WireReply> times = new ArrayList<>(List.of(replies.get(3 * i + 1)));
+      WireReply value = replies.get(3 * i + 2);
+      if (type.equals("hash")) {
+        times.addAll(fieldExpiries(wire, keys.get(i), value.children()));
       }
-      boolean isTold = !type.equals("list") && !(type.equals("zset") && isAfterSort);
-      values.add(type + " " + (isTold ? encoding : "") + expires + " " + value);
+      values.add(
+          new Held(
+              type + " " + encoding + " " + value(type, value),
+              times.stream().map(time -> Long.parseLong(time.text())).toList()));
     }
     return values;
   }
 
-  private static List<String> groups(String type) {
-    return type.equals("stream") ? List.of("a", "b") : List.of();
-  }
-
-  /// What is left of a line of a string when its encoding is what SET would have given it: Redis
-  /// names that of INCRBYFLOAT's and BITOP's results after how they came about.
-  static String asSet(String line) {
-    return line.replaceFirst("^string (int|embstr|raw) ", "string ");
+  private static List<WireReply> fieldExpiries(Wire wire, String key, List<WireReply> pairs)
+      throws IOException {
+    int count = pairs.size() / 2;
+    List<String> request = new ArrayList<>(List.of("HPEXPIRETIME", key, "FIELDS", "" + count));
+    IntStream.range(0, count).mapToObj(i -> pairs.get(2 * i).text()).sorted().forEach(request::add);
+    wire.send(request);
+    return wire.read().children();
   }
 
   private static List<String> question(String type, String key) {
@@ -95,8 +102,8 @@ final class Contents {
       case "list" -> List.of("LRANGE", key, "0", "-1");
       case "hash" -> List.of("HGETALL", key);
       case "set" -> List.of("SMEMBERS", key);
-      case "zset" -> List.of("ZRANGE", key, "0", "-1");
-      case "stream" -> List.of("XRANGE", key, "-", "+");
+      case "zset" -> List.of("ZRANGE", key, "0", "-1", "WITHSCORES");
+      case "stream" -> List.of("XINFO", "STREAM", key, "FULL", "COUNT", "0");
       default -> List.of("GET", key);
     };
   }
@@ -105,7 +112,20 @@ final class Contents {
     return switch (type) {
       case "hash" -> Canonical.pairs(reply).toString();
       case "set" -> Canonical.texts(reply).toString();
+      case "zset" -> withRoundedScores(reply.children());
+      case "stream" -> StreamReplies.withoutClock(reply).toString();
       default -> reply.toString();
     };
+  }
+
+  /// STOREDIST may differ in the last digits.
+  private static String withRoundedScores(List<WireReply> pairs) {
+    StringBuilder text = new StringBuilder();
+    for (int i = 0; i < pairs.size(); i += 2) {
+      double score = Double.parseDouble(pairs.get(i + 1).text().replace("inf", "Infinity"));
+      String rounded = score == Math.rint(score) ? "" + (score + 0.0) : "%.6g".formatted(score);
+      text.append(pairs.get(i)).append(' ').append(rounded).append(' ');
+    }
+    return text.toString();
   }
 }

@@ -10,12 +10,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
-/// What was compared so far: with which words each command was answered by Redis, and how.
+/// What was compared so far: with which words both servers accepted or refused each command.
 final class Coverage {
   private static final Set<String> CONTAINERS =
-      Set.of("object", "pubsub", "xgroup", "script", "function");
+      Set.of("object", "pubsub", "xgroup", "xinfo", "script", "function", "client", "commandlog");
 
   private final Map<String, Set<String>> rightWords = new HashMap<>();
   private final Map<String, Set<String>> wrongWords = new HashMap<>();
@@ -23,6 +22,7 @@ final class Coverage {
   private final Map<String, Integer> reviewed = new TreeMap<>();
   private long requests;
 
+  /// Records a request to which both servers gave the same reply.
   void count(Exchange exchange) {
     requests++;
     String name = name(exchange);
@@ -37,8 +37,24 @@ final class Coverage {
     }
   }
 
-  void count(Reviewed difference) {
+  /// Records an accepted difference. It covers the request only if both servers refused it.
+  void count(Reviewed difference, Exchange exchange) {
     reviewed.merge(difference.reason(), 1, Integer::sum);
+    if (exchange.redis().isError() && exchange.ours().isError()) {
+      count(exchange);
+    }
+  }
+
+  void addAll(Coverage other) {
+    addAll(other.rightWords, rightWords);
+    addAll(other.wrongWords, wrongWords);
+    fruitful.addAll(other.fruitful);
+    other.reviewed.forEach((reason, count) -> reviewed.merge(reason, count, Integer::sum));
+    requests += other.requests;
+  }
+
+  private static void addAll(Map<String, Set<String>> from, Map<String, Set<String>> to) {
+    from.forEach((name, words) -> to.computeIfAbsent(name, _ -> new HashSet<>()).addAll(words));
   }
 
   /// Replies compared.
@@ -46,9 +62,13 @@ final class Coverage {
     return requests;
   }
 
-  /// What was never seen of a command: a success or an error, of itself and with each option, and
+  /// What was never seen of the commands: a success or an error, of each and with each option, and
   /// an answer other than that for a missing key.
-  List<String> gaps(Syntax syntax) {
+  List<String> gaps(List<Syntax> commands) {
+    return commands.stream().flatMap(syntax -> gaps(syntax).stream()).distinct().toList();
+  }
+
+  private List<String> gaps(Syntax syntax) {
     List<String> gaps = new ArrayList<>();
     addGaps(syntax, rightWords, " never succeeds", gaps);
     addGaps(syntax, wrongWords, " never fails", gaps);
@@ -75,16 +95,9 @@ final class Coverage {
       gaps.add(syntax.name() + never);
       return;
     }
-    options(syntax.arguments())
+    syntax.options().stream()
         .filter(option -> !words.contains(option))
         .forEach(option -> gaps.add(syntax.name() + " " + option + never));
-  }
-
-  private static Stream<String> options(List<Argument> arguments) {
-    return arguments.stream()
-        .flatMap(each -> Stream.concat(Stream.of(each.token()), options(each.arguments())))
-        .filter(token -> !token.isEmpty())
-        .map(token -> token.toUpperCase(Locale.ROOT));
   }
 
   private static String name(Exchange exchange) {

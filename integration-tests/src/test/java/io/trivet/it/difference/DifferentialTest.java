@@ -4,25 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.it.difference.Documentation.Syntax;
 import io.trivet.it.process.NodeProcess;
-import io.trivet.it.process.RedisProcess;
-import io.trivet.it.wire.Wire;
+import io.trivet.it.process.Reference;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Random streams of requests to a node and to redis-server 7.0, reply for reply, and what both
-/// hold after each stream. Each command and each option must have succeeded and failed by the end.
+/// Sends random streams of requests to a node and to each reference, and compares the replies and
+/// the data after each stream. Each command and option must have succeeded and failed by the end,
+/// and the recent ones must have done so in RESP2 and in RESP3.
 ///
 /// `-Dtrivet.diff.commands=N` sends more. A stream that fails is shrunk, and told with the line
 /// that runs it alone.
@@ -40,26 +39,19 @@ final class DifferentialTest {
   private static final int STEPS = 100;
   private static final int MOST_FAILURES = Integer.getInteger("trivet.diff.failures", 10);
 
-  /// Small, so that few requests pass them; 7.0 knows no packed sets.
-  private static final String[] LIMITS = {
-    "--hash-max-listpack-entries", "4",
-    "--hash-max-listpack-value", "20",
-    "--zset-max-listpack-entries", "4",
-    "--zset-max-listpack-value", "20",
-    "--set-max-intset-entries", "4",
-    "--list-max-listpack-size", "4"
-  };
+  private static final List<String> PROTOCOLS = List.of("2", "3");
+  private static final int CLIENT_ROUNDS = 300;
 
   /// What cannot happen between these two servers, or is too rare to be demanded.
   private static final List<String> NEVER_SEEN =
       List.of(
-          // Redis refuses it always, or 7.0 does, or this policy of eviction.
+          // Redis refuses it always, or under this policy of eviction.
           "geosearchstore WITHCOORD never succeeds",
           "geosearchstore WITHDIST never succeeds",
           "geosearchstore WITHHASH never succeeds",
-          "zrank WITHSCORE never succeeds",
-          "zrevrank WITHSCORE never succeeds",
           "object|freq never finds anything",
+          // Trivet refuses it.
+          "client|import-source ON never succeeds",
           // Nobody subscribes.
           "publish never finds anything",
           "spublish never finds anything",
@@ -75,27 +67,21 @@ final class DifferentialTest {
           "unlink never fails");
 
   @TempDir static Path folder;
-  private static RedisProcess redis;
+  private static References references;
   private static NodeProcess node;
-  private static Documentation documentation;
+  private static Catalog catalog;
 
   @BeforeAll
   static void startServers() throws IOException {
-    List<String> quick = new ArrayList<>(List.of(LIMITS));
-    quick.addAll(List.of("--hz", "500")); // it ends a wait only at its next tick
-    redis = RedisProcess.start(folder, quick.toArray(String[]::new));
-    List<String> directives = new ArrayList<>(List.of(LIMITS));
-    directives.addAll(List.of("--set-max-listpack-entries", "0"));
-    node = NodeProcess.start(folder, directives.toArray(String[]::new));
-    try (Wire wire = Wire.connect(node.port())) {
-      documentation = LeftOut.withoutOptions(Documentation.of(wire));
-    }
+    references = new References(folder, References.LIMITS);
+    node = NodeProcess.start(folder, References.arguments(References.LIMITS));
+    catalog = references.catalog(node.port());
   }
 
   @AfterAll
   static void stopServers() {
-    if (redis != null) {
-      redis.close();
+    if (references != null) {
+      references.close();
     }
     if (node != null) {
       node.close();
@@ -104,60 +90,127 @@ final class DifferentialTest {
 
   @Test
   void everyCommandThatIsLeftOutIsDeclared() {
-    Set<String> unknown = new TreeSet<>(LeftOut.reasons().keySet());
-    unknown.removeAll(documentation.commands().stream().map(Syntax::name).toList());
-    assertThat(unknown).isEmpty();
+    assertThat(LeftOut.reasons().keySet()).allMatch(catalog.ours()::has);
+  }
+
+  @Test
+  void everyOtherCommandAndOptionHasAReference() {
+    assertThat(catalog.forgotten()).isEmpty();
+  }
+
+  @Test
+  void nodeHasTheCommandsOfTheReferences() {
+    // DEBUG is declared by its subcommands.
+    assertThat(catalog.missing()).allMatch(name -> name.matches("debug|psync|hotkeys\\|.*"));
   }
 
   @Test
   void nodeAnswersAsRedis() throws IOException {
-    Map<String, String> failures = new TreeMap<>();
-    Coverage coverage = new Coverage();
-    try (ServerPair servers = new ServerPair(redis.port(), node.port())) {
-      long seed = SEED;
-      while (coverage.requests() < COMMANDS && failures.size() < MOST_FAILURES) {
-        run(servers, seed, coverage, failures);
-        seed++;
-      }
-    }
-    System.out.printf(
-        "difference: requests=%d -Dtrivet.diff.seed=%d%n  reviewed: %s%n",
-        coverage.requests(), SEED, coverage.reviewed());
-    assertThat(failures.values())
-        .as("%d requests, seed %d", coverage.requests(), SEED)
-        .withRepresentation(value -> String.join("\n\n", failures.values()))
-        .isEmpty();
-    if (COMMANDS >= IN_A_BUILD) {
-      assertThat(gaps(coverage)).isSubsetOf(NEVER_SEEN);
-    }
+    compareReplies(Reference.REDIS, COMMANDS);
+  }
+
+  @Test
+  void nodeAnswersAsValkey() throws IOException {
+    compareReplies(Reference.VALKEY, Math.ceilDiv(COMMANDS, 5));
   }
 
   @Test
   void nodeRaisesTheKeyspaceEventsOfRedis() throws IOException {
-    try (EventPair servers = new EventPair(redis.port(), node.port())) {
-      for (long seed = SEED; seed < SEED + Math.max(1, COMMANDS / STEPS / 40); seed++) {
-        servers.run(new StreamWriter(documentation, seed).steps(STEPS), seed);
+    compareEvents(Reference.REDIS);
+  }
+
+  @Test
+  void nodeRaisesTheKeyspaceEventsOfValkey() throws IOException {
+    compareEvents(Reference.VALKEY);
+  }
+
+  @Test
+  void nodeTreatsClientsAsRedis() throws IOException {
+    compareClients(Reference.REDIS);
+  }
+
+  @Test
+  void nodeTreatsClientsAsValkey() throws IOException {
+    compareClients(Reference.VALKEY);
+  }
+
+  private static void compareReplies(Reference reference, long requests) throws IOException {
+    Map<String, String> failures = new TreeMap<>();
+    List<Coverage> byProtocol = List.of(new Coverage(), new Coverage());
+    Coverage all = new Coverage();
+    Documentation compared = catalog.compared(reference);
+    Documentation recent = catalog.recent(reference);
+    try (ServerPair servers = new ServerPair(reference, references.port(reference), node.port())) {
+      for (long seed = SEED; all.requests() < requests && failures.size() < MOST_FAILURES; seed++) {
+        List<Step> steps = steps(seed % 5 == 0 ? recent : compared, reference, seed);
+        Coverage coverage = new Coverage();
+        Difference difference = servers.run(steps, PROTOCOLS.get(protocol(seed)), coverage);
+        if (difference != null && !failures.containsKey(difference.kind())) {
+          failures.put(difference.kind(), shrunk(servers, seed, steps, difference));
+        }
+        byProtocol.get(protocol(seed)).addAll(coverage);
+        all.addAll(coverage);
       }
-      System.out.println("difference: events=" + servers.heard());
+    }
+    System.out.printf(
+        "difference: %s requests=%d -Dtrivet.diff.seed=%d%n  reviewed: %s%n",
+        reference, all.requests(), SEED, all.reviewed());
+    List<String> problems = new ArrayList<>(failures.values());
+    if (COMMANDS >= IN_A_BUILD && failures.size() < MOST_FAILURES) {
+      problems.addAll(gaps(all, catalog.asBothDeclare(compared, reference), "any protocol"));
+      problems.addAll(gaps(byProtocol, catalog.required(reference)));
+    }
+    assertThat(String.join("\n\n", problems)).isEmpty();
+  }
+
+  private static void compareEvents(Reference reference) throws IOException {
+    Documentation compared = catalog.compared(reference);
+    Documentation recent = catalog.recent(reference);
+    long streams = Math.max(1, COMMANDS / STEPS / (reference == Reference.REDIS ? 20 : 80));
+    try (EventPair servers = new EventPair(reference, references.port(reference), node.port())) {
+      for (long seed = SEED; seed < SEED + streams; seed++) {
+        servers.run(steps(seed % 2 == 0 ? recent : compared, reference, seed), seed);
+      }
+      System.out.println("difference: " + reference + " events=" + servers.heard());
       assertThat(String.join("\n", servers.differences())).isEmpty();
       assertThat(servers.heard()).isNotEmpty();
     }
   }
 
-  private static void run(
-      ServerPair servers, long seed, Coverage coverage, Map<String, String> failures)
-      throws IOException {
-    String protocol = seed % 2 == 0 ? "2" : "3";
-    List<Step> steps = new StreamWriter(documentation, seed).steps(STEPS);
-    Difference difference = servers.run(steps, protocol, coverage);
-    if (difference != null && !failures.containsKey(difference.kind())) {
-      failures.put(difference.kind(), shrunk(servers, seed, protocol, steps, difference));
+  private static void compareClients(Reference reference) throws IOException {
+    List<Syntax> commands =
+        ClientPair.COMMANDS.stream()
+            .filter(catalog.of(reference)::has)
+            .flatMap(catalog.ours()::named)
+            .map(syntax -> catalog.restricted(syntax, reference))
+            .toList();
+    ClientPair servers = new ClientPair(reference, references.port(reference), node.port());
+    List<Coverage> byProtocol = List.of(new Coverage(), new Coverage());
+    for (long seed = SEED; seed < SEED + CLIENT_ROUNDS; seed++) {
+      servers.run(commands, seed, PROTOCOLS.get(protocol(seed)), byProtocol.get(protocol(seed)));
     }
+    List<String> problems = new ArrayList<>(servers.differences());
+    List<Syntax> declared = catalog.asBothDeclare(new Documentation(commands), reference);
+    Coverage all = new Coverage();
+    byProtocol.forEach(all::addAll);
+    Stream.concat(gaps(byProtocol, commands).stream(), gaps(all, declared, "any protocol").stream())
+        .filter(gap -> gap.contains("never succeeds"))
+        .forEach(problems::add);
+    assertThat(String.join("\n\n", problems)).isEmpty();
   }
 
-  private static String shrunk(
-      ServerPair servers, long seed, String protocol, List<Step> steps, Difference seen)
+  private static List<Step> steps(Documentation commands, Reference reference, long seed) {
+    return new StreamWriter(commands, reference, seed).steps(STEPS);
+  }
+
+  /// The index in [#PROTOCOLS].
+  private static int protocol(long seed) {
+    return Math.floorMod(seed, PROTOCOLS.size());
+  }
+
+  private static String shrunk(ServerPair servers, long seed, List<Step> steps, Difference seen)
       throws IOException {
+    String protocol = PROTOCOLS.get(protocol(seed));
     List<Step> shortest =
         Shrinker.shrink(
             steps,
@@ -178,10 +231,18 @@ final class DifferentialTest {
             difference == null ? "not seen again: " + seen.text() : difference.text());
   }
 
-  private static List<String> gaps(Coverage coverage) {
-    return documentation.commands().stream()
-        .filter(syntax -> !LeftOut.reasons().containsKey(syntax.name()))
-        .flatMap(syntax -> coverage.gaps(syntax).stream())
+  private static List<String> gaps(List<Coverage> byProtocol, List<Syntax> commands) {
+    List<String> gaps = new ArrayList<>();
+    for (int i = 0; i < PROTOCOLS.size(); i++) {
+      gaps.addAll(gaps(byProtocol.get(i), commands, "RESP" + PROTOCOLS.get(i)));
+    }
+    return gaps;
+  }
+
+  private static List<String> gaps(Coverage coverage, List<Syntax> commands, String protocol) {
+    return coverage.gaps(commands).stream()
+        .filter(gap -> !NEVER_SEEN.contains(gap))
+        .map(gap -> gap + " in " + protocol)
         .toList();
   }
 }

@@ -1,29 +1,34 @@
 package io.trivet.it.difference;
 
+import io.trivet.it.process.Reference;
 import io.trivet.it.wire.Wire;
 import io.trivet.it.wire.WireReply;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
-/// Sends the same steps to redis-server and to a node, and compares the keyspace events of each.
+/// Sends the same steps to a reference and to a node, and compares the keyspace events of each.
 final class EventPair implements AutoCloseable {
   private static final String END = "end of the step";
 
-  /// Comes in whichever step the time of the key runs out.
-  private static final String BY_THE_CLOCK = "expired __keyspace@\\d+__:expired";
-
+  private final Reference reference;
   private final Side redis;
   private final Side ours;
   private final Map<String, Integer> heard = new TreeMap<>();
   private final Map<String, String> differences = new TreeMap<>();
 
-  EventPair(int redisPort, int ourPort) throws IOException {
-    redis = new Side(redisPort);
-    ours = new Side(ourPort);
+  EventPair(Reference reference, int redisPort, int ourPort) throws IOException {
+    this.reference = reference;
+    // Only Redis has the events of overwritten keys, changed types and hash fields, and Trivet
+    // follows it in which commands count as misses.
+    String flags = reference == Reference.REDIS ? "KAnmocSTIV" : "KAn";
+    redis = new Side(redisPort, flags);
+    ours = new Side(ourPort, flags);
   }
 
   /// Runs steps on empty databases, for as long as both servers answer alike: other tests judge the
@@ -41,9 +46,6 @@ final class EventPair implements AutoCloseable {
     for (Step step : steps) {
       Outcome theirs = redis.run(step);
       Outcome our = ours.run(step);
-      if (makesIdleConsumer(step, theirs, our)) {
-        return;
-      }
       if (areAlike(step, theirs, our)) {
         compare(step, theirs.events(), our.events(), seed);
       } else if (!onlyMisses(theirs.events()) || !onlyMisses(our.events())) {
@@ -62,17 +64,9 @@ final class EventPair implements AutoCloseable {
     return List.copyOf(differences.values());
   }
 
-  /// 7.2 makes a consumer that gets nothing, 7.0 does not.
-  private static boolean makesIdleConsumer(Step step, Outcome theirs, Outcome our) {
-    return step.toString().matches("(?is).*(xreadgroup|claim).*")
-        && our.events().stream()
-            .anyMatch(event ->
-                event.startsWith("xgroup-createconsumer ") && !theirs.events().contains(event));
-  }
-
-  private static boolean areAlike(Step step, Outcome theirs, Outcome our) {
+  private boolean areAlike(Step step, Outcome theirs, Outcome our) {
     Coverage coverage = new Coverage();
-    Transcript transcript = new Transcript(coverage);
+    Transcript transcript = new Transcript(reference, coverage);
     for (int i = 0; i < step.requests().size(); i++) {
       if (transcript.add(step.requests().get(i), theirs.replies().get(i), our.replies().get(i))
           != null) {
@@ -83,12 +77,45 @@ final class EventPair implements AutoCloseable {
   }
 
   private void compare(Step step, List<String> theirs, List<String> our, long seed) {
-    theirs.forEach(event -> heard.merge(event.split(" ", -1)[0], 1, Integer::sum));
-    if (!inOrder(theirs).equals(inOrder(our))) {
+    theirs.stream()
+        .map(event -> event.replaceFirst("(?s) __keyspace@.*|.* __(subkey\\w+)@.*", "$1"))
+        .forEach(name -> heard.merge(name, 1, Integer::sum));
+    if (!inOrder(reviewed(theirs, theirs)).equals(inOrder(reviewed(our, theirs)))) {
       differences.putIfAbsent(
           step.requests().getFirst().getFirst().toLowerCase(Locale.ROOT),
-          "seed %d: %s%n  redis %s%n  ours  %s".formatted(seed, step, theirs, our));
+          "seed %d: %s%n  %-6s %s%n  ours   %s".formatted(seed, step, reference, theirs, our));
     }
+  }
+
+  /// Removes the differences that docs/reference/redis-differences.md lists.
+  private List<String> reviewed(List<String> events, List<String> theirs) {
+    List<String> kept = new ArrayList<>(events);
+    if (reference == Reference.VALKEY) {
+      // For a time in the past, Valkey raises hexpired, and after HSETEX hexpire before that.
+      kept.replaceAll(event -> event.replaceFirst("^hexpired ", "hdel "));
+      for (int i = kept.size() - 2; i >= 0; i--) {
+        if (areOfOneKey(kept.get(i), "hexpire", kept.get(i + 1), "hdel")) {
+          kept.remove(i);
+        }
+      }
+      return kept;
+    }
+    for (int i = 0; i + 1 < kept.size(); i++) {
+      if (areOfOneKey(kept.get(i), "expire", kept.get(i + 1), "set")) {
+        Collections.swap(kept, i, i + 1); // the order of Redis's MSETEX
+      }
+    }
+    // Redis names a repeated field twice when HSETEX with a past time deletes it.
+    List<String> deleted =
+        theirs.stream().filter(each -> each.startsWith("hdel __subkey")).toList();
+    if (Set.copyOf(deleted).size() < deleted.size()) {
+      kept.removeIf(event -> event.contains("hdel") && event.contains(" __subkey"));
+    }
+    return kept;
+  }
+
+  private static boolean areOfOneKey(String first, String name, String second, String nextName) {
+    return first.startsWith(name + " ") && second.equals(nextName + first.substring(name.length()));
   }
 
   /// Sorts misses that follow each other: SORT looks for keys in the order of a hash table.
@@ -121,11 +148,11 @@ final class EventPair implements AutoCloseable {
     private final Wire client;
     private final Wire listener;
 
-    Side(int port) throws IOException {
+    Side(int port, String flags) throws IOException {
       client = Wire.connect(port);
       listener = Wire.connect(port);
-      client.call("CONFIG", "SET", "notify-keyspace-events", "KAnm");
-      listener.call("PSUBSCRIBE", "__keyspace@*");
+      client.call("CONFIG", "SET", "notify-keyspace-events", flags);
+      listener.call("PSUBSCRIBE", "__*");
     }
 
     /// The events of a step that is answered come before the reply to a PING.
@@ -142,7 +169,7 @@ final class EventPair implements AutoCloseable {
       for (; !message.getLast().text().equals(END); message = listener.read().children()) {
         events.add(message.get(3).text() + " " + message.get(2).text());
       }
-      events.removeIf(event -> event.matches(BY_THE_CLOCK));
+      events.removeIf(event -> event.startsWith("expired ")); // comes in any later step
       if (replies.stream().anyMatch(Side::isFaultInWords)) {
         events.removeIf(event -> event.startsWith("keymiss "));
       }

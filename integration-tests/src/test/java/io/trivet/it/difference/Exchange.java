@@ -1,13 +1,20 @@
 package io.trivet.it.difference;
 
+import io.trivet.it.process.Reference;
 import io.trivet.it.wire.WireReply;
 import java.util.List;
 import java.util.Locale;
 
 /// One request and what both servers answered.
 ///
+/// @param redis the reply of the reference, whichever that is
 /// @param choices what both answered to the request before it
-record Exchange(List<String> request, WireReply redis, WireReply ours, List<WireReply> choices) {
+record Exchange(
+    Reference reference,
+    List<String> request,
+    WireReply redis,
+    WireReply ours,
+    List<WireReply> choices) {
 
   /// The command in lower case.
   String command() {
@@ -26,6 +33,6 @@ record Exchange(List<String> request, WireReply redis, WireReply ours, List<Wire
 
   @Override
   public String toString() {
-    return "%s%n  redis %s%n  ours  %s".formatted(Step.line(request), redis, ours);
+    return "%s%n  %-6s %s%n  ours   %s".formatted(Step.line(request), reference, redis, ours);
   }
 }

@@ -1,12 +1,8 @@
 package io.trivet.it.difference;
 
-import io.trivet.it.difference.Documentation.Syntax;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /// Commands that random requests do not name, each with the reason: reviewed, and told apart from
@@ -14,34 +10,18 @@ import java.util.TreeMap;
 final class LeftOut {
   private static final Map<String, String> REASONS = new TreeMap<>();
 
-  /// Options that Redis 7.0 lacks, by command; scripts have their answers.
-  private static final Map<String, Set<String>> OPTIONS =
-      Map.ofEntries(
-          Map.entry("set", Set.of("IFEQ", "IFNE", "IFDEQ", "IFDNE")),
-          Map.entry("bitop", Set.of("DIFF", "DIFF1", "ANDOR", "ONE")),
-          Map.entry("hscan", Set.of("NOVALUES")),
-          Map.entry("zscan", Set.of("NOSCORES")),
-          Map.entry("zunion", Set.of("COUNT")),
-          Map.entry("zinter", Set.of("COUNT")),
-          Map.entry("zunionstore", Set.of("COUNT")),
-          Map.entry("zinterstore", Set.of("COUNT")),
-          Map.entry("xadd", Set.of("KEEPREF", "DELREF", "ACKED", "IDMP", "IDMPAUTO")),
-          Map.entry("xtrim", Set.of("KEEPREF", "DELREF", "ACKED")),
-          Map.entry("xreadgroup", Set.of("CLAIM")),
-          Map.entry("geosearch", Set.of("BYPOLYGON")),
-          Map.entry("geosearchstore", Set.of("BYPOLYGON")));
-
   static {
     because(
         "answers with the server's own sentences",
         "acl|help client|help cluster|help command|help config|help debug|help latency|help"
             + " memory|help module|help object|help pubsub|help slowlog|help lolwut"
+            + " commandlog|help"
             + " latency|doctor memory|doctor latency|graph");
     because(
         "tells what is true of one server only: its clients, version, memory, time, files",
         "info time lastsave role memory|stats memory|usage memory|malloc-stats memory|purge"
             + " memory|census"
-            + " client|id client|info client|list client|getname client|setname client|setinfo"
+            + " client|id client|info client|getname"
             + " client|getredir client|trackinginfo slowlog|get slowlog|len slowlog|reset"
             + " latency|histogram latency|history latency|latest latency|reset command|count"
             + " command|docs command|info command|list config|get acl|genpass acl|log acl|list"
@@ -50,12 +30,12 @@ final class LeftOut {
             + " cluster|slots cluster|slaves cluster|replicas object|refcount");
     because(
         "ends or stops the connection, the server, or all its clients",
-        "quit shutdown monitor client|kill client|pause client|unpause client|reply client|unblock"
+        "quit shutdown monitor client|pause client|unpause client|reply client|unblock"
             + " debug|sleep debug|oom debug|panic failover replicaof slaveof sync replconf");
     because(
         "changes how a connection is spoken to: pushes and replies would mix; conversations test"
             + " it",
-        "hello auth reset client|tracking client|caching client|no-evict client|no-touch subscribe"
+        "hello auth reset client|tracking client|caching subscribe"
             + " psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe asking readonly"
             + " readwrite");
     because(
@@ -82,18 +62,10 @@ final class LeftOut {
             + " sentinel|pending-scripts sentinel|remove sentinel|replicas sentinel|reset"
             + " sentinel|sentinels sentinel|set sentinel|slaves");
     because(
-        "came with Redis 7.4; scripts have its answers",
-        "hexpire hpexpire hexpireat hpexpireat httl hpttl hexpiretime hpexpiretime hpersist");
-    because(
-        "came with Redis 8 or Valkey 9; scripts have its answers",
-        "delex delifeq digest hgetdel hgetex hsetex increx msetex"
-            + " xackdel xcfgset xdelex xidmprecord xnack");
-    because(
-        "is about the server and newer than Redis 7; conversations and SlotCommandsTest have it",
-        "client|capa client|import-source commandlog|get commandlog|help commandlog|len"
-            + " commandlog|reset script|show clusterscan cluster|slot-stats trimslots"
-            + " cluster|cancelslotmigrations cluster|flushslot cluster|getslotmigrations"
-            + " cluster|migrateslots cluster|migration cluster|syncslots");
+        "needs a cluster; conversations and SlotCommandsTest have it",
+        "clusterscan cluster|slot-stats trimslots cluster|cancelslotmigrations cluster|flushslot"
+            + " cluster|getslotmigrations cluster|migrateslots cluster|migration cluster|syncslots");
+    because("needs other clients; ClientPair compares it", String.join(" ", ClientPair.COMMANDS));
     because("takes redis-server seconds; a conversation tests it", "pfselftest");
     because("would connect to whatever host its words name; MigrateTest has it", "migrate");
     because("answers with the server's own sentences", "script|help function|help");
@@ -114,9 +86,6 @@ final class LeftOut {
         "cluster|quorums cluster|rebuild-quorum");
     because("is a command of ours; ClusterEventsTest has it", "pubsub|event");
     because("answers with the server's own sentences", "xgroup|help xinfo|help");
-    because(
-        "tells times, and in 7.0 fewer fields and consumers; scripts test it",
-        "xinfo|consumers xinfo|groups xinfo|stream");
     because("waits for replicas; conversations test it", "wait waitaof");
     because(
         "names another request, whose syntax decides; tables of facts test it",
@@ -128,38 +97,6 @@ final class LeftOut {
   /// Name to reason.
   static Map<String, String> reasons() {
     return Collections.unmodifiableMap(REASONS);
-  }
-
-  /// The same commands without the options that are left out.
-  static Documentation withoutOptions(Documentation all) {
-    return new Documentation(all.commands().stream().map(LeftOut::withoutOptions).toList());
-  }
-
-  private static Syntax withoutOptions(Syntax syntax) {
-    Set<String> tokens = OPTIONS.getOrDefault(syntax.name(), Set.of());
-    return new Syntax(syntax.names(), syntax.group(), without(tokens, syntax.arguments()));
-  }
-
-  private static List<Argument> without(Set<String> tokens, List<Argument> arguments) {
-    List<Argument> kept = new ArrayList<>();
-    for (Argument each : arguments) {
-      // Only a polygon makes the center of a search optional.
-      boolean isCenter = tokens.contains("BYPOLYGON") && each.name().equals("from");
-      boolean isEmptied =
-          !each.arguments().isEmpty() && without(tokens, each.arguments()).isEmpty();
-      if (!tokens.contains(each.token()) && !isEmptied) {
-        kept.add(
-            new Argument(
-                each.name(),
-                each.type(),
-                each.token(),
-                each.isOptional() && !isCenter,
-                each.isMultiple(),
-                each.hasTokenEachTime(),
-                without(tokens, each.arguments())));
-      }
-    }
-    return kept;
   }
 
   private static void because(String reason, String names) {

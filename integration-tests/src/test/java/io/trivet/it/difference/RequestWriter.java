@@ -1,22 +1,31 @@
 package io.trivet.it.difference;
 
 import io.trivet.it.difference.Documentation.Syntax;
+import io.trivet.it.process.Reference;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
+import java.util.Set;
 
 /// Writes requests by the syntax of their commands, most of them well-formed.
 final class RequestWriter {
+  /// Arguments that say how often the next one repeats.
+  private static final Set<String> COUNTS =
+      Set.of("numkeys", "numfields", "numids", "num-vertices");
+
   private final Random random;
   private final Vocabulary vocabulary;
+  private final Reference reference;
   private List<String> words = List.of();
   private String group = "";
   private int countPlace;
   private int keys;
   private boolean readsStreams;
 
-  RequestWriter(Random random, Vocabulary vocabulary) {
+  RequestWriter(Random random, Vocabulary vocabulary, Reference reference) {
+    this.reference = reference;
     this.random = random;
     this.vocabulary = vocabulary;
   }
@@ -61,7 +70,7 @@ final class RequestWriter {
     if (argument.type().equals("key")) {
       keys = times;
     }
-    if (argument.type().equals("key") && countPlace >= 0) {
+    if (argument.isMultiple() && countPlace >= 0) {
       words.set(countPlace, random.nextInt(12) == 0 ? vocabulary.stray() : "" + times);
       countPlace = -1;
     }
@@ -70,6 +79,9 @@ final class RequestWriter {
   private int times(Argument argument) {
     boolean isForEachKey =
         argument.name().equals("weight") || readsStreams && argument.name().equalsIgnoreCase("id");
+    if (argument.name().equals("vertices")) {
+      return 2 + random.nextInt(6);
+    }
     return isForEachKey && random.nextInt(8) > 0 ? keys : 1 + random.nextInt(3);
   }
 
@@ -84,16 +96,28 @@ final class RequestWriter {
       case "oneof" -> add(argument.arguments().get(random.nextInt(argument.arguments().size())));
       case "block" -> add(argument.arguments());
       default -> {
-        if (argument.name().equals("numkeys")) {
+        if (COUNTS.contains(argument.name())) {
           countPlace = words.size();
         }
-        boolean isForNew =
-            argument.name().equalsIgnoreCase("id")
-                && words.getFirst().equalsIgnoreCase("xreadgroup")
-                && random.nextBoolean();
-        words.add(isForNew ? ">" : vocabulary.word(argument, group));
+        words.add(argument.name().equalsIgnoreCase("id") ? id(argument) : word(argument));
       }
     }
+  }
+
+  private String id(Argument argument) {
+    String command = words.getFirst().toLowerCase(Locale.ROOT);
+    if (command.equals("xreadgroup") && random.nextBoolean()) {
+      return ">";
+    }
+    // An idempotent XADD takes no other ID.
+    boolean isIdempotent = words.stream().anyMatch(word -> word.matches("(?i)IDMP(AUTO)?"));
+    return command.equals("xadd") && random.nextInt(8) < (isIdempotent ? 7 : 1)
+        ? "*"
+        : word(argument);
+  }
+
+  private String word(Argument argument) {
+    return vocabulary.word(argument, group);
   }
 
   /// No request waits longer than some milliseconds.
@@ -106,7 +130,7 @@ final class RequestWriter {
   /// Options in another order, at times.
   private List<Argument> shuffled(List<Argument> arguments) {
     int first = arguments.size();
-    while (first > 0 && isOption(arguments.get(first - 1))) {
+    while (first > 0 && isMovable(arguments.get(first - 1))) {
       first--;
     }
     List<Argument> order = new ArrayList<>(arguments);
@@ -114,6 +138,12 @@ final class RequestWriter {
       Collections.shuffle(order.subList(first, order.size()), random);
     }
     return order;
+  }
+
+  /// Redis also takes options after a list of fields or IDs.
+  private boolean isMovable(Argument argument) {
+    return isOption(argument)
+        || (reference == Reference.REDIS && argument.token().matches("FIELDS|IDS"));
   }
 
   private static boolean isOption(Argument argument) {

@@ -1,9 +1,12 @@
 package io.trivet.it.difference;
 
+import io.trivet.it.process.Reference;
 import io.trivet.it.wire.WireReply;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Differences that somebody has looked at: what they are, and why they stay. Those that a user can
@@ -14,9 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// @param covers which exchanges
 record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
 
-  private static final Set<String> RANKS = Set.of("zrank", "zrevrank");
   private static final Set<String> SCANS = Set.of("scan", "hscan", "sscan", "zscan");
-  private static final Set<String> EXPIRES = Set.of("expire", "pexpire");
+  private static final Set<String> EXPIRES = Set.of("expire", "pexpire", "hexpire", "hpexpire");
   private static final Set<String> WAITS = Set.of("blmove", "brpoplpush");
   private static final Set<String> EMPTY = Set.of("0", "-1", "-2");
   private static final Set<String> LAST_COUNTS = Set.of("WEIGHTS", "FROMLONLAT", "FROMMEMBER");
@@ -37,15 +39,13 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
                       && e.request().stream().anyMatch(Reviewed::isOnlyForStrtod)),
           parts(WORDS_FIRST, e -> isFaultBesideMissingKey(e) && stores(e)),
           same(WORDS_FIRST, Reviewed::isFaultBesideMissingKey),
-          parts("7.2 has WITHSCORE, 7.0 has not", e -> isRankWithScore(e) && isQueued(e.ours())),
-          same("7.2 has WITHSCORE, 7.0 has not", Reviewed::isRankWithScore),
           parts(
               "GT and LT of two relative times depend on the millisecond of each",
               e ->
                   EXPIRES.contains(e.command())
                       && (e.has("GT") || e.has("LT"))
-                      && e.redis().type() == ':'
-                      && e.ours().type() == ':'),
+                      && !e.redis().isError()
+                      && !e.ours().isError()),
           same(
               "an error shows all of a word, Redis what stands before a NUL",
               e ->
@@ -57,19 +57,19 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
               "of some options that are given twice only the last is looked at",
               e ->
                   isWordError(e.redis())
-                      && LAST_COUNTS.stream()
-                          .anyMatch(option ->
-                              e.request().stream().filter(option::equalsIgnoreCase).count() > 1)),
+                      && LAST_COUNTS.stream().anyMatch(option -> isRepeated(e, option))),
+          parts(
+              "of a repeated expiry each is checked, where the references check the last",
+              e ->
+                  isWordError(e.ours())
+                      && !e.redis().isError()
+                      && Stream.of("EX", "PX", "EXAT", "PXAT")
+                          .anyMatch(word -> isRepeated(e, word))),
           parts(
               "some words may be given twice, which Redis refuses",
               e ->
                   e.redis().text().equals("ERR syntax error")
-                      && ONLY_ONCE.stream()
-                          .anyMatch(word ->
-                              e.request().stream().filter(word::equalsIgnoreCase).count() > 1)),
-          parts(
-              "7.2 sets no id below that of a deleted entry, 7.0 does",
-              e -> e.ours().isError() && e.ours().text().endsWith("current max_deleted_entry_id")),
+                      && ONLY_ONCE.stream().anyMatch(word -> isRepeated(e, word))),
           parts(
               "XREADGROUP reads a stream that it names twice as it was before the request",
               Reviewed::readsAStreamTwice),
@@ -91,16 +91,6 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
                               .matches(
                                   "ERR (invalid longitude|could not decode|unsupported unit).*"))),
           same(
-              "7.2 names the command whose streams and ids differ in number, 7.0 does not",
-              e -> e.redis().isError() && e.ours().text().startsWith("ERR Unbalanced 'xread")),
-          parts(
-              "7.2 makes a consumer that gets nothing, 7.0 does not",
-              e ->
-                  e.command().equals("xgroup")
-                      && e.word(1).equals("CREATECONSUMER")
-                      && e.redis().text().equals("1")
-                      && e.ours().text().equals("0")),
-          same(
               "an error shows all of a name, Redis what stands before a NUL",
               e ->
                   e.redis().isError()
@@ -114,11 +104,11 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
                       && e.redis().text().startsWith("ERR RANK can't be zero")
                       && e.request().stream().filter("RANK"::equalsIgnoreCase).count() > 1),
           same(
-              "7.2 has a lowest rank, 7.0 has not",
-              e -> e.command().equals("lpos") && e.has("-9223372036854775808")),
-          same(
-              "7.2 has packed lists, 7.0 has not",
-              e -> isEncoding(e) && e.redis().text().equals("quicklist")),
+              "a list's encoding follows from its size, a hash's from whether a field expires now",
+              e ->
+                  isEncoding(e)
+                      && e.redis().text().matches("quicklist|listpack(ex)?")
+                      && e.ours().text().matches("quicklist|listpack")),
           same(
               "SORT leaves a sorted set packed",
               e ->
@@ -144,9 +134,138 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
                       && e.redis().isError()
                       && e.ours().text().endsWith("only supports the GET subcommand")));
 
+  /// Differences from Redis only. Most are its bugs, or cases in which Trivet follows Valkey.
+  private static final List<Reviewed> OF_REDIS =
+      List.of(
+          same(
+              "an unknown command without arguments is worded as in Valkey",
+              e -> e.ours().text().equals(e.redis().text() + ", with args beginning with: ")),
+          same(
+              "the error of an unbalanced XREAD does not name +, as in Valkey",
+              e -> e.ours().text().equals(e.redis().text().replace("ID, '+', or", "ID or"))),
+          parts(
+              "HEXPIRE takes XX with GT or LT, as in Valkey",
+              e ->
+                  e.redis().text().equals("ERR Multiple condition flags specified")
+                      && e.has("XX")
+                      && (e.has("GT") || e.has("LT"))),
+          same(
+              "BITCOUNT needs no end, as in Valkey",
+              e ->
+                  e.command().equals("bitcount") && e.request().size() == 3 && e.redis().isError()),
+          parts(
+              "SET refuses NX with a comparison, as Valkey does",
+              e ->
+                  e.command().equals("set")
+                      && e.ours().text().equals("ERR syntax error")
+                      && e.has("NX")
+                      && Stream.of("IFEQ", "IFNE", "IFDEQ", "IFDNE").anyMatch(e::has)),
+          parts(
+              "SORT reads numbers with leading blanks or a NUL, as Redis 7 does",
+              e -> e.redis().text().endsWith("converted into double") && !e.ours().isError()),
+          parts(
+              "a digest of the wrong length is an error even if the key is missing",
+              e ->
+                  e.ours().text().endsWith("16 hexadecimal characters")
+                      && hasDigestOfWrongLength(e)),
+          parts(
+              "Redis cuts the index of a packed list to 32 bits",
+              e -> e.command().matches("lset|lindex") && e.word(2).matches("-?\\d{10,}")),
+          parts(
+              "Redis ignores CLAIM after a stream whose ID is not >", Reviewed::claimsAfterHistory),
+          parts(
+              "with COUNT, CLAIM chooses among entries of one millisecond by ID",
+              e ->
+                  e.command().equals("xreadgroup")
+                      && e.has("CLAIM")
+                      && e.has("COUNT")
+                      && Canonical.isSameForm(e.redis(), e.ours())));
+
+  /// Where the references disagree and Trivet follows Redis.
+  private static final List<Reviewed> OF_VALKEY =
+      List.of(
+          same(
+              "errors of what Redis has too are those of Redis",
+              e -> e.redis().isError() && e.ours().isError() && !isErrorOfValkeyOnly(e)),
+          parts(
+              "a field expires before the year 4199, as in Redis",
+              e ->
+                  e.command().startsWith("h")
+                      && e.ours().text().startsWith("ERR invalid expire time in")
+                      && e.request().stream().anyMatch(word -> word.matches("\\d{13,}"))),
+          parts(
+              "SET takes a repeated IFEQ, as in Redis",
+              e -> e.command().equals("set") && e.redis().isError() && isRepeated(e, "IFEQ")),
+          parts(
+              "HGETEX and HSETEX refuse a repeated option, as Redis does",
+              e -> e.ours().text().startsWith("ERR Only one of ")),
+          parts(
+              "Valkey takes any word for the FIELDS of some commands",
+              e -> e.ours().text().startsWith("ERR Mandatory argument FIELDS") && !e.has("FIELDS")),
+          parts(
+              "a number may be hexadecimal, as in Redis",
+              e -> isWordError(e.redis()) && e.command().startsWith("geo") && e.has("0x10")));
+
+  private static final List<Reviewed> OF_CLIENTS =
+      List.of(
+          parts(
+              "CLIENT IMPORT-SOURCE accepts only OFF",
+              e -> e.word(1).equals("IMPORT-SOURCE") && !e.word(2).equals("OFF")),
+          same(
+              "CLIENT LIST combines filters and knows the type primary, as in Valkey",
+              e ->
+                  e.reference() == Reference.REDIS
+                      && e.word(1).equals("LIST")
+                      && e.redis().isError()
+                      && (e.request().size() > 4 || e.has("primary"))),
+          parts(
+              "CLIENT KILL takes several IDs and knows the type primary, as in Valkey",
+              e ->
+                  e.reference() == Reference.REDIS
+                      && e.word(1).equals("KILL")
+                      && (e.has("primary")
+                          || isRepeated(e, "ID")
+                          || e.has("ID") && e.redis().text().equals("ERR syntax error"))),
+          parts(
+              "an ID filter needs an ID, as in Redis",
+              e ->
+                  e.reference() == Reference.VALKEY
+                      && e.ours().isError()
+                      && e.request().getLast().matches("(?i)(NOT-)?ID")),
+          same(
+              "CLIENT LIST takes the ID 0 and repeats a repeated ID, as Redis does",
+              e ->
+                  e.reference() == Reference.VALKEY
+                      && e.word(1).equals("LIST")
+                      && e.has("ID")
+                      && e.request().stream()
+                          .anyMatch(word ->
+                              word.matches("0|-\\d+")
+                                  || (word.startsWith("<id") && isRepeated(e, word)))),
+          parts(
+              "a name is checked as a whole; the references stop at a NUL",
+              e -> e.ours().isError() && e.request().getLast().indexOf('\0') >= 0),
+          same(
+              "a filter's bad number gets the error of Redis, or that of its range",
+              e ->
+                  e.reference() == Reference.VALKEY
+                      && e.redis().isError()
+                      && e.ours()
+                          .text()
+                          .matches("ERR (Invalid client ID|client-id should|(NOT-)?DB number).*")));
+
+  /// What covers an exchange of a [ClientPair], or null.
+  static @Nullable Reviewed ofClients(Exchange exchange) {
+    return OF_CLIENTS.stream().filter(each -> each.covers.test(exchange)).findFirst().orElse(null);
+  }
+
   /// What covers an exchange, or null.
   static @Nullable Reviewed of(Exchange exchange) {
-    return ALL.stream().filter(each -> each.covers.test(exchange)).findFirst().orElse(null);
+    List<Reviewed> own = exchange.reference() == Reference.REDIS ? OF_REDIS : OF_VALKEY;
+    return Stream.concat(own.stream(), ALL.stream())
+        .filter(each -> each.covers.test(exchange))
+        .findFirst()
+        .orElse(null);
   }
 
   /// Whether both told a fault of the words, but not the same.
@@ -165,6 +284,8 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
   /// Whether what the servers hold may differ although they answered the same.
   static boolean leavesDoubt(Exchange exchange) {
     return readsAStreamTwice(exchange)
+        || claimsAfterHistory(exchange)
+        || countsProducerOfRefusedEntry(exchange)
         || exchange.command().equals("sort")
             && exchange.has("STORE")
             && (exchange.has("BY") || exchange.has("ALPHA"));
@@ -174,10 +295,45 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
     if (!e.command().equals("xreadgroup") || e.redis().isError() || e.ours().isError()) {
       return false;
     }
-    List<String> rest =
-        e.request().stream().dropWhile(word -> !word.equalsIgnoreCase("STREAMS")).skip(1).toList();
+    List<String> rest = afterStreams(e);
     List<String> keys = rest.subList(0, rest.size() / 2);
     return Set.copyOf(keys).size() < keys.size();
+  }
+
+  /// Redis's `pids-tracked` then includes a producer that has added nothing.
+  private static boolean countsProducerOfRefusedEntry(Exchange e) {
+    return (e.has("IDMP") || e.has("IDMPAUTO")) && e.redis().text().contains("has exhausted");
+  }
+
+  private static boolean hasDigestOfWrongLength(Exchange e) {
+    return IntStream.range(1, e.request().size())
+        .anyMatch(i ->
+            e.word(i - 1).matches("IFD(EQ|NE)")
+                && e.request().get(i).length() != Vocabulary.UNKNOWN_DIGEST.length());
+  }
+
+  private static boolean claimsAfterHistory(Exchange e) {
+    if (!e.command().equals("xreadgroup") || !e.has("CLAIM") || e.redis().isError()) {
+      return false;
+    }
+    List<String> rest = afterStreams(e);
+    return rest.stream().skip(rest.size() / 2).dropWhile(">"::equals).anyMatch(">"::equals);
+  }
+
+  private static List<String> afterStreams(Exchange e) {
+    return e.request().stream()
+        .dropWhile(word -> !word.equalsIgnoreCase("STREAMS"))
+        .skip(1)
+        .toList();
+  }
+
+  private static boolean isErrorOfValkeyOnly(Exchange e) {
+    return e.command().equals("delifeq") && !e.ours().text().contains("script")
+        || (e.redis().text() + e.ours().text()).contains("vertices");
+  }
+
+  private static boolean isRepeated(Exchange e, String word) {
+    return e.request().stream().filter(word::equalsIgnoreCase).count() > 1;
   }
 
   private static boolean isFaultBesideMissingKey(Exchange e) {
@@ -190,16 +346,8 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
         && (e.command().endsWith("store") || e.has("STORE") || e.has("STOREDIST"));
   }
 
-  private static boolean isRankWithScore(Exchange e) {
-    return RANKS.contains(e.command()) && e.request().size() > 3 && isArity(e.redis());
-  }
-
   private static boolean isEncoding(Exchange e) {
     return e.command().equals("object") && e.word(1).equals("ENCODING") && !e.redis().isError();
-  }
-
-  private static boolean isQueued(WireReply reply) {
-    return reply.type() == '+' && reply.text().equals("QUEUED");
   }
 
   /// An error about what the request says, not about what a key holds.
@@ -210,11 +358,9 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
   private static boolean isAboutKey(WireReply reply) {
     return reply.isError()
         && (reply.text().matches("(WRONGTYPE|BUSYKEY|NOSCRIPT) .*")
-            || reply.text().matches("ERR (no such key|Function not found)"));
-  }
-
-  private static boolean isArity(WireReply reply) {
-    return reply.isError() && reply.text().matches("(?s).*[wW]rong number of arg.*");
+            || reply
+                .text()
+                .matches("ERR (no such key|Function not found|Key should be of string.*)"));
   }
 
   /// What a missing key gets.

@@ -1,5 +1,6 @@
 package io.trivet.it.difference;
 
+import io.trivet.it.process.Reference;
 import io.trivet.it.wire.Sha1;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +54,7 @@ final class ScriptWriter {
           "redis.pcall('no such command')",
           "redis.pcall('MULTI')",
           "redis.acl_check_cmd('GET', 'k')",
+          "type(os.clock())",
           "bit.tohex(bit.bxor(#ARGV, -256))",
           "struct.pack('>I2s', #KEYS, 'x')",
           "string.format('%5.2f %q', 1 / 3, 'a\\n')",
@@ -72,8 +74,10 @@ final class ScriptWriter {
 
   private final Random random;
   private final Vocabulary vocabulary;
+  private final Reference reference;
 
-  ScriptWriter(Random random, Vocabulary vocabulary) {
+  ScriptWriter(Random random, Vocabulary vocabulary, Reference reference) {
+    this.reference = reference;
     this.random = random;
     this.vocabulary = vocabulary;
   }
@@ -130,7 +134,9 @@ final class ScriptWriter {
         .formatted(isReadOnly ? "'no-writes'" : "", body);
   }
 
-  private Step run(String body, List<String> keys, List<String> arguments, boolean isReadOnly) {
+  private Step run(String code, List<String> keys, List<String> arguments, boolean isReadOnly) {
+    boolean usesAlias = reference == Reference.VALKEY && random.nextBoolean();
+    String body = usesAlias ? code.replace("redis.", "server.") : code;
     String suffix = isReadOnly ? "_RO" : "";
     String shebang = isReadOnly ? "#!lua flags=no-writes\n" : "#!lua\n";
     String text = random.nextInt(4) == 0 ? shebang + body : body;
@@ -155,9 +161,13 @@ final class ScriptWriter {
   }
 
   private String value(int depth) {
-    return depth == 0 || random.nextInt(3) == 0
-        ? any(VALUES)
-        : any(FORMS).formatted(value(depth - 1), value(depth - 1));
+    if (depth > 0 && random.nextInt(3) > 0) {
+      return any(FORMS).formatted(value(depth - 1), value(depth - 1));
+    }
+    String value = any(VALUES);
+    // Valkey words the errors of these calls differently, and orders a table's keys differently.
+    boolean differs = value.contains("pcall") || value.contains("verbatim_string");
+    return reference == Reference.VALKEY && differs ? "type(server)" : value;
   }
 
   private String any(List<String> texts) {

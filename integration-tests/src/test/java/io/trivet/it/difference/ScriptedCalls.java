@@ -16,8 +16,8 @@ final class ScriptedCalls {
   /// Stands before each request; no [Vocabulary] has it.
   static final String MARK = ";";
 
-  /// What is added to the error of a command that ends a script.
-  private static final Pattern PLACE = Pattern.compile(" script: \\w+, on @user_\\w+:\\d+\\.$");
+  /// What is added to the error of a command that ends a script; Valkey omits its name.
+  private static final Pattern PLACE = Pattern.compile(" script: (\\w+, )?on @user_\\w+:\\d+\\.$");
 
   private ScriptedCalls() {}
 

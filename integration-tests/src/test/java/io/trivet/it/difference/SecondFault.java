@@ -26,7 +26,9 @@ final class SecondFault {
           List.of("RPUSH", "known:list", "a"),
           List.of("HSET", "known:hash", "a", "1"),
           List.of("SADD", "known:set", "1"),
-          List.of("ZADD", "known:zset", "1", "a"));
+          List.of("ZADD", "known:zset", "1", "a"),
+          List.of("XADD", "known:stream", "1", "a", "1"),
+          List.of("XGROUP", "CREATE", "known:stream", "a", "0"));
 
   private final Map<String, Boolean> known = new HashMap<>();
 
@@ -64,7 +66,7 @@ final class SecondFault {
   private static Set<WireReply> answers(Wire redis, List<List<String>> requests)
       throws IOException {
     for (List<String> request : requests) {
-      redis.send(request);
+      redis.send(SafeRequests.of(request));
     }
     Set<WireReply> answers = new HashSet<>();
     for (int i = 0; i < requests.size(); i++) {

@@ -15,6 +15,10 @@ record Step(List<List<String>> requests) {
   /// As redis-cli takes them, a line each.
   @Override
   public String toString() {
+    return lines(requests);
+  }
+
+  static String lines(List<List<String>> requests) {
     return requests.stream().map(Step::line).collect(Collectors.joining("\n"));
   }
 

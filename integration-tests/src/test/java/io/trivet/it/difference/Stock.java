@@ -1,8 +1,10 @@
 package io.trivet.it.difference;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.IntFunction;
 
 /// Fills a key with what the [Vocabulary] asks for later: left to chance, most requests would meet
@@ -21,7 +23,8 @@ final class Stock {
     String key = vocabulary.key(group);
     return switch (group) {
       case "stream" -> stream(key);
-      case "hash" -> many("HSET", key, _ -> List.of(vocabulary.element(), vocabulary.element()));
+      case "hash" -> hash(key);
+      case "scripting" -> Step.of(List.of("SCRIPT", "LOAD", ScriptWriter.script(random)));
       case "set" -> many("SADD", key, _ -> List.of(vocabulary.element()));
       case "sorted-set" -> many("ZADD", key, i -> List.of("" + i / 2, vocabulary.element()));
       case "geo" -> many("GEOADD", key, _ -> place(vocabulary.element()));
@@ -37,13 +40,27 @@ final class Stock {
     return List.of(hash % 997 + "e-4", hash * 31 % 991 + "e-4", member);
   }
 
-  /// Below and above the limits of small collections.
+  /// Below and above the limits of small collections. No member repeats, because Redis chooses the
+  /// encoding by the number of arguments.
   private Step many(String command, String key, IntFunction<List<String>> element) {
     List<String> request = new ArrayList<>(List.of(command, key));
+    Set<String> names = new HashSet<>();
     for (int i = random.nextInt(random.nextBoolean() ? 4 : 16); i >= 0; i--) {
-      request.addAll(element.apply(i));
+      List<String> words = element.apply(i);
+      String name = command.equals("HSET") ? words.getFirst() : words.getLast();
+      if (names.add(name) || command.equals("RPUSH")) {
+        request.addAll(words);
+      }
     }
     return Step.of(request);
+  }
+
+  private Step hash(String key) {
+    Step fill = many("HSET", key, _ -> List.of(vocabulary.element(), vocabulary.element()));
+    List<String> add = fill.requests().getFirst();
+    return random.nextBoolean()
+        ? fill
+        : new Step(List.of(add, List.of("HEXPIRE", key, "500000", "FIELDS", "1", add.get(2))));
   }
 
   private Step stream(String key) {

@@ -1,6 +1,7 @@
 package io.trivet.it.difference;
 
 import io.trivet.it.difference.Documentation.Syntax;
+import io.trivet.it.process.Reference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -28,7 +29,7 @@ final class StreamWriter {
   private final RequestWriter requests;
   private final ScriptWriter scripts;
 
-  StreamWriter(Documentation documentation, long seed) {
+  StreamWriter(Documentation documentation, Reference reference, long seed) {
     this.compared =
         documentation.commands().stream()
             .filter(syntax -> !LeftOut.reasons().containsKey(syntax.name()))
@@ -37,8 +38,8 @@ final class StreamWriter {
     this.random = new Random(new SplittableRandom(seed).nextLong());
     this.vocabulary = new Vocabulary(random);
     this.stock = new Stock(random, vocabulary);
-    this.requests = new RequestWriter(random, vocabulary);
-    this.scripts = new ScriptWriter(random, vocabulary);
+    this.requests = new RequestWriter(random, vocabulary, reference);
+    this.scripts = new ScriptWriter(random, vocabulary, reference);
   }
 
   /// The next so many requests, give or take a few.
@@ -134,13 +135,13 @@ final class StreamWriter {
     return calls.isEmpty() ? step(first) : scripts.calling(calls);
   }
 
-  /// What docs/develop/scripts.md names, and BLOCK, which Redis allows there only since 7.4.
+  /// What docs/develop/scripts.md names.
   private static boolean differsInScripts(List<String> request) {
-    return request.stream().anyMatch(word -> word.matches("(?i)BLOCK|BY"));
+    return request.stream().anyMatch("BY"::equalsIgnoreCase);
   }
 
   private Step step(Syntax syntax) {
-    List<String> request = withLongLife(requests.request(syntax));
+    List<String> request = SafeRequests.of(requests.request(syntax));
     String command = request.getFirst().toLowerCase(Locale.ROOT);
     String key = request.size() > 1 ? request.get(1) : "";
     return switch (command) {
@@ -148,10 +149,8 @@ final class StreamWriter {
       case "srandmember", "hrandfield", "zrandmember" ->
           new Step(List.of(choices(command, key), withFewRepetitions(request)));
       case "xadd" ->
-          Step.of(request.stream().map(word -> word.equals("*") ? "9-*" : word).toList());
-      case "xread", "xreadgroup" -> // Redis 7.0 lacks the id +
-          Step.of(
-              withShortWait(request.stream().map(word -> word.equals("+") ? "-" : word).toList()));
+          request.contains("*") ? new Step(List.of(futureEntry(key), request)) : Step.of(request);
+      case "xidmprecord" -> new Step(List.of(futureEntry(key), withFutureId(request)));
       case "bitfield" -> Step.of(withOverflowModes(request));
       case "randomkey" -> new Step(List.of(choices(command, key), request));
       // A watched key that is again as it was counts as unchanged with us.
@@ -160,34 +159,25 @@ final class StreamWriter {
     };
   }
 
+  /// After an entry from the future, the ID `*` is the next sequence number on both servers.
+  private static List<String> futureEntry(String key) {
+    return List.of("XADD", key, Vocabulary.FUTURE_MS + "-*", "a", "a");
+  }
+
+  /// The idempotent ID of an old entry has expired, which Redis notices only by a timer.
+  private static List<String> withFutureId(List<String> request) {
+    List<String> words = new ArrayList<>(request);
+    String id = words.getLast();
+    if (id.matches("\\d{1,10}(-\\d)?")) {
+      words.set(words.size() - 1, Vocabulary.FUTURE_MS + "-" + id.charAt(0) % 2);
+    }
+    return words;
+  }
+
   /// A negative count asks for so many members, the same ones over and over: two thousand million
   /// of them in one reply took redis-server 23 GB, which ended it.
   private static List<String> withFewRepetitions(List<String> request) {
     return request.stream().map(word -> word.matches("-\\d{5,18}") ? "-1000" : word).toList();
-  }
-
-  /// A stray word may have become a time to live, which would end on one server before the other.
-  private static List<String> withLongLife(List<String> request) {
-    List<String> words = new ArrayList<>(request);
-    for (int i = 2; i < words.size(); i++) {
-      boolean isTime =
-          words.get(i - 1).matches("(?i)EX|PX")
-              || (i == 2 && words.getFirst().matches("(?i)P?SETEX|P?EXPIRE|RESTORE"));
-      if (isTime && words.get(i).matches("[1-9]\\d{0,4}")) {
-        words.set(i, "100000");
-      }
-    }
-    return words;
-  }
-
-  private static List<String> withShortWait(List<String> request) {
-    List<String> words = new ArrayList<>(request);
-    for (int i = 1; i < words.size(); i++) {
-      if (words.get(i - 1).equalsIgnoreCase("BLOCK") && words.get(i).matches("\\d+")) {
-        words.set(i, "1");
-      }
-    }
-    return words;
   }
 
   /// The syntax declares any word there; most get one of the three modes.
@@ -204,7 +194,7 @@ final class StreamWriter {
 
   private static boolean isByLex(List<String> request) {
     return request.size() > 2
-        && (request.getFirst().toLowerCase(Locale.ROOT).contains("lex")
+        && (request.getFirst().matches("(?i)z.*lex.*")
             || request.stream().anyMatch("BYLEX"::equalsIgnoreCase));
   }
 

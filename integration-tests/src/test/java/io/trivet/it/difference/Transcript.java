@@ -1,5 +1,6 @@
 package io.trivet.it.difference;
 
+import io.trivet.it.process.Reference;
 import io.trivet.it.wire.WireReply;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,19 +12,21 @@ final class Transcript {
   private static final WireReply QUEUED = new WireReply.Leaf('+', "QUEUED");
   private static final WireReply NOTHING = new WireReply.Leaf('_', "");
 
+  private final Reference reference;
   private final Coverage coverage;
   private final List<List<String>> queued = new ArrayList<>();
   private List<WireReply> last = List.of(NOTHING, NOTHING);
   private final List<Exchange> twoFaults = new ArrayList<>();
   private boolean isOver;
 
-  Transcript(Coverage coverage) {
+  Transcript(Reference reference, Coverage coverage) {
+    this.reference = reference;
     this.coverage = coverage;
   }
 
   /// Takes the next request and its replies. Tells a difference, or null.
   @Nullable Difference add(List<String> request, WireReply redis, WireReply ours) {
-    Exchange exchange = new Exchange(request, redis, ours, last);
+    Exchange exchange = new Exchange(reference, request, redis, ours, last);
     if (redis.equals(QUEUED) && ours.equals(QUEUED)) {
       queued.add(request);
       return null;
@@ -56,7 +59,7 @@ final class Transcript {
     queued.clear();
     for (int i = 0; i < requests.size() && !isOver; i++) {
       Difference difference =
-          compare(new Exchange(requests.get(i), redis.get(i), ours.get(i), last));
+          compare(new Exchange(reference, requests.get(i), redis.get(i), ours.get(i), last));
       if (difference != null) {
         return difference;
       }
@@ -83,7 +86,8 @@ final class Transcript {
         return Difference.of(script);
       }
       Difference difference =
-          compareReplies(new Exchange(calls.get(i), redis.getFirst(), ours.getFirst(), last));
+          compareReplies(
+              new Exchange(reference, calls.get(i), redis.getFirst(), ours.getFirst(), last));
       if (difference != null) {
         return difference;
       }
@@ -98,20 +102,26 @@ final class Transcript {
     if (redis.equals(ours)) {
       return compareReplies(script);
     }
-    if (redis.isError()
+    if (reference == Reference.REDIS
+        && redis.isError()
         && ours.isError()
         && !ScriptedCalls.place(redis).equals(ScriptedCalls.place(ours))) {
       return Difference.of(script);
     }
     return compareReplies(
-        new Exchange(call, ScriptedCalls.ofOnlyCall(redis), ScriptedCalls.ofOnlyCall(ours), last));
+        new Exchange(
+            reference,
+            call,
+            ScriptedCalls.ofOnlyCall(redis),
+            ScriptedCalls.ofOnlyCall(ours),
+            last));
   }
 
   private @Nullable Difference compareReplies(Exchange exchange) {
     last = List.of(exchange.redis(), exchange.ours());
-    coverage.count(exchange);
     isOver |= Reviewed.leavesDoubt(exchange);
     if (Canonical.isSame(exchange)) {
+      coverage.count(exchange);
       return null;
     }
     Reviewed reviewed = Reviewed.of(exchange);
@@ -122,7 +132,7 @@ final class Transcript {
     if (reviewed == null) {
       return Difference.of(exchange);
     }
-    coverage.count(reviewed);
+    coverage.count(reviewed, exchange);
     isOver |= reviewed.parts();
     return null;
   }

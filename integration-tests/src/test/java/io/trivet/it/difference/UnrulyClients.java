@@ -1,6 +1,7 @@
 package io.trivet.it.difference;
 
 import io.trivet.it.difference.Documentation.Syntax;
+import io.trivet.it.process.Reference;
 import io.trivet.it.wire.Wire;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -122,8 +123,9 @@ public final class UnrulyClients {
       random.ints(500).forEach(value -> requests.add(words("SET {b}long " + value)));
       requests.add(words("EXEC"));
     }
-    RequestWriter writer = new RequestWriter(random, new Vocabulary(random));
-    for (Step step : new StreamWriter(documentation, random.nextLong()).steps(20)) {
+    RequestWriter writer = new RequestWriter(random, new Vocabulary(random), Reference.REDIS);
+    for (Step step :
+        new StreamWriter(documentation, Reference.REDIS, random.nextLong()).steps(20)) {
       switch (random.nextInt(6)) {
         case 0 -> requests.add(words(any(STATES, random)));
         case 1 -> requests.add(writer.request(any(uncompared, random)));

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Words to put where a request has an argument: mostly such as do something, at times such as are
 /// at the edge of what is allowed or beyond.
@@ -13,6 +14,12 @@ import java.util.regex.Pattern;
 /// Times to live are over, or longer than any run, so that nothing expires in between. Offsets and
 /// counts never ask for more than some kilobytes.
 final class Vocabulary {
+  /// The digest of no value here.
+  static final String UNKNOWN_DIGEST = "0123456789abcdef";
+
+  /// The first part of a stream ID that the clock does not reach.
+  static final String FUTURE_MS = "9000000000000";
+
   private static final String LONG_TEXT = "a text that is longer than the limit of small ones";
   private static final String OCTETS = "\u0000\r\n\u00ff";
 
@@ -91,7 +98,7 @@ final class Vocabulary {
           "");
   private static final List<String> TIMES_TO_LIVE =
       List.of(
-          "100000",
+          SafeRequests.LONG_TIME,
           "2000000",
           "3000000000",
           "0",
@@ -103,7 +110,7 @@ final class Vocabulary {
           "9223372036854775807",
           "-9223372036854775808",
           "9223372036854775",
-          "100000");
+          SafeRequests.LONG_TIME);
   private static final List<String> MOMENTS =
       List.of(
           "4102444800",
@@ -117,17 +124,18 @@ final class Vocabulary {
           "-9223372036854775808",
           "4102444801");
 
-  /// For SET, which Redis lets store a key that has expired.
-  private static final List<String> COMING_MOMENTS =
+  /// XXH3 of the elements that tame streams prefer, and malformed ones.
+  private static final List<String> DIGESTS =
       List.of(
-          "4102444800000",
-          "0",
-          "-1",
-          "x",
-          "9223372036854775807",
-          "9223372036854775",
-          "-9223372036854775808",
-          "4102444801000");
+          "45f80274c9c7a7ca",
+          "E5E72E5E3BEC4A78",
+          "65cd25028f98f158",
+          "fb95a7322f5da314",
+          "7324dc1e7e9474f0",
+          UNKNOWN_DIGEST,
+          "zzzzzzzzzzzzzzzz",
+          "123",
+          "");
 
   private static final List<String> WAITS =
       List.of("0.001", "0.002", "0.001", "-1", "x", "", "nan", "0.0015");
@@ -201,6 +209,7 @@ final class Vocabulary {
           "(2",
           "(5-1",
           "1-",
+          FUTURE_MS + "-0",
           "x",
           "18446744073709551615-18446744073709551615");
 
@@ -269,12 +278,18 @@ final class Vocabulary {
     if (group.equals("stream")) {
       return ofStream(argument);
     }
+    if (group.equals("connection") || group.equals("server")) {
+      String word = ofClients(argument.name().replaceFirst("^not-", ""));
+      if (word != null) {
+        return word;
+      }
+    }
     if (group.equals("scripting")) {
       return ofScripts(argument);
     }
     return switch (argument.type()) {
       case "integer" -> integer(argument.name(), group);
-      case "unix-time" -> any(group.equals("string") ? COMING_MOMENTS : MOMENTS);
+      case "unix-time" -> any(MOMENTS);
       case "double" -> number(argument.name());
       case "pattern" -> any(PATTERNS);
       default -> text(argument.name(), group);
@@ -307,12 +322,37 @@ final class Vocabulary {
 
   private String ofStream(Argument argument) {
     return switch (argument.name()) {
+      case "pid", "producer-id", "iid" -> any(List.of("a", "a", "b", "c", ""));
       case "group", "consumer" -> any(List.of("a", "a", "a", "b"));
       case "field", "value" -> any(TEXTS.subList(0, 3));
       case "min-idle-time" -> any(List.of("0", "0", "0", "-1", "100000000", "x"));
       case "ms", "unix-time-milliseconds" -> any(List.of("-1", "0", "x"));
       default -> argument.type().equals("integer") ? any(COUNTS) : any(STREAM_IDS);
     };
+  }
+
+  /// The arguments of a [ClientPair]; null for any other. No client gets as old as these ages.
+  private @Nullable String ofClients(String name) {
+    List<String> words =
+        switch (name) {
+          case "client-id" ->
+              List.of("<id 0>", "<id 1>", "<id 2>", "<id 3>", "999999999", "0", "x");
+          case "addr", "ip:port" -> List.of("<addr 1>", "<addr 2>", "<addr 3>", "x");
+          case "laddr" -> List.of("<laddr 0>", "x");
+          case "ip" -> List.of("127.0.0.1", "127.0.0.2", "x");
+          case "client-type" ->
+              List.of("normal", "PUBSUB", "master", "replica", "primary", "slave", "x");
+          case "username" -> List.of("default", "a", "x");
+          case "maxage", "idle" -> List.of("100000", "100000", "0", "-1", "x");
+          case "name", "lib-name", "lib-ver", "connection-name" -> List.of("a", "b", "", "a b");
+          case "flags" -> List.of("N", "x", "P", "T", "PT", "e", "", "?");
+          case "capa" -> List.of("r", "r", "", "?");
+          case "capability" -> List.of("redirect", "REDIRECT", "x");
+          case "attr" -> List.of("LIB-NAME", "lib-ver", "x");
+          case "type" -> List.of("slow", "large-request", "LARGE-REPLY", "x");
+          default -> List.of();
+        };
+    return words.isEmpty() ? null : any(words);
   }
 
   private String ofScripts(Argument argument) {
@@ -372,6 +412,8 @@ final class Vocabulary {
       case "offset" -> any(BIT_PLACES);
       case "cursor" -> random.nextInt(8) == 0 ? any(ODD_NUMBERS) : "0";
       case "timeout" -> any(WAITS);
+      case "ifdeq-digest", "ifdne-digest" -> DIGESTS.get(random.nextInt(DIGESTS.size()));
+      case "lowerbound", "upperbound" -> random.nextInt(4) == 0 ? number(name) : small();
       case "value", "increment" ->
           group.equals("bitmap") || random.nextInt(3) == 0 ? small() : element();
       default -> element();

@@ -1,5 +1,5 @@
-/// Random requests, the same to a node and to a redis-server, and every difference of their replies
-/// and of what they leave behind that nobody has reviewed.
+/// Random requests, the same to a node and to Redis or Valkey, and every unreviewed difference of
+/// their replies and of the data that they leave behind.
 ///
 /// The requests follow the syntax that the node itself tells by COMMAND DOCS, so that a command
 /// that is added is tested from then on. What is not compared, and why, stands in [LeftOut] and

@@ -17,7 +17,7 @@ import java.util.Objects;
 /// A group of three processes on the loopback: 1 and 2 keep data, 3 votes.
 ///
 /// Threads: the test's; addresses any.
-final class LiveGroup implements AutoCloseable {
+public final class LiveGroup implements AutoCloseable {
   static final int VOTER = 3;
 
   private static final int MEMBERS = 3;
@@ -31,7 +31,7 @@ final class LiveGroup implements AutoCloseable {
   /// Starts it, and returns when it is whole.
   ///
   /// @param settings lines of the configuration of all members; `MEMBER` stands for n1, n2, n3
-  LiveGroup(Path folder, String... settings) {
+  public LiveGroup(Path folder, String... settings) {
     nodes = new TrivetNodes(ground, folder, List.of(settings));
     nodes.start();
     try {
@@ -51,11 +51,11 @@ final class LiveGroup implements AutoCloseable {
     return VOTER - member;
   }
 
-  Member member(int number) {
+  public Member member(int number) {
     return nodes.members().get(number - 1);
   }
 
-  int port(int number) {
+  public int port(int number) {
     return ground.client(number).getPort();
   }
 
@@ -150,7 +150,7 @@ final class LiveGroup implements AutoCloseable {
   }
 
   /// Waits until another member than this serves.
-  int successorOf(int before) {
+  public int successorOf(int before) {
     int successor = other(before);
     Patience.until(() -> "n" + successor + " serves\n" + state(), () -> serves(successor));
     return successor;
@@ -183,7 +183,7 @@ final class LiveGroup implements AutoCloseable {
   /// and every member knows the primary.
   ///
   /// @return the primary
-  int whole() {
+  public int whole() {
     members().forEach(number -> member(number).resume());
     members().forEach(number -> member(number).start());
     Patience.until(() -> "the group is whole\n" + state(), this::isWhole);

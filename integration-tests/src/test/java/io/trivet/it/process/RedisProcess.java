@@ -8,9 +8,9 @@ import java.util.List;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Assumptions;
 
-/// A redis-server 7.0 to compare with, on a free port, without files.
+/// A [Reference], or Debian's redis-server 7.0, on a free port and without files.
 ///
-/// A machine need not have one: the tests that want it are then skipped with the reason, but fail
+/// A machine need not have 7.0: the tests that want it are then skipped with the reason, but fail
 /// with `-Dtrivet.requireRedis=true`. Threads: one test thread, like all servers here.
 public final class RedisProcess implements AutoCloseable {
   private static final String EXECUTABLE = "redis-server";
@@ -22,16 +22,25 @@ public final class RedisProcess implements AutoCloseable {
     this.server = server;
   }
 
-  /// Starts it and returns when it answers; skips or fails the test where there is none.
+  /// Starts Redis 7.0 and returns when it answers; skips or fails the test where there is none.
   ///
   /// @param folder takes the log
   /// @param directives of the configuration, as words: `--maxclients`, `10`
   public static RedisProcess start(Path folder, String... directives) {
     requireInstalled();
+    return start(EXECUTABLE, folder, folder.resolve("redis.log"), directives);
+  }
+
+  /// Starts a reference and returns when it answers.
+  public static RedisProcess start(Reference reference, Path folder, String... directives) {
+    return start(reference.executable(), folder, folder.resolve(reference + ".log"), directives);
+  }
+
+  private static RedisProcess start(String executable, Path folder, Path log, String[] directives) {
     int port = FreePort.any();
     List<String> command =
         List.of(
-            EXECUTABLE,
+            executable,
             "--port",
             Integer.toString(port),
             "--bind",
@@ -44,8 +53,7 @@ public final class RedisProcess implements AutoCloseable {
             "no",
             "--enable-debug-command",
             "local");
-    ServerProcess server =
-        new ServerProcess(EXECUTABLE, command, port, folder.resolve("redis.log"));
+    ServerProcess server = new ServerProcess(executable, command, port, log);
     try {
       server.start(List.of(directives));
     } catch (IllegalStateException e) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.it.process.NodeProcess;
 import io.trivet.it.process.RedisProcess;
+import io.trivet.it.process.Reference;
 import io.trivet.it.wire.Quoted;
 import io.trivet.it.wire.Wire;
 import java.io.IOException;
@@ -72,7 +73,7 @@ final class BadInputTest {
 
   @BeforeAll
   static void startServers() {
-    redis = RedisProcess.start(folder);
+    redis = RedisProcess.start(Reference.REDIS, folder);
     node = NodeProcess.start(folder);
   }
 
@@ -112,7 +113,9 @@ final class BadInputTest {
   void endlessLinesAreRefusedAsByRedis() {
     compare("a".repeat(90_000), Conversation::of);
     compare("*" + "1".repeat(90_000), Conversation::of);
-    compare("*1\r\n$" + "1".repeat(90_000), Conversation::of);
+    // Redis 8.8 does not answer this one.
+    assertThat(Conversation.of(node.port(), "*1\r\n$" + "1".repeat(90_000)))
+        .isEqualTo("-ERR Protocol error: too big bulk count string\r\n");
     compare("PING " + "a".repeat(60_000) + "\r\n");
     compare(" ".repeat(60_000) + "\r\nPING\r\n");
   }
@@ -283,7 +286,10 @@ final class BadInputTest {
 
   private static String compare(String bytes, BiFunction<Integer, String, String> talk) {
     String heard = talk.apply(redis.port(), bytes);
-    assertThat(Quoted.of(talk.apply(node.port(), bytes)))
+    // Like Valkey, Trivet ends the error of an unknown command without arguments with these words.
+    String ours =
+        talk.apply(node.port(), bytes).replace(", with args beginning with: \r\n", "\r\n");
+    assertThat(Quoted.of(ours))
         .as(() -> Quoted.of(bytes.substring(0, Math.min(300, bytes.length()))))
         .isEqualTo(Quoted.of(heard));
     return heard;

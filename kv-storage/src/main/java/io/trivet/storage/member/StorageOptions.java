@@ -1,10 +1,10 @@
 package io.trivet.storage.member;
 
-import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.checkpoint.CheckpointOptions;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.memory.MemoryBudget;
 import io.trivet.storage.store.RocksOptions;
+import io.trivet.storage.value.EncodingLimits;
 
 /// The settings of a node's storage.
 ///
@@ -63,7 +63,8 @@ public record StorageOptions(
         maxQueuedKeys,
         maxMemoryBytes,
         memory,
-        tickMs, encodingLimits);
+        tickMs,
+        encodingLimits);
   }
 
   public StorageOptions withLog(LogOptions options) {
@@ -76,7 +77,8 @@ public record StorageOptions(
         maxQueuedKeys,
         maxMemoryBytes,
         memory,
-        tickMs, encodingLimits);
+        tickMs,
+        encodingLimits);
   }
 
   public StorageOptions withCheckpoint(CheckpointOptions options) {
@@ -89,7 +91,8 @@ public record StorageOptions(
         maxQueuedKeys,
         maxMemoryBytes,
         memory,
-        tickMs, encodingLimits);
+        tickMs,
+        encodingLimits);
   }
 
   public StorageOptions withRocks(RocksOptions options) {
@@ -102,17 +105,36 @@ public record StorageOptions(
         maxQueuedKeys,
         maxMemoryBytes,
         memory,
-        tickMs, encodingLimits);
+        tickMs,
+        encodingLimits);
   }
 
   public StorageOptions withColdReadThreads(int threads) {
     return new StorageOptions(
-        databases, log, checkpoint, rocks, threads, maxQueuedKeys, maxMemoryBytes, memory, tickMs, encodingLimits);
+        databases,
+        log,
+        checkpoint,
+        rocks,
+        threads,
+        maxQueuedKeys,
+        maxMemoryBytes,
+        memory,
+        tickMs,
+        encodingLimits);
   }
 
   public StorageOptions withMaxMemoryBytes(long bytes) {
     return new StorageOptions(
-        databases, log, checkpoint, rocks, coldReadThreads, maxQueuedKeys, bytes, memory, tickMs, encodingLimits);
+        databases,
+        log,
+        checkpoint,
+        rocks,
+        coldReadThreads,
+        maxQueuedKeys,
+        bytes,
+        memory,
+        tickMs,
+        encodingLimits);
   }
 
   public StorageOptions withMemory(MemoryBudget budget) {
@@ -125,7 +147,8 @@ public record StorageOptions(
         maxQueuedKeys,
         maxMemoryBytes,
         budget,
-        tickMs, encodingLimits);
+        tickMs,
+        encodingLimits);
   }
 
   public StorageOptions withTickMs(long ms) {
@@ -138,12 +161,22 @@ public record StorageOptions(
         maxQueuedKeys,
         maxMemoryBytes,
         memory,
-        ms, encodingLimits);
+        ms,
+        encodingLimits);
   }
 
   public StorageOptions withEncodingLimits(EncodingLimits limits) {
     return new StorageOptions(
-        databases, log, checkpoint, rocks, coldReadThreads, maxQueuedKeys, maxMemoryBytes, memory, tickMs, limits);
+        databases,
+        log,
+        checkpoint,
+        rocks,
+        coldReadThreads,
+        maxQueuedKeys,
+        maxMemoryBytes,
+        memory,
+        tickMs,
+        limits);
   }
 
   private static void require(boolean isValid, String name, long value) {

@@ -1,6 +1,5 @@
 package io.trivet.storage.replay;
 
-import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.cold.BulkLoad;
 import io.trivet.storage.disk.Disk;
 import io.trivet.storage.keyspace.Keyspace;
@@ -21,6 +20,7 @@ import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreHome;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.time.Clock;
+import io.trivet.storage.value.EncodingLimits;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;

@@ -1,6 +1,5 @@
 package io.trivet.storage.checkpoint;
 
-import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.Interlude;
 import io.trivet.storage.cold.ColdReader;
 import io.trivet.storage.disk.SimDisk;
@@ -19,6 +18,7 @@ import io.trivet.storage.replay.StartRooms;
 import io.trivet.storage.store.ModelStore;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.EncodingLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

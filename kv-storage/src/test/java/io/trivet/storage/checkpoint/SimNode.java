@@ -2,7 +2,6 @@ package io.trivet.storage.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.cold.ColdReader;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.keyspace.ColdKey;
@@ -25,6 +24,7 @@ import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.upkeep.ExpiryCycle;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.EncodingLimits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;

@@ -2,19 +2,19 @@ package io.trivet.storage.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.trivet.storage.value.EncodingLimits;
-import io.trivet.storage.keyspace.Slot;
-import io.trivet.storage.keyspace.CollectionType;
-import io.trivet.storage.keyspace.HashEditor;
 import io.trivet.storage.checkpoint.CheckpointOptions;
 import io.trivet.storage.checkpoint.SimCheckpoint;
+import io.trivet.storage.keyspace.CollectionType;
+import io.trivet.storage.keyspace.HashEditor;
 import io.trivet.storage.keyspace.KeyspaceCheck;
 import io.trivet.storage.keyspace.KeyspaceModel;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.keyspace.Workload;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.replay.StartReport;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.EncodingLimits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SplittableRandom;

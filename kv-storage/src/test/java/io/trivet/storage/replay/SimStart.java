@@ -1,6 +1,5 @@
 package io.trivet.storage.replay;
 
-import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.checkpoint.CheckpointOptions;
 import io.trivet.storage.cold.ColdReader;
 import io.trivet.storage.disk.SimDisk;
@@ -8,6 +7,7 @@ import io.trivet.storage.log.LogListener;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.store.ModelStore;
 import io.trivet.storage.time.SettableClock;
+import io.trivet.storage.value.EncodingLimits;
 import java.io.IOException;
 
 /// The start of a simulated node, whose log and checkpoints are so small that a short life has many

@@ -157,7 +157,8 @@ final class ClientFilter {
     return null;
   }
 
-  /// @param mustBePositive false only for the ID filter of CLIENT LIST, where Redis takes any number
+  /// @param mustBePositive false only for the ID filter of CLIENT LIST, where Redis takes any
+  ///   number
   private List<Long> takeIds(CallWords words, boolean mustBePositive) {
     List<Long> taken = new ArrayList<>();
     do {

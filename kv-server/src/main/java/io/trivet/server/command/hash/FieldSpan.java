@@ -35,8 +35,7 @@ record FieldSpan(Request request, int first, int count, int step) {
   ///
   /// @param option takes the option at the next argument; false if there is none
   /// @throws CommandError if an argument is unknown, or the fields are missing or miscounted
-  static FieldSpan read(
-      Call call, CallWords words, Form form, Predicate<CallWords> option) {
+  static FieldSpan read(Call call, CallWords words, Form form, Predicate<CallWords> option) {
     FieldSpan span = null;
     while (words.left() > 0) {
       if (words.take("FIELDS")) {

@@ -116,10 +116,7 @@ public final class HExpire {
     Set<Condition> conditions = EnumSet.noneOf(Condition.class);
     FieldSpan span =
         FieldSpan.read(
-            call,
-            words,
-            FieldSpan.Form.EXPIRE,
-            next -> Condition.take(next, conditions));
+            call, words, FieldSpan.Form.EXPIRE, next -> Condition.take(next, conditions));
     boolean hasPassed = expiresAtMs <= txn.nowMs();
     boolean isChanged = false;
     List<Reply> replies = new ArrayList<>();

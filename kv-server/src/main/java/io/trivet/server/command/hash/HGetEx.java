@@ -11,7 +11,6 @@ import static io.trivet.server.command.KeyFlag.UPDATE;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CallWords;
 import io.trivet.server.command.CommandSpec;
-import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.HashEditor;
@@ -45,8 +44,7 @@ final class HGetEx {
     CallWords words = call.words();
     Bytes key = words.take();
     FieldExpiry expiry = new FieldExpiry(call, txn.nowMs(), PERSIST);
-    List<Bytes> fields =
-        FieldSpan.read(call, words, FieldSpan.Form.GET, expiry::take).fields();
+    List<Bytes> fields = FieldSpan.read(call, words, FieldSpan.Form.GET, expiry::take).fields();
     if (expiry.hasPassed()) {
       return HGetDel.take(key, fields, txn);
     }

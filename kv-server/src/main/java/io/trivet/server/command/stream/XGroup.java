@@ -12,7 +12,6 @@ import static io.trivet.server.command.KeyFlag.INSERT;
 import static io.trivet.server.command.KeyFlag.RW;
 import static io.trivet.server.command.KeyFlag.UPDATE;
 
-import io.trivet.storage.value.StreamHead;
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CallWords;
@@ -31,6 +30,7 @@ import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ConsumerGroup;
 import io.trivet.storage.value.StreamChange;
 import io.trivet.storage.value.StreamConsumer;
+import io.trivet.storage.value.StreamHead;
 import io.trivet.storage.value.StreamId;
 import io.trivet.storage.value.StreamValue;
 import java.util.function.Function;

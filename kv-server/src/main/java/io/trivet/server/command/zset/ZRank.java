@@ -9,20 +9,20 @@ import static io.trivet.server.command.CommandGroup.SORTED_SET;
 import static io.trivet.server.command.KeyFlag.ACCESS;
 import static io.trivet.server.command.KeyFlag.RO;
 
-import io.trivet.server.reply.CommandError;
-import io.trivet.server.reply.ErrorText;
-import io.trivet.server.command.CallWords;
-import java.util.Locale;
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
+import io.trivet.server.command.CallWords;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Token;
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ZSetValue;
+import java.util.Locale;
 
 /// ZRANK and ZREVRANK: find the place of a member.
 public final class ZRank {
