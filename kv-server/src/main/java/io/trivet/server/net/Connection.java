@@ -366,10 +366,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     abort();
   }
 
-  /// Bypasses the outbox, where replies may wait that never leave.
+  /// Bypasses the outbox, where replies may wait that never leave. A client that has only part of
+  /// a reply would take the push for the rest; it is reading, and notices the close.
   private void invalidateCache() {
     byte[] push = session.lastInvalidation();
-    if (push.length > 0 && channel.isActive()) {
+    if (push.length > 0 && channel.isActive() && !outbox.mayBeWithinReply()) {
       send(Unpooled.wrappedBuffer(push));
     }
   }
@@ -678,6 +679,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
 
   private void closeWhenSent() {
     if (isNodeStopping) {
+      isNodeStopping = false; // each turn comes here until the client has read everything
       invalidateCache();
     }
     writer.closeWhenSent();

@@ -190,6 +190,11 @@ public final class Outbox implements ReplyGate.Held {
     return neededByOpen > 0 || !actions.isEmpty() || atGate != null;
   }
 
+  /// Whether what was sent may end within a reply, so that nothing may bypass the rest.
+  public boolean mayBeWithinReply() {
+    return waiting.peek() instanceof Place place && place.isPartlySent;
+  }
+
   /// Closes the batch: sends it if it may leave, else leaves it to the gate. One without bytes, of
   /// replies that were not wanted, holds back what follows like any other.
   public void seal() {
@@ -410,6 +415,7 @@ public final class Outbox implements ReplyGate.Held {
     private @Nullable ByteBuf replies;
     private int requestBytes;
     private boolean isOver;
+    private boolean isPartlySent;
 
     private Place() {}
 
@@ -468,6 +474,7 @@ public final class Outbox implements ReplyGate.Held {
       ByteBuf bytes = replies;
       if (bytes != null && (isOver || bytes.readableBytes() >= LARGE_BYTES)) {
         replies = null;
+        isPartlySent = true;
         leave(bytes);
       }
       if (isOver && isFirst()) {

@@ -8,6 +8,7 @@ import io.trivet.server.net.Listener;
 import io.trivet.server.redis.RedisTalk;
 import io.trivet.server.view.ClientDirectory;
 import io.trivet.server.view.PauseControl;
+import io.trivet.server.view.ServingState;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -221,12 +222,43 @@ final class TrackedLanesTest {
   }
 
   @Test
+  void aStoppingNodeTellsASlowReaderOnlyOnce() throws IOException, InterruptedException {
+    writer.ask("SETRANGE", there, Integer.toString(8 << 20), "x");
+    try (Socket socket = members.socket();
+        RedisTalk slow = new RedisTalk(socket)) {
+      speakResp3(slow);
+      slow.ask("CLIENT", "TRACKING", "ON");
+      slow.send(("GET " + there + "\r\n").getBytes(StandardCharsets.US_ASCII));
+      assertThat(socket.getInputStream().read()).isEqualTo('$');
+      Listener listener = members.member(1, 1).listener();
+      Thread stop = Thread.ofPlatform().start(listener::close);
+      while (stop.isAlive() && stop.getState() != Thread.State.TIMED_WAITING) {
+        Thread.yield(); // until it waits for the last replies
+      }
+      listener.passLoops().thenCompose(_ -> listener.passLoops()).join();
+      String rest = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+      stop.join();
+      assertThat(rest.split("invalidate", -1).length - 1).isLessThanOrEqualTo(1);
+    }
+  }
+
+  @Test
+  void trackingThatWasEnabledBeforeAPromotionWorksAfterIt() throws IOException {
+    members.member(3, 2).node().group().serving(new ServingState.Unsettled());
+    try (RedisTalk direct = shardPort(3, 2)) {
+      speakResp3(direct);
+      assertThat(direct.ask("CLIENT", "TRACKING", "ON")).isEqualTo("OK");
+      members.move(2, 3);
+      direct.ask("GET", there);
+      writer.ask("SET", there, "new");
+      assertThat(List.of(direct.next(), direct.next(), direct.next()))
+          .containsExactly("2", "invalidate", "[" + there + "]");
+    }
+  }
+
+  @Test
   void aDemotedPrimaryTellsAClientOfItsShardPortToEmptyItsCache() throws IOException {
-    Listener listener = members.member(2, 2).listener();
-    InetAddress loopback = InetAddress.getLoopbackAddress();
-    listener.bind(new ListenAddress(new InetSocketAddress(loopback, 0), false), 10);
-    int port = listener.addresses().getLast().getPort();
-    try (RedisTalk direct = new RedisTalk(new Socket(loopback, port))) {
+    try (RedisTalk direct = shardPort(2, 2)) {
       speakResp3(direct);
       assertThat(direct.askAll(List.of("CLIENT TRACKING ON", "GET " + there)))
           .containsExactly("OK", "2");
@@ -262,6 +294,35 @@ final class TrackedLanesTest {
         });
     send("GET " + there);
     assertThat(client.rest(PATIENCE_MS)).isEqualTo(EMPTIED_AND_CLOSED);
+  }
+
+  /// The end of the first reply waits for the second, which never comes.
+  @Test
+  void theLastInvalidationDoesNotLandInsideAReply() throws IOException {
+    String answers = ":1\r\n+OK\r\n$140000\r\n" + "v".repeat(140_000) + "\r\n";
+    members.replace(
+        2,
+        2,
+        (channel, _) -> {
+          var _ = channel.writeAndFlush(Unpooled.copiedBuffer(answers, StandardCharsets.US_ASCII));
+        });
+    try (Socket socket = members.socket();
+        RedisTalk cache = new RedisTalk(socket)) {
+      speakResp3(cache);
+      cache.ask("CLIENT", "TRACKING", "ON");
+      cache.send(("GET " + there + "\r\n").repeat(2).getBytes(StandardCharsets.US_ASCII));
+      assertThat(socket.getInputStream().read()).isEqualTo('$');
+      members.hear(3, 2, 2, 3);
+      String rest = cache.rest(PATIENCE_MS).replaceAll("v{2,}", "VALUE");
+      assertThat(rest).endsWith("<closed>").doesNotContain("VALUE>");
+    }
+  }
+
+  private RedisTalk shardPort(int node, int shard) throws IOException {
+    Listener listener = members.member(node, shard).listener();
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    listener.bind(new ListenAddress(new InetSocketAddress(loopback, 0), false), 10);
+    return new RedisTalk(new Socket(loopback, listener.addresses().getLast().getPort()));
   }
 
   private ClientDirectory clients(int shard) {
