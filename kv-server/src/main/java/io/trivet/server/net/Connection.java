@@ -366,8 +366,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     abort();
   }
 
-  /// Bypasses the outbox, where replies may wait that never leave. A client that has only part of
-  /// a reply would take the push for the rest; it is reading, and notices the close.
+  /// Bypasses the outbox, where replies may wait that never leave. A client that has only part of a
+  /// reply would take the push for the rest; it is reading, and notices the close.
   private void invalidateCache() {
     byte[] push = session.lastInvalidation();
     if (push.length > 0 && channel.isActive() && !outbox.mayBeWithinReply()) {
