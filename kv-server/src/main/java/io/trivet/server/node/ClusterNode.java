@@ -56,6 +56,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -574,9 +575,9 @@ final class ClusterNode implements ServingPart, MapAccess {
       throw new IOException(HostedMember.STOPPING);
     }
     Path directory = config.get(DurabilityOptions.DIR).resolve("keeper");
+    Consumer<Throwable> onFailure = FatalError.haltUnless(() -> isLeaving);
     JRaftMapQuorum begun =
-        JRaftMapQuorum.start(
-            map, self, directory, side.raft(), new SecureRandom(), FatalError::halt);
+        JRaftMapQuorum.start(map, self, directory, side.raft(), new SecureRandom(), onFailure);
     begun.rebuildFrom(() -> Objects.requireNonNull(table.facts().map()));
     begun.watch(this::follow);
     keeper = begun;

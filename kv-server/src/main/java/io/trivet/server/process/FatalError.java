@@ -1,5 +1,7 @@
 package io.trivet.server.process;
 
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +21,17 @@ public final class FatalError {
   /// a full heap it could not be loaded, and the process would stay, without its threads.
   public static void catchUncaught() {
     Thread.setDefaultUncaughtExceptionHandler((_, thrown) -> halt(thrown));
+  }
+
+  /// A handler that calls [#halt], except during a stop, which still has data to write.
+  public static Consumer<Throwable> haltUnless(BooleanSupplier isStopping) {
+    return cause -> {
+      if (isStopping.getAsBoolean()) {
+        LOG.warn("error during shutdown; continuing", cause);
+      } else {
+        halt(cause);
+      }
+    };
   }
 
   /// Ends the process at once, before anything false is answered, also if there is no memory left
