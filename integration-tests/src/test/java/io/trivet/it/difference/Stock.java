@@ -58,9 +58,12 @@ final class Stock {
   private Step hash(String key) {
     Step fill = many("HSET", key, _ -> List.of(vocabulary.element(), vocabulary.element()));
     List<String> add = fill.requests().getFirst();
-    return random.nextBoolean()
-        ? fill
-        : new Step(List.of(add, List.of("HEXPIRE", key, "500000", "FIELDS", "1", add.get(2))));
+    int fields = random.nextInt(3) == 0 ? 1 : (add.size() - 2) / 2;
+    List<String> expire = new ArrayList<>(List.of("HEXPIRE", key, "500000", "FIELDS", "" + fields));
+    for (int i = 1; i <= fields; i++) {
+      expire.add(add.get(2 * i));
+    }
+    return random.nextInt(4) == 0 ? fill : new Step(List.of(add, expire));
   }
 
   private Step stream(String key) {
