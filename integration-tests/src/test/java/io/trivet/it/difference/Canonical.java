@@ -4,6 +4,7 @@ import io.trivet.it.wire.WireReply;
 import io.trivet.it.wire.WireReply.Aggregate;
 import io.trivet.it.wire.WireReply.Leaf;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -63,6 +64,17 @@ final class Canonical {
                 : exchange.command().contains("z") && isSameButDigits(redis, ours, 0);
       }
     };
+  }
+
+  /// Whether two geographic searches found the same places, in any order.
+  static boolean areSamePlaces(WireReply redis, WireReply ours) {
+    return isSameButDigits(sorted(redis), sorted(ours), COORDINATE_TOLERANCE);
+  }
+
+  private static WireReply sorted(WireReply reply) {
+    return new Aggregate(
+        reply.type(),
+        reply.children().stream().sorted(Comparator.comparing(WireReply::toString)).toList());
   }
 
   /// The elements, sorted by their texts.

@@ -79,7 +79,7 @@ record Reviewed(String reason, boolean parts, Predicate<Exchange> covers) {
                   e.command().startsWith("geo")
                       && e.has("COUNT")
                       && !e.redis().children().isEmpty()
-                      && Canonical.texts(e.redis()).equals(Canonical.texts(e.ours()))),
+                      && Canonical.areSamePlaces(e.redis(), e.ours())),
           same(
               "a geographic search is checked for its structure first, for its center last",
               e ->
