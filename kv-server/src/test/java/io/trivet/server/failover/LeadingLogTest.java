@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,8 @@ final class LeadingLogTest implements StorageListener {
 
   private final Random random = new Random(1);
   private final CompletableFuture<CheckpointReport> checkpoint = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> threadsMayRun =
+      new CompletableFuture<Boolean>().completeOnTimeout(false, 1, TimeUnit.MINUTES);
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
@@ -42,7 +45,7 @@ final class LeadingLogTest implements StorageListener {
       SomeFrames.fill(storage.log(), 4 * SEGMENT_BYTES);
       storage.beginEpoch(2);
       long end = storage.log().flush();
-      storage.start(() -> end, () -> false, Thread.ofPlatform().daemon().factory());
+      storage.start(() -> end, () -> false, this::heldThread);
       CommitWatermark watermark = new CommitWatermark(end, ReleasePermit.ALWAYS);
       Images images = new Images(storage, random, Long.MAX_VALUE);
       LeadingLog log = new LeadingLog(2, storage, watermark, images, () -> true);
@@ -54,11 +57,22 @@ final class LeadingLogTest implements StorageListener {
         assertThat(log.firstSequence()).isGreaterThan(reached);
       }
       assertThatIOException().isThrownBy(() -> log.image(Images.idOf(0)));
+      threadsMayRun.complete(true);
       assertThat(checkpoint).succeedsWithin(Duration.ofMinutes(1));
       ByteBuffer manifest = ByteBuffer.wrap(log.image(Images.idOf(0)).manifest().array());
       assertThat(ImageManifest.decode(manifest).redoSequence()).isEqualTo(end);
       images.letGo();
     }
+  }
+
+  /// Finding the corruption requests a checkpoint, which must not overtake the first full resync.
+  private Thread heldThread(Runnable work) {
+    return Thread.ofPlatform()
+        .daemon()
+        .unstarted(() -> {
+          var _ = threadsMayRun.join();
+          work.run();
+        });
   }
 
   @Override
