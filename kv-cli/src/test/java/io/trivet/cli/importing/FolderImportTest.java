@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Snapshots of real servers, into the folder of a node that then starts on it.
 @Timeout(120)
+@Tag("servers")
 final class FolderImportTest {
   /// The end of a snapshot that has no checksum.
   private static final String END = "\u00ff" + "\0".repeat(8);

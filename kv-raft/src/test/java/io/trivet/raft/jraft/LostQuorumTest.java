@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Two members lose their directories, and the third one rebuilds the quorum (ADR 0042).
+@Tag("servers")
 final class LostQuorumTest {
   @TempDir private Path parent;
   private ThreePeers peers;

@@ -23,11 +23,13 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Random users and random requests of all commands that both have: ACL DRYRUN says here what it
 /// says on the redis-server that is installed, down to the key or channel that it names.
+@Tag("servers")
 final class RedisDecisionsTest {
   private static final long SEED = Long.getLong("trivet.seed", 24);
   private static final int USERS = 500;

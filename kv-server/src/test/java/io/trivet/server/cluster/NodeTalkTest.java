@@ -34,9 +34,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Nodes that talk over the loopback interface.
+@Tag("servers")
 final class NodeTalkTest {
   private static final String WELCOME = "want " + PeerVersions.KNOWN;
 

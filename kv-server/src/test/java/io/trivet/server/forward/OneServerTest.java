@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Commands on many keys, transactions and waits on the node's own port are as those of one server,
 /// as far as they can be.
 @Timeout(60)
+@Tag("servers")
 final class OneServerTest {
   private static final String CROSS_SHARD =
       "CROSSSLOT The keys of this command are in different shards";

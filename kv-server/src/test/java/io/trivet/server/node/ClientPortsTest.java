@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A whole node that is reached over TLS, or by a Unix socket.
 @Timeout(60)
+@Tag("servers")
 final class ClientPortsTest {
   private final TestAuthority authority = TestAuthority.named("clients");
   private final int tlsPort = RunningServer.freePort();

@@ -7,12 +7,14 @@ import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A client that has sent its last byte, as `nc` has at the end of a file.
 @Timeout(60)
+@Tag("servers")
 final class LastInputTest {
   @Test
   void eachOfItsRequestsHasItsOwnTime(@TempDir Path folder) throws IOException {

@@ -6,12 +6,14 @@ import io.trivet.server.redis.RedisTalk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Scripts on a real node: one that does not end, and what they find on its disk.
 @Timeout(60)
+@Tag("servers")
 final class LongScriptTest {
   private static final String LIBRARY =
       "#!lua name=l\n"

@@ -20,12 +20,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What stops a start, and that a start which failed leaves nothing behind.
 @Timeout(60)
+@Tag("servers")
 final class ServerStartTest {
 
   /// The beginnings of the names of a node's threads.

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Clients that write all their requests before they read, and clients that leave while they wait:
 /// the socket is read on, whatever drives it.
 @Timeout(60)
+@Tag("servers")
 final class UnreadRepliesTest {
   private static final int VALUE_BYTES = 1_000;
 

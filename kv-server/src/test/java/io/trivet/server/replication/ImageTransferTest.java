@@ -24,11 +24,13 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A standby whose log has no use gets an image, and then the log behind it.
+@Tag("servers")
 final class ImageTransferTest {
   private static final UUID PARTIAL = new UUID(5, 6);
 
