@@ -1,0 +1,94 @@
+package io.trivet.server.node;
+
+import io.trivet.raft.jraft.JRaftMapQuorum;
+import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapQuorum;
+import io.trivet.server.cluster.ClusterTable;
+import io.trivet.server.config.Config;
+import io.trivet.server.config.DurabilityOptions;
+import io.trivet.server.failover.PeerSide;
+import io.trivet.server.process.FatalError;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// This node's vote on the cluster map, in `DIR/keeper`, if the map makes it a metadata voter.
+///
+/// Threads: any.
+final class MapKeeper implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MapKeeper.class);
+
+  private final Path directory;
+  private final ClusterTable table;
+  private final Consumer<ClusterMap> committed;
+  private final StartRetries retries = new StartRetries();
+  private volatile @Nullable MapQuorum quorum;
+  private volatile boolean isClosed;
+
+  /// @param committed told of each map that the quorum commits; must not block
+  MapKeeper(Config config, ClusterTable table, Consumer<ClusterMap> committed) {
+    this.directory = config.get(DurabilityOptions.DIR).resolve("keeper");
+    this.table = table;
+    this.committed = committed;
+  }
+
+  /// Starts the voter if the map names this node. A failed start is retried in the background,
+  /// because no shard needs the map's quorum.
+  void begin(ClusterMap map, PeerSide side) {
+    if (!map.keepers().contains(table.self())) {
+      return;
+    }
+    try {
+      start(map, side);
+    } catch (IOException e) {
+      LOG.error("the metadata voter failed to start and will be retried: {}", e.getMessage(), e);
+      var _ =
+          Server.startThread(
+              "map-voter", () -> retries.retry("the metadata voter", () -> start(map, side)));
+    }
+  }
+
+  private synchronized void start(ClusterMap map, PeerSide side) throws IOException {
+    if (isClosed) {
+      throw new IOException(HostedMember.STOPPING);
+    }
+    Consumer<Throwable> onFailure = FatalError.haltUnless(() -> isClosed);
+    JRaftMapQuorum begun =
+        JRaftMapQuorum.start(
+            map, table.self(), directory, side.raft(), new SecureRandom(), onFailure);
+    begun.rebuildFrom(() -> Objects.requireNonNull(table.facts().map()));
+    begun.watch(committed);
+    quorum = begun;
+  }
+
+  /// The map's quorum; null unless this node's voter runs.
+  @Nullable MapQuorum quorum() {
+    return quorum;
+  }
+
+  /// Whether this node's vote on the map counts.
+  boolean hasVote() {
+    MapQuorum running = quorum;
+    return running != null && running.isMember();
+  }
+
+  /// The node is stopping: the voter is not started any more, and its failure ends no process.
+  synchronized void stopStarting() {
+    isClosed = true;
+    retries.stop();
+  }
+
+  @Override
+  public void close() {
+    stopStarting();
+    MapQuorum running = quorum;
+    if (running != null) {
+      running.close();
+    }
+  }
+}
