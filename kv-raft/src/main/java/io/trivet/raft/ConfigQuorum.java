@@ -38,6 +38,11 @@ public interface ConfigQuorum extends AutoCloseable {
     return agreed;
   }
 
+  /// The Raft leader's latest report, on any member. A call also asks for a newer one.
+  default RaftMembership membership() {
+    return RaftMembership.UNKNOWN;
+  }
+
   /// Stops taking part. Proposals without an outcome answer [Outcome.Unknown].
   @Override
   void close();

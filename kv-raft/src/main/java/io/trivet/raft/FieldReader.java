@@ -30,13 +30,18 @@ final class FieldReader {
   }
 
   NodeId node() throws MalformedConfigException {
+    String text = text();
+    try {
+      return new NodeId(text);
+    } catch (IllegalArgumentException e) {
+      throw malformed("a node's name of " + text.length() + " bytes");
+    }
+  }
+
+  String text() throws MalformedConfigException {
     byte[] text = new byte[int8()];
     need(text.length).get(text);
-    try {
-      return new NodeId(new String(text, StandardCharsets.US_ASCII));
-    } catch (IllegalArgumentException e) {
-      throw malformed("a node's name of " + text.length + " bytes");
-    }
+    return new String(text, StandardCharsets.US_ASCII);
   }
 
   Member member() throws MalformedConfigException {
@@ -135,7 +140,7 @@ final class FieldReader {
     return new MalformedConfigException(what + ", before byte " + bytes.position());
   }
 
-  private int number32() throws MalformedConfigException {
+  int number32() throws MalformedConfigException {
     int value = need(Integer.BYTES).getInt();
     if (value < 0) {
       throw malformed("a negative number");
@@ -143,7 +148,7 @@ final class FieldReader {
     return value;
   }
 
-  private long number64() throws MalformedConfigException {
+  long number64() throws MalformedConfigException {
     long value = need(Long.BYTES).getLong();
     if (value < 0) {
       throw malformed("a negative number");

@@ -10,7 +10,9 @@ import java.util.UUID;
 /// Writes the fields of configurations and proposals, little-endian, as [FieldReader] reads them.
 final class FieldWriter {
   private static final int MEMBER_BYTES = 1 + NodeId.MAX_LENGTH + 4 * Long.BYTES;
-  private static final int LARGEST_BYTES = 128 + (2 * InSyncSet.MAX_MEMBERS + 2) * MEMBER_BYTES;
+  private static final int ENTRY_BYTES = 32 + NodeId.MAX_LENGTH + ShardMember.MAX_HOST_LENGTH;
+  private static final int LARGEST_BYTES =
+      256 + (3 * InSyncSet.MAX_MEMBERS + 2) * MEMBER_BYTES + Roster.MAX_ENTRIES * ENTRY_BYTES;
 
   private final ByteBuffer bytes =
       ByteBuffer.allocate(LARGEST_BYTES).order(ByteOrder.LITTLE_ENDIAN);
@@ -21,8 +23,23 @@ final class FieldWriter {
   }
 
   FieldWriter node(NodeId node) {
-    byte[] text = node.text().getBytes(StandardCharsets.US_ASCII);
+    return text(node.text());
+  }
+
+  /// A length (u8) and so many ASCII characters.
+  FieldWriter text(String ascii) {
+    byte[] text = ascii.getBytes(StandardCharsets.US_ASCII);
     bytes.put((byte) text.length).put(text);
+    return this;
+  }
+
+  FieldWriter number32(int value) {
+    bytes.putInt(value);
+    return this;
+  }
+
+  FieldWriter number64(long value) {
+    bytes.putLong(value);
     return this;
   }
 

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// @param peerVersion that all members know: nothing newer goes into the logs or an image. It never
 ///   falls ([PeerVersions])
 /// @param resume the reports of an automatic resume that is in progress, and the last one's epoch
+/// @param successor the in-sync member that requests promotion first after a release; null if the
+///   release names none
+/// @param shard null in a standalone group, and until a shard has committed its initial roster
 public record GroupConfig(
     ConfigVersion at,
     @Nullable NodeId primary,
@@ -32,7 +35,9 @@ public record GroupConfig(
     int forcedEpoch,
     int leaseMs,
     int peerVersion,
-    ResumeState resume) {
+    ResumeState resume,
+    @Nullable NodeId successor,
+    @Nullable ShardState shard) {
   /// The lease of a group that has decided on none.
   public static final int USUAL_LEASE_MS = 250;
 
@@ -57,6 +62,8 @@ public record GroupConfig(
         || forcedEpoch > at.epoch()
         || resume.epoch() > forcedEpoch
         || !resume.reports().stream().allMatch(report -> inSync.contains(report.node()))
+        || (successor != null && !(isReleased && inSync.contains(successor)))
+        || ((successor != null || shard != null) && peerVersion < PeerVersions.WITH_ROSTER)
         || leaseMs < 1
         || peerVersion < PeerVersions.FIRST
         || peerVersion > PeerVersions.LAST) {
@@ -65,31 +72,7 @@ public record GroupConfig(
     }
   }
 
-  /// Of a group that has never needed to resume.
-  public GroupConfig(
-      ConfigVersion at,
-      @Nullable NodeId primary,
-      boolean isReleased,
-      InSyncSet inSync,
-      CommitPolicy policy,
-      LogPosition floor,
-      int forcedEpoch,
-      int leaseMs,
-      int peerVersion) {
-    this(
-        at,
-        primary,
-        isReleased,
-        inSync,
-        policy,
-        floor,
-        forcedEpoch,
-        leaseMs,
-        peerVersion,
-        ResumeState.NONE);
-  }
-
-  /// With the usual lease and the first peer version.
+  /// A configuration of the first peer version. The `with` methods add what later versions have.
   public GroupConfig(
       ConfigVersion at,
       @Nullable NodeId primary,
@@ -107,7 +90,10 @@ public record GroupConfig(
         floor,
         forcedEpoch,
         USUAL_LEASE_MS,
-        PeerVersions.FIRST);
+        PeerVersions.FIRST,
+        ResumeState.NONE,
+        null,
+        null);
   }
 
   public int epoch() {
@@ -142,5 +128,202 @@ public record GroupConfig(
     Incarnation now = member.incarnation();
     return then.storageId().equals(now.storageId())
         && (ackLevel() == AckLevel.SYNCED || then.bootId().equals(now.bootId()));
+  }
+
+  /// The shard's members; null if the group has the fixed members of its settings.
+  public @Nullable Roster roster() {
+    return shard == null ? null : shard.roster();
+  }
+
+  /// Whether the roster, if there is one, gives this node a copy (E5).
+  public boolean mayHoldCopy(NodeId node) {
+    return shard == null || shard.roster().hasCopy(node);
+  }
+
+  /// The next version of this epoch. Reports hold only while nothing else changes (I38).
+  public GroupConfig next() {
+    return new GroupConfig(
+        new ConfigVersion(epoch(), at.version() + 1),
+        primary,
+        isReleased,
+        inSync,
+        policy,
+        floor,
+        forcedEpoch,
+        leaseMs,
+        peerVersion,
+        resume.withoutReports(),
+        successor,
+        shard);
+  }
+
+  /// This configuration at the start of another epoch: not released, and without reports.
+  public GroupConfig withEpoch(ConfigVersion begun, NodeId appointed, InSyncSet kept) {
+    return new GroupConfig(
+        begun,
+        appointed,
+        false,
+        kept,
+        policy,
+        floor,
+        forcedEpoch,
+        leaseMs,
+        peerVersion,
+        resume.withoutReports(),
+        null,
+        shard);
+  }
+
+  /// This configuration with its epoch counted as forced.
+  public GroupConfig forced() {
+    return new GroupConfig(
+        at,
+        primary,
+        isReleased,
+        inSync,
+        policy,
+        floor,
+        epoch(),
+        leaseMs,
+        peerVersion,
+        resume,
+        successor,
+        shard);
+  }
+
+  /// This configuration with its epoch released, in favor of that member or of any.
+  public GroupConfig released(@Nullable NodeId named) {
+    return new GroupConfig(
+        at,
+        primary,
+        true,
+        inSync,
+        policy,
+        floor,
+        forcedEpoch,
+        leaseMs,
+        peerVersion,
+        resume,
+        named,
+        shard);
+  }
+
+  /// This configuration with another in-sync set.
+  public GroupConfig withInSync(InSyncSet other) {
+    return new GroupConfig(
+        at,
+        primary,
+        isReleased,
+        other,
+        policy,
+        floor,
+        forcedEpoch,
+        leaseMs,
+        peerVersion,
+        resume,
+        successor,
+        shard);
+  }
+
+  /// This configuration with another policy.
+  public GroupConfig withPolicy(CommitPolicy other) {
+    return new GroupConfig(
+        at,
+        primary,
+        isReleased,
+        inSync,
+        other,
+        floor,
+        forcedEpoch,
+        leaseMs,
+        peerVersion,
+        resume,
+        successor,
+        shard);
+  }
+
+  /// This configuration with another floor.
+  public GroupConfig withFloor(LogPosition other) {
+    return new GroupConfig(
+        at,
+        primary,
+        isReleased,
+        inSync,
+        policy,
+        other,
+        forcedEpoch,
+        leaseMs,
+        peerVersion,
+        resume,
+        successor,
+        shard);
+  }
+
+  /// This configuration with another lease.
+  public GroupConfig withLease(int otherMs) {
+    return new GroupConfig(
+        at,
+        primary,
+        isReleased,
+        inSync,
+        policy,
+        floor,
+        forcedEpoch,
+        otherMs,
+        peerVersion,
+        resume,
+        successor,
+        shard);
+  }
+
+  /// This configuration with another peer version.
+  public GroupConfig withPeerVersion(int other) {
+    return new GroupConfig(
+        at,
+        primary,
+        isReleased,
+        inSync,
+        policy,
+        floor,
+        forcedEpoch,
+        leaseMs,
+        other,
+        resume,
+        successor,
+        shard);
+  }
+
+  /// This configuration with other reports or another resumed epoch.
+  public GroupConfig withResume(ResumeState other) {
+    return new GroupConfig(
+        at,
+        primary,
+        isReleased,
+        inSync,
+        policy,
+        floor,
+        forcedEpoch,
+        leaseMs,
+        peerVersion,
+        other,
+        successor,
+        shard);
+  }
+
+  /// This configuration with another roster, range or split record.
+  public GroupConfig withShard(ShardState other) {
+    return new GroupConfig(
+        at,
+        primary,
+        isReleased,
+        inSync,
+        policy,
+        floor,
+        forcedEpoch,
+        leaseMs,
+        peerVersion,
+        resume,
+        successor,
+        other);
   }
 }

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// forced epoch (that field is there), 8 has another lease than the usual one (that field is
 /// there), 16 has another peer version than the first (that field is there). Two more fields may
 /// follow: with flag 32 the resumed epoch (i32), with flag 64 the reports (u8 of them, each a node,
-/// a position and u8 whole). A reader refuses a format, a flag or a choice that it does not know:
-/// the checksum is the carrier's.
+/// a position and u8 whole). With flag 128 a second byte of flags follows them, which is not 0, and
+/// then its fields: 1 the successor (node), 2 the shard's state ([ShardCodec]). A reader refuses a
+/// format, a flag or a choice that it does not know: the checksum is the carrier's.
 ///
 /// Persistent, little-endian: never change, never reuse.
 public final class GroupConfigCodec {
@@ -28,12 +29,17 @@ public final class GroupConfigCodec {
   private static final int HAS_PEER_VERSION = 16;
   private static final int HAS_RESUMED = 32;
   private static final int HAS_REPORTS = 64;
-  private static final int ALL_FLAGS = 127;
+  private static final int HAS_MORE_FLAGS = 128;
+  private static final int HAS_SUCCESSOR = 1;
+  private static final int HAS_SHARD = 2;
 
   private GroupConfigCodec() {}
 
   public static byte[] encode(GroupConfig config) {
     NodeId primary = config.primary();
+    NodeId successor = config.successor();
+    ShardState shard = config.shard();
+    int moreFlags = (successor == null ? 0 : HAS_SUCCESSOR) | (shard == null ? 0 : HAS_SHARD);
     int flags =
         (config.isReleased() ? RELEASED : 0)
             | (primary == null ? 0 : HAS_PRIMARY)
@@ -41,7 +47,8 @@ public final class GroupConfigCodec {
             | (config.leaseMs() == GroupConfig.USUAL_LEASE_MS ? 0 : HAS_LEASE)
             | (config.peerVersion() == PeerVersions.FIRST ? 0 : HAS_PEER_VERSION)
             | (config.resume().epoch() == 0 ? 0 : HAS_RESUMED)
-            | (config.resume().reports().isEmpty() ? 0 : HAS_REPORTS);
+            | (config.resume().reports().isEmpty() ? 0 : HAS_REPORTS)
+            | (moreFlags == 0 ? 0 : HAS_MORE_FLAGS);
     FieldWriter fields =
         new FieldWriter()
             .int8(FORMAT)
@@ -68,6 +75,15 @@ public final class GroupConfigCodec {
     if (!config.resume().reports().isEmpty()) {
       fields.reports(config.resume().reports());
     }
+    if (moreFlags != 0) {
+      fields.int8(moreFlags);
+    }
+    if (successor != null) {
+      fields.node(successor);
+    }
+    if (shard != null) {
+      ShardCodec.writeState(fields, shard);
+    }
     return fields.toBytes();
   }
 
@@ -76,11 +92,19 @@ public final class GroupConfigCodec {
   /// @throws MalformedConfigException if it did not
   public static GroupConfig decode(byte[] bytes) throws MalformedConfigException {
     FieldReader fields = new FieldReader(bytes);
+    try {
+      return read(fields);
+    } catch (IllegalArgumentException e) {
+      throw fields.malformed("a configuration that cannot be: " + e.getMessage());
+    }
+  }
+
+  private static GroupConfig read(FieldReader fields) throws MalformedConfigException {
     int format = fields.int8();
     if (format != FORMAT) {
       throw fields.malformed("configuration of format " + format);
     }
-    int flags = fields.choice(ALL_FLAGS);
+    int flags = fields.int8();
     ConfigVersion at = fields.version();
     CommitPolicy policy = fields.policy();
     LogPosition floor = fields.position();
@@ -94,21 +118,25 @@ public final class GroupConfigCodec {
     int peerVersion = (flags & HAS_PEER_VERSION) == 0 ? PeerVersions.FIRST : fields.peerVersion();
     int resumedEpoch = (flags & HAS_RESUMED) == 0 ? 0 : fields.epoch();
     List<CopyReport> reports = (flags & HAS_REPORTS) == 0 ? List.of() : fields.reports();
-    fields.end();
-    try {
-      return new GroupConfig(
-          at,
-          primary,
-          (flags & RELEASED) != 0,
-          inSync,
-          policy,
-          floor,
-          forcedEpoch,
-          leaseMs,
-          peerVersion,
-          new ResumeState(resumedEpoch, reports));
-    } catch (IllegalArgumentException e) {
-      throw fields.malformed("a configuration that cannot be: " + e.getMessage());
+    int moreFlags = (flags & HAS_MORE_FLAGS) == 0 ? 0 : fields.choice(HAS_SUCCESSOR | HAS_SHARD);
+    if ((flags & HAS_MORE_FLAGS) != 0 && moreFlags == 0) {
+      throw fields.malformed("an empty second byte of flags");
     }
+    @Nullable NodeId successor = (moreFlags & HAS_SUCCESSOR) == 0 ? null : fields.node();
+    @Nullable ShardState shard = (moreFlags & HAS_SHARD) == 0 ? null : ShardCodec.readState(fields);
+    fields.end();
+    return new GroupConfig(
+        at,
+        primary,
+        (flags & RELEASED) != 0,
+        inSync,
+        policy,
+        floor,
+        forcedEpoch,
+        leaseMs,
+        peerVersion,
+        new ResumeState(resumedEpoch, reports),
+        successor,
+        shard);
   }
 }

@@ -46,6 +46,11 @@ public record InSyncSet(List<Member> members) {
     return find(node) != null;
   }
 
+  /// The members' nodes, sorted.
+  public List<NodeId> nodes() {
+    return members.stream().map(Member::node).toList();
+  }
+
   /// This set and one member more, whose node must not be in it.
   public InSyncSet with(Member member) {
     List<Member> more = new ArrayList<>(members);
@@ -60,6 +65,6 @@ public record InSyncSet(List<Member> members) {
 
   @Override
   public String toString() {
-    return members.stream().map(Member::node).toList().toString();
+    return nodes().toString();
   }
 }

@@ -1,5 +1,8 @@
 package io.trivet.raft;
 
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /// A change of a group's configuration that its proposer asks the quorum for.
 ///
 /// Each names the configuration that it changes; if another was committed in the meantime it is
@@ -16,8 +19,14 @@ public sealed interface Proposal {
   default boolean beginsEpoch() {
     return this instanceof Appoint
         || this instanceof Found
+        || this instanceof FoundChild
         || this instanceof Force
         || this instanceof Resume;
+  }
+
+  /// Whether it gives up the proposer's epoch, whatever its outcome (I25).
+  default boolean releasesEpoch() {
+    return this instanceof Release || this instanceof Split;
   }
 
   /// Begins a new epoch: at a failover, a hand-over, and at every start of a primary (I1).
@@ -100,7 +109,73 @@ public sealed interface Proposal {
       implements Proposal {}
 
   /// Gives the proposer's epoch up, after it has dropped its lease and stopped its intake (I25).
-  record Release(ConfigVersion expected, NodeId proposer, LogPosition floor) implements Proposal {}
+  ///
+  /// @param successor the in-sync member that requests promotion first (peer version 3); null
+  ///   leaves it to all standbys
+  record Release(
+      ConfigVersion expected, NodeId proposer, LogPosition floor, @Nullable NodeId successor)
+      implements Proposal {
+
+    /// A release that names no successor.
+    public Release(ConfigVersion expected, NodeId proposer, LogPosition floor) {
+      this(expected, proposer, floor, null);
+    }
+  }
+
+  /// Takes one step towards the cluster map's intent. Peer version 3.
+  ///
+  /// @param mapVersion of that intent (E2)
+  record ChangeRoster(
+      ConfigVersion expected,
+      NodeId proposer,
+      long mapVersion,
+      RosterChange change,
+      LogPosition floor)
+      implements Proposal {}
+
+  /// Releases the proposer's epoch and transfers the upper slots to a child (E9, E10). The proposer
+  /// is its own successor. Peer version 3.
+  ///
+  /// @param mapVersion of the intent that has the pending child (E2)
+  /// @param range the child's slots
+  /// @param clones one on each copy, all fsynced through the floor
+  /// @param floor the end of the proposer's WAL
+  record Split(
+      ConfigVersion expected,
+      NodeId proposer,
+      long mapVersion,
+      int child,
+      SlotRange range,
+      InSyncSet clones,
+      LogPosition floor)
+      implements Proposal {}
+
+  /// Bootstraps a split's child in the child's own quorum (E8). Peer version 3.
+  ///
+  /// @param primary one of the clones, as it now is
+  /// @param split as the parent has committed it
+  /// @param members the parent's
+  /// @param leaseMs the parent's
+  record FoundChild(
+      ConfigVersion expected,
+      Member primary,
+      SplitRecord split,
+      List<ShardMember> members,
+      int leaseMs)
+      implements Proposal {
+    public FoundChild {
+      members = ShardMember.sorted(members);
+      if (expected.epoch() != 0 || leaseMs < 1) {
+        throw new IllegalArgumentException(
+            "child bootstrapped on " + expected + " with a lease of " + leaseMs + " ms");
+      }
+    }
+
+    @Override
+    public NodeId proposer() {
+      return primary.node();
+    }
+  }
 
   /// Changes what it takes to acknowledge a write.
   record ChangePolicy(

@@ -72,16 +72,8 @@ final class ConfigCodecTest {
   @Test
   void onlyAnUnusualLeaseIsWritten() {
     GroupConfig longer =
-        new GroupConfig(
-            PAIR.at(),
-            Configs.A,
-            false,
-            PAIR.inSync(),
-            PAIR.policy(),
-            PAIR.floor(),
-            0,
-            1000,
-            PeerVersions.FIRST);
+        new GroupConfig(PAIR.at(), Configs.A, false, PAIR.inSync(), PAIR.policy(), PAIR.floor(), 0)
+            .withLease(1000);
     assertThat(HexFormat.of().formatHex(GroupConfigCodec.encode(longer)))
         .startsWith("010a")
         .endsWith("0161" + "e8030000");
@@ -188,16 +180,9 @@ final class ConfigCodecTest {
 
   private static GroupConfig reporting() {
     return new GroupConfig(
-        PAIR.at(),
-        Configs.A,
-        false,
-        PAIR.inSync(),
-        PAIR.policy(),
-        PAIR.floor(),
-        2,
-        GroupConfig.USUAL_LEASE_MS,
-        PeerVersions.WITH_RECOVERY,
-        new ResumeState(2, List.of(new CopyReport(Configs.A, PAIR.floor(), true))));
+            PAIR.at(), Configs.A, false, PAIR.inSync(), PAIR.policy(), PAIR.floor(), 2)
+        .withPeerVersion(PeerVersions.WITH_RECOVERY)
+        .withResume(new ResumeState(2, List.of(new CopyReport(Configs.A, PAIR.floor(), true))));
   }
 
   private static GroupConfig largest() {
@@ -206,19 +191,20 @@ final class ConfigCodecTest {
       all = all.with(Configs.member(new NodeId((char) ('a' + i) + "x".repeat(63)), i, i));
     }
     return new GroupConfig(
-        new ConfigVersion(Integer.MAX_VALUE, Long.MAX_VALUE),
-        all.members().getLast().node(),
-        true,
-        all,
-        STRICT,
-        new LogPosition(Integer.MAX_VALUE, Long.MAX_VALUE),
-        Integer.MAX_VALUE,
-        Integer.MAX_VALUE,
-        PeerVersions.LAST,
-        new ResumeState(
-            Integer.MAX_VALUE,
-            all.members().stream()
-                .map(member -> new CopyReport(member.node(), PAIR.floor(), false))
-                .toList()));
+            new ConfigVersion(Integer.MAX_VALUE, Long.MAX_VALUE),
+            all.members().getLast().node(),
+            true,
+            all,
+            STRICT,
+            new LogPosition(Integer.MAX_VALUE, Long.MAX_VALUE),
+            Integer.MAX_VALUE)
+        .withLease(Integer.MAX_VALUE)
+        .withPeerVersion(PeerVersions.LAST)
+        .withResume(
+            new ResumeState(
+                Integer.MAX_VALUE,
+                all.members().stream()
+                    .map(member -> new CopyReport(member.node(), PAIR.floor(), false))
+                    .toList()));
   }
 }

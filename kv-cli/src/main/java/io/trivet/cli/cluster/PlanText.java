@@ -2,10 +2,10 @@ package io.trivet.cli.cluster;
 
 import io.trivet.cli.node.Columns;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.SlotRange;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapShard;
-import io.trivet.raft.map.SlotRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

@@ -4,7 +4,7 @@ import io.trivet.cli.node.LocalNode;
 import io.trivet.cli.node.LocalNodes;
 import io.trivet.cli.node.Login;
 import io.trivet.cli.node.LoginOptions;
-import io.trivet.raft.map.SlotRange;
+import io.trivet.raft.SlotRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.trivet.cli.group;
 
-import io.trivet.raft.map.SlotRange;
+import io.trivet.raft.SlotRange;
 import io.trivet.storage.keyspace.Slot;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.trivet.cli.node.LocalNodes;
 import io.trivet.cli.node.LoginOptions;
 import io.trivet.cli.resp.ScriptedServer;
 import io.trivet.cli.resp.ServerAddress;
-import io.trivet.raft.map.SlotRange;
+import io.trivet.raft.SlotRange;
 import io.trivet.storage.keyspace.Slot;
 import java.io.IOException;
 import java.io.PrintWriter;

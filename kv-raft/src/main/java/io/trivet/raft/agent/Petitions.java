@@ -352,7 +352,10 @@ final class Petitions {
       case ChangeLease change -> change.floor();
       case RaisePeerVersion raise -> raise.floor();
       case RaiseFloor raise -> raise.floor();
+      case Proposal.ChangeRoster change -> change.floor();
+      case Proposal.Split split -> split.floor();
       case Proposal.Appoint _,
+          Proposal.FoundChild _,
           Proposal.Found _,
           Proposal.Force _,
           Proposal.Report _,

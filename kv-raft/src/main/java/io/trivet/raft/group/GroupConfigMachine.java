@@ -1,6 +1,5 @@
 package io.trivet.raft.group;
 
-import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.ConfigVersion;
 import io.trivet.raft.CopyReport;
 import io.trivet.raft.GroupConfig;
@@ -11,19 +10,23 @@ import io.trivet.raft.NodeId;
 import io.trivet.raft.Outcome;
 import io.trivet.raft.Outcome.Committed;
 import io.trivet.raft.Outcome.Rejected;
+import io.trivet.raft.PeerVersions;
 import io.trivet.raft.Proposal;
 import io.trivet.raft.Proposal.Admit;
 import io.trivet.raft.Proposal.Appoint;
 import io.trivet.raft.Proposal.ChangeLease;
 import io.trivet.raft.Proposal.ChangePolicy;
+import io.trivet.raft.Proposal.ChangeRoster;
 import io.trivet.raft.Proposal.Force;
 import io.trivet.raft.Proposal.Found;
+import io.trivet.raft.Proposal.FoundChild;
 import io.trivet.raft.Proposal.RaiseFloor;
 import io.trivet.raft.Proposal.RaisePeerVersion;
 import io.trivet.raft.Proposal.Release;
 import io.trivet.raft.Proposal.Report;
 import io.trivet.raft.Proposal.Resume;
 import io.trivet.raft.Proposal.Shrink;
+import io.trivet.raft.Proposal.Split;
 import io.trivet.raft.Refusal;
 import io.trivet.raft.ResumeState;
 import java.util.List;
@@ -41,9 +44,12 @@ import org.jspecify.annotations.Nullable;
 /// | resume | the most complete copy, when all have reported | epoch + 1, forced and resumed, a set of the candidate alone | I1, I38 |
 /// | shrink | the primary, unreleased | the set without one that is not the primary | I3 |
 /// | admit | the primary, unreleased | the set with one more node | I4 |
-/// | release | the primary, unreleased | released | I25 |
+/// | release | the primary, unreleased | released, with the in-sync successor that it names | I25 |
 /// | policy, lease, floor | the primary, unreleased | the other policy or lease; a floor that does not fall | I20, I22 |
 /// | peer version | the primary, unreleased | a higher one | ADR-0028 |
+/// | roster, split, found a child | see [ShardMachine] | | |
+///
+/// With a roster, only its copies are admitted or forced, so only they are ever appointed (E5).
 ///
 /// Each must expect the current epoch and version, and adds one to the version.
 public final class GroupConfigMachine {
@@ -64,24 +70,16 @@ public final class GroupConfigMachine {
       case Resume resume -> resume(current, resume);
       case Shrink shrink -> shrink(current, shrink);
       case Admit admit -> admit(current, admit);
-      case Release release ->
-          sameEpoch(
-              current,
-              true,
-              current.inSync(),
-              current.policy(),
-              current.leaseMs(),
-              release.floor());
+      case Release release -> release(current, release);
       case ChangePolicy change ->
-          sameEpoch(
-              current, false, current.inSync(), change.policy(), current.leaseMs(), change.floor());
+          sameEpoch(current, current.next().withPolicy(change.policy()), change.floor());
       case ChangeLease change ->
-          sameEpoch(
-              current, false, current.inSync(), current.policy(), change.leaseMs(), change.floor());
+          sameEpoch(current, current.next().withLease(change.leaseMs()), change.floor());
       case RaisePeerVersion raise -> raisePeerVersion(current, raise);
-      case RaiseFloor raise ->
-          sameEpoch(
-              current, false, current.inSync(), current.policy(), current.leaseMs(), raise.floor());
+      case RaiseFloor raise -> sameEpoch(current, current.next(), raise.floor());
+      case ChangeRoster change -> ShardMachine.changeRoster(current, change);
+      case Split split -> ShardMachine.split(current, split);
+      case FoundChild found -> ShardMachine.foundChild(current, found);
     };
   }
 
@@ -108,27 +106,14 @@ public final class GroupConfigMachine {
     if (!mayKeep(current, kept)) {
       return new Rejected(current, Refusal.NOT_VOUCHED);
     }
-    ConfigVersion next = new ConfigVersion(current.epoch() + 1, current.at().version() + 1);
     return committed(
-        current,
-        new GroupConfig(
-            next,
-            primary,
-            false,
-            kept,
-            current.policy(),
-            current.floor(),
-            current.forcedEpoch(),
-            current.leaseMs(),
-            current.peerVersion(),
-            current.resume().withoutReports()));
+        current, current.withEpoch(begun(current, current.epoch() + 1), primary, kept));
   }
 
   /// Only epoch 0 is expected by it.
   private static Outcome found(GroupConfig current, Found found) {
-    ConfigVersion next = new ConfigVersion(found.epoch(), current.at().version() + 1);
     return committed(
-        current, begun(current, next, found.primary(), found.policy(), current.floor(), 0, 0));
+        current, alone(current, found.epoch(), found.primary()).withPolicy(found.policy()));
   }
 
   /// The copy is not judged: who may be forced is for its node to say, and for the operator. A log
@@ -140,17 +125,11 @@ public final class GroupConfigMachine {
     if (force.floor().epoch() > current.epoch()) {
       return new Rejected(current, Refusal.BAD_FLOOR);
     }
-    ConfigVersion next = new ConfigVersion(current.epoch() + 1, current.at().version() + 1);
-    return committed(
-        current,
-        begun(
-            current,
-            next,
-            force.primary(),
-            current.policy(),
-            force.floor(),
-            next.epoch(),
-            current.resume().epoch()));
+    if (!current.mayHoldCopy(force.proposer())) {
+      return new Rejected(current, Refusal.NOT_A_COPY);
+    }
+    GroupConfig next = alone(current, current.epoch() + 1, force.primary());
+    return committed(current, next.forced().withFloor(force.floor()));
   }
 
   private static Outcome report(GroupConfig current, Report report) {
@@ -164,19 +143,7 @@ public final class GroupConfigMachine {
       return new Rejected(current, Refusal.BAD_FLOOR);
     }
     CopyReport copy = new CopyReport(report.proposer(), report.end(), report.isWhole());
-    return committed(
-        current,
-        new GroupConfig(
-            new ConfigVersion(current.epoch(), current.at().version() + 1),
-            current.primary(),
-            current.isReleased(),
-            current.inSync(),
-            current.policy(),
-            current.floor(),
-            current.forcedEpoch(),
-            current.leaseMs(),
-            current.peerVersion(),
-            current.resume().with(copy)));
+    return committed(current, current.next().withResume(current.resume().with(copy)));
   }
 
   /// The epoch counts as forced: another copy's checkpoint may show frames that this log lacks
@@ -188,33 +155,21 @@ public final class GroupConfigMachine {
     if (ResumeRule.obstacle(current, resume.proposer()) != null) {
       return new Rejected(current, Refusal.OUT_OF_TURN);
     }
-    ConfigVersion next = new ConfigVersion(current.epoch() + 1, current.at().version() + 1);
-    LogPosition floor = ResumeRule.floor(current);
+    GroupConfig next = alone(current, current.epoch() + 1, resume.primary());
     return committed(
         current,
-        begun(
-            current, next, resume.primary(), current.policy(), floor, next.epoch(), next.epoch()));
+        next.forced()
+            .withFloor(ResumeRule.floor(current))
+            .withResume(new ResumeState(next.epoch(), List.of())));
   }
 
-  private static GroupConfig begun(
-      GroupConfig current,
-      ConfigVersion next,
-      Member primary,
-      CommitPolicy policy,
-      LogPosition floor,
-      int forcedEpoch,
-      int resumedEpoch) {
-    return new GroupConfig(
-        next,
-        primary.node(),
-        false,
-        InSyncSet.of(primary),
-        policy,
-        floor,
-        forcedEpoch,
-        current.leaseMs(),
-        current.peerVersion(),
-        new ResumeState(resumedEpoch, List.of()));
+  private static GroupConfig alone(GroupConfig current, int epoch, Member primary) {
+    return current.withEpoch(begun(current, epoch), primary.node(), InSyncSet.of(primary));
+  }
+
+  /// The version with which that epoch begins.
+  static ConfigVersion begun(GroupConfig current, int epoch) {
+    return new ConfigVersion(epoch, current.at().version() + 1);
   }
 
   private static boolean mayKeep(GroupConfig current, InSyncSet kept) {
@@ -231,7 +186,7 @@ public final class GroupConfigMachine {
       return new Rejected(current, Refusal.NO_CHANGE);
     }
     InSyncSet smaller = current.inSync().without(shrink.removed());
-    return sameEpoch(current, false, smaller, current.policy(), current.leaseMs(), shrink.floor());
+    return sameEpoch(current, current.next().withInSync(smaller), shrink.floor());
   }
 
   private static Outcome admit(GroupConfig current, Admit admit) {
@@ -240,62 +195,41 @@ public final class GroupConfigMachine {
         || current.inSync().size() == InSyncSet.MAX_MEMBERS) {
       return new Rejected(current, Refusal.NO_CHANGE);
     }
+    if (!current.mayHoldCopy(admitted.node())) {
+      return new Rejected(current, Refusal.NOT_A_COPY);
+    }
     InSyncSet larger = current.inSync().with(admitted);
-    return sameEpoch(current, false, larger, current.policy(), current.leaseMs(), admit.floor());
+    return sameEpoch(current, current.next().withInSync(larger), admit.floor());
+  }
+
+  private static Outcome release(GroupConfig current, Release release) {
+    NodeId successor = release.successor();
+    if (successor != null && current.peerVersion() < PeerVersions.WITH_ROSTER) {
+      return new Rejected(current, Refusal.UNSUPPORTED);
+    }
+    if (successor != null && !current.inSync().contains(successor)) {
+      return new Rejected(current, Refusal.NOT_VOUCHED);
+    }
+    return sameEpoch(current, current.next().released(successor), release.floor());
   }
 
   private static Outcome raisePeerVersion(GroupConfig current, RaisePeerVersion raise) {
     if (raise.peerVersion() <= current.peerVersion()) {
       return new Rejected(current, Refusal.NO_CHANGE);
     }
-    return sameEpoch(
-        current,
-        false,
-        current.inSync(),
-        current.policy(),
-        current.leaseMs(),
-        raise.peerVersion(),
-        raise.floor());
+    return sameEpoch(current, current.next().withPeerVersion(raise.peerVersion()), raise.floor());
   }
 
-  private static Outcome sameEpoch(
-      GroupConfig current,
-      boolean isReleased,
-      InSyncSet inSync,
-      CommitPolicy policy,
-      int leaseMs,
-      LogPosition floor) {
-    return sameEpoch(current, isReleased, inSync, policy, leaseMs, current.peerVersion(), floor);
-  }
-
-  private static Outcome sameEpoch(
-      GroupConfig current,
-      boolean isReleased,
-      InSyncSet inSync,
-      CommitPolicy policy,
-      int leaseMs,
-      int peerVersion,
-      LogPosition floor) {
+  /// Commits the next version of this epoch with the proposal's floor, unless that is invalid.
+  static Outcome sameEpoch(GroupConfig current, GroupConfig next, LogPosition floor) {
     if (floor.compareTo(current.floor()) < 0 || floor.epoch() > current.epoch()) {
       return new Rejected(current, Refusal.BAD_FLOOR);
     }
-    ConfigVersion next = new ConfigVersion(current.epoch(), current.at().version() + 1);
-    return committed(
-        current,
-        new GroupConfig(
-            next,
-            current.primary(),
-            isReleased,
-            inSync,
-            policy,
-            floor,
-            current.forcedEpoch(),
-            leaseMs,
-            peerVersion,
-            current.resume().withoutReports()));
+    return committed(current, next.withFloor(floor));
   }
 
-  private static Outcome committed(GroupConfig before, GroupConfig after) {
+  /// Commits a configuration after [LegalStep] has checked it.
+  static Outcome committed(GroupConfig before, GroupConfig after) {
     LegalStep.check(before, after);
     return new Committed(after);
   }

@@ -29,8 +29,12 @@ public final class LegalStep {
 
   /// Whether `after` may directly follow `before`.
   public static boolean isLegal(GroupConfig before, GroupConfig after) {
-    if (after.at().version() != before.at().version() + 1) {
+    if (after.at().version() != before.at().version() + 1
+        || !LegalShardStep.countsOnlyCopies(after)) {
       return false;
+    }
+    if (!Objects.equals(after.shard(), before.shard())) {
+      return LegalShardStep.isLegal(before, after);
     }
     boolean mayRise = after.epoch() == before.epoch();
     if (after.peerVersion() < before.peerVersion()
@@ -98,6 +102,7 @@ public final class LegalStep {
         && after.resume().reports().stream().anyMatch(report -> before.isPrimary(report.node()))
         && Objects.equals(after.primary(), before.primary())
         && after.isReleased() == before.isReleased()
+        && Objects.equals(after.successor(), before.successor())
         && after.inSync().equals(before.inSync())
         && after.policy().equals(before.policy())
         && after.floor().equals(before.floor())

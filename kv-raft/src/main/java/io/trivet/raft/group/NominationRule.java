@@ -82,6 +82,9 @@ public final class NominationRule {
     if (committed.epoch() == 0 || (committed.vouchesFor(own) && log.has(committed.floor()))) {
       return Verdict.NEEDS_NO_FORCE;
     }
+    if (!committed.mayHoldCopy(own.node())) {
+      return Verdict.NOT_VOUCHED; // E5
+    }
     if (log.lastEpoch() > committed.epoch()) {
       return Verdict.OF_ANOTHER_GROUP;
     }

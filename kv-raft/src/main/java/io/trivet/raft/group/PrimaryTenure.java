@@ -1,12 +1,15 @@
 package io.trivet.raft.group;
 
+import io.trivet.raft.AckLevel;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.Outcome.Committed;
 import io.trivet.raft.Proposal;
 import io.trivet.raft.Proposal.ChangeLease;
-import io.trivet.raft.Proposal.Release;
+import io.trivet.raft.Proposal.ChangeRoster;
+import io.trivet.raft.Proposal.Shrink;
+import io.trivet.raft.Proposal.Split;
 import io.trivet.raft.WritePolicy;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -129,13 +132,37 @@ public record PrimaryTenure(
   public boolean mayPropose(
       Proposal proposal, boolean serves, long committedSequence, Progress progress) {
     boolean endsWaits =
-        proposal instanceof Release
+        proposal.releasesEpoch()
             || (proposal instanceof ChangeLease change && change.leaseMs() < config.leaseMs());
     if (isStopped || proposal.beginsEpoch() || (endsWaits && !serves)) {
       return false;
     }
-    return GroupConfigMachine.apply(config, proposal) instanceof Committed(GroupConfig next)
-        && held(next, progress) >= Math.max(committedSequence, tailSequence);
+    if (!(GroupConfigMachine.apply(config, proposal) instanceof Committed(GroupConfig next))) {
+      return false;
+    }
+    if (proposal instanceof Shrink && next.inSync().size() > 1) {
+      // Nothing more is asked of those that stay. Waiting for them would let two silent standbys
+      // block each other's removal.
+      return true;
+    }
+    return held(next, progress) >= Math.max(committedSequence, tailSequence)
+        && isDurableEnough(proposal, next, progress);
+  }
+
+  /// E6, E10: before an in-sync copy or a slot is given up, every remaining copy has fsynced
+  /// through the floor, whatever the write policy. A split's floor is the end of the log.
+  private boolean isDurableEnough(Proposal proposal, GroupConfig next, Progress progress) {
+    boolean isSplit = proposal instanceof Split;
+    boolean dropsCopy =
+        proposal instanceof ChangeRoster && next.inSync().size() < config.inSync().size();
+    if (!isSplit && !dropsCopy) {
+      return true;
+    }
+    long floor = next.floor().sequence();
+    return next.inSync().members().stream()
+        .allMatch(member ->
+            progress.heldSequence(member, AckLevel.SYNCED) >= floor
+                && (!isSplit || progress.heldSequence(member, AckLevel.WRITTEN) <= floor));
   }
 
   /// Before a proposal leaves that [#mayPropose] allows. A release stops this primary, whatever
@@ -148,7 +175,7 @@ public record PrimaryTenure(
     if (!more.contains(next)) {
       more.add(next);
     }
-    return acting(config, more, isStopped || proposal instanceof Release);
+    return acting(config, more, isStopped || proposal.releasesEpoch());
   }
 
   /// Whether this committed configuration ends the tenure: its epoch is a newer one.

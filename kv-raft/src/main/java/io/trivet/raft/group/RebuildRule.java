@@ -2,6 +2,7 @@ package io.trivet.raft.group;
 
 import io.trivet.raft.ConfigVersion;
 import io.trivet.raft.GroupConfig;
+import io.trivet.raft.NodeId;
 
 /// The configuration with which a lost quorum continues (I1, ADR 0042).
 ///
@@ -26,16 +27,17 @@ public final class RebuildRule {
   /// leads the new epoch: a member is promoted, resumes or is forced as after any other failure.
   public static GroupConfig rebuilt(GroupConfig last) {
     int epoch = Math.addExact(last.epoch(), SKIPPED_EPOCHS);
-    return new GroupConfig(
-        new ConfigVersion(epoch, last.at().version() + SKIPPED_VERSIONS),
-        last.primary(),
-        false,
-        last.inSync(),
-        last.policy(),
-        last.floor(),
-        epoch,
-        last.leaseMs(),
-        last.peerVersion(),
-        last.resume().withoutReports());
+    ConfigVersion at = new ConfigVersion(epoch, last.at().version() + SKIPPED_VERSIONS);
+    NodeId primary = last.primary();
+    if (primary == null) {
+      throw new IllegalArgumentException("a group that was never bootstrapped cannot be rebuilt");
+    }
+    return last.withEpoch(at, primary, last.inSync()).forced();
+  }
+
+  /// Whether the quorum was rebuilt between two versions. Ordinary changes would need more than a
+  /// century to skip as far.
+  static boolean isBetween(long version, long laterVersion) {
+    return laterVersion / SKIPPED_VERSIONS > version / SKIPPED_VERSIONS;
   }
 }

@@ -1,6 +1,7 @@
 package io.trivet.raft.map;
 
 import io.trivet.raft.NodeId;
+import io.trivet.raft.SlotRange;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

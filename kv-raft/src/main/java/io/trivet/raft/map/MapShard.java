@@ -1,6 +1,7 @@
 package io.trivet.raft.map;
 
 import io.trivet.raft.NodeId;
+import io.trivet.raft.SlotRange;
 import java.util.List;
 
 /// A shard: its slots, and the three nodes that are to hold it.

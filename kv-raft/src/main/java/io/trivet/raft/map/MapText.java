@@ -2,6 +2,7 @@ package io.trivet.raft.map;
 
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.SlotRange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

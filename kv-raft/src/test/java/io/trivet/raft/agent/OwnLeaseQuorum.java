@@ -48,16 +48,6 @@ record OwnLeaseQuorum(ConfigQuorum shared, int leaseMs) implements ConfigQuorum 
   }
 
   private GroupConfig seen(GroupConfig config) {
-    return new GroupConfig(
-        config.at(),
-        config.primary(),
-        config.isReleased(),
-        config.inSync(),
-        config.policy(),
-        config.floor(),
-        config.forcedEpoch(),
-        leaseMs,
-        config.peerVersion(),
-        config.resume());
+    return config.withLease(leaseMs);
   }
 }

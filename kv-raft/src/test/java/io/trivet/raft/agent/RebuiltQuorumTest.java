@@ -88,16 +88,8 @@ final class RebuiltQuorumTest {
 
     private static GroupConfig pairThatCanReport() {
       GroupConfig pair = Configs.pair(AckLevel.WRITTEN);
-      return new GroupConfig(
-          pair.at(),
-          A,
-          false,
-          pair.inSync(),
-          pair.policy(),
-          pair.floor(),
-          0,
-          pair.leaseMs(),
-          PeerVersions.WITH_RECOVERY);
+      return new GroupConfig(pair.at(), A, false, pair.inSync(), pair.policy(), pair.floor(), 0)
+          .withPeerVersion(PeerVersions.WITH_RECOVERY);
     }
 
     void commit(GroupConfig next) {

@@ -140,8 +140,9 @@ final class ReignTest {
 
   private static GroupConfig lone(int leaseMs, int peerVersion) {
     GroupConfig lone = Configs.lone(AckLevel.WRITTEN);
-    return new GroupConfig(
-        lone.at(), A, false, lone.inSync(), lone.policy(), lone.floor(), 0, leaseMs, peerVersion);
+    return new GroupConfig(lone.at(), A, false, lone.inSync(), lone.policy(), lone.floor(), 0)
+        .withLease(leaseMs)
+        .withPeerVersion(peerVersion);
   }
 
   /// One that follows an epoch which was given up.

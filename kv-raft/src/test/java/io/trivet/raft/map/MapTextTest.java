@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.SlotRange;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

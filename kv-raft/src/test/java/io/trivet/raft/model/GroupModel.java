@@ -54,16 +54,8 @@ final class GroupModel {
     InSyncSet both = InSyncSet.of(ModelNode.memberOf(A, 1, 1), ModelNode.memberOf(B, 1, 1));
     Ref<GroupConfig> first =
         configs.of(
-            new GroupConfig(
-                new ConfigVersion(1, 1),
-                A,
-                false,
-                both,
-                policy,
-                LogPosition.START,
-                0,
-                GroupConfig.USUAL_LEASE_MS,
-                PeerVersions.WITH_RECOVERY));
+            new GroupConfig(new ConfigVersion(1, 1), A, false, both, policy, LogPosition.START, 0)
+                .withPeerVersion(PeerVersions.WITH_RECOVERY));
     Ref<EpochFence> fence = fences.of(new EpochFence(1, null));
     ModelNode primary = new ModelNode(A, fence, first);
     primary.tenure = tenures.of(PrimaryTenure.begin(first.value(), true, 0));

@@ -1,7 +1,6 @@
 package io.trivet.raft.model;
 
 import io.trivet.raft.AckLevel;
-import io.trivet.raft.ConfigVersion;
 import io.trivet.raft.CopyReport;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.InSyncSet;
@@ -296,17 +295,9 @@ enum PlantedBug {
   }
 
   private static GroupConfig withReport(GroupConfig config, Proposal.Report report) {
-    return new GroupConfig(
-        new ConfigVersion(config.epoch(), config.at().version() + 1),
-        config.primary(),
-        config.isReleased(),
-        config.inSync(),
-        config.policy(),
-        config.floor(),
-        config.forcedEpoch(),
-        config.leaseMs(),
-        config.peerVersion(),
-        config.resume().with(new CopyReport(report.proposer(), report.end(), true)));
+    return config
+        .next()
+        .withResume(config.resume().with(new CopyReport(report.proposer(), report.end(), true)));
   }
 
   private static PrimaryTenure withConfig(

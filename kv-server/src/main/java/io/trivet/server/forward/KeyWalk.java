@@ -1,7 +1,7 @@
 package io.trivet.server.forward;
 
 import io.netty.buffer.ByteBuf;
-import io.trivet.raft.map.SlotRange;
+import io.trivet.raft.SlotRange;
 import io.trivet.server.resp.Request;
 import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.view.ClusterFacts;

@@ -1,8 +1,8 @@
 package io.trivet.server.node;
 
+import io.trivet.raft.SlotRange;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapShard;
-import io.trivet.raft.map.SlotRange;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.NetworkOptions;
 import io.trivet.server.metrics.MetricSpecs;

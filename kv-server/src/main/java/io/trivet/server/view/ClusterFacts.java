@@ -1,9 +1,9 @@
 package io.trivet.server.view;
 
 import io.trivet.raft.NodeId;
+import io.trivet.raft.SlotRange;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapShard;
-import io.trivet.raft.map.SlotRange;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;

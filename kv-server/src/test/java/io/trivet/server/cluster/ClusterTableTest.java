@@ -3,9 +3,9 @@ package io.trivet.server.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.NodeId;
+import io.trivet.raft.SlotRange;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapShard;
-import io.trivet.raft.map.SlotRange;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
 import io.trivet.storage.time.Clock;

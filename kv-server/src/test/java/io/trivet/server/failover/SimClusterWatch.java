@@ -2,8 +2,8 @@ package io.trivet.server.failover;
 
 import static io.trivet.server.failover.SimWatch.check;
 
+import io.trivet.raft.SlotRange;
 import io.trivet.raft.map.ClusterMap;
-import io.trivet.raft.map.SlotRange;
 import io.trivet.server.cluster.Tenure;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;

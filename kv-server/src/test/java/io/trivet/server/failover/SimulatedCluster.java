@@ -4,11 +4,11 @@ import static io.trivet.raft.agent.SimWorld.MS;
 import static io.trivet.server.failover.SimWatch.check;
 
 import io.trivet.raft.GroupConfig;
+import io.trivet.raft.SlotRange;
 import io.trivet.raft.agent.SimWorld;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapShard;
-import io.trivet.raft.map.SlotRange;
 import io.trivet.server.cluster.Maps;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.view.ClusterFacts;

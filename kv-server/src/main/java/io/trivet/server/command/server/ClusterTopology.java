@@ -1,7 +1,7 @@
 package io.trivet.server.command.server;
 
 import io.trivet.raft.NodeId;
-import io.trivet.raft.map.SlotRange;
+import io.trivet.raft.SlotRange;
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
 import io.trivet.server.config.ClusterOptions;

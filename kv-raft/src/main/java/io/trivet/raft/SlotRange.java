@@ -1,4 +1,4 @@
-package io.trivet.raft.map;
+package io.trivet.raft;
 
 /// Slots that follow each other, the last included, as Redis writes them.
 ///
@@ -17,6 +17,11 @@ public record SlotRange(int first, int last) implements Comparable<SlotRange> {
   /// How many slots it has.
   public int count() {
     return last - first + 1;
+  }
+
+  /// Whether every slot of the other range is one of these.
+  public boolean contains(SlotRange other) {
+    return first <= other.first && other.last <= last;
   }
 
   @Override

@@ -1,0 +1,81 @@
+package io.trivet.raft.group;
+
+import io.trivet.raft.GroupConfig;
+import io.trivet.raft.NodeId;
+import io.trivet.raft.ShardIntent;
+import io.trivet.raft.ShardState;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Which primary a node hands back to its shard's preferred copy.
+///
+/// A planned failover pauses writes, so a node starts one at a time, only to a copy that has stayed
+/// in sync for a minute, and with a growing delay after each attempt that did not last.
+public final class PrimaryReturnRule {
+  private static final long IN_SYNC_MS = 60_000;
+  private static final long FIRST_BACKOFF_MS = 60_000;
+  private static final int MAX_DOUBLINGS = 6;
+
+  /// The circumstances in which an operator, or an unreachable client port, moved the primary away
+  /// from the preferred node. It stays away until they change. A shutdown suspends nothing.
+  ///
+  /// @param nodeRun changes with each start of the preferred node
+  /// @param rebalance changes with each rebalance that an operator starts
+  public record Circumstances(long nodeRun, long rebalance) {}
+
+  /// A shard whose primary serves on this node.
+  ///
+  /// @param inSyncMs for how long the preferred copy has been in sync without interruption
+  /// @param attempts to return this primary since the preferred copy last kept the role
+  /// @param sinceAttemptMs the time since the last of them
+  /// @param suspendedIn null unless the primary was deliberately moved away
+  public record Candidate(
+      int shard,
+      GroupConfig config,
+      ShardIntent intent,
+      long inSyncMs,
+      int attempts,
+      long sinceAttemptMs,
+      Circumstances now,
+      @Nullable Circumstances suspendedIn) {}
+
+  private PrimaryReturnRule() {}
+
+  /// The shard to hand over to its [ShardIntent#preferredPrimary] now; null if there is none.
+  ///
+  /// @param isHandingOver whether this node is in a planned failover of any shard
+  public static @Nullable Candidate choose(List<Candidate> led, boolean isHandingOver) {
+    return isHandingOver
+        ? null
+        : led.stream()
+            .filter(candidate -> canReturn(candidate.config(), candidate.intent()))
+            .filter(PrimaryReturnRule::isDue)
+            .min(Comparator.comparingInt(Candidate::attempts).thenComparingInt(Candidate::shard))
+            .orElse(null);
+  }
+
+  /// A failover would delay a move and restart the cloning of a split.
+  private static boolean canReturn(GroupConfig config, ShardIntent intent) {
+    NodeId preferred = intent.preferredPrimary();
+    ShardState shard = config.shard();
+    return preferred != null
+        && shard != null
+        && !config.isReleased()
+        && !config.isPrimary(preferred)
+        && config.inSync().contains(preferred)
+        && intent.copies().contains(preferred)
+        && intent.mapVersion() == shard.roster().mapVersion()
+        && shard.roster().newcomer() == null
+        && shard.split() == null
+        && intent.split() == null;
+  }
+
+  private static boolean isDue(Candidate candidate) {
+    int attempts = candidate.attempts();
+    long backoffMs = attempts == 0 ? 0 : FIRST_BACKOFF_MS << Math.min(attempts - 1, MAX_DOUBLINGS);
+    return candidate.inSyncMs() >= IN_SYNC_MS
+        && candidate.sinceAttemptMs() >= backoffMs
+        && !candidate.now().equals(candidate.suspendedIn());
+  }
+}
