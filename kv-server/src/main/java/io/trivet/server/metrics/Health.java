@@ -33,6 +33,12 @@ public final class Health {
     ready.add(new Check(name, reason));
   }
 
+  /// Removes the checks of this name.
+  public void remove(String name) {
+    alive.removeIf(check -> check.name().equals(name));
+    ready.removeIf(check -> check.name().equals(name));
+  }
+
   /// Whether the process works.
   public Report live() {
     return report(alive);

@@ -14,6 +14,7 @@ import io.trivet.server.config.TlsOptions;
 import io.trivet.server.net.ConnectionLimits;
 import io.trivet.server.process.DescriptorLimit;
 import io.trivet.storage.member.Storage;
+import io.trivet.storage.member.StoreLimits;
 import java.io.IOException;
 import java.util.List;
 import org.slf4j.Logger;
@@ -55,14 +56,8 @@ final class LiveSettings {
     lowerMaxClients(config, limit.clients(), limit.files());
   }
 
-  /// Lowers it further on a cluster's node, where each member may have so many, and keeps it there.
-  static void shareMaxClients(Config node, DescriptorLimit limit, int members, int copies) {
-    long possible = limit.clientsOfEachMember(members, copies);
-    lowerMaxClients(node, possible, limit.files());
-    node.observe(NetworkOptions.MAX_CLIENTS, clients -> requireDescriptors(clients, possible));
-  }
-
-  private static void lowerMaxClients(Config config, long possible, long files) {
+  /// Lowers maxclients if it is above what so many files allow, with a warning.
+  static void lowerMaxClients(Config config, long possible, long files) {
     long wanted = config.get(NetworkOptions.MAX_CLIENTS);
     if (wanted > possible) {
       LOG.warn(
@@ -80,7 +75,8 @@ final class LiveSettings {
     set(config, settings);
   }
 
-  private static void set(Config config, List<Setting> settings) {
+  /// The same for any configuration.
+  static void set(Config config, List<Setting> settings) {
     try {
       config.set(settings, ConfigAccess.LOCAL);
     } catch (ConfigSetException e) {
@@ -94,7 +90,7 @@ final class LiveSettings {
   }
 
   /// Brings storage, which has been started, to the configuration, and keeps it there.
-  void apply(Storage storage) {
+  void apply(Storage storage, Shares shares) {
     for (Option<?> option :
         List.of(
             MemoryOptions.MAXMEMORY,
@@ -137,13 +133,28 @@ final class LiveSettings {
         () -> storage.log().setSyncPolicy(Settings.syncPolicy(config)));
     follow(
         DurabilityOptions.WAL_KEEP_SIZE,
-        () -> storage.log().retainedBytes(Settings.retainedLogBytes(config)));
+        () -> storage.log().retainedBytes(Settings.retainedLogBytes(config, shares.share())));
     follow(
         DurabilityOptions.DISK_RESERVE_SIZE,
         () -> storage.diskReserve().bytes(Settings.diskReserveBytes(config)));
     follow(
         DurabilityOptions.CHECKPOINT_INTERVAL_MS,
-        () -> storage.checkpointOptions(Settings.checkpoint(config)));
+        () -> storage.checkpointOptions(Settings.checkpoint(config, shares.share())));
+  }
+
+  /// Brings storage, which has been started, to another share of the node.
+  void resize(Storage storage, Shares.Share share) {
+    storage.log().retainedBytes(Settings.retainedLogBytes(config, share));
+    storage.checkpointOptions(Settings.checkpoint(config, share));
+    try {
+      new StoreLimits(share.writeBufferBytes(), share.openFiles()).applyTo(storage);
+    } catch (IOException e) {
+      LOG.warn(
+          "cannot resize RocksDB's write buffer and open files; they may keep their sizes until"
+              + " this copy restarts dir={} reason={}",
+          config.get(DurabilityOptions.DIR),
+          e.getMessage());
+    }
   }
 
   /// Does something now and whenever an option has changed.
@@ -152,7 +163,8 @@ final class LiveSettings {
     config.observe(option, value -> action.run());
   }
 
-  private static void requireDescriptors(long clients, long possible) throws BadValueException {
+  /// Refuses more clients than there are file descriptors for.
+  static void requireDescriptors(long clients, long possible) throws BadValueException {
     if (clients > possible) {
       throw new BadValueException(
           "The operating system is not able to handle the specified number of clients, try with "

@@ -38,13 +38,12 @@ record Node(
     StopControl stop,
     Consumer<Throwable> fail) {
 
-  /// A cluster node divides its machine anew when it has a map, and its clients follow.
   Node {
     clientMemory.borrowFrom(shares.memory()::freeCollectionBytes);
   }
 
-  /// The same for members between whose nodes `newTls` is spoken, and that divide the machine so.
-  Node with(@Nullable GroupTls newTls, Shares newShares) {
+  /// The same for members between whose nodes `newTls` is spoken.
+  Node with(@Nullable GroupTls newTls) {
     return new Node(
         clock,
         commands,
@@ -56,7 +55,7 @@ record Node(
         channels,
         clientMemory,
         newTls,
-        newShares,
+        shares,
         stop,
         fail);
   }

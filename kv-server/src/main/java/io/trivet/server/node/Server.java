@@ -160,7 +160,7 @@ public final class Server {
             new Channels(),
             new ClientMemory(Machine.clientBytes()),
             null,
-            Shares.of(config, 1),
+            new Shares(config),
             new Stops(),
             cause -> startThread("shutdown", () -> fail(cause)));
     if (config.get(ClusterOptions.CLUSTER_ENABLED)) {
@@ -217,7 +217,7 @@ public final class Server {
     Peering open = peering;
     HostedMember only =
         new HostedMember(
-            open == null ? node : node.with(open.tls(), node.shares()),
+            open == null ? node : node.with(open.tls()),
             MemberPlan.alone(config, node.ports(), this::awaitsGroup),
             open == null ? null : open.side());
     only.bind(health);

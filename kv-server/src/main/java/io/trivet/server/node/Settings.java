@@ -21,6 +21,7 @@ import io.trivet.storage.keyspace.EvictionPolicy;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.log.SyncPolicy;
 import io.trivet.storage.member.StorageOptions;
+import io.trivet.storage.memory.MemoryBudget;
 import io.trivet.storage.store.RocksOptions;
 import io.trivet.storage.upkeep.HousekeepingOptions;
 import io.trivet.storage.value.EncodingLimits;
@@ -52,35 +53,36 @@ final class Settings {
 
   private Settings() {}
 
-  static StorageOptions storage(Config config, Shares shares) {
+  static StorageOptions storage(Config config, Shares.Share share, MemoryBudget memory) {
     long segmentBytes =
         volume(config).atMost(config.get(DurabilityOptions.WAL_SEGMENT_SIZE), SEGMENTS);
     LogOptions log =
         LogOptions.defaults()
-            .withRingBytes((int) shares.logRingBytes())
+            .withRingBytes((int) share.logRingBytes())
             .withSegmentBytes((int) Math.max(SMALLEST_SEGMENT_BYTES, segmentBytes))
-            .withRetainedBytes(retainedLogBytes(config))
+            .withRetainedBytes(retainedLogBytes(config, share))
             .withForceTruncate(config.get(DurabilityOptions.FORCE_TRUNCATE_LOG))
             .withSyncPolicy(syncPolicy(config));
     RocksOptions rocks =
         RocksOptions.defaults()
-            .withCache(shares.cache())
-            .withWriteBufferBytes(shares.writeBufferBytes())
-            .withOpenFiles(shares.openFiles());
+            .withCache(share.cache())
+            .withWriteBufferBytes(share.writeBufferBytes())
+            .withOpenFiles(share.openFiles());
     return StorageOptions.defaults()
         .withDatabases(config.get(KeyspaceOptions.DATABASES))
         .withLog(log)
-        .withCheckpoint(checkpoint(config))
+        .withCheckpoint(checkpoint(config, share))
         .withRocks(rocks)
         .withColdReadThreads(config.get(DurabilityOptions.COLD_READ_THREADS))
         .withMaxMemoryBytes(config.get(MemoryOptions.MAXMEMORY))
-        .withMemory(shares.memory())
+        .withMemory(memory)
         .withEncodingLimits(encodingLimits(config));
   }
 
-  /// Log that is kept for standbys: at most a quarter of the volume.
-  static long retainedLogBytes(Config config) {
-    return volume(config).atMost(config.get(DurabilityOptions.WAL_KEEP_SIZE), 4);
+  /// Log that is kept for standbys: at most a quarter of the volume, and half of it for all copies.
+  static long retainedLogBytes(Config config, Shares.Share share) {
+    int parts = Math.max(4, 2 * share.copies());
+    return volume(config).atMost(config.get(DurabilityOptions.WAL_KEEP_SIZE), parts);
   }
 
   /// Free space below which writes are refused: at most an eighth of the volume.
@@ -92,11 +94,12 @@ final class Settings {
     return Volume.of(config.get(DurabilityOptions.DIR));
   }
 
-  /// The log that waits for a checkpoint takes at most an eighth of the volume.
-  static CheckpointOptions checkpoint(Config config) {
+  /// The log that waits for a checkpoint takes at most an eighth of the volume, and a quarter of
+  /// it for all copies.
+  static CheckpointOptions checkpoint(Config config, Shares.Share share) {
     CheckpointOptions defaults = CheckpointOptions.defaults();
     return defaults
-        .withRedoBytes(volume(config).atMost(defaults.redoBytes(), 8))
+        .withRedoBytes(volume(config).atMost(defaults.redoBytes(), Math.max(8, 4 * share.copies())))
         .withIntervalMs(config.get(DurabilityOptions.CHECKPOINT_INTERVAL_MS));
   }
 

@@ -73,9 +73,9 @@ final class ShardMembers {
   void begin(ClusterMap map, Peering peering) throws IOException {
     List<MapShard> shards = map.shardsOf(table.self());
     int copies = (int) shards.stream().filter(shard -> shard.isCopy(table.self())).count();
-    LiveSettings.shareMaxClients(
-        config, DescriptorLimit.ofProcess(), Math.max(1, shards.size()), Math.max(1, copies));
-    Node shared = node.with(peering.tls(), Shares.of(config, Math.max(1, copies)));
+    new MaxClientsShare(config, DescriptorLimit.ofProcess()).divide(shards.size(), copies);
+    node.shares().divide(copies);
+    Node shared = node.with(peering.tls());
     port.begin(shards, peering.side().transport());
     for (MapShard shard : shards) {
       HostedMember member = new HostedMember(shared, plan(map, shard), peering.side());

@@ -1,5 +1,6 @@
 package io.trivet.server.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.Option;
@@ -9,48 +10,137 @@ import io.trivet.storage.memory.MemoryBudget;
 import io.trivet.storage.memory.ProcessMemory;
 import io.trivet.storage.store.BlockCache;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/// What the copies on one node have of its machine, each as much as the next.
+/// How the copies on one node divide its memory, file descriptors and volume, each as much as the
+/// next (ADR 0017).
 ///
-/// @param logRingBytes memory for the newest part of the log, a power of two
-/// @param cache of the blocks of all stores
-/// @param writeBufferBytes of the store
-/// @param openFiles that the store may have open at one time
-/// @param memory of all copies: what one does not need, another may take
-/// @param checkpoints of all copies that are open
-record Shares(
-    long logRingBytes,
-    BlockCache cache,
-    long writeBufferBytes,
-    int openFiles,
-    MemoryBudget memory,
-    AllCheckpoints checkpoints) {
-
+/// [#divide] comes before another copy opens. It lowers the limit for keys and values, and shrinks
+/// the write buffers, open files and retained WAL of the running copies. A command cache cannot be
+/// resized, nor can the block cache while it is in use: they are accounted at their real sizes.
+///
+/// Threads: any.
+final class Shares {
   private static final long LEAST_BYTES = 4 << 20;
 
-  /// Divides the machine.
+  private final Config config;
+  private final DescriptorLimit descriptors;
+  private final MemoryBudget memory;
+  private final AllCheckpoints checkpoints = new AllCheckpoints();
+  private volatile Share share;
+
+  /// The share with which each running copy was opened.
+  @GuardedBy("this")
+  private final Map<Copy, Share> running = new HashMap<>();
+
+  /// What one copy gets.
   ///
-  /// @param copies that this node holds, at least one
-  static Shares of(Config config, int copies) throws IOException {
-    long ring = Long.highestOneBit(part(config, DurabilityOptions.LOG_RING_SIZE, 16, copies));
-    long cache = part(config, DurabilityOptions.ROCKSDB_BLOCK_CACHE_SIZE, 16, copies);
-    long writeBuffer = part(config, DurabilityOptions.ROCKSDB_WRITE_BUFFER_SIZE, 32, copies);
-    return new Shares(
-        ring,
-        new BlockCache(copies * cache),
-        writeBuffer,
-        DescriptorLimit.ofProcess().filesOfEachStore(copies),
-        MemoryBudget.of(
-            Machine.memoryBytes(),
-            Machine.heapBytes(),
-            copies * (ring + cache + writeBuffer),
-            ProcessMemory.OWN),
-        new AllCheckpoints());
+  /// @param copies among which the node is divided, at least one
+  /// @param logRingBytes of its command cache, a power of two
+  /// @param cache of the blocks of all stores
+  /// @param cacheBytes the size of that
+  /// @param writeBufferBytes of its store
+  /// @param openFiles that its store may have open at one time
+  record Share(
+      int copies,
+      long logRingBytes,
+      BlockCache cache,
+      long cacheBytes,
+      long writeBufferBytes,
+      int openFiles) {}
+
+  /// A running copy.
+  @FunctionalInterface
+  interface Copy {
+    /// Keeps to another share from now on.
+    void resize(Share share);
+  }
+
+  /// Gives the whole machine to one copy.
+  ///
+  /// @throws IOException if the process has too few file descriptors
+  Shares(Config config) throws IOException {
+    this.config = config;
+    this.descriptors = DescriptorLimit.ofProcess();
+    this.memory = MemoryBudget.of(Machine.memoryBytes(), Machine.heapBytes(), 0, ProcessMemory.OWN);
+    this.share = oneOf(1, null);
+    reserve();
+  }
+
+  /// What a copy that opens now gets.
+  Share share() {
+    return share;
+  }
+
+  /// The memory for keys and values: what one copy does not need, another may take.
+  MemoryBudget memory() {
+    return memory;
+  }
+
+  /// Those of all copies that are open.
+  AllCheckpoints checkpoints() {
+    return checkpoints;
+  }
+
+  /// Divides the machine among so many copies, running or about to open. Waits for the disk.
+  synchronized void divide(int copies) {
+    if (Math.max(1, copies) != share.copies()) {
+      share = oneOf(Math.max(1, copies), running.isEmpty() ? null : share);
+      reserve();
+      running.keySet().forEach(copy -> copy.resize(share));
+    }
+  }
+
+  /// A copy runs, and follows each new division until [#remove].
+  ///
+  /// @param opened the share that it was opened with
+  synchronized void add(Copy copy, Share opened) {
+    running.put(copy, opened);
+    reserve();
+    if (opened.copies() != share.copies()) {
+      copy.resize(share);
+    }
+  }
+
+  /// A copy is about to close; it is not resized after the return.
+  synchronized void remove(Copy copy) {
+    running.remove(copy);
+    reserve();
+  }
+
+  /// The memory that is set aside for caches and write buffers.
+  synchronized long reservedBytes() {
+    int toOpen = Math.max(0, share.copies() - running.size());
+    return running.values().stream().mapToLong(Share::logRingBytes).sum()
+        + toOpen * share.logRingBytes()
+        + share.cacheBytes()
+        + (toOpen + running.size()) * share.writeBufferBytes();
+  }
+
+  private void reserve() {
+    memory.reserve(reservedBytes());
+  }
+
+  /// @param before whose block cache is in use; null if none is
+  private Share oneOf(int copies, @Nullable Share before) {
+    long cacheBytes =
+        before == null
+            ? copies * part(DurabilityOptions.ROCKSDB_BLOCK_CACHE_SIZE, 16, copies)
+            : before.cacheBytes();
+    return new Share(
+        copies,
+        Long.highestOneBit(part(DurabilityOptions.LOG_RING_SIZE, 16, copies)),
+        before == null ? new BlockCache(cacheBytes) : before.cache(),
+        cacheBytes,
+        part(DurabilityOptions.ROCKSDB_WRITE_BUFFER_SIZE, 32, copies),
+        descriptors.filesOfEachStore(copies));
   }
 
   /// What is configured for each copy; if nothing is, an equal part of the default, and of no more
   /// than this part of the machine.
-  private static long part(Config config, Option<Long> option, int ofMachine, int copies) {
+  private long part(Option<Long> option, int ofMachine, int copies) {
     long bytes = config.get(option);
     return bytes == option.defaultValue()
         ? Math.max(LEAST_BYTES, Math.min(Machine.memoryBytes() / ofMachine, bytes) / copies)

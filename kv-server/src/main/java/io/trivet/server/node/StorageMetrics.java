@@ -32,14 +32,14 @@ final class StorageMetrics {
   static void bind(
       Metrics metrics,
       Config config,
-      Shares shares,
+      Shares.Share share,
       Storage storage,
       CommitWatermark watermark,
       LogRoom logRoom,
       NodeSaves saves) {
     StorageMetrics data = new StorageMetrics(metrics, storage, watermark);
     data.bindKeyspace();
-    data.bindLog(config, shares, logRoom);
+    data.bindLog(config, share, logRoom);
     data.bindCheckpoint(saves);
     data.bindMemory();
     data.bindStore();
@@ -61,9 +61,9 @@ final class StorageMetrics {
     metrics.bind(MetricSpecs.COLD_READS, storage.coldReader()::loadedKeys);
   }
 
-  private void bindLog(Config config, Shares shares, LogRoom logRoom) {
+  private void bindLog(Config config, Shares.Share share, LogRoom logRoom) {
     DataFiles files = new DataFiles(config.get(DurabilityOptions.DIR));
-    metrics.bind(MetricSpecs.LOG_RING_SIZE, shares::logRingBytes);
+    metrics.bind(MetricSpecs.LOG_RING_SIZE, share::logRingBytes);
     metrics.bind(MetricSpecs.LOG_STALLS, logRoom::stalls);
     metrics.bind(MetricSpecs.LOG_SIZE, files::logBytes);
     metrics.bind(MetricSpecs.DISK_FREE, files::freeBytes);

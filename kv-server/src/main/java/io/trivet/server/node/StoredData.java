@@ -18,6 +18,7 @@ import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.log.LogFailedException;
 import io.trivet.storage.log.LogListener;
 import io.trivet.storage.member.Storage;
+import io.trivet.storage.member.StorageOptions;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
 import java.util.SplittableRandom;
@@ -36,6 +37,7 @@ final class StoredData implements NodeData {
 
   private final Clock clock;
   private final Shares shares;
+  private final Shares.Share opened;
   private final Storage storage;
   private final CommitWatermark watermark;
   private final NodeListener listener;
@@ -45,10 +47,12 @@ final class StoredData implements NodeData {
   private final NodeSwitches switches = new NodeSwitches();
   private final WorkerPool workers;
   private @Nullable CopyUpkeep upkeep;
+  private Shares.@Nullable Copy resizing;
 
   private StoredData(
       Clock clock,
       Shares shares,
+      Shares.Share opened,
       Storage storage,
       CommitWatermark watermark,
       NodeListener listener,
@@ -56,6 +60,7 @@ final class StoredData implements NodeData {
       ThreadFactory threads) {
     this.clock = clock;
     this.shares = shares;
+    this.opened = opened;
     this.storage = storage;
     this.watermark = watermark;
     this.listener = listener;
@@ -79,11 +84,13 @@ final class StoredData implements NodeData {
       ThreadFactory threads)
       throws IOException {
     RedisFiles.check(config);
-    Storage opened = recover(config, shares, clock, listener);
+    Shares.Share share = shares.share();
+    Storage opened =
+        recover(config, Settings.storage(config, share, shares.memory()), clock, listener);
     StartLog.tell(config, opened.startReport());
     WorkerPool workers = new WorkerPool(WORKERS, threads, opened::transaction);
     CommitWatermark watermark = new CommitWatermark(opened.startReport().redoSequence(), permit);
-    return new StoredData(clock, shares, opened, watermark, listener, workers, threads);
+    return new StoredData(clock, shares, share, opened, watermark, listener, workers, threads);
   }
 
   /// Serves without a group: all that was recovered is committed, and from now on what this node's
@@ -106,7 +113,9 @@ final class StoredData implements NodeData {
       throws IOException {
     storage.start(
         watermark::committedSequence, () -> mayWrite.getAsBoolean() && switches.expires(), threads);
-    settings.apply(storage);
+    settings.apply(storage, shares);
+    resizing = share -> settings.resize(storage, share);
+    shares.add(resizing, opened);
     shares.checkpoints().add(saves);
   }
 
@@ -193,7 +202,7 @@ final class StoredData implements NodeData {
 
   @Override
   public void bind(Metrics metrics, Config config) {
-    StorageMetrics.bind(metrics, config, shares, storage, watermark, logRoom(), saves);
+    StorageMetrics.bind(metrics, config, opened, storage, watermark, logRoom(), saves);
   }
 
   @Override
@@ -205,6 +214,9 @@ final class StoredData implements NodeData {
   @Override
   public void close(boolean withCheckpoint) throws IOException {
     shares.checkpoints().remove(saves);
+    if (resizing != null) {
+      shares.remove(resizing);
+    }
     if (upkeep != null) {
       upkeep.close();
     }
@@ -217,12 +229,12 @@ final class StoredData implements NodeData {
     }
   }
 
-  private static Storage recover(Config config, Shares shares, Clock clock, NodeListener listener)
+  private static Storage recover(Config config, StorageOptions options, Clock clock, NodeListener listener)
       throws IOException {
     try {
       return Storage.open(
           config.get(DurabilityOptions.DIR),
-          Settings.storage(config, shares),
+          options,
           clock,
           new SplittableRandom(),
           listener);

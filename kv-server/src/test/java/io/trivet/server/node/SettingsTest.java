@@ -12,6 +12,7 @@ import io.trivet.server.config.Setting;
 import io.trivet.server.config.Transport;
 import io.trivet.server.net.IoTransport;
 import io.trivet.server.process.DescriptorLimit;
+import io.trivet.storage.memory.MemoryShare;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,21 +46,62 @@ class SettingsTest {
   void storageTakesTheShareOfAnyNumberOfCopies() throws Exception {
     Config config = ConfigLoader.load(null, List.of());
     for (int copies : List.of(1, 17, 66)) {
-      Shares shares = Shares.of(config, copies);
-      assertThat(Settings.storage(config, shares).rocks().openFiles())
-          .isEqualTo(shares.openFiles());
+      Shares shares = new Shares(config);
+      shares.divide(copies);
+      assertThat(Settings.storage(config, shares.share(), shares.memory()).rocks().openFiles())
+          .isEqualTo(shares.share().openFiles());
     }
   }
 
   @Test
   void clientsOfAllMembersTogetherHaveFileDescriptors() throws Exception {
     Config node = ConfigLoader.load(null, List.of());
-    LiveSettings.shareMaxClients(node, new DescriptorLimit(1024, 204, 612), 3, 2);
+    new MaxClientsShare(node, new DescriptorLimit(1024, 204, 612)).divide(3, 2);
     Config member = node.ofMember();
     assertThat(member.get(NetworkOptions.MAX_CLIENTS)).isEqualTo(79);
     assertThatThrownBy(
             () -> member.set(List.of(new Setting("maxclients", "80")), ConfigAccess.LOCAL))
         .hasMessageEndingWith("try with 79");
+  }
+
+  @Test
+  void maxclientsRisesAgainWhenMembersGoButNotAboveWhatTheOperatorSet() throws Exception {
+    Config node = ConfigLoader.load(null, List.of());
+    MaxClientsShare share = new MaxClientsShare(node, new DescriptorLimit(1024, 204, 612));
+    share.divide(6, 4);
+    assertThat(node.get(NetworkOptions.MAX_CLIENTS)).isLessThan(79);
+    share.divide(3, 2);
+    assertThat(node.get(NetworkOptions.MAX_CLIENTS)).isEqualTo(79);
+
+    node.set(List.of(new Setting("maxclients", "60")), ConfigAccess.LOCAL);
+    share.divide(6, 4);
+    assertThat(node.get(NetworkOptions.MAX_CLIENTS)).isLessThan(60);
+    share.divide(1, 1);
+    assertThat(node.get(NetworkOptions.MAX_CLIENTS)).isEqualTo(60);
+  }
+
+  @Test
+  void runningCopiesShrinkBeforeAnotherOneOpens() throws Exception {
+    Shares shares = new Shares(ConfigLoader.load(null, List.of()));
+    Shares.Share alone = shares.share();
+    List<Shares.Share> resized = new ArrayList<>();
+    Shares.Copy first = resized::add;
+    shares.add(first, alone);
+    MemoryShare keys = shares.memory().share();
+    long limitBytes = keys.limitBytes(0, 0);
+
+    shares.divide(2);
+    Shares.Share half = shares.share();
+    assertThat(resized).containsExactly(half);
+    assertThat(half.writeBufferBytes()).isEqualTo(alone.writeBufferBytes() / 2);
+    assertThat(half.cache()).isSameAs(alone.cache());
+    assertThat(keys.limitBytes(0, 0)).as("gives way to the second ring").isLessThan(limitBytes);
+
+    shares.divide(1);
+    assertThat(keys.limitBytes(0, 0)).isEqualTo(limitBytes);
+    shares.remove(first);
+    shares.divide(3);
+    assertThat(resized).hasSize(2);
   }
 
   /// What is used when io_uring is asked for.

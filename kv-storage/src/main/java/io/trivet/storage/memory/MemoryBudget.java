@@ -52,9 +52,9 @@ public final class MemoryBudget {
 
   private final long machineBytes;
   private final long collectionBytes;
-  private final long plannedBytes;
   private final ProcessMemory process;
   private final List<MemoryShare> shares = new CopyOnWriteArrayList<>();
+  private volatile long plannedBytes;
   private volatile long heapBytes;
   private volatile long otherBytes;
   private volatile boolean isTight;
@@ -87,6 +87,13 @@ public final class MemoryBudget {
         Math.max(LEAST_BYTES, (heapBytes - HEAP_BASE_BYTES) / 2),
         PROCESS_BYTES + reservedBytes,
         process);
+  }
+
+  /// Sets aside another amount for log rings and RocksDB; keys and values give way at once.
+  public synchronized void reserve(long reservedBytes) {
+    long planned = PROCESS_BYTES + reservedBytes;
+    otherBytes = otherBytes + planned - plannedBytes;
+    plannedBytes = planned;
   }
 
   /// The part of one more member.

@@ -40,6 +40,9 @@ public interface CheckpointStore extends AutoCloseable {
   /// Takes [#compact] back; what is running goes on.
   default void stopCompacting() throws StoreException {}
 
+  /// Changes [RocksOptions#writeBufferBytes] and [RocksOptions#openFiles].
+  default void resize(long writeBufferBytes, int openFiles) throws StoreException {}
+
   /// Copies everything written so far into a directory that is not there yet, cheaply, since the
   /// two share files where the file system lets them. On return the copy is durable.
   void copyTo(Path directory) throws StoreException;

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.MutableDBOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -196,6 +197,20 @@ final class RocksStore implements CheckpointStore {
           MutableColumnFamilyOptions.builder().setDisableAutoCompactions(true).build());
     } catch (RocksDBException e) {
       throw failure(directory, "stop of compaction", e);
+    } finally {
+      leave();
+    }
+  }
+
+  @Override
+  public void resize(long writeBufferBytes, int openFiles) throws StoreException {
+    enter();
+    try {
+      database.setOptions(
+          MutableColumnFamilyOptions.builder().setWriteBufferSize(writeBufferBytes).build());
+      database.setDBOptions(MutableDBOptions.builder().setMaxOpenFiles(openFiles).build());
+    } catch (RocksDBException e) {
+      throw failure(directory, "resize", e);
     } finally {
       leave();
     }

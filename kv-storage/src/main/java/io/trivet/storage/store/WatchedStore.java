@@ -96,6 +96,11 @@ public final class WatchedStore implements CheckpointStore {
   }
 
   @Override
+  public void resize(long writeBufferBytes, int openFiles) throws StoreException {
+    run(() -> store.resize(writeBufferBytes, openFiles));
+  }
+
+  @Override
   public void copyTo(Path directory) throws StoreException {
     run(() -> store.copyTo(directory));
   }
