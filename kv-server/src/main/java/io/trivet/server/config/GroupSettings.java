@@ -9,10 +9,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The replication group of this node, as its configuration has it.
+/// A replication group as one of its members sees it: from the configuration of a standalone group,
+/// or from the map and the roster of a cluster's shard.
 ///
-/// Invariants: what [GroupRelations] checks: two members with data and one voter, `self` among
-/// them, no id and no address twice.
+/// Invariants: `self` is among the members, and no id or address occurs twice. A standalone group
+/// has two members with data and one voter ([GroupRelations]).
 ///
 /// @param groupId the group's name
 /// @param self the member that this node is
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// @param leaseMs for which a primary may answer after a majority confirmed it
 /// @param promiseMs of silence after which a standby stands, and a standby is given up
 /// @param electionTimeoutMs of silence after which the quorum elects another leader
+/// @param bootstrap what this member may begin if nobody else has (E8)
+/// @param copyVersion the configuration version that gave this member its copy; 0 if it has had one
+///   since the bootstrap
 public record GroupSettings(
     String groupId,
     GroupMember self,
@@ -29,15 +33,39 @@ public record GroupSettings(
     CommitPolicy policy,
     int leaseMs,
     int promiseMs,
-    int electionTimeoutMs) {
+    int electionTimeoutMs,
+    Bootstrap bootstrap,
+    long copyVersion) {
 
   /// Members of a group.
   static final int MEMBERS = 3;
 
   private static final int OUTAGE_FAILOVERS = 5;
 
+  /// What a member may begin.
+  public enum Bootstrap {
+    /// The Raft quorum and the first epoch.
+    GROUP,
+    /// Only the Raft quorum: the first epoch of a split's child comes from its parent.
+    QUORUM,
+    /// Nothing: the member joins a group that exists.
+    NOTHING
+  }
+
   public GroupSettings {
     members = List.copyOf(members);
+  }
+
+  /// Those of a member that the group has had from its beginning.
+  public GroupSettings(
+      String groupId,
+      GroupMember self,
+      List<GroupMember> members,
+      CommitPolicy policy,
+      int leaseMs,
+      int promiseMs,
+      int electionTimeoutMs) {
+    this(groupId, self, members, policy, leaseMs, promiseMs, electionTimeoutMs, Bootstrap.GROUP, 0);
   }
 
   /// About how long the group takes to replace a primary that has fallen silent.
@@ -69,15 +97,22 @@ public record GroupSettings(
     String id = config.get(GroupOptions.NODE_ID);
     for (GroupMember member : members) {
       if (member.id().text().equals(id)) {
-        return of(config, member, members);
+        return of(config, config.get(GroupOptions.GROUP_ID), member, members, Bootstrap.GROUP, 0);
       }
     }
     return null;
   }
 
-  private static GroupSettings of(Config config, GroupMember self, List<GroupMember> members) {
+  /// A group of these members, with the policy and the times of a configuration.
+  public static GroupSettings of(
+      Config config,
+      String groupId,
+      GroupMember self,
+      List<GroupMember> members,
+      Bootstrap bootstrap,
+      long copyVersion) {
     return new GroupSettings(
-        config.get(GroupOptions.GROUP_ID),
+        groupId,
         self,
         members,
         policy(
@@ -86,7 +121,9 @@ public record GroupSettings(
             config.get(GroupOptions.MIN_IN_SYNC)),
         config.get(GroupOptions.GROUP_LEASE_MS),
         config.get(GroupOptions.GROUP_PROMISE_MS),
-        config.get(GroupOptions.GROUP_ELECTION_TIMEOUT_MS));
+        config.get(GroupOptions.GROUP_ELECTION_TIMEOUT_MS),
+        bootstrap,
+        copyVersion);
   }
 
   /// The policy that options come to.
@@ -153,7 +190,8 @@ public record GroupSettings(
   public GroupSettings with(List<GroupMember> moved) {
     GroupMember own =
         moved.stream().filter(member -> member.id().equals(self.id())).findFirst().orElse(self);
-    return new GroupSettings(groupId, own, moved, policy, leaseMs, promiseMs, electionTimeoutMs);
+    return new GroupSettings(
+        groupId, own, moved, policy, leaseMs, promiseMs, electionTimeoutMs, bootstrap, copyVersion);
   }
 
   /// The member with an id; null if there is none.

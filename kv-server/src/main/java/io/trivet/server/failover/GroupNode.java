@@ -1,8 +1,8 @@
 package io.trivet.server.failover;
 
+import io.trivet.raft.ConfigQuorum;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.NodeId;
-import io.trivet.raft.jraft.JRaftConfigQuorum;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.server.replication.LinkPort;
@@ -31,10 +31,11 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// This node as a member of its group: its vote, and if it keeps data, its copy.
+/// One run of a member in its group: its roles, and its copy if it keeps data. The member's vote
+/// outlives the run.
 ///
 /// ```
-///  DIR/raft/   the vote (RaftDirectory)
+///  DIR/raft/   the vote (QuorumMember)
 ///  DIR/group/  identity and promises of the copy (MemberFiles)
 ///  DIR/group-data  says that the data is the group's (GroupDataMark)
 /// ```
@@ -52,7 +53,7 @@ public final class GroupNode implements AutoCloseable {
   private final GroupView view;
   private final LinkPort links;
   private final StandbySessions sessions;
-  private @Nullable JRaftConfigQuorum quorum;
+  private @Nullable ConfigQuorum quorum;
   private @Nullable DataMember member;
   private @Nullable Availability availability;
 
@@ -74,16 +75,17 @@ public final class GroupNode implements AutoCloseable {
   /// Takes part in the group.
   ///
   /// @param directory of the node's data
-  /// @param peers stays the caller's, who closes it after the groups
+  /// @param vote is started unless it runs; stays the caller's, who closes it after this
   /// @param data null on a voter, and while a corrupt copy is closed
   /// @throws IOException if a file is damaged or in use
   public static GroupNode start(
       GroupSettings settings,
       Path directory,
-      PeerSide peers,
+      QuorumMember vote,
       NodeSurroundings node,
       @Nullable MemberData data)
       throws IOException {
+    PeerSide peers = vote.peers();
     GroupThread group =
         new GroupThread(
             settings.groupId(), node.threads(), node.clock()::monotonicNs, node.onFailure());
@@ -114,7 +116,7 @@ public final class GroupNode implements AutoCloseable {
             sessions);
     boolean isStarted = false;
     try {
-      made.open(settings, directory, peers, node, data);
+      made.open(settings, directory, vote, node, data);
       isStarted = true;
       return made;
     } finally {
@@ -271,27 +273,21 @@ public final class GroupNode implements AutoCloseable {
   private void open(
       GroupSettings settings,
       Path directory,
-      PeerSide peers,
+      QuorumMember vote,
       NodeSurroundings node,
       @Nullable MemberData data)
       throws IOException {
+    PeerSide peers = vote.peers();
     links.open(sessions);
     Disk own = RealDisk.at(directory); // durably: it is to hold votes
-    if (!Files.exists(directory.resolve("raft"))) {
+    if (!Files.exists(directory.resolve(QuorumMember.DIRECTORY))) {
       new GroupDataMark(own).clear(); // this may be another group
     }
-    JRaftConfigQuorum joined =
-        QuorumMember.start(
-            settings,
-            directory.resolve("raft"),
-            peers.raft(),
-            node.random(),
-            node.waiting(),
-            node.onFailure());
+    QuorumMember.Running running = vote.join(settings, directory, node.waiting());
+    ConfigQuorum joined = running.shared().view();
     quorum = joined;
-    view.votes(joined::hasVote);
+    view.votes(running.quorum()::hasVote);
     view.quorums(peers.raft().recovery());
-    joined.watch(peers::committed);
     if (data == null) {
       view.roles().withoutData();
       new VoterWatch(joined, group, view::observed).start();
@@ -302,7 +298,8 @@ public final class GroupNode implements AutoCloseable {
       openCopy(settings, directory, peers, node, data, joined);
     }
     availability =
-        new Availability(settings, joined, view, member, group, peers.raft().pulse().isKept());
+        new Availability(
+            settings, running.quorum(), view, member, group, peers.raft().pulse().isKept());
   }
 
   private void openCopy(
@@ -311,7 +308,7 @@ public final class GroupNode implements AutoCloseable {
       PeerSide peers,
       NodeSurroundings node,
       MemberData data,
-      JRaftConfigQuorum joined)
+      ConfigQuorum joined)
       throws IOException {
     GroupLog log = data.storage().log();
     Disk known = RealDisk.at(directory.resolve(MEMBER));

@@ -4,7 +4,6 @@ import io.trivet.raft.jraft.FreshMember;
 import io.trivet.raft.jraft.JRaftConfigQuorum;
 import io.trivet.raft.jraft.PeerAddress;
 import io.trivet.raft.jraft.QuorumSettings;
-import io.trivet.raft.jraft.RaftPort;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
 import java.io.IOException;
@@ -13,38 +12,87 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
-/// This node's vote in its group.
-final class QuorumMember {
+/// This node's vote in one group, stored in the member's `raft` directory.
+///
+/// The vote runs from its first start until [#close], while the member's data is opened, replaced
+/// or dropped (E12).
+///
+/// Threads: one at a time.
+public final class QuorumMember implements AutoCloseable {
+  /// Persistent: never change, never reuse.
+  public static final String DIRECTORY = "raft";
 
   /// More elections than a proposal or a read may have to sit out.
   private static final int ANSWER_ELECTIONS = 3;
 
-  private QuorumMember() {}
+  private final PeerSide peers;
+  private final RandomGenerator random;
+  private final Consumer<Throwable> onFailure;
+  private volatile @Nullable Running running;
 
-  /// Takes part in the quorum. A node without a directory first waits until the others have told it
-  /// whether it may have voted before, and if so, until the leader has taken it in.
+  /// The vote once it has started.
+  record Running(JRaftConfigQuorum quorum, SharedQuorum shared) {}
+
+  /// Starts nothing yet.
   ///
-  /// @param directory of the quorum's files
+  /// @param peers stays the caller's, who closes it after the vote
   /// @param random names this node's identity in the quorum
-  /// @param waiting told before each of these waits
   /// @param onFailure told when this member cannot go on: the node must stop
-  /// @throws IOException if the directory is damaged or in use
-  static JRaftConfigQuorum start(
-      GroupSettings settings,
-      Path directory,
-      RaftPort port,
-      RandomGenerator random,
-      Waiting waiting,
-      Consumer<Throwable> onFailure)
-      throws IOException {
-    List<PeerAddress> members = settings.members().stream().map(QuorumMember::address).toList();
-    if (FreshMember.asksOthers(directory)) {
-      waiting.begins();
+  public QuorumMember(PeerSide peers, RandomGenerator random, Consumer<Throwable> onFailure) {
+    this.peers = peers;
+    this.random = random;
+    this.onFailure = onFailure;
+  }
+
+  /// The peer port that it uses.
+  public PeerSide peers() {
+    return peers;
+  }
+
+  /// Starts the vote if it has run before, which needs no other node.
+  ///
+  /// @param directory of the member
+  /// @throws IOException if its directory is another member's, or in use
+  public void resume(GroupSettings settings, Path directory) throws IOException {
+    if (running == null && !FreshMember.asksOthers(directory.resolve(DIRECTORY))) {
+      running = start(settings, directory.resolve(DIRECTORY));
     }
+  }
+
+  /// Starts the vote unless it runs, and returns when the group has admitted it. A member without a
+  /// directory first waits until the others have told it whether it may have voted before.
+  ///
+  /// @param directory of the member
+  /// @param waiting told before each wait for other nodes
+  /// @throws IOException if its directory is another member's or in use, or on an interrupt
+  Running join(GroupSettings settings, Path directory, Waiting waiting) throws IOException {
+    Running present = running;
+    if (present == null) {
+      if (FreshMember.asksOthers(directory.resolve(DIRECTORY))) {
+        waiting.begins();
+      }
+      present = start(settings, directory.resolve(DIRECTORY));
+      running = present;
+    }
+    try {
+      if (!present.quorum().isAdmitted()) {
+        waiting.begins();
+      }
+      present.quorum().awaitAdmission();
+      return present;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted before the group admitted this node");
+    }
+  }
+
+  private Running start(GroupSettings settings, Path directory) throws IOException {
+    List<PeerAddress> members = settings.members().stream().map(QuorumMember::address).toList();
     PeerAddress self =
         FreshMember.enter(
-            settings.groupId(), address(settings.self()), members, directory, port, random);
+            settings.groupId(), address(settings.self()), members, directory, peers.raft(), random);
     QuorumSettings quorum =
         new QuorumSettings(
             settings.groupId(),
@@ -53,30 +101,24 @@ final class QuorumMember {
             directory,
             settings.electionTimeoutMs(),
             ANSWER_ELECTIONS * settings.electionTimeoutMs());
-    return admitted(
-        JRaftConfigQuorum.start(quorum, settings.self().id(), port, onFailure), waiting);
-  }
-
-  private static JRaftConfigQuorum admitted(JRaftConfigQuorum quorum, Waiting waiting)
-      throws IOException {
-    try {
-      if (!quorum.isAdmitted()) {
-        waiting.begins();
-      }
-      quorum.awaitAdmission();
-      return quorum;
-    } catch (IOException e) {
-      quorum.close();
-      throw e;
-    } catch (InterruptedException e) {
-      quorum.close();
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted before the group admitted this node");
-    }
+    JRaftConfigQuorum started =
+        JRaftConfigQuorum.start(quorum, settings.self().id(), peers.raft(), onFailure);
+    started.watch(peers::committed);
+    return new Running(started, SharedQuorum.of(started));
   }
 
   private static PeerAddress address(GroupMember member) {
     int priority = member.isVoter() ? PeerAddress.VOTER_PRIORITY : PeerAddress.DATA_PRIORITY;
     return new PeerAddress(member.peer().host(), member.peer().port(), 0, priority);
+  }
+
+  /// Stops voting.
+  @Override
+  public void close() {
+    Running present = running;
+    running = null;
+    if (present != null) {
+      present.quorum().close();
+    }
   }
 }

@@ -5,10 +5,13 @@ import io.trivet.raft.NodeId;
 import io.trivet.server.cluster.Tenure;
 import io.trivet.server.failover.CopyHealth;
 import io.trivet.server.failover.PeerSide;
+import io.trivet.server.failover.QuorumMember;
 import io.trivet.server.metrics.Health;
+import io.trivet.server.process.FatalError;
 import io.trivet.server.process.Probe;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -19,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /// A member on this node: the copy of a shard, or its vote.
 ///
-/// When there is other data on the disk, as after an image from the primary, it begins anew on that
-/// while its neighbours go on. Each time is a [MemberRun].
+/// When there is other data on the disk, as after a full resync, it restarts on that data while its
+/// neighbours and its own vote go on (E12). Each time is a [MemberRun].
 ///
 /// Threads: any; a start, a new beginning and the end exclude each other.
 final class HostedMember implements ServingPart {
@@ -31,7 +34,7 @@ final class HostedMember implements ServingPart {
 
   private final Node node;
   private final MemberPlan plan;
-  private final @Nullable PeerSide peers;
+  private final @Nullable QuorumMember vote;
   private final CopyHealth copy;
   private final Object joins = new Object();
 
@@ -44,6 +47,7 @@ final class HostedMember implements ServingPart {
   private volatile @Nullable MemberRun run;
   private volatile boolean isRecovered;
   private volatile boolean hasWaited;
+  private volatile boolean hasLeft;
 
   /// Why no clients are served now; empty if they are.
   private volatile String absence = RECOVERING;
@@ -52,7 +56,10 @@ final class HostedMember implements ServingPart {
   HostedMember(Node node, MemberPlan plan, @Nullable PeerSide peers) {
     this.node = node;
     this.plan = plan;
-    this.peers = peers;
+    this.vote =
+        peers == null
+            ? null
+            : new QuorumMember(peers, new SecureRandom(), FatalError.haltUnless(() -> hasLeft));
     this.copy = new CopyHealth(plan.toString());
   }
 
@@ -80,8 +87,8 @@ final class HostedMember implements ServingPart {
 
   /// Recovers its data, takes its part in the group and serves clients.
   ///
-  /// @throws IOException if the data or an address is not to be had, with what to change; nothing
-  ///   is open then
+  /// @throws IOException if the data or an address is not to be had, with what to change; only the
+  ///   vote may be running then
   synchronized void start() throws IOException {
     try {
       open();
@@ -97,7 +104,8 @@ final class HostedMember implements ServingPart {
       throw new IOException(STOPPING);
     }
     MemberRun begun =
-        MemberRun.recover(node, plan, copy, () -> Server.startThread("restart", this::restart));
+        MemberRun.recover(
+            node, plan, vote, copy, () -> Server.startThread("restart", this::restart));
     isRecovered = true;
     absence = RECOVERING; // replaces the error of an earlier attempt
     boolean isServing = false;
@@ -157,7 +165,7 @@ final class HostedMember implements ServingPart {
 
   @Override
   public @Nullable PeerSide peers() {
-    return peers;
+    return vote == null ? null : vote.peers();
   }
 
   @Override
@@ -191,6 +199,10 @@ final class HostedMember implements ServingPart {
       MemberRun present = run;
       if (present != null) {
         present.leave();
+      }
+      hasLeft = true;
+      if (vote != null) {
+        vote.close();
       }
     }
   }
@@ -294,7 +306,7 @@ final class HostedMember implements ServingPart {
       joining = Thread.currentThread();
     }
     try {
-      begun.join(peers, this::waits);
+      begun.join(vote, this::waits);
     } finally {
       synchronized (joins) {
         joining = null;

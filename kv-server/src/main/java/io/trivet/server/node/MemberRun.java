@@ -18,7 +18,7 @@ import io.trivet.server.failover.FailoverCall;
 import io.trivet.server.failover.GroupNode;
 import io.trivet.server.failover.MemberData;
 import io.trivet.server.failover.NodeSurroundings;
-import io.trivet.server.failover.PeerSide;
+import io.trivet.server.failover.QuorumMember;
 import io.trivet.server.failover.RoleGate;
 import io.trivet.server.failover.Waiting;
 import io.trivet.server.metrics.MetricSpecs;
@@ -130,9 +130,12 @@ final class MemberRun {
 
   /// Recovers the data of a member. One whose copy is closed for corruption runs without data.
   ///
+  /// @param vote is started first in a cluster, where a slow or failed recovery must not cost the
+  ///   shard a vote; null if there is no group
   /// @param restart has it begin anew, without waiting for that
   /// @throws IOException if it is not to be had; the message says what to change
-  static MemberRun recover(Node node, MemberPlan plan, CopyHealth copy, Runnable restart)
+  static MemberRun recover(
+      Node node, MemberPlan plan, @Nullable QuorumMember vote, CopyHealth copy, Runnable restart)
       throws IOException {
     Config config = plan.configuration().get();
     Metrics metrics = node.metrics().ofMember(plan.label());
@@ -141,6 +144,10 @@ final class MemberRun {
     NodeData data = null;
     boolean isWhole = false;
     try {
+      GroupSettings settings = GroupSettings.of(config);
+      if (vote != null && settings != null && plan.cluster() != null) {
+        vote.resume(settings, config.get(DurabilityOptions.DIR));
+      }
       data = data(node, plan, config, metrics, gate, copy, restart);
       Services services =
           new Services(
@@ -202,13 +209,13 @@ final class MemberRun {
 
   /// Begins to commit: alone, or as the group decides.
   ///
-  /// @param peers null if there is no group
+  /// @param vote null if there is no group
   /// @param waiting told before it waits for other nodes
-  void join(@Nullable PeerSide peers, Waiting waiting) throws IOException {
+  void join(@Nullable QuorumMember vote, Waiting waiting) throws IOException {
     MemberBackups made = data instanceof StoredData stored ? backups(stored) : null;
     backups = made;
     GroupAccess access =
-        settings == null || peers == null ? alone() : inGroup(settings, peers, waiting);
+        settings == null || vote == null ? alone() : inGroup(settings, vote, waiting);
     services.begin(
         facts(),
         data,
@@ -265,14 +272,14 @@ final class MemberRun {
     return new SingleNode();
   }
 
-  private GroupAccess inGroup(GroupSettings settings, PeerSide peers, Waiting waiting)
+  private GroupAccess inGroup(GroupSettings settings, QuorumMember vote, Waiting waiting)
       throws IOException {
     StoredData stored = data instanceof StoredData copy ? copy : null;
     GroupNode joined =
         GroupNode.start(
             settings,
             config.get(DurabilityOptions.DIR),
-            peers,
+            vote,
             surroundings(waiting),
             stored == null ? null : new MemberData(stored.storage(), stored.watermark(), gate));
     group = joined;

@@ -94,8 +94,8 @@ final class Settings {
     return Volume.of(config.get(DurabilityOptions.DIR));
   }
 
-  /// The log that waits for a checkpoint takes at most an eighth of the volume, and a quarter of
-  /// it for all copies.
+  /// The log that waits for a checkpoint takes at most an eighth of the volume, and a quarter of it
+  /// for all copies.
   static CheckpointOptions checkpoint(Config config, Shares.Share share) {
     CheckpointOptions defaults = CheckpointOptions.defaults();
     return defaults

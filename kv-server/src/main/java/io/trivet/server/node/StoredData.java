@@ -229,15 +229,12 @@ final class StoredData implements NodeData {
     }
   }
 
-  private static Storage recover(Config config, StorageOptions options, Clock clock, NodeListener listener)
+  private static Storage recover(
+      Config config, StorageOptions options, Clock clock, NodeListener listener)
       throws IOException {
     try {
       return Storage.open(
-          config.get(DurabilityOptions.DIR),
-          options,
-          clock,
-          new SplittableRandom(),
-          listener);
+          config.get(DurabilityOptions.DIR), options, clock, new SplittableRandom(), listener);
     } catch (DirectoryLockedException e) {
       throw new IOException("dir: " + e.getMessage(), e);
     }
