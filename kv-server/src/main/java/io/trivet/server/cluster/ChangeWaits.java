@@ -1,39 +1,38 @@
 package io.trivet.server.cluster;
 
-import io.trivet.server.view.ClusterFacts;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
 
-/// Those who wait until something else is known of the cluster: mostly clients whose shard has no
-/// primary at the moment.
+/// Those who wait until something changes: mostly clients whose shard or group has no primary at
+/// the moment.
 ///
 /// Threads: any. Bounded by the number of connections, each of which waits once.
-final class ChangeWaits {
-  private final Supplier<ClusterFacts> facts;
+public final class ChangeWaits {
 
   /// By the order in which they came, and in which they go on.
   private final NavigableMap<Long, Runnable> waiters = new ConcurrentSkipListMap<>();
 
   private final AtomicLong lastNumber = new AtomicLong();
 
-  ChangeWaits(Supplier<ClusterFacts> facts) {
-    this.facts = facts;
-  }
-
-  void await(ClusterFacts seen, long timeoutMs, ScheduledExecutorService loop, Runnable resume) {
+  /// Runs `resume` once on `loop`: at the next [#changed], or when the time is over.
+  ///
+  /// @param hasChanged whether the change came before this call
+  public void await(
+      BooleanSupplier hasChanged, long timeoutMs, ScheduledExecutorService loop, Runnable resume) {
     long number = lastNumber.incrementAndGet();
     waiters.put(number, () -> loop.execute(resume));
     var _ = loop.schedule(() -> end(number), timeoutMs, TimeUnit.MILLISECONDS);
-    if (facts.get() != seen) {
+    if (hasChanged.getAsBoolean()) {
       end(number); // the change came in between
     }
   }
 
-  void changed() {
+  /// Resumes all who wait.
+  public void changed() {
     waiters.keySet().forEach(this::end);
   }
 

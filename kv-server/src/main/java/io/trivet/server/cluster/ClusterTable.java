@@ -58,7 +58,7 @@ public final class ClusterTable {
 
   private final NodeId self;
   private final Clock clock;
-  private final ChangeWaits waits = new ChangeWaits(this::facts);
+  private final ChangeWaits waits = new ChangeWaits();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile ClusterFacts facts = ClusterFacts.NONE;
 

@@ -31,7 +31,7 @@ record PortView(
   @Override
   public void await(
       ClusterFacts seen, long timeoutMs, ScheduledExecutorService loop, Runnable resume) {
-    waits.await(seen, timeoutMs, loop, resume);
+    waits.await(() -> table.facts() != seen, timeoutMs, loop, resume);
   }
 
   @Override

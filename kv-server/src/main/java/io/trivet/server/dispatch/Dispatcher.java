@@ -3,6 +3,7 @@ package io.trivet.server.dispatch;
 import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
+import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.ContainerHandler;
 import io.trivet.server.command.DeferredHandler;
@@ -22,7 +23,7 @@ import io.trivet.server.resp.KeysAhead;
 import io.trivet.server.resp.Request;
 import io.trivet.server.script.LongRun;
 import io.trivet.server.session.BlockedCall;
-import io.trivet.server.session.Entrance;
+import io.trivet.server.session.Route;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.storage.keyspace.ColdMissException;
@@ -34,6 +35,7 @@ import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.keyspace.SlotTakenException;
 import io.trivet.storage.keyspace.WrongTypeException;
 import io.trivet.storage.time.Clock;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -131,7 +133,7 @@ public final class Dispatcher implements AutoCloseable {
     return outcome;
   }
 
-  /// Refuses a request, holds it back, passes it on to another member, or admits it here.
+  /// Checks that the session may run a request, and follows its route.
   private RequestState route(Client client, Request request) {
     Session session = client.session();
     CommandSpec spec = shared.commands().find(request);
@@ -142,28 +144,63 @@ public final class Dispatcher implements AutoCloseable {
     }
     session.began(spec);
     CommandError refusal = Refusals.refusal(session, spec, request);
-    Elsewhere elsewhere = client.elsewhere();
-    if (refusal == null && elsewhere != null) {
-      RequestState outcome = elsewhere.take(spec, request);
-      if (outcome != null) {
-        return outcome;
-      }
-    }
-    if (refusal == null) {
-      refusal = refusals.refusalHere(session, spec, request);
-      if (refusal != null && elsewhere != null && refusal.isOfRole()) {
-        RequestState outcome = elsewhere.take(spec, request); // it has ceased to serve since
-        if (outcome != null) {
-          return outcome;
-        }
-      }
-    }
     if (refusal != null) {
-      if (session.entrance() != Entrance.PEER && session.awaitsPrimary(refusal, client::resume)) {
-        return RequestState.AGAIN;
+      return refuse(session, spec, refusal);
+    }
+    Route route = session.router().route(spec, request);
+    return route instanceof Route.Local // the common case, ahead of the slower switch
+        ? serve(client, spec, request)
+        : follow(route, client, spec, request);
+  }
+
+  private RequestState follow(Route route, Client client, CommandSpec spec, Request request) {
+    Session session = client.session();
+    return switch (route) {
+      case Route.Local _ -> serve(client, spec, request);
+      case Route.Forward forward -> elsewhere(client).forward(forward, spec, request);
+      case Route.Scatter scatter -> elsewhere(client).scatter(scatter, spec, request);
+      case Route.Redirect(CommandError error) -> refuse(session, spec, error);
+      case Route.Refuse.Rejected(CommandError error) -> refuse(session, spec, error);
+      case Route.Refuse.Unroutable(Reply reply) -> {
+        if (spec.handler() == FlowHandler.EXEC) {
+          session.transaction().close();
+        }
+        session.reply(reply, 0);
+        yield RequestState.DONE;
       }
-      refusals.refuse(session, spec, refusal);
-      return RequestState.DONE;
+      case Route.Wait.Earlier _ -> elsewhere(client).awaitEarlier();
+      case Route.Wait.Commit _ -> Backpressure.awaitDelivery(client);
+      case Route.Wait.Primary wait -> {
+        session.router().await(wait, client::resume);
+        yield RequestState.AGAIN;
+      }
+      case Route.Wait.Role wait -> {
+        session.router().await(wait, client::resume);
+        yield RequestState.AGAIN;
+      }
+    };
+  }
+
+  private static Elsewhere elsewhere(Client client) {
+    return Objects.requireNonNull(client.elsewhere(), "only the node port forwards");
+  }
+
+  private RequestState refuse(Session session, CommandSpec spec, CommandError reason) {
+    refusals.refuse(session, spec, reason);
+    return RequestState.DONE;
+  }
+
+  /// Admits a request that was routed to this member, unless a limit or a pause is in its way.
+  private RequestState serve(Client client, CommandSpec spec, Request request) {
+    Session session = client.session();
+    Elsewhere elsewhere = client.elsewhere();
+    if (elsewhere != null
+        && (spec.group() == CommandGroup.SCRIPTING || spec.handler() == FlowHandler.EXEC)) {
+      elsewhere.beforeLocal(spec, request);
+    }
+    CommandError refusal = refusals.refusalHere(session, spec);
+    if (refusal != null) {
+      return refuse(session, spec, refusal);
     }
     if (shared.clientPause().holds(spec, session.transaction())
         && !scripting.passesPause(session, spec, request, time.nowMs())) {

@@ -2,17 +2,26 @@ package io.trivet.server.dispatch;
 
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.resp.Request;
-import org.jspecify.annotations.Nullable;
+import io.trivet.server.session.InFlight;
+import io.trivet.server.session.Route;
 
-/// Has commands executed that are not this member's: each client of the node's own port has one.
+/// Follows the routes that lead to other nodes: each client of the node port has one.
+///
+/// A request's arguments need to be valid only during a call.
 ///
 /// Threads: the client's event loop.
-public interface Elsewhere {
+public interface Elsewhere extends InFlight {
+  /// Sends a request to the primary of a shard.
+  RequestState forward(Route.Forward route, CommandSpec spec, Request request);
 
-  /// Takes a command that the session may run. Its words need to be valid only during the call.
-  ///
-  /// @return null if it is to be executed here
-  @Nullable RequestState take(CommandSpec spec, Request request);
+  /// Sends parts of a request to several primaries.
+  RequestState scatter(Route.Scatter route, CommandSpec spec, Request request);
+
+  /// Resumes the client when fewer of its requests are in flight.
+  RequestState awaitEarlier();
+
+  /// A command about scripts, or an EXEC, is about to run on the session's present member.
+  void beforeLocal(CommandSpec spec, Request request);
 
   /// Whether the client waits for another member.
   boolean isAwaited();

@@ -165,7 +165,9 @@ final class KeyedExecution {
       txn.requireResident(keys); // what has expired is deleted now: it is no change later
       txn.commit();
       for (Bytes key : keys) {
-        session.transaction().watch(exec.watched(session.databaseIndex(), key, txn));
+        session
+            .transaction()
+            .watch(exec.watched(session.databaseIndex(), key, txn), session.member().shard());
       }
     } finally {
       txn.commit();

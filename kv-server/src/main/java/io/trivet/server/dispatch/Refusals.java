@@ -42,17 +42,17 @@ final class Refusals {
     return tooLarge;
   }
 
-  /// Why this member does not execute it now, or null.
-  @Nullable CommandError refusalHere(Session session, CommandSpec spec, Request request) {
-    CommandError refusal = session.refusalHere(spec, request);
-    if (refusal == null
-        && spec.has(CommandFlag.TELLS_BUSY)
-        && session.entrance() != Entrance.PEER) {
+  /// Why this member cannot execute a request that was routed to it, or null.
+  @Nullable CommandError refusalHere(Session session, CommandSpec spec) {
+    if (session.server().storage().isMemoryFull() && session.needsMemory(spec)) {
+      return new CommandError(ErrorText.OUT_OF_MEMORY);
+    }
+    if (spec.has(CommandFlag.TELLS_BUSY) && session.entrance() != Entrance.PEER) {
       return session.server().scripts().longRun().busy();
     }
-    return refusal == null && needsDisk(session, spec) && shared.logRoom().isDiskShort()
+    return needsDisk(session, spec) && shared.logRoom().isDiskShort()
         ? new CommandError(ErrorText.DISK_RESERVE)
-        : refusal;
+        : null;
   }
 
   /// On a node's own port only EXEC tells whose disk the queued writes are for.

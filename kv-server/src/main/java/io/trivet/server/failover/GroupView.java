@@ -246,8 +246,13 @@ final class GroupView implements GroupAccess {
   }
 
   @Override
-  public boolean awaitRole(ScheduledExecutorService loop, Runnable resume) {
-    return roles.held().hold(loop, resume);
+  public long unsettledMs() {
+    return roles.unsettledMs();
+  }
+
+  @Override
+  public void awaitRole(long timeoutMs, ScheduledExecutorService loop, Runnable resume) {
+    roles.awaitRole(timeoutMs, loop, resume);
   }
 
   @Override

@@ -4,11 +4,14 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
+import io.trivet.server.cluster.ChangeWaits;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.server.view.ServingState;
 import io.trivet.storage.time.Clock;
 import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// Threads: changed and read by any.
 final class RoleState {
 
-  private final HeldCommands held;
+  private final Clock clock;
+  private final ChangeWaits waits = new ChangeWaits();
   private volatile GroupSettings settings;
   private volatile LongSupplier stalenessMs = () -> Long.MAX_VALUE;
   private volatile GroupConfig config = GroupConfig.NONE;
@@ -37,11 +41,18 @@ final class RoleState {
   @GuardedBy("this")
   private boolean isWithoutData;
 
+  /// Whether it has lost its role, and when. Not so before its first.
+  @GuardedBy("this")
+  private boolean hasLostRole;
+
+  @GuardedBy("this")
+  private long lostRoleNs;
+
   private volatile ServingState serving;
   private volatile Runnable listener = () -> {};
 
   RoleState(GroupSettings settings, Clock clock) {
-    this.held = new HeldCommands(clock);
+    this.clock = clock;
     this.settings = settings;
     synchronized (this) {
       this.serving = derived();
@@ -52,8 +63,16 @@ final class RoleState {
     return serving;
   }
 
-  HeldCommands held() {
-    return held;
+  /// See [io.trivet.server.view.GroupAccess#unsettledMs].
+  synchronized long unsettledMs() {
+    return hasLostRole
+        ? TimeUnit.NANOSECONDS.toMillis(clock.monotonicNs() - lostRoleNs)
+        : Long.MAX_VALUE;
+  }
+
+  /// See [io.trivet.server.view.GroupAccess#awaitRole].
+  void awaitRole(long timeoutMs, ScheduledExecutorService loop, Runnable resume) {
+    waits.await(() -> !(serving instanceof ServingState.Unsettled), timeoutMs, loop, resume);
   }
 
   /// Has a standby's answers judged by this: how old they may be.
@@ -123,11 +142,13 @@ final class RoleState {
     ServingState next = derived();
     boolean isUnsettled = next instanceof ServingState.Unsettled;
     if (isUnsettled && !(serving instanceof ServingState.Unsettled)) {
-      held.changeBegan(); // before any command can see the new state
+      hasLostRole = true;
+      lostRoleNs = clock.monotonicNs();
     }
     serving = next;
     if (!isUnsettled) {
-      held.changeEnded();
+      hasLostRole = false;
+      waits.changed();
     }
   }
 

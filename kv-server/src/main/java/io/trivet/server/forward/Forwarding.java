@@ -52,7 +52,7 @@ public final class Forwarding implements AutoCloseable {
     LaneLoop lanes =
         loops.computeIfAbsent(
             loop, _ -> new LaneLoop(loop, transport, cluster, patienceMs, clock, allocator));
-    return new Forwarder(client, lanes, cluster);
+    return new Forwarder(client, lanes);
   }
 
   /// Its clients are gone: closes the connections to other members.

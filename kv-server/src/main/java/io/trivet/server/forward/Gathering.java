@@ -2,13 +2,10 @@ package io.trivet.server.forward;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.util.ReferenceCountUtil;
-import io.trivet.raft.PeerVersions;
-import io.trivet.raft.map.ClusterMap;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.KeySpec;
-import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
 import io.trivet.server.thread.BufferShortage;
@@ -55,18 +52,6 @@ final class Gathering {
     for (int i = 0; i < shards.size(); i++) {
       gathering.ask(i, shards.get(i).number(), spec, request);
     }
-  }
-
-  /// Why a command must not be split yet, or null. Older primaries do not know MSETEX, so only the
-  /// upgraded shards would execute their parts.
-  static @Nullable CommandError refusalToSplit(CommandSpec spec, ClusterFacts facts) {
-    ClusterMap map = facts.map();
-    return spec.name().equals("msetex")
-            && map != null
-            && map.peerVersion() < PeerVersions.WITH_RECOVERY
-        ? new CommandError(
-            ErrorText.NEEDS_PEER_VERSION, "MSETEX across shards", PeerVersions.WITH_RECOVERY)
-        : null;
   }
 
   /// Has each shard execute a request for its own keys, and for what belongs to them. Where the

@@ -4,12 +4,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.trivet.raft.peer.PeerTransport;
-import io.trivet.server.command.CommandSpec;
-import io.trivet.server.command.CommandTable;
 import io.trivet.server.thread.RootTask;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.storage.time.Clock;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -33,9 +30,6 @@ final class LaneLoop {
   private final Map<Way, Lane> lanes = new HashMap<>();
   private final SpareLanes spares = new SpareLanes(this);
   private final ScriptLoads scriptLoads = new ScriptLoads(this);
-
-  /// By the number of the command; empty before the first one.
-  private Reach[] reaches = {};
 
   /// @param patienceMs how long a command may look for somebody who executes it
   LaneLoop(
@@ -82,16 +76,6 @@ final class LaneLoop {
     spares.close();
     lanes.values().forEach(Lane::close);
     lanes.clear();
-  }
-
-  /// How far a command reaches.
-  Reach reach(CommandSpec spec) {
-    if (reaches.length == 0) {
-      CommandTable table = spec.table();
-      reaches = new Reach[table.size()];
-      Arrays.setAll(reaches, id -> Reach.of(table.byId(id)));
-    }
-    return reaches[spec.id()];
   }
 
   EventLoop executor() {

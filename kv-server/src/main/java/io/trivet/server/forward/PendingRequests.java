@@ -13,6 +13,7 @@ import io.trivet.server.session.Outbox;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.server.view.ReplyMode;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -31,6 +32,10 @@ final class PendingRequests implements Asker {
 
   private final Client client;
   private final LaneLoop lanes;
+
+  /// The shards to which requests were forwarded since nothing was in flight.
+  private final BitSet shards = new BitSet();
+
   private @Nullable Run last;
   private @Nullable TrackedLanes tracked;
 
@@ -77,6 +82,19 @@ final class PendingRequests implements Asker {
   /// Whether nothing is under way.
   boolean isEmpty() {
     return bytes == 0;
+  }
+
+  /// Whether requests to a shard may be in flight.
+  boolean includes(int shard) {
+    return bytes > 0 && shards.get(shard);
+  }
+
+  /// A request is about to be forwarded to a shard, and the client will not wait for its reply.
+  void forwardsTo(int shard) {
+    if (bytes == 0) {
+      shards.clear();
+    }
+    shards.set(shard);
   }
 
   /// Whether what is under way goes over other connections than what comes now, which could

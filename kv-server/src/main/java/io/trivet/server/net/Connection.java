@@ -21,6 +21,7 @@ import io.trivet.server.resp.RequestEncoder;
 import io.trivet.server.session.BlockedCall;
 import io.trivet.server.session.ClientMemory;
 import io.trivet.server.session.Entrance;
+import io.trivet.server.session.LocalShards;
 import io.trivet.server.session.Outbox;
 import io.trivet.server.session.Session;
 import io.trivet.server.thread.BufferShortage;
@@ -105,6 +106,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     this.ends = ends;
     this.session = sessions.apply(this);
     this.elsewhere = forwarding == null ? null : forwarding.of(this, loop.eventLoop());
+    if (elsewhere != null) {
+      session.router().forNodePort(new LocalShards(session.member()), elsewhere);
+    }
     decoder.authenticated(session.isAuthenticated());
   }
 

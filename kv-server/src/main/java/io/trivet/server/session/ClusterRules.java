@@ -12,7 +12,6 @@ import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ServingState;
 import io.trivet.server.view.ShardFacts;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// What a client of a shard's port is answered where the member does not serve its command, as
@@ -27,38 +26,18 @@ import org.jspecify.annotations.Nullable;
 /// | channels of this shard | served; others as keys |
 ///
 /// MOVED names only a primary that has said that it serves. While there is none the command is held
-/// back, until the shard has been without one for [#WAIT_MS]; then it gets CLUSTERDOWN.
+/// back, until the shard has been without one for [Router#WAIT_MS]; then it gets CLUSTERDOWN.
 ///
 /// Threads: the session's event loop. One for each client.
 final class ClusterRules {
-  /// For which commands wait until their shard is served again: several client libraries show
-  /// CLUSTERDOWN to the user at once. None that is common waits less than 2 s for an answer.
-  private static final long WAIT_MS = 1_500;
-
   private final ClusterAccess cluster;
   private final Session session;
   private final KeySlot keySlot = new KeySlot();
 
-  /// What was known when the last command was refused for want of a primary; else null.
-  private @Nullable ClusterFacts unserved;
-
-  /// When its shard was last known to be served.
-  private long lastServedNs;
-
-  private boolean isWaiting;
-  private long waitingSinceNs;
-
+  /// @param cluster as the member sees it that owns the client's port
   ClusterRules(ClusterAccess cluster, Session session) {
     this.cluster = cluster;
     this.session = session;
-  }
-
-  /// Why a command is refused, or null.
-  @Nullable CommandError refusal(CommandSpec spec, Request request) {
-    unserved = null;
-    CommandError refusal = refused(spec, request);
-    isWaiting &= unserved != null;
-    return refusal;
   }
 
   /// Whether the client is closed without a word because the node is cut off: several libraries
@@ -98,79 +77,73 @@ final class ClusterRules {
     return cluster.shard() == ClusterAccess.NO_SHARD && session.entrance() == Entrance.MEMBER;
   }
 
-  /// A refusal of this member in words for the door through which the client came.
-  CommandError worded(CommandError refusal) {
+  /// A refusal of the member of a shard, in words for the port through which the client came.
+  CommandError worded(CommandError refusal, int shard) {
     return session.entrance().joinsSlots()
-        ? ShardError.of(refusal, cluster.shard(), cluster.facts())
+        ? ShardError.of(refusal, shard, cluster.facts())
         : refusal;
   }
 
-  /// Holds back the command that was refused last, if its shard has no primary and may get one.
-  ///
-  /// @param resume has it come again
-  /// @return false if the refusal stands
-  boolean holds(Runnable resume) {
-    ClusterFacts seen = unserved;
-    unserved = null;
-    if (seen == null) {
-      isWaiting = false;
-      return false;
-    }
-    if (!isWaiting) {
-      waitingSinceNs = lastServedNs;
-    }
-    long leftMs = WAIT_MS - TimeUnit.NANOSECONDS.toMillis(nowNs() - waitingSinceNs);
-    isWaiting = leftMs > 0;
-    if (isWaiting) {
-      cluster.await(seen, leftMs, session.loop(), resume);
-    }
-    return isWaiting;
-  }
-
-  private @Nullable CommandError refused(CommandSpec spec, Request request) {
+  /// Whether a member executes a request, and what happens to it otherwise.
+  Route route(LocalMember member, CommandSpec spec, Request request) {
     CommandError beyondCluster = refusalOfAnyShard(spec, request, cluster);
     if (beyondCluster != null) {
-      return beyondCluster;
+      return new Route.Refuse.Rejected(beyondCluster);
     }
+    ServingState serving = member.server().group().serving();
     if (session.entrance() == Entrance.NODE
-        && (leavesKeysAlone(spec)
-            || session.server().group().serving() instanceof ServingState.Serving)) {
-      return null; // what is not here is forwarded, a transaction at EXEC
+        && (serving instanceof ServingState.Serving || leavesKeysAlone(spec))) {
+      return member.route(); // what is not here is forwarded, a transaction at EXEC
     }
     boolean writes = RoleRules.writes(spec, session.transaction());
     boolean usesData = writes || RoleRules.reads(spec, session.transaction());
     if (!usesData && session.entrance() != Entrance.MEMBER) {
-      return null; // messages reach all nodes, whoever has their slot
+      return member.route(); // messages reach all nodes, whoever has their slot
     }
     ClusterFacts facts = cluster.facts();
     boolean joinsSlots = session.entrance().joinsSlots();
     int slot = keySlot.of(spec, request, session.transaction(), joinsSlots ? facts : null);
     if (slot == KeySlot.NONE) {
-      return usesData ? withoutKeys(spec, writes) : null;
+      return usesData ? withoutKeys(member, serving, spec, writes) : member.route();
     }
     if (slot == KeySlot.SEVERAL) {
-      return new CommandError(isEarly() ? ErrorText.SLOT_NOT_SERVED : ErrorText.CROSS_SLOT);
+      return rejected(member, isEarly() ? ErrorText.SLOT_NOT_SERVED : ErrorText.CROSS_SLOT);
     }
     ShardFacts shard = facts.ofSlot(slot);
     if (shard == null) {
-      return new CommandError(ErrorText.SLOT_NOT_SERVED);
+      return rejected(member, ErrorText.SLOT_NOT_SERVED);
     }
-    if (shard.number() != cluster.shard()) {
+    if (shard.number() != member.shard()) {
       return isEarly() // such a client may know nothing of MOVED
-          ? new CommandError(ErrorText.SLOT_NOT_SERVED)
-          : elsewhere(shard, slot, facts);
+          ? rejected(member, ErrorText.SLOT_NOT_SERVED)
+          : elsewhere(member, shard, slot, facts);
     }
     if (!usesData) {
-      return null; // as in Redis, clients may listen to a standby
+      return member.route(); // as in Redis, clients may listen to a standby
     }
-    return switch (session.server().group().serving()) {
-      case ServingState.Serving _ -> null;
-      case ServingState.TooFewCopies _ -> writes ? new CommandError(ErrorText.NO_REPLICAS) : null;
+    return switch (serving) {
+      case ServingState.Serving _ -> member.route();
+      case ServingState.TooFewCopies _ ->
+          writes ? rejected(member, ErrorText.NO_REPLICAS) : member.route();
       case ServingState.Standby standby when !writes && mayReadStandby() ->
-          RoleRules.stale(standby, spec, session);
+          unlessStale(member, standby, spec);
       case ServingState.Standby _, ServingState.Voter _, ServingState.Unsettled _ ->
-          elsewhere(shard, slot, facts);
+          elsewhere(member, shard, slot, facts);
     };
+  }
+
+  private Route unlessStale(LocalMember member, ServingState.Standby standby, CommandSpec spec) {
+    CommandError stale = RoleRules.stale(standby, spec, session);
+    return stale == null ? member.route() : rejected(member, stale);
+  }
+
+  private Route rejected(LocalMember member, ErrorText error) {
+    return rejected(member, new CommandError(error));
+  }
+
+  /// Another node needs the error as it is: it retries those about the role.
+  private Route rejected(LocalMember member, CommandError error) {
+    return new Route.Refuse.Rejected(wantsPrimary() ? error : worded(error, member.shard()));
   }
 
   /// A standby does not invalidate all that it applies, so a client that tracks keys may not.
@@ -185,27 +158,30 @@ final class ClusterRules {
   }
 
   /// Commands on no key, or on all that the member has.
-  private @Nullable CommandError withoutKeys(CommandSpec spec, boolean writes) {
-    if (cluster.shard() == ClusterAccess.NO_SHARD) {
-      return new CommandError(ErrorText.CLUSTER_DOWN); // the node waits for its map or its members
+  private Route withoutKeys(
+      LocalMember member, ServingState serving, CommandSpec spec, boolean writes) {
+    if (member.shard() == ClusterAccess.NO_SHARD) {
+      return rejected(member, ErrorText.CLUSTER_DOWN); // the node waits for its map or its members
     }
-    return switch (session.server().group().serving()) {
-      case ServingState.Serving _ -> null;
-      case ServingState.TooFewCopies _ -> writes ? new CommandError(ErrorText.NO_REPLICAS) : null;
+    return switch (serving) {
+      case ServingState.Serving _ -> member.route();
+      case ServingState.TooFewCopies _ ->
+          writes ? rejected(member, ErrorText.NO_REPLICAS) : member.route();
       case ServingState.Standby standby when !wantsPrimary() ->
-          writes ? new CommandError(ErrorText.READ_ONLY) : RoleRules.stale(standby, spec, session);
-      case ServingState.Voter _ when session.entrance() == Entrance.MEMBER -> ownPrimary();
-      case ServingState.Standby _, ServingState.Voter _, ServingState.Unsettled _ -> ownDown();
+          writes ? rejected(member, ErrorText.READ_ONLY) : unlessStale(member, standby, spec);
+      case ServingState.Voter _ when session.entrance() == Entrance.MEMBER -> ownPrimary(member);
+      case ServingState.Standby _, ServingState.Voter _, ServingState.Unsettled _ ->
+          ownDown(member);
     };
   }
 
   /// The first slot of the shard stands for all of them.
-  private CommandError ownPrimary() {
+  private Route ownPrimary(LocalMember member) {
     ClusterFacts facts = cluster.facts();
-    ShardFacts shard = facts.shard(cluster.shard());
+    ShardFacts shard = facts.shard(member.shard());
     return shard == null || shard.shard().slots().isEmpty()
         ? down(shard, facts)
-        : elsewhere(shard, shard.shard().slots().getFirst().first(), facts);
+        : elsewhere(member, shard, shard.shard().slots().getFirst().first(), facts);
   }
 
   /// Another node took this member for the primary. Were it answered by a standby, it would stay,
@@ -214,24 +190,24 @@ final class ClusterRules {
     return session.entrance() == Entrance.PEER;
   }
 
-  private CommandError elsewhere(ShardFacts shard, int slot, ClusterFacts facts) {
+  private Route elsewhere(LocalMember member, ShardFacts shard, int slot, ClusterFacts facts) {
     boolean isHere =
-        shard.number() == cluster.shard() && shard.primary().isOn(cluster.self()); // not any more
-    return shard.takesClients() && !isHere
-        ? new CommandError(ErrorText.MOVED, slot, session.reachable(shard.address()).place())
-        : down(shard, facts);
+        shard.number() == member.shard() && shard.primary().isOn(cluster.self()); // not any more
+    if (!shard.takesClients() || isHere) {
+      return down(shard, facts);
+    }
+    String place = session.reachable(shard.address()).place();
+    return new Route.Redirect(new CommandError(ErrorText.MOVED, slot, place));
   }
 
-  private CommandError ownDown() {
+  private Route ownDown(LocalMember member) {
     ClusterFacts facts = cluster.facts();
-    return down(facts.shard(cluster.shard()), facts);
+    return down(facts.shard(member.shard()), facts);
   }
 
-  private CommandError down(@Nullable ShardFacts shard, ClusterFacts facts) {
-    unserved = facts;
+  private Route down(@Nullable ShardFacts shard, ClusterFacts facts) {
     long nowNs = nowNs();
-    lastServedNs = shard == null ? nowNs : shard.lastServedNs(nowNs);
-    return new CommandError(ErrorText.CLUSTER_DOWN);
+    return new Route.Wait.Primary(facts, shard == null ? nowNs : shard.lastServedNs(nowNs));
   }
 
   private long nowNs() {

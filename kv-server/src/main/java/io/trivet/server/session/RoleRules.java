@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// | voter | MOVED | MOVED | MOVED |
 /// | voter that knows no primary, any other node | CLUSTERDOWN | CLUSTERDOWN | CLUSTERDOWN |
 ///
-/// A member that has just lost its role holds the command first, see [StrayClient#holds].
+/// A member that has just lost its role holds the command first, see [Route.Wait.Role].
 ///
 /// A command reads or writes if it is executed on the keyspace; EXEC does what its queue does. A
 /// script counts as a read where reads are served, and each write of it is refused by itself.

@@ -49,12 +49,12 @@ public final class Session implements SessionAccess, Subscriber {
   private static final int UNAUTHENTICATED_SUBSCRIPTIONS = 64;
 
   private final long id;
-  private final ServerAccess server;
+
   private final Outbox outbox;
   private final ClientLink link;
   private final RespEncoder encoder;
   private final Monitors monitors;
-  private final Traffic traffic;
+
   private final long connectedAtNs;
   private final ClientTraits traits = new ClientTraits();
   private final Transaction transaction = new Transaction();
@@ -67,6 +67,8 @@ public final class Session implements SessionAccess, Subscriber {
   private final StrayClient stray;
   private final SessionUser user;
   private final @Nullable ClusterRules cluster;
+  private final Router router;
+  private volatile LocalMember member;
   private volatile int protocol = RespEncoder.RESP2;
   private volatile int databaseIndex;
   private volatile boolean isAuthenticated;
@@ -94,12 +96,12 @@ public final class Session implements SessionAccess, Subscriber {
       Traffic traffic,
       ClientMemory clientMemory) {
     this.id = id;
-    this.server = server;
+    this.member = new LocalMember(server, traffic);
     this.outbox = outbox;
     this.link = link;
     this.encoder = encoder;
     this.monitors = monitors;
-    this.traffic = traffic;
+
     this.user = new SessionUser(this, link, server.access());
     this.isAuthenticated = isTrusted();
     this.connectedAtNs = server.clock().monotonicNs();
@@ -112,6 +114,7 @@ public final class Session implements SessionAccess, Subscriber {
     this.inbox = new Inbox(link, buffers, this::isReplyDue);
     this.stray = new StrayClient(this, server.clock().wallMs());
     this.cluster = server.cluster() == null ? null : new ClusterRules(server.cluster(), this);
+    this.router = new Router(this, stray, cluster);
   }
 
   @Override
@@ -121,12 +124,22 @@ public final class Session implements SessionAccess, Subscriber {
 
   @Override
   public ServerAccess server() {
-    return server;
+    return member.server();
+  }
+
+  /// The member that executes its present command, or executed its last one.
+  public LocalMember member() {
+    return member;
+  }
+
+  /// Decides where its requests are executed.
+  public Router router() {
+    return router;
   }
 
   /// Whether it need not say who it is.
   private boolean isTrusted() {
-    return link.entrance() == Entrance.PEER || !server.access().isLoginRequired();
+    return link.entrance() == Entrance.PEER || !server().access().isLoginRequired();
   }
 
   @Override
@@ -222,7 +235,7 @@ public final class Session implements SessionAccess, Subscriber {
 
   @Override
   public boolean isSentinelClient() {
-    return server.group().facts() != null
+    return server().group().facts() != null
         && (hasSentinelPassword || sentinelPassword().isEmpty())
         && subscriptions.told(ChannelKind.CHANNEL) + subscriptions.told(ChannelKind.SHARD)
             < UNAUTHENTICATED_SUBSCRIPTIONS;
@@ -233,13 +246,13 @@ public final class Session implements SessionAccess, Subscriber {
     byte[] wanted = sentinelPassword().getBytes(StandardCharsets.ISO_8859_1);
     hasSentinelPassword =
         wanted.length > 0
-            && server.group().facts() != null
+            && server().group().facts() != null
             && MessageDigest.isEqual(wanted, password.array());
     return hasSentinelPassword;
   }
 
   private String sentinelPassword() {
-    return server.config().get(GroupOptions.SENTINEL_REQUIREPASS);
+    return server().config().get(GroupOptions.SENTINEL_REQUIREPASS);
   }
 
   @Override
@@ -373,7 +386,7 @@ public final class Session implements SessionAccess, Subscriber {
     }
   }
 
-  /// The request is held back until a pause is over; then it comes again.
+  /// The request is held back for a pause or a primary; then it comes again.
   public void held() {
     isHeld = true;
   }
@@ -383,24 +396,10 @@ public final class Session implements SessionAccess, Subscriber {
     return SessionRules.refusal(spec, request, this);
   }
 
-  /// Why this node may not execute a command now that the session may run, or null.
-  public @Nullable CommandError refusalHere(CommandSpec spec, Request request) {
-    return SessionRules.refusalHere(spec, request, this);
-  }
-
   /// Why no member of a cluster executes a command, wherever its keys are; or null.
   public static @Nullable CommandError refusalOfAnyShard(
       CommandSpec spec, Request request, ClusterAccess cluster) {
     return ClusterRules.refusalOfAnyShard(spec, request, cluster);
-  }
-
-  /// Holds back the command that [#refusalHere] has refused if its shard has no primary at the
-  /// moment: it comes again when there is one, or after a second.
-  ///
-  /// @return false if the refusal stands
-  public boolean awaitsPrimary(CommandError refusal, Runnable resume) {
-    isHeld = cluster != null ? cluster.holds(resume) : refusal.isOfRole() && stray.holds(resume);
-    return isHeld;
   }
 
   StrayClient stray() {
@@ -409,12 +408,9 @@ public final class Session implements SessionAccess, Subscriber {
 
   /// What the client is told of a refusal.
   public CommandError worded(CommandError refusal) {
-    return cluster == null ? RoleRules.worded(refusal, this) : cluster.worded(refusal);
-  }
-
-  /// The rules of a client of a shard's port; null without a cluster.
-  @Nullable ClusterRules cluster() {
-    return cluster;
+    return cluster == null
+        ? RoleRules.worded(refusal, this)
+        : cluster.worded(refusal, member.shard());
   }
 
   /// Whether a command may write: by itself, or by what it executes.
@@ -436,14 +432,14 @@ public final class Session implements SessionAccess, Subscriber {
   public @Nullable CommandError admission() {
     CommandError refusal = SessionRules.admission(this);
     if (refusal != null) {
-      traffic.countRefused();
+      traffic().countRefused();
     }
     return refusal;
   }
 
   /// Where bytes of this client are counted.
   public Traffic traffic() {
-    return traffic;
+    return member.traffic();
   }
 
   @Override
@@ -469,7 +465,7 @@ public final class Session implements SessionAccess, Subscriber {
   @Override
   public long observedSequence() {
     return link.entrance() == Entrance.PEER
-        ? server.storage().committedSequence() // its clients come by other connections, too
+        ? server().storage().committedSequence() // its clients come by other connections, too
         : outbox.highestNeeded();
   }
 
@@ -528,9 +524,9 @@ public final class Session implements SessionAccess, Subscriber {
   public void countError(String text) {
     String code = ErrorCode.of(text);
     if (ErrorCode.isOfServer(code)) {
-      server.statistics().errors().record(code);
+      server().statistics().errors().record(code);
     } else {
-      server.statistics().errors().recordCustom(code);
+      server().statistics().errors().recordCustom(code);
     }
   }
 
@@ -552,7 +548,7 @@ public final class Session implements SessionAccess, Subscriber {
 
   /// Whether a command has to wait until fewer keyspace events are under way (I36).
   public boolean isAheadOfEvents(CommandSpec spec) {
-    return server.channels().isFlooded() && writes(spec);
+    return server().channels().isFlooded() && writes(spec);
   }
 
   @Override
@@ -610,7 +606,7 @@ public final class Session implements SessionAccess, Subscriber {
 
   @Override
   public int heardShard() {
-    ClusterAccess access = server.cluster();
+    ClusterAccess access = server().cluster();
     return access == null || isOnOwnPort() ? ALL_SHARDS : access.shard();
   }
 
@@ -638,7 +634,7 @@ public final class Session implements SessionAccess, Subscriber {
   /// Puts a line of MONITOR that has reached the loop.
   void putMonitorLine(byte[] line) {
     if (isMonitor && !isGone) {
-      buffers.put(line[0], line, server.saves().appendedSequence());
+      buffers.put(line[0], line, server().saves().appendedSequence());
     }
   }
 
@@ -733,13 +729,13 @@ public final class Session implements SessionAccess, Subscriber {
 
   /// For how long nothing has come or gone.
   long idleNs() {
-    return server.clock().monotonicNs() - activity.atNs();
+    return server().clock().monotonicNs() - activity.atNs();
   }
 
   /// Whether it may be closed for doing nothing. The copy of a backup waits for its turn, and has a
   /// bound of its own.
   boolean mayIdle() {
-    return !isMonitor && kind() == ClientKind.NORMAL && !server.backups().hasCopy(id);
+    return !isMonitor && kind() == ClientKind.NORMAL && !server().backups().hasCopy(id);
   }
 
   /// Closes the client if it does nothing for longer than this, and waits for nothing.
@@ -752,7 +748,7 @@ public final class Session implements SessionAccess, Subscriber {
 
   @Override
   public ClientFacts facts() {
-    long ageNs = server.clock().monotonicNs() - connectedAtNs;
+    long ageNs = server().clock().monotonicNs() - connectedAtNs;
     return SessionFacts.of(this, link, activity.command(), ageNs);
   }
 

@@ -12,12 +12,10 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RespEncoder;
-import io.trivet.server.view.ClusterAccess;
-import io.trivet.server.view.ServingState;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// What a session may do in the state it is in, and this node for it.
+/// What a session may do in the state it is in.
 final class SessionRules {
   private SessionRules() {}
 
@@ -50,50 +48,6 @@ final class SessionRules {
       return new CommandError(ErrorText.MONITOR_KEYSPACE);
     }
     return null;
-  }
-
-  /// Why a command is refused here, or null.
-  static @Nullable CommandError refusalHere(CommandSpec spec, Request request, Session session) {
-    CommandError elsewhere = elsewhere(spec, request, session);
-    if (elsewhere != null) {
-      return elsewhere;
-    }
-    if (session.server().storage().isMemoryFull() && needsMemory(spec, session)) {
-      return new CommandError(ErrorText.OUT_OF_MEMORY);
-    }
-    return null;
-  }
-
-  /// Why a command is not served here, or null.
-  private static @Nullable CommandError elsewhere(
-      CommandSpec spec, Request request, Session session) {
-    ClusterRules cluster = session.cluster();
-    if (cluster != null) {
-      CommandError refusal = cluster.refusal(spec, request);
-      if ((refusal != null || spec.handler() == FlowHandler.EXEC) && isStandbyOfAll(session)) {
-        session.stray().judged(spec, refusal != null);
-      }
-      return refusal;
-    }
-    ServingState serving = session.server().group().serving();
-    if (serving instanceof ServingState.Serving) {
-      return null;
-    }
-    CommandError refusal = RoleRules.refusal(serving, spec, request, session);
-    if (serving instanceof ServingState.Standby || serving.equals(ServingState.CUT_OFF)) {
-      session.stray().judged(spec, refusal != null);
-    }
-    return refusal;
-  }
-
-  /// Whether this is the standby's port of a cluster's only shard, which clients of Sentinel can
-  /// use.
-  private static boolean isStandbyOfAll(Session session) {
-    ClusterAccess cluster = session.server().cluster();
-    return session.entrance() == Entrance.MEMBER
-        && session.server().group().serving() instanceof ServingState.Standby
-        && cluster != null
-        && cluster.facts().shards().size() == 1;
   }
 
   /// Why a client may not connect, or null.

@@ -55,11 +55,10 @@ final class StrayClient {
 
   /// Holds a refused command while this member changes its role. If it comes out as a standby, the
   /// client is closed like those before it: libraries retry after that, but not after READONLY.
-  ///
-  /// @return false if the refusal stands
-  boolean holds(Runnable resume) {
+  void awaitRole(long timeoutMs, Runnable resume) {
     GroupAccess group = session.server().group();
-    return group.awaitRole(
+    group.awaitRole(
+        timeoutMs,
         session.loop(),
         () -> {
           if (group.serving() instanceof ServingState.Standby && !RoleRules.readsHere(session)) {

@@ -42,6 +42,7 @@ public final class Transaction {
   private @Nullable Runnable endElsewhere;
   private @Nullable Runnable onReturn; // null unless it is lent
   private boolean isWatchLost;
+  private int watchedShard;
   private boolean isWatchRefused;
   private volatile boolean isOpen;
   private boolean isBroken;
@@ -114,11 +115,18 @@ public final class Transaction {
     return request.wordBytes() + (long) WATCHED_BYTES * request.count();
   }
 
-  public void watch(Watched key) {
+  /// Notes a key that the member of `shard` on this node watches.
+  public void watch(Watched key, int shard) {
+    watchedShard = shard;
     watched.add(key);
     long bytes = watchedBytes + WATCHED_BYTES + key.key().length();
     watchedBytes = bytes;
     watchedCount = watched.size();
+  }
+
+  /// The shard whose member on this node watches keys; 0 if none does, and without a cluster.
+  public int watchedShard() {
+    return watchedShard;
   }
 
   /// How many keys are watched here; for any thread.
@@ -170,6 +178,7 @@ public final class Transaction {
     watched = emptied(watched);
     watchedBytes = 0;
     watchedCount = 0;
+    watchedShard = 0;
     isWatchLost = false;
     isWatchRefused = false;
     Runnable end = endElsewhere;

@@ -26,12 +26,15 @@ public interface GroupAccess {
   /// volatile field.
   ServingState serving();
 
-  /// Waits briefly for a member that has just lost its role to have one again.
-  ///
-  /// @param resume runs once on the loop when the wait is over
-  /// @return false if there is nothing to wait for
-  default boolean awaitRole(ScheduledExecutorService loop, Runnable resume) {
-    return false;
+  /// How long ago the member lost its role; [Long#MAX_VALUE] while it has one, and before its
+  /// first.
+  default long unsettledMs() {
+    return Long.MAX_VALUE;
+  }
+
+  /// Runs `resume` once on the loop, when the member has a role or the time is over.
+  default void awaitRole(long timeoutMs, ScheduledExecutorService loop, Runnable resume) {
+    loop.execute(resume);
   }
 
   /// The peer version that the group has agreed on: nothing newer may go into the log (ADR-0028).

@@ -14,6 +14,7 @@ import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
+import io.trivet.server.session.Router;
 import io.trivet.server.view.ServingState;
 import io.trivet.storage.time.SettableClock;
 import java.util.Arrays;
@@ -148,7 +149,11 @@ final class RoleStateTest {
   }
 
   private boolean hold(RoleState state) {
-    return state.held().hold(loop.eventLoop(), resumed::incrementAndGet);
+    long leftMs = Router.WAIT_MS - state.unsettledMs();
+    if (leftMs > 0) {
+      state.awaitRole(leftMs, loop.eventLoop(), resumed::incrementAndGet);
+    }
+    return leftMs > 0;
   }
 
   private void pass(long ms) {

@@ -23,6 +23,7 @@ import io.trivet.server.view.PolicyControl;
 import io.trivet.server.view.ServingState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -105,8 +106,13 @@ public final class FakeGroup implements GroupAccess, FailoverControl {
   }
 
   @Override
-  public boolean awaitRole(ScheduledExecutorService loop, Runnable resume) {
-    return held != null && held.add(() -> loop.execute(resume));
+  public long unsettledMs() {
+    return held == null ? Long.MAX_VALUE : 0;
+  }
+
+  @Override
+  public void awaitRole(long timeoutMs, ScheduledExecutorService loop, Runnable resume) {
+    Objects.requireNonNull(held).add(() -> loop.execute(resume));
   }
 
   public void epoch(int newEpoch) {

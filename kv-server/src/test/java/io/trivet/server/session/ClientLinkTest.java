@@ -15,7 +15,7 @@ final class ClientLinkTest {
   void whoAnswersDoesNotSufferFromAnEndedLoop() {
     AtomicBoolean hasRun = new AtomicBoolean();
     ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
-    ClientLink link = new Signpost.Link(loop);
+    ClientLink link = new Signpost.Link(loop, Entrance.MEMBER);
     link.onLoop(() -> hasRun.set(true));
     loop.close();
     assertThat(hasRun).isTrue();

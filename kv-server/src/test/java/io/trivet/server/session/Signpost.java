@@ -12,6 +12,7 @@ import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.pubsub.Channels;
 import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RespEncoder;
 import io.trivet.server.script.Scripts;
@@ -21,21 +22,34 @@ import io.trivet.storage.time.Clock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
-/// A client's session on the port of a shard's member that tells where commands are served, and
-/// executes none.
+/// A client's session that tells where commands are served, and executes none. It needs no socket.
 public final class Signpost {
   private static final Config CONFIG = config();
   private static final AccessControl USERS = users();
 
-  private final ClusterRules rules;
+  private final Session session;
+  private @Nullable Route last;
 
+  /// A client of the port of a shard's member.
+  ///
   /// @param loop of the client's connection
   public Signpost(
       GroupAccess group, ClusterAccess cluster, Clock clock, ScheduledExecutorService loop) {
+    this(group, cluster, clock, loop, Entrance.MEMBER);
+  }
+
+  /// A client of any port. For the node port, call [Router#forNodePort] on its [#session].
+  ///
+  /// @param cluster null for a single node or a standalone group
+  public Signpost(
+      GroupAccess group,
+      @Nullable ClusterAccess cluster,
+      Clock clock,
+      ScheduledExecutorService loop,
+      Entrance entrance) {
     Traffic traffic = new Traffic(() -> 0);
     ServerParts server =
         new ServerParts(
@@ -60,18 +74,17 @@ public final class Signpost {
             cluster,
             unasked());
     CommitWatermark watermark = new CommitWatermark(0, ReleasePermit.ALWAYS);
-    Session session =
+    this.session =
         new Session(
             1,
             server,
             new Outbox(
                 UnpooledByteBufAllocator.DEFAULT, new ReplyGate(loop, watermark), bytes -> {}),
-            new Link(loop),
+            new Link(loop, entrance),
             new RespEncoder(),
             new Monitors(),
             traffic,
             new ClientMemory(Long.MAX_VALUE));
-    this.rules = Objects.requireNonNull(session.cluster());
   }
 
   /// What the rules of a cluster ask nothing of.
@@ -95,25 +108,41 @@ public final class Signpost {
     }
   }
 
-  /// Why the member does not serve a command; null if it does.
-  public @Nullable String refusal(CommandSpec spec, Request request) {
-    CommandError refusal = rules.refusal(spec, request);
-    return refusal == null ? null : refusal.text();
+  /// Its session; [Session#member] is what [LocalShards#add] takes.
+  public Session session() {
+    return session;
   }
 
-  /// Whether the client is to wait with the command that was refused last; then it is told when to
+  /// The router's decision.
+  public Route route(CommandSpec spec, Request request) {
+    last = session.router().route(spec, request);
+    return last;
+  }
+
+  /// Why the member of a shard's port does not serve a command; null if it does.
+  public @Nullable String refusal(CommandSpec spec, Request request) {
+    return switch (route(spec, request)) {
+      case Route.Local _ -> null;
+      case Route.Redirect(CommandError error) -> error.text();
+      case Route.Refuse.Rejected(CommandError error) -> error.text();
+      case Route.Wait _ -> ErrorText.CLUSTER_DOWN.text();
+      case Route.Forward _, Route.Scatter _, Route.Refuse.Unroutable _ ->
+          throw new IllegalStateException("only the node port forwards");
+    };
+  }
+
+  /// Whether the client is to wait with the command that was routed last; then it is told when to
   /// ask again.
   public boolean holds(Runnable resume) {
-    return rules.holds(resume);
+    if (last instanceof Route.Wait.Primary wait) {
+      session.router().await(wait, resume);
+      return true;
+    }
+    return false;
   }
 
   /// A connection from somewhere.
-  record Link(ScheduledExecutorService loop) implements LocalLink {
-    @Override
-    public Entrance entrance() {
-      return Entrance.MEMBER;
-    }
-
+  record Link(ScheduledExecutorService loop, Entrance entrance) implements LocalLink {
     @Override
     public String address() {
       return "127.0.0.1:50000";

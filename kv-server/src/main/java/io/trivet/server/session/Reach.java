@@ -1,4 +1,4 @@
-package io.trivet.server.forward;
+package io.trivet.server.session;
 
 import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.CommandFlag;
