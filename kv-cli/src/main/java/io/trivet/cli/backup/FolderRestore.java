@@ -83,7 +83,7 @@ final class FolderRestore {
       Path own = folder.resolve("shard-" + shard.number());
       List<MapShard> listed =
           map.shards().stream().filter(each -> each.number() == shard.number()).toList();
-      if (listed.stream().anyMatch(each -> each.first().equals(node))) {
+      if (listed.stream().anyMatch(each -> each.preferred().equals(node))) {
         DataDirectory.prepare(own);
         unpack(shard, own);
       } else if (listed.stream().anyMatch(each -> each.isCopy(node)) && isWritten(shard)) {

@@ -70,8 +70,7 @@ public record ClusterSurvey(ClusterMap map, List<NodeInfo> nodes, List<ShardView
     return new Overview(
         views,
         shards.stream()
-            .map(view ->
-                new Overview.Part(view.shard().number(), view.group(), view.shard().voter().text()))
+            .map(view -> new Overview.Part(view.shard().number(), view.group(), view.voters()))
             .toList(),
         map.keepers().stream().map(NodeId::text).toList(),
         map.peerVersion(),
@@ -221,7 +220,7 @@ public record ClusterSurvey(ClusterMap map, List<NodeInfo> nodes, List<ShardView
               info.isAnswer() ? info.field("process_id") : info.absence(),
               numbers(shard -> shard.isPrimary(node)),
               numbers(shard -> shard.isStandby(node)),
-              numbers(shard -> info.isAnswer() && shard.shard().voter().equals(node.id()))));
+              numbers(shard -> info.isAnswer() && shard.shard().voters().contains(node.id()))));
     }
     return Columns.render(lines);
   }

@@ -25,9 +25,9 @@ final class PlanText {
               node.id().text(),
               node.client().toString(),
               node.zone().isEmpty() ? "-" : node.zone(),
-              shards(map, node, MapShard::first),
-              shards(map, node, MapShard::second),
-              shards(map, node, MapShard::voter)));
+              shards(map, node, shard -> List.of(shard.preferred())),
+              shards(map, node, PlanText::standbys),
+              shards(map, node, MapShard::voters)));
     }
     List<List<String>> shards = new ArrayList<>();
     shards.add(List.of("shard", "slots", "primary", "standby", "voter"));
@@ -36,9 +36,9 @@ final class PlanText {
           List.of(
               Integer.toString(shard.number()),
               slots(shard),
-              shard.first().text(),
-              shard.second().text(),
-              shard.voter().text()));
+              shard.preferred().text(),
+              names(standbys(shard)),
+              names(shard.voters())));
     }
     return Columns.render(nodes) + "\n" + Columns.render(shards);
   }
@@ -48,9 +48,20 @@ final class PlanText {
     return shard.slots().stream().map(SlotRange::toString).collect(Collectors.joining(","));
   }
 
-  private static String shards(ClusterMap map, MapNode node, Function<MapShard, NodeId> role) {
+  private static List<NodeId> standbys(MapShard shard) {
+    return shard.copies().stream().filter(copy -> !copy.equals(shard.preferred())).toList();
+  }
+
+  private static String names(List<NodeId> nodes) {
+    return nodes.isEmpty()
+        ? "-"
+        : nodes.stream().map(NodeId::text).collect(Collectors.joining(","));
+  }
+
+  private static String shards(
+      ClusterMap map, MapNode node, Function<MapShard, List<NodeId>> role) {
     return numbers(
-        map.shards().stream().filter(each -> role.apply(each).equals(node.id())).toList());
+        map.shards().stream().filter(each -> role.apply(each).contains(node.id())).toList());
   }
 
   /// The numbers of shards.

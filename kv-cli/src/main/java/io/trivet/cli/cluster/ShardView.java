@@ -14,7 +14,6 @@ import io.trivet.raft.map.MapShard;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What the copies of a shard say of it.
@@ -24,7 +23,7 @@ public record ShardView(MapShard shard, GroupSurvey group) {
 
   /// The members with data, as the map has them.
   static List<GroupMember> copies(ClusterMap map, MapShard shard, Function<NodeId, Login> login) {
-    return Stream.of(shard.first(), shard.second())
+    return shard.copies().stream()
         .map(id -> Objects.requireNonNull(map.node(id)))
         .map(node ->
             new GroupMember(
@@ -34,6 +33,11 @@ public record ShardView(MapShard shard, GroupSurvey group) {
                 address(node.peer()),
                 login.apply(node.id())))
         .toList();
+  }
+
+  /// The names of the members without data.
+  public List<String> voters() {
+    return shard.voters().stream().map(NodeId::text).toList();
   }
 
   /// Whether that node's copy serves.
@@ -75,7 +79,7 @@ public record ShardView(MapShard shard, GroupSurvey group) {
             "slots",
             shard.slots().stream().map(range -> List.of(range.first(), range.last())).toList())
         .withText("primary", group.primaryId())
-        .with("voter", shard.voter().text())
+        .with("voter", String.join(",", voters()))
         .with("in_sync", group.isWhole())
         .with("members", group.membersJson());
   }

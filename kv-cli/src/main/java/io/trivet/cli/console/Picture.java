@@ -78,7 +78,7 @@ record Picture(String kind, List<Node> nodes, List<Part> shards) {
                     view.shard().slots(),
                     view.group(),
                     view.group().primary(),
-                    view.shard().voter().text(),
+                    view.voters().stream().findFirst().orElse(""),
                     view.wayOut()))
             .toList();
     return new Picture("cluster", nodes, parts);

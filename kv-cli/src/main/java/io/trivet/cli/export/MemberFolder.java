@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
-import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -39,7 +38,7 @@ record MemberFolder(Path path, int shard, RaftDirectory.@Nullable Owner owner, b
   /// gives the data to the first member.
   boolean isOf(NodeId node, MapShard listed, ClusterMap map) {
     if (owner == null) {
-      return node.equals(awaitsData ? listed.second() : listed.first());
+      return listed.isCopy(node) && node.equals(listed.preferred()) != awaitsData;
     }
     return map.nodes().stream()
         .anyMatch(each -> each.id().equals(node) && each.peer().equals(owner.peer()));
@@ -56,7 +55,7 @@ record MemberFolder(Path path, int shard, RaftDirectory.@Nullable Owner owner, b
       return false;
     }
     for (MapShard listed : map.shards()) {
-      for (NodeId node : List.of(listed.first(), listed.second())) {
+      for (NodeId node : listed.copies()) {
         if (listed.number() == shard && isOf(node, listed, map) && other.isOf(node, listed, map)) {
           return true;
         }

@@ -198,7 +198,7 @@ final class StoppedFolders {
     List<MemberFolder> counted = used.isEmpty() ? folders : used;
     List<String> absent = new ArrayList<>();
     for (MapShard shard : map.shards()) {
-      for (NodeId node : List.of(shard.first(), shard.second())) {
+      for (NodeId node : shard.copies()) {
         if (shard.number() == any.shard()
             && counted.stream().noneMatch(folder -> folder.isOf(node, shard, map))) {
           absent.add("shard %d on %s".formatted(shard.number(), node.text()));

@@ -28,8 +28,8 @@ public record Overview(
   /// A group, and what its members say of it.
   ///
   /// @param number of its shard; 0 without a cluster
-  /// @param voter the name of the node that only votes
-  public record Part(int number, GroupSurvey survey, String voter) {
+  /// @param voters the names of the nodes that only vote
+  public record Part(int number, GroupSurvey survey, List<String> voters) {
     /// For people.
     public String name() {
       return number == 0 ? "the group" : "shard " + number;
@@ -42,7 +42,7 @@ public record Overview(
 
     /// The names of all members.
     public List<String> members() {
-      return Stream.concat(copies().stream().map(view -> view.member().id()), Stream.of(voter))
+      return Stream.concat(copies().stream().map(view -> view.member().id()), voters.stream())
           .toList();
     }
 
@@ -72,7 +72,7 @@ public record Overview(
             .map(GroupMember::id)
             .findFirst()
             .orElse("");
-    Part only = new Part(0, survey, voter);
+    Part only = new Part(0, survey, List.of(voter));
     return new Overview(
         survey.members().stream().map(Overview::node).toList(),
         List.of(only),

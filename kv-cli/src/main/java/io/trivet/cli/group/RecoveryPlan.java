@@ -182,7 +182,7 @@ final class RecoveryPlan {
     // A member that has lost only its Raft files shows its data once it is admitted.
     List<String> both = part.copies().stream().map(copy -> copy.member().id()).toList();
     promotions.add(new Promotion(part.number(), both));
-    if (part.voter().equals(node)) {
+    if (part.voters().contains(node)) {
       work(
           rebuild + ", which only voted in it",
           "ALL ITS KEYS ARE LOST if %s have empty disks".formatted(String.join(" and ", both)));

@@ -65,7 +65,7 @@ record UpgradePlan(Overview view) {
     if (primary == null) {
       return "has no primary";
     }
-    return node.equals(part.voter()) ? "" : lackOfCopies(part, primary, node);
+    return part.voters().contains(node) ? "" : lackOfCopies(part, primary, node);
   }
 
   private static String absence(NodeView node) {

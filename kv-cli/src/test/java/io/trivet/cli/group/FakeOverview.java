@@ -90,7 +90,7 @@ public final class FakeOverview {
     for (int shard = 1; shard <= shards; shard++) {
       GroupSurvey copies =
           new GroupSurvey(List.of(copy(shard, id(shard)), copy(shard, id(shard + 1))));
-      parts.add(new Overview.Part(shard, copies, id(shard + 2)));
+      parts.add(new Overview.Part(shard, copies, List.of(id(shard + 2))));
     }
     List<NodeView> all =
         nodes.keySet().stream()

@@ -7,6 +7,7 @@ import io.trivet.raft.map.MalformedMapException;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapOutcome;
 import io.trivet.raft.map.MapQuorum;
+import io.trivet.raft.map.MapText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// A keeper that finds the quorum without a map proposes the one that it was given. All were given
 /// the same first one, so it does not matter whose is committed; the others are refused. Keepers
 /// that begin anew after the loss of most disks have a later one, and no node takes a lower
-/// version: it is proposed under each version up to its own.
+/// version: in format 1 it is proposed under each version up to its own.
 ///
 /// Threads: any. What is refused at once is told on the caller's thread, all else on one thread of
 /// this object.
@@ -44,9 +45,6 @@ public final class JRaftMapQuorum implements MapQuorum {
   private static final int ANSWER_ELECTIONS = 3;
 
   private static final int LOOK_AGAIN_MS = 500;
-
-  /// Of a map as text: with it a message of the library stays below what the peer port takes.
-  private static final int MOST_BYTES = 256 << 10;
 
   private final QuorumSettings settings;
   private final RaftPort port;
@@ -244,10 +242,9 @@ public final class JRaftMapQuorum implements MapQuorum {
     }
   }
 
+  /// A map that these keepers lack. Format 2 keeps its version, so that no two maps share one.
   private static byte[] textAs(ClusterMap map, long version) {
-    return MapDecider.write(
-        new ClusterMap(
-            map.clusterId(), version, map.keepers(), map.nodes(), map.shards(), map.settings()));
+    return MapDecider.write(map.isElastic() ? map : map.withVersion(version));
   }
 
   /// Why a map is not even proposed; null if it is. What the keepers could not read would stop
@@ -256,8 +253,8 @@ public final class JRaftMapQuorum implements MapQuorum {
     if (!entered.isDone()) {
       return "this node is waiting for the other metadata voters";
     }
-    if (text.length > MOST_BYTES) {
-      return "a map of %d bytes exceeds the limit of %d".formatted(text.length, MOST_BYTES);
+    if (text.length > MapText.MOST_BYTES) {
+      return "a map of %d bytes exceeds the limit of %d".formatted(text.length, MapText.MOST_BYTES);
     }
     try {
       MapDecider.read(text);

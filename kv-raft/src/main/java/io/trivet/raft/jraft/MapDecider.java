@@ -26,10 +26,6 @@ record MapDecider(Supplier<ClusterMap> known) implements Decider<ClusterMap, Map
   /// Of a map in a [SealedFile].
   static final int FILE_KIND = 6;
 
-  /// More changes than the survivor of a lost quorum is expected to have missed. Not many more:
-  /// voters that all start empty propose a node's map once for each version.
-  private static final long SKIPPED_VERSIONS = 1_000;
-
   @Override
   public ClusterMap first() {
     return NONE;
@@ -57,19 +53,10 @@ record MapDecider(Supplier<ClusterMap> known) implements Decider<ClusterMap, Map
     return new MapOutcome.Unknown();
   }
 
-  /// {@inheritDoc} Nodes take the map with the highest version, so the version jumps: otherwise a
-  /// node that returns with a map of the lost quorum would undo the changes made since.
   @Override
   public ClusterMap rebuilt(ClusterMap last) {
     ClusterMap heard = known.get();
-    ClusterMap map = heard.version() > last.version() ? heard : last;
-    return new ClusterMap(
-        map.clusterId(),
-        map.version() + SKIPPED_VERSIONS,
-        map.keepers(),
-        map.nodes(),
-        map.shards(),
-        map.settings());
+    return (heard.version() > last.version() ? heard : last).recovered();
   }
 
   @Override

@@ -14,26 +14,37 @@ public final class MapMachine {
 
   /// Why a map cannot follow another one; null if it can.
   ///
+  /// A map in format 2 may skip versions. It then stems from maps that were committed before these
+  /// keepers lost their disks, and the steps that led to it were checked then (ADR 0058).
+  ///
   /// @param current null before the cluster's first map
   public static @Nullable String refusal(@Nullable ClusterMap current, ClusterMap proposed) {
     if (current != null && !proposed.clusterId().equals(current.clusterId())) {
       return "it is the map of another cluster, " + proposed.clusterId();
     }
     long expected = current == null ? 1 : current.version() + 1;
-    if (proposed.version() != expected) {
+    if (proposed.version() < expected || (proposed.version() > expected && !proposed.isElastic())) {
       return "the map has changed meanwhile: " + expected + " is next, not " + proposed.version();
     }
     String problem = MapRules.problem(proposed);
-    if (problem == null && current != null && !keepers(proposed).equals(keepers(current))) {
-      return "the metadata voters and their peer addresses cannot change: " + keepers(current);
+    if (problem != null || current == null) {
+      return problem;
     }
-    if (problem == null && current != null && proposed.peerVersion() < current.peerVersion()) {
+    if (proposed.peerVersion() < current.peerVersion()) {
       return "the peer version cannot fall below " + current.peerVersion();
     }
-    return problem;
+    if (proposed.isElastic()) {
+      return proposed.version() == expected ? LegalMapStep.problem(current, proposed) : null;
+    }
+    if (current.isElastic()) {
+      return "the map cannot return to format 1";
+    }
+    return keepers(proposed).equals(keepers(current))
+        ? null
+        : "the metadata voters and their peer addresses cannot change: " + keepers(current);
   }
 
-  /// Who votes on the map: the quorum cannot change its members yet.
+  /// Who votes on a map in format 1, whose quorum cannot change its members.
   private static SortedMap<NodeId, NodeAddress> keepers(ClusterMap map) {
     SortedMap<NodeId, NodeAddress> keepers = new TreeMap<>();
     for (MapNode node : map.nodes()) {

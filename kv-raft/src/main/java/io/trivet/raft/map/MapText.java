@@ -1,15 +1,6 @@
 package io.trivet.raft.map;
 
-import io.trivet.raft.NodeAddress;
-import io.trivet.raft.NodeId;
-import io.trivet.raft.SlotRange;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// A map as text, a fact a line: on disk, between nodes, and for people.
 ///
@@ -24,37 +15,133 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A cluster has its version behind its id; a node its client and its peer address and, if it has
 /// one, its zone; a shard its slots, separated by commas, its two copies and its voter; the value
-/// of a setting is the rest of the line. A reader refuses a format or a word that it does not know.
+/// of a setting is the rest of the line. A reader refuses a format or a line that it does not know.
+///
+/// Format 2 has the same `cluster`, `keepers` and `setting` lines, and these:
+///
+/// ```
+/// wanted-keepers NODE...
+/// copies COUNT
+/// last-shard NUMBER
+/// node NODE CLIENT PEER-ID PEER-ADDRESS SHARD-PORTS active|draining [ZONE]
+/// removed NODE PEER-ID
+/// shard NUMBER SLOTS STATE PARENT NODE:OFFSET:WANTED:REPORTED,... PREFERRED VERSIONS [GROUP-ID]
+/// freed NODE OFFSET SHARD UNTIL
+/// repair MOVE
+/// operation ID STATUS STARTED DONE-MOVES DONE-BYTES COMMAND REQUESTED-BY
+/// running MOVE
+/// queued MOVE
+/// ```
+///
+/// VERSIONS are the four of [MapShard.Versions], separated by colons. Format 1 ignores extra words
+/// at the end of a line, which is why it cannot be extended; format 2 refuses them.
 ///
 /// Persistent: never change, never reuse.
 public final class MapText {
-  private static final String HEADER = "trivet-map 1";
+  /// The longest map that is proposed: its Raft message stays below what the peer port accepts.
+  public static final int MOST_BYTES = 256 << 10;
 
-  private @Nullable String clusterId;
-  private long version;
-  private List<NodeId> keepers = List.of();
-  private final List<MapNode> nodes = new ArrayList<>();
-  private final List<MapShard> shards = new ArrayList<>();
-  private final SortedMap<String, String> settings = new TreeMap<>();
+  private static final String FORMAT_1 = "trivet-map 1";
+  private static final String FORMAT_2 = "trivet-map 2";
+
+  private final StringBuilder text = new StringBuilder();
 
   private MapText() {}
 
   /// The lines of a map, each with its end.
+  ///
+  /// @throws IllegalArgumentException if it has format 1 and content that needs format 2
   public static String encode(ClusterMap map) {
-    StringBuilder text = new StringBuilder(HEADER).append('\n');
-    line(text, "cluster", map.clusterId(), Long.toString(map.version()));
-    line(text, "keepers", words(map.keepers()));
+    MapText out = new MapText();
+    out.line(map.isElastic() ? FORMAT_2 : FORMAT_1);
+    out.line("cluster", map.clusterId(), map.version());
+    out.line("keepers", map.keepers());
+    if (map.isElastic()) {
+      out.layout(map);
+      out.changes(map);
+    } else {
+      out.fixedLayout(map);
+    }
+    map.settings().forEach((name, value) -> out.line("setting", name, value));
+    return out.text.toString();
+  }
+
+  private void fixedLayout(ClusterMap map) {
+    if (!MapRules.fitsFormat1(map)) {
+      throw new IllegalArgumentException("version " + map.version() + " needs map format 2");
+    }
     for (MapNode node : map.nodes()) {
-      String zone = node.zone().isEmpty() ? "" : " " + node.zone();
-      line(text, "node", node.id().text(), node.client().toString(), node.peer() + zone);
+      line("node", node.id(), node.client(), node.peer() + optional(node.zone()));
     }
     for (MapShard shard : map.shards()) {
-      String slots =
-          shard.slots().stream().map(SlotRange::toString).collect(Collectors.joining(","));
-      line(text, "shard", Integer.toString(shard.number()), slots, words(shard.members()));
+      line("shard", shard.number(), MapLine.join(",", shard.slots()), shard.members());
     }
-    map.settings().forEach((name, value) -> line(text, "setting", name, value));
-    return text.toString();
+  }
+
+  private void layout(ClusterMap map) {
+    line("wanted-keepers", map.wantedKeepers());
+    line("copies", map.copies());
+    line("last-shard", map.lastShard());
+    for (MapNode node : map.nodes()) {
+      String end = (node.isDraining() ? "draining" : "active") + optional(node.zone());
+      line(
+          "node",
+          node.id(),
+          node.client(),
+          node.peer(),
+          node.peerAddress(),
+          node.shardPorts(),
+          end);
+    }
+    map.removed().forEach(node -> line("removed", node.id(), node.peer()));
+    map.allShards().forEach(this::shard);
+  }
+
+  private void shard(MapShard shard) {
+    List<String> members =
+        shard.placement().stream()
+            .map(m -> MapLine.join(":", m.node(), m.portOffset(), m.wanted(), m.reported()))
+            .toList();
+    MapShard.Versions at = shard.versions();
+    line(
+        "shard",
+        shard.number(),
+        MapLine.join(",", shard.slots()),
+        shard.state(),
+        shard.parent(),
+        String.join(",", members),
+        shard.preferred(),
+        MapLine.join(":", at.intent(), at.reported(), at.roster(), at.preferred())
+            + optional(shard.groupId()));
+  }
+
+  private void changes(ClusterMap map) {
+    for (FreedPort port : map.freedPorts()) {
+      line("freed", port.node(), port.portOffset(), port.shard(), port.untilEpochMs());
+    }
+    map.repairs().forEach(move -> line("repair", OperationText.encode(move)));
+    Operation operation = map.operation();
+    if (operation != null) {
+      line(
+          "operation",
+          operation.id(),
+          operation.status(),
+          operation.startedEpochMs(),
+          operation.doneMoves(),
+          operation.doneBytes(),
+          operation.goal().command(),
+          operation.requestedBy());
+      operation.running().forEach(move -> line("running", OperationText.encode(move)));
+      operation.queued().forEach(move -> line("queued", OperationText.encode(move)));
+    }
+  }
+
+  private static String optional(String word) {
+    return word.isEmpty() ? "" : " " + word;
+  }
+
+  private void line(Object... words) {
+    text.append(MapLine.join(" ", words)).append('\n');
   }
 
   /// Reads what [#encode] wrote.
@@ -62,87 +149,24 @@ public final class MapText {
   /// @throws MalformedMapException if it did not, or the map breaks a rule
   public static ClusterMap decode(String text) throws MalformedMapException {
     List<String> lines = text.lines().toList();
-    if (lines.isEmpty() || !lines.getFirst().equals(HEADER)) {
+    String header = lines.isEmpty() ? "" : lines.getFirst();
+    if (!header.equals(FORMAT_1) && !header.equals(FORMAT_2)) {
       throw new MalformedMapException(
-          "no map that this version reads: it begins with '"
-              + text.lines().findFirst().orElse("")
-              + "'");
+          "no map that this version reads: it begins with '" + header + "'");
     }
-    MapText read = new MapText();
+    MapReader reader = new MapReader(header.equals(FORMAT_2));
     for (int i = 1; i < lines.size(); i++) {
       try {
-        read.line(lines.get(i));
-      } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+        reader.read(new MapLine(lines.get(i), ' '));
+      } catch (IllegalArgumentException e) {
         throw new MalformedMapException("line " + (i + 1) + " of the map: " + lines.get(i));
       }
     }
-    return read.map();
-  }
-
-  private static void line(StringBuilder text, String... words) {
-    text.append(String.join(" ", words)).append('\n');
-  }
-
-  private static String words(List<NodeId> nodes) {
-    return nodes.stream().map(NodeId::text).collect(Collectors.joining(" "));
-  }
-
-  private void line(String line) {
-    String[] words = line.split(" ", -1);
-    switch (words[0]) {
-      case "cluster" -> {
-        clusterId = words[1];
-        version = Long.parseLong(words[2]);
-      }
-      case "keepers" -> keepers = Arrays.stream(words).skip(1).map(NodeId::new).toList();
-      case "node" ->
-          nodes.add(
-              new MapNode(
-                  new NodeId(words[1]),
-                  words.length > 4 ? words[4] : "",
-                  address(words[2]),
-                  address(words[3])));
-      case "shard" ->
-          shards.add(
-              new MapShard(
-                  Integer.parseInt(words[1]),
-                  Arrays.stream(words[2].split(",", -1)).map(MapText::slots).toList(),
-                  new NodeId(words[3]),
-                  new NodeId(words[4]),
-                  new NodeId(words[5])));
-      case "setting" -> {
-        String rest = line.substring("setting ".length());
-        int end = rest.indexOf(' ');
-        settings.put(
-            end < 0 ? rest : rest.substring(0, end), end < 0 ? "" : rest.substring(end + 1));
-      }
-      default -> throw new IllegalArgumentException(words[0]);
-    }
-  }
-
-  private ClusterMap map() throws MalformedMapException {
-    if (clusterId == null) {
-      throw new MalformedMapException("a map without its cluster");
-    }
-    ClusterMap map = new ClusterMap(clusterId, version, keepers, nodes, shards, settings);
+    ClusterMap map = reader.map();
     String problem = MapRules.problem(map);
     if (problem != null) {
       throw new MalformedMapException("a map that cannot be: " + problem);
     }
     return map;
-  }
-
-  private static NodeAddress address(String word) {
-    NodeAddress address = NodeAddress.parse(word);
-    if (address == null) {
-      throw new IllegalArgumentException(word);
-    }
-    return address;
-  }
-
-  private static SlotRange slots(String word) {
-    int hyphen = word.indexOf('-');
-    return new SlotRange(
-        Integer.parseInt(word.substring(0, hyphen)), Integer.parseInt(word.substring(hyphen + 1)));
   }
 }

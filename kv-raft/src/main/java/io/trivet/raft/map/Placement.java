@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 /// are dealt out evenly. Standbys are, too, and those of one node's shards go to different nodes,
 /// so that the load of a node that died is shared by the others.
 public final class Placement {
-  private static final int MEMBERS = 3;
+  private static final int MEMBERS = MapShard.MEMBERS;
   private static final int FEW_KEEPERS = 3;
   private static final int MANY_KEEPERS = 5;
 
@@ -38,18 +38,21 @@ public final class Placement {
   ///
   /// @throws PlacementException if the nodes or their zones are too few
   public static List<MapShard> of(List<MapNode> nodes, int shards) throws PlacementException {
-    if (nodes.size() < MEMBERS) {
-      throw new PlacementException(
-          "a shard has its members on three nodes, and there are " + nodes.size());
-    }
-    checkZones(nodes);
+    return of(nodes, shards, ClusterMap.DEFAULT_COPIES);
+  }
+
+  /// The same with one to three copies of each shard. Only two fit a map in format 1.
+  public static List<MapShard> of(List<MapNode> nodes, int shards, int copies)
+      throws PlacementException {
+    checkNodes(nodes);
+    checkCopies(copies);
     if (shards < 1 || shards > SlotRange.SLOTS) {
       throw new PlacementException("from 1 to " + SlotRange.SLOTS + " shards, not " + shards);
     }
     Placement placement = new Placement(nodes);
     List<MapShard> placed = new ArrayList<>(shards);
     for (int i = 0; i < shards; i++) {
-      placed.add(placement.place(i + 1, slots(i, shards)));
+      placed.add(placement.place(i + 1, slots(i, shards), copies));
     }
     return placed;
   }
@@ -87,7 +90,18 @@ public final class Placement {
         .orElse("");
   }
 
-  private static void checkZones(List<MapNode> nodes) throws PlacementException {
+  static void checkCopies(int copies) throws PlacementException {
+    if (copies < 1 || copies > MEMBERS) {
+      throw new PlacementException("a shard has from 1 to 3 copies, not " + copies);
+    }
+  }
+
+  /// Refuses nodes that cannot keep the members of a shard apart.
+  static void checkNodes(List<MapNode> nodes) throws PlacementException {
+    if (nodes.size() < MEMBERS) {
+      throw new PlacementException(
+          "a shard has its members on three nodes, and there are " + nodes.size());
+    }
     List<String> zones = nodes.stream().map(MapNode::zone).distinct().toList();
     if (zones.equals(List.of(""))) {
       return;
@@ -115,7 +129,7 @@ public final class Placement {
     return (int) Math.round((double) SlotRange.SLOTS * index / shards);
   }
 
-  private MapShard place(int number, SlotRange slots) {
+  private MapShard place(int number, SlotRange slots, int copies) {
     MapNode first = least(_ -> true, by(primaries));
     MapNode second =
         least(
@@ -129,7 +143,9 @@ public final class Placement {
     standbys.merge(second.id(), 1, Integer::sum);
     voters.merge(voter.id(), 1, Integer::sum);
     pairs.merge(List.of(first.id(), second.id()), 1, Integer::sum);
-    return new MapShard(number, List.of(slots), first.id(), second.id(), voter.id());
+    List<NodeId> all = List.of(first.id(), second.id(), voter.id());
+    return MapShard.of(
+        number, List.of(slots), all.subList(0, copies), all.subList(copies, MEMBERS));
   }
 
   private static Comparator<MapNode> by(Map<NodeId, Integer> counts) {

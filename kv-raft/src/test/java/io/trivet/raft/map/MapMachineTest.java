@@ -3,6 +3,7 @@ package io.trivet.raft.map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.NodeAddress;
+import io.trivet.raft.SlotRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +78,78 @@ final class MapMachineTest {
     }
     assertThat(MapMachine.refusal(null, with(map, SampleMap.nodes("a", "b", "c d"), Map.of())))
         .isEqualTo("a zone is one word: 'c d'");
+  }
+
+  @Test
+  void format2ComesOnlyAfterPeerVersion3AndStays() throws PlacementException {
+    ClusterMap first = SampleMap.map(1, 3);
+    ClusterMap atOnce = first.edit().setting(ClusterMap.PEER_VERSION, "3").elastic().build();
+    assertThat(MapMachine.refusal(first, atOnce))
+        .isEqualTo("peer version 3 must be committed before format 2");
+    ClusterMap raised = first.nextWith(ClusterMap.PEER_VERSION, "3");
+    ClusterMap elastic = raised.edit().elastic().build();
+    assertThat(MapMachine.refusal(raised, elastic)).isNull();
+    assertThat(elastic.nodes()).extracting(MapNode::shardPorts).containsOnly(3);
+    assertThat(MapMachine.refusal(elastic, raised.withVersion(4)))
+        .isEqualTo("the map cannot return to format 1");
+  }
+
+  @Test
+  void keepersThatAreBehindTakeALaterMapInFormat2UnderItsOwnVersion() throws PlacementException {
+    ClusterMap map = elastic();
+    assertThat(MapMachine.refusal(null, map)).isNull();
+    assertThat(MapMachine.refusal(map, map.withVersion(40))).isNull();
+    assertThat(MapMachine.refusal(map.recovered(), map.withVersion(999_999)))
+        .startsWith("the map has changed meanwhile");
+  }
+
+  @Test
+  void aMemberLeavesOnlyAfterTheShardHasReportedIt() throws PlacementException {
+    ClusterMap map = elastic();
+    MapShard shard = map.shard(1);
+    List<MapMember> members = new ArrayList<>(shard.placement());
+    members.set(1, members.get(1).wanting(MemberRole.VOTER));
+    assertThat(MapMachine.refusal(map, map.edit().put(shard.withPlacement(members)).build()))
+        .isEqualTo("the intent of shard 1 changes only with its version");
+    ClusterMap wanted = map.edit().intend(shard.withPlacement(members)).build();
+    assertThat(MapMachine.refusal(map, wanted)).isNull();
+
+    members.set(1, new MapMember(members.get(1).node(), 1, MemberRole.VOTER, MemberRole.VOTER));
+    MapShard dropped = wanted.shard(1).withPlacement(members);
+    assertThat(MapMachine.refusal(wanted, wanted.edit().put(dropped).build()))
+        .isEqualTo("shard 1 has not reported that role of n2");
+    var reported = new MapShard.Versions(wanted.version(), wanted.version(), 9, 0);
+    assertThat(
+            MapMachine.refusal(wanted, wanted.edit().put(dropped.withVersions(reported)).build()))
+        .isNull();
+  }
+
+  @Test
+  void slotsStatesAndPeerIdsDoNotChangeAtWill() throws PlacementException {
+    ClusterMap map = elastic();
+    MapEdit shifted =
+        map.edit()
+            .intend(map.shard(1).withRange(new SlotRange(0, 99)))
+            .intend(map.shard(2).withRange(new SlotRange(100, 10922)));
+    assertThat(MapMachine.refusal(map, shifted.build()))
+        .isEqualTo("shard 1 cannot change its slots");
+    MapEdit again = map.edit().put(map.shard(1).withState(MapShard.State.FOUNDING));
+    assertThat(MapMachine.refusal(map, again.build()))
+        .isEqualTo("shard 1 cannot go from ACTIVE to FOUNDING");
+    MapNode node = map.nodes().getFirst();
+    NodeAddress other = new NodeAddress("10.0.0.9", 16379);
+    assertThat(MapMachine.refusal(map, map.edit().put(node.at(node.client(), other)).build()))
+        .isNull();
+    MapNode renamed = new MapNode(node.id(), "a", node.client(), other).withShardPorts(3);
+    assertThat(MapMachine.refusal(map, map.edit().put(renamed).build()))
+        .isEqualTo("the peer id of n1 cannot change");
+  }
+
+  private static ClusterMap elastic() throws PlacementException {
+    ClusterMap raised = SampleMap.map(1, 3).nextWith(ClusterMap.PEER_VERSION, "3");
+    MapEdit edit = raised.edit().elastic();
+    raised.shards().forEach(shard -> edit.put(shard.withState(MapShard.State.ACTIVE)));
+    return edit.build();
   }
 
   private static ClusterMap with(

@@ -35,8 +35,8 @@ final class PlacementTest {
     List<MapShard> shards = Placement.of(SampleMap.nodes(4), 12);
     for (MapNode dead : SampleMap.nodes(4)) {
       List<MapShard> lost =
-          shards.stream().filter(shard -> shard.first().equals(dead.id())).toList();
-      assertThat(counts(lost, MapShard::second)).hasSize(3).containsOnly(1);
+          shards.stream().filter(shard -> shard.preferred().equals(dead.id())).toList();
+      assertThat(counts(lost, PlacementTest::standby)).hasSize(3).containsOnly(1);
     }
   }
 
@@ -64,10 +64,10 @@ final class PlacementTest {
               assertThat(shard.members().stream().map(zoneOf::get)).doesNotHaveDuplicates();
             }
           });
-      assertThat(spread(nodes, counts(shards, MapShard::first)))
+      assertThat(spread(nodes, counts(shards, MapShard::preferred)))
           .as("primaries of %d shards on %s", shardCount, named)
           .isLessThanOrEqualTo(1);
-      assertThat(spread(nodes, counts(shards, MapShard::second)))
+      assertThat(spread(nodes, counts(shards, PlacementTest::standby)))
           .as("standbys of %d shards on %s", shardCount, named)
           .isLessThanOrEqualTo(2);
     }
@@ -104,6 +104,21 @@ final class PlacementTest {
         .hasMessage("a shard has its members in three zones, and there are only a, b");
     assertThatThrownBy(() -> Placement.of(SampleMap.nodes("a", "b", "", "c"), 1))
         .hasMessage("some nodes name their zone, and not n3");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, '[n2]', '[n3, n1]'", "3, '[n2, n3, n1]', '[]'"})
+  void theCopyCountOnlyChangesWhichMembersHaveData(int count, String copies, String voters)
+      throws PlacementException {
+    MapShard second = Placement.of(SampleMap.nodes(3), 3, count).get(1);
+    assertThat(second.copies()).hasToString(copies);
+    assertThat(second.voters()).hasToString(voters);
+    assertThatThrownBy(() -> Placement.of(SampleMap.nodes(3), 3, 4))
+        .hasMessage("a shard has from 1 to 3 copies, not 4");
+  }
+
+  private static NodeId standby(MapShard shard) {
+    return shard.copies().getLast();
   }
 
   private static ClusterMap keptBy(List<MapNode> nodes, List<NodeId> keepers) {

@@ -2,13 +2,13 @@ package io.trivet.server.cluster;
 
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.map.Addresses;
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapEdit;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapOutcome;
 import io.trivet.raft.map.MapQuorum;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,9 +23,7 @@ import org.slf4j.LoggerFactory;
 /// with another one, even with that of a node that is down.
 ///
 /// A node whose configuration and the map differ says so each second, and the keepers of the map
-/// that hear it propose the next one, in which no address may stand twice. So a silent node leaves
-/// its address to one that says it has it, and stands at that one's until it speaks again. Nodes
-/// that say they have the same stay where the map has them, and all others move.
+/// that hear it propose the next one ([Addresses]).
 ///
 /// Threads: the event loop of the peer port.
 public final class AddressWatch {
@@ -69,17 +67,11 @@ public final class AddressWatch {
     }
     said.put(node, client == null ? known.client() : client);
     findDisputed();
-    List<MapNode> nodes = next(map.nodes());
+    List<MapNode> nodes = Addresses.accept(map.nodes(), said);
     if (!nodes.equals(map.nodes()) && isProposing.compareAndSet(false, true)) {
-      quorum.propose(
-          new ClusterMap(
-              map.clusterId(),
-              map.version() + 1,
-              map.keepers(),
-              nodes,
-              map.shards(),
-              map.settings()),
-          outcome -> decided(outcome, quorum, map));
+      MapEdit next = map.edit();
+      nodes.forEach(next::put);
+      quorum.propose(next.build(), outcome -> decided(outcome, quorum, map));
     }
   }
 
@@ -94,13 +86,7 @@ public final class AddressWatch {
   }
 
   private void findDisputed() {
-    Set<NodeAddress> distinct = new HashSet<>();
-    Set<NodeAddress> now = new HashSet<>();
-    for (NodeAddress address : said.values()) {
-      if (!distinct.add(address)) {
-        now.add(address);
-      }
-    }
+    Set<NodeAddress> now = Addresses.disputed(said.values());
     if (!now.equals(disputed)) {
       disputed = now;
       now.forEach(address ->
@@ -110,27 +96,6 @@ public final class AddressWatch {
                   + " address={}",
               address));
     }
-  }
-
-  /// The nodes where they say they are. Whoever stands there changes places with the one that
-  /// comes.
-  private List<MapNode> next(List<MapNode> nodes) {
-    List<NodeAddress> clients = new ArrayList<>(nodes.stream().map(MapNode::client).toList());
-    for (int i = 0; i < nodes.size(); i++) {
-      NodeAddress now = said.get(nodes.get(i).id());
-      if (now != null && !disputed.contains(now)) {
-        int holder = clients.indexOf(now);
-        NodeAddress before = clients.set(i, now);
-        if (holder >= 0) {
-          clients.set(holder, before);
-        }
-      }
-    }
-    List<MapNode> next = new ArrayList<>();
-    for (MapNode node : nodes) {
-      next.add(new MapNode(node.id(), node.zone(), clients.get(next.size()), node.peer()));
-    }
-    return next;
   }
 
   /// Threads: any.

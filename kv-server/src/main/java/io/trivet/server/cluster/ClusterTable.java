@@ -17,11 +17,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What one node knows of who serves which slot: the newest map, and of each shard the primary with
@@ -248,12 +248,12 @@ public final class ClusterTable {
   private ShardFacts facts(ClusterMap map, MapShard shard) {
     Primary newest = primaries.get(shard.number());
     MapNode last = newest == null ? null : map.node(newest.node());
-    NodeId lastId = last == null ? shard.first() : last.id();
+    NodeId lastId = last == null ? shard.preferred() : last.id();
     boolean isReported =
         newest != null && last != null && newest.isReported() && !words.containsKey(lastId);
     MapNode primary = node(map, isReported ? lastId : next(map, shard, lastId));
     List<ShardMember> standbys =
-        Stream.of(shard.first(), shard.second())
+        shard.copies().stream()
             .filter(copy -> !copy.equals(primary.id()))
             .map(copy -> ShardMember.of(map, shard, node(map, copy)))
             .toList();
@@ -288,11 +288,16 @@ public final class ClusterTable {
   /// Who serves a shard next, as things stand, if its last primary does no more.
   @GuardedBy("this")
   private NodeId next(ClusterMap map, MapShard shard, NodeId last) {
-    NodeId other = shard.first().equals(last) ? shard.second() : shard.first();
-    return !words.containsKey(last)
-            && words.containsKey(other)
-            && (ClusterFacts.isMajority(map, words.keySet()) || words.containsKey(shard.voter()))
-        ? other
+    Set<NodeId> heard = words.keySet();
+    if (heard.contains(last)) {
+      return last;
+    }
+    boolean hasMajority =
+        ClusterFacts.isMajority(map, heard)
+            || 2 * shard.members().stream().filter(heard::contains).count()
+                > shard.members().size();
+    return hasMajority
+        ? shard.copies().stream().filter(heard::contains).findFirst().orElse(last)
         : last;
   }
 

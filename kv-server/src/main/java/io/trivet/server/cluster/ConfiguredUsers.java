@@ -9,8 +9,6 @@ import io.trivet.server.acl.User;
 import io.trivet.server.acl.Users;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -178,11 +176,10 @@ public final class ConfiguredUsers {
   }
 
   private static ClusterMap next(ClusterMap map, String setting, EditHistory history, Users users) {
-    SortedMap<String, String> settings = new TreeMap<>(map.settings());
-    settings.put(setting, history.text());
-    settings.put(MapUsers.SETTING, users.encode());
-    return new ClusterMap(
-        map.clusterId(), map.version() + 1, map.keepers(), map.nodes(), map.shards(), settings);
+    return map.edit()
+        .setting(setting, history.text())
+        .setting(MapUsers.SETTING, users.encode())
+        .build();
   }
 
   private static List<String> names(Users users) {

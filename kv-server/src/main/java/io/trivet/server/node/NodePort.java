@@ -85,7 +85,7 @@ final class NodePort {
     }
     homeShard.set(
         shards.stream()
-            .filter(shard -> shard.first().equals(table.self()))
+            .filter(shard -> shard.preferred().equals(table.self()))
             .findFirst()
             .orElse(shards.getFirst())
             .number());

@@ -44,15 +44,15 @@ final class ClusterTableTest {
     table.adopt(Maps.of(4, 4));
     MapShard shard =
         Maps.of(4, 4).shards().stream()
-            .filter(each -> each.second().equals(N1))
+            .filter(each -> each.copies().getLast().equals(N1))
             .findFirst()
             .orElseThrow();
-    hear(shard.first(), new Tenure(shard.number(), 1));
+    hear(shard.preferred(), new Tenure(shard.number(), 1));
     hear(N1);
-    table.lost(shard.first());
+    table.lost(shard.preferred());
     assertThat(table.facts().isMajorityHeard()).isFalse();
 
-    hear(shard.voter());
+    hear(shard.voters().getFirst());
     clock.advanceMs(ClusterTable.FRESH_MS);
 
     assertThat(table.facts().isMajorityHeard()).isTrue();

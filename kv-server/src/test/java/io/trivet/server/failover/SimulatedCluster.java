@@ -71,7 +71,7 @@ final class SimulatedCluster {
                     node.peer()))
             .toList();
     List<SimMachine> hosts =
-        Stream.of(shard.first(), shard.second())
+        shard.copies().stream()
             .map(id -> machines.all().get(first.nodes().indexOf(first.node(id))))
             .toList();
     SlotRange slots = shard.slots().getFirst();

@@ -70,7 +70,7 @@ final class KeyWalkTest {
     MapNode node = new MapNode(NODE, "", address, address);
     List<ShardFacts> shards = new ArrayList<>();
     for (List<SlotRange> slots : ranges) {
-      MapShard shard = new MapShard(shards.size() + 1, slots, NODE, NODE, NODE);
+      MapShard shard = MapShard.of(shards.size() + 1, slots, List.of(NODE), List.of());
       ShardMember member = new ShardMember("", node, address);
       shards.add(new ShardFacts(shard, "", 1, member, List.of(), List.of(), true, false, 0));
     }

@@ -125,7 +125,8 @@ final class ClusterRulesTest {
     port.node().group().serving(new ServingState.Unsettled());
     cutOff(2_000);
     assertThat(client.isClosed()).isTrue();
-    port.hear(larger.shards().getFirst().voter().text(), new Served(List.of(), List.of()));
+    port.hear(
+        larger.shards().getFirst().voters().getFirst().text(), new Served(List.of(), List.of()));
     assertThat(port.node().connect().session().isShutOut()).isFalse();
   }
 
