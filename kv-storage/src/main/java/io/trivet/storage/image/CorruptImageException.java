@@ -3,7 +3,7 @@ package io.trivet.storage.image;
 import java.io.IOException;
 import java.io.Serial;
 
-/// Something of an image is not what was sent: a chunk with another checksum or out of turn, or a
+/// Something of an image is not what was sent: a chunk out of turn, a corrupt spool file, or a
 /// manifest that is none. What had come before is untouched.
 public final class CorruptImageException extends IOException {
 

@@ -1,13 +1,14 @@
 package io.trivet.storage.image;
 
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.BooleanSupplier;
 import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.DiskFile;
 import io.trivet.storage.disk.DiskFullException;
-import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.frame.CorruptFrameException;
 import io.trivet.storage.frame.MetadataFile;
 import io.trivet.storage.member.ImageMark;
-import io.trivet.storage.member.Storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///  incoming/image.manifest   what comes; written first
 ///  incoming/image.progress   up to where everything is synced: index of the file, offset in it
 ///  incoming/NAME             the files of the store
+///  incoming/spool-*          the WAL that follows the image (LogSpool)
 ///  incoming/image.complete   everything is there (ImageMark); written last
 /// ```
 ///
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class ImageSink implements AutoCloseable {
 
   /// So many bytes at most are sent again after a crash.
-  static final long SYNC_BYTES = 32 << 20;
+  public static final long SYNC_BYTES = 32 << 20;
 
   static final String MANIFEST = ImageMark.PREFIX + "manifest";
   static final String PROGRESS = ImageMark.PREFIX + "progress";
@@ -47,10 +49,12 @@ public final class ImageSink implements AutoCloseable {
   private final MetadataFile progress;
   private final long syncBytes;
   private ImagePosition position = ImagePosition.START;
+  private long missingBytes;
   private long unsyncedBytes;
   private boolean isComplete;
   private boolean isBroken;
   private @Nullable DiskFile file;
+  private @Nullable LogSpool spool;
 
   private ImageSink(Disk incoming, ImageManifest manifest, long syncBytes) {
     this.incoming = incoming;
@@ -62,20 +66,17 @@ public final class ImageSink implements AutoCloseable {
   /// Takes up the image that is offered, or begins with it. What there is of another one is
   /// deleted, be it complete.
   ///
+  /// @param syncBytes after which the image, and separately the spool, are synced
   /// @throws DiskFullException if there is no space for the rest
-  public static ImageSink open(Storage storage, ImageManifest offered) throws IOException {
-    return open(RealDisk.at(storage.incomingDirectory()), offered, SYNC_BYTES);
-  }
-
-  static ImageSink open(Disk incoming, ImageManifest offered, long syncBytes) throws IOException {
+  public static ImageSink open(Disk incoming, ImageManifest offered, long syncBytes) throws IOException {
     ImageSink sink = new ImageSink(incoming, offered, syncBytes);
     if (!sink.takeUp()) {
       sink.startOver();
     }
-    long missingBytes = offered.totalBytes() - offered.bytesBefore(sink.position);
-    if (missingBytes > incoming.usableBytes()) {
+    sink.missingBytes = offered.totalBytes() - offered.bytesBefore(sink.position);
+    if (sink.missingBytes > incoming.usableBytes()) {
       throw new DiskFullException(
-          "no space for the remaining %d bytes of a full resync".formatted(missingBytes));
+          "no space for the remaining %d bytes of a full resync".formatted(sink.missingBytes));
     }
     if (!sink.isComplete) {
       sink.finishFiles(); // those that are empty
@@ -85,11 +86,7 @@ public final class ImageSink implements AutoCloseable {
 
   /// The image that has been begun, or has come as a whole, and can be gone on with if the other
   /// node still has it; null if there is none.
-  public static @Nullable ImageManifest begun(Storage storage) throws IOException {
-    return begun(RealDisk.at(storage.incomingDirectory()));
-  }
-
-  static @Nullable ImageManifest begun(Disk incoming) throws IOException {
+  public static @Nullable ImageManifest begun(Disk incoming) throws IOException {
     try {
       ByteBuffer stored = new MetadataFile(incoming, MANIFEST, MANIFEST_KIND).read();
       return stored == null ? null : ImageManifest.decode(stored);
@@ -107,27 +104,43 @@ public final class ImageSink implements AutoCloseable {
     return position;
   }
 
+  /// Bytes of the image that have not arrived.
+  public long missingBytes() {
+    return missingBytes;
+  }
+
+  /// Opens the spool of this image, which [#complete] seals and [#close] closes. Called once at
+  /// most, and not on a complete image.
+  ///
+  /// @param spareBytes the disk space that may still be used; the image has the first claim on it
+  public LogSpool spool(LongSupplier spareBytes) throws IOException {
+    requireWorking();
+    BooleanSupplier hasRoom = () -> spareBytes.getAsLong() - missingBytes > 2 * syncBytes;
+    LogSpool opened = LogSpool.open(incoming, manifest.redoSequence(), syncBytes, hasRoom);
+    spool = opened;
+    return opened;
+  }
+
   /// True if everything is there and marked.
   public boolean isComplete() {
     return isComplete;
   }
 
-  /// Takes the next chunk. It is durable after some more, or after [#complete].
+  /// Takes the next chunk, whose checksum the caller has verified. It is durable after some more, or after [#complete].
   ///
   /// @param file its index in the manifest
   /// @param offset of its first byte in the file
   /// @param bytes at least one; the caller's again on return
-  /// @param crc as [ImageChunk#crc32c] has it
-  /// @throws CorruptImageException if it is not the next one, or not what was sent; nothing of it
-  ///   was taken, and it may come again
+  /// @throws CorruptImageException if it is not the next one; nothing of it was taken
   /// @throws IOException if the disk fails: this sink takes nothing any more, another one may
-  public void receive(int file, long offset, ByteBuffer bytes, int crc) throws IOException {
+  public void receive(int file, long offset, ByteBuffer bytes) throws IOException {
     requireWorking();
-    check(file, offset, bytes, crc);
+    check(file, offset, bytes);
     isBroken = true;
     int length = bytes.remaining();
     openFile().writeFully(bytes.duplicate(), offset);
     position = new ImagePosition(file, offset + length);
+    missingBytes -= length;
     unsyncedBytes += length;
     finishFiles();
     if (unsyncedBytes >= syncBytes) {
@@ -153,19 +166,34 @@ public final class ImageSink implements AutoCloseable {
     for (ImageFile each : manifest.files()) {
       requireLength(each);
     }
+    if (spool != null) {
+      spool.seal();
+    }
     incoming.syncDirectory();
     mark().write(incoming);
     isComplete = true;
     isBroken = false;
   }
 
+  /// Makes all chunks durable, so that the next sink continues after the last one. Does nothing
+  /// after a failure.
+  public void sync() throws IOException {
+    if (!isBroken && !isComplete && unsyncedBytes > 0) {
+      isBroken = true;
+      saveProgress();
+      isBroken = false;
+    }
+  }
+
   /// Lets go of the files; what is durable is there for the next sink.
   @Override
   public void close() throws IOException {
-    closeFile();
+    try (LogSpool _ = spool) {
+      closeFile();
+    }
   }
 
-  private void check(int index, long offset, ByteBuffer bytes, int crc)
+  private void check(int index, long offset, ByteBuffer bytes)
       throws CorruptImageException {
     if (index != position.file() || offset != position.offset()) {
       throw new CorruptImageException(
@@ -177,9 +205,7 @@ public final class ImageSink implements AutoCloseable {
       throw new CorruptImageException(
           "a chunk of %d bytes at %s".formatted(bytes.remaining(), position));
     }
-    if (ImageChunk.crc32c(manifest.id(), index, offset, bytes) != crc) {
-      throw new CorruptImageException("a chunk with another checksum at " + position);
-    }
+    
   }
 
   /// Goes on behind every file that is whole.
@@ -243,9 +269,10 @@ public final class ImageSink implements AutoCloseable {
 
   /// Whether the files reach to a place; what is behind it goes.
   private boolean hasAllBefore(ImagePosition place) throws IOException {
+    Set<String> names = Set.copyOf(incoming.list());
     int index = 0;
     for (ImageFile each : manifest.files()) {
-      boolean isThere = incoming.list().contains(each.name());
+      boolean isThere = names.contains(each.name());
       long wanted = index < place.file() ? each.bytes() : index > place.file() ? 0 : place.offset();
       if (isThere) {
         try (DiskFile found = incoming.open(each.name())) {

@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
 /// No byte of a file is given out before RocksDB's checksums in it have been compared: those who
 /// carry it sum up what they get, damaged or not. A file that nobody reads is not checked.
 ///
-/// Threads: [#isVoid] by any, the rest by one at a time. Nothing here belongs on an event loop.
-public final class ImageSource implements AutoCloseable {
+/// Threads: as [PinnedImage] says.
+public final class ImageSource implements PinnedImage {
 
   private static final Logger LOG = LoggerFactory.getLogger(ImageSource.class);
 
@@ -100,6 +100,7 @@ public final class ImageSource implements AutoCloseable {
     }
   }
 
+  @Override
   public ImageManifest manifest() {
     return manifest;
   }
@@ -110,6 +111,7 @@ public final class ImageSource implements AutoCloseable {
   /// @param file its index in the manifest
   /// @throws VoidImageException if the image is of no use any more
   /// @throws CorruptStoreException if the file is damaged anywhere; that is logged at each check
+  @Override
   public int read(int file, long offset, ByteBuffer into) throws IOException {
     if (isVoid()) {
       throw new VoidImageException(
@@ -136,12 +138,18 @@ public final class ImageSource implements AutoCloseable {
   /// True if the image is of no use any more, because it kept too much of the log, because the disk
   /// has no space to spare, or because it has a damaged file that a new one would not have. It is
   /// to be closed then. That does not change any more.
+  @Override
   public boolean isVoid() {
     if (storage.diskReserve().isTouched()) {
       isVoid = true;
       pin.close();
     }
     return isVoid || pin.isExpired();
+  }
+
+  @Override
+  public void keepLogFrom(long sequence) {
+    pin.moveTo(sequence);
   }
 
   /// Lets the log go, which its reader has; the files stay.

@@ -55,7 +55,7 @@ public final class DiskReserve {
   }
 
   /// What was free beyond the reserve at the last look.
-  long spareBytes() {
+  public long spareBytes() {
     return spareBytes;
   }
 

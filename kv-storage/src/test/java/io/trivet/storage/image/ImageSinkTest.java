@@ -106,16 +106,43 @@ class ImageSinkTest {
   }
 
   @Test
-  void aChunkWithAnotherChecksumIsRefused() throws IOException {
+  void syncedChunksAreNotSentAgain() throws IOException {
     try (ImageSink sink = open(disk, ONE)) {
-      ByteBuffer bytes = bytes(ONE, 0, 0);
-      int crc = ImageChunk.crc32c(ONE.id(), 0, 0, bytes);
-      for (int bit = 0; bit < Byte.SIZE * CHUNK_BYTES; bit++) {
-        flip(bytes, bit);
-        assertThatThrownBy(() -> sink.receive(0, 0, bytes, crc))
-            .isInstanceOf(CorruptImageException.class);
-        flip(bytes, bit);
-      }
+      sendOne(sink);
+      sink.sync();
+    }
+    disk.losePower();
+
+    try (ImageSink sink = open(disk, ONE)) {
+      assertThat(sink.position()).isEqualTo(new ImagePosition(0, CHUNK_BYTES));
+      assertThat(sink.missingBytes()).isEqualTo(ONE.totalBytes() - CHUNK_BYTES);
+    }
+  }
+
+  @Test
+  void spoolIsDurableWithTheCompleteImageAndGoesWithIt() throws IOException {
+    try (ImageSink sink = open(disk, ONE)) {
+      LogSpool spool = sink.spool(() -> Long.MAX_VALUE);
+      spool.append(ONE.redoSequence(), ByteBuffer.allocate(40), true);
+      spool.append(ONE.redoSequence() + 40, ByteBuffer.allocate(7), false);
+      sendAll(sink);
+      sink.complete();
+    }
+    disk.losePower();
+    assertThat(SpoolFile.in(disk)).containsExactly(new SpoolFile(1000, 1040));
+
+    takeAll(disk, OTHER);
+    assertThat(SpoolFile.in(disk)).isEmpty();
+  }
+
+  @Test
+  void spoolLeavesTheImageItsDiskSpace() throws IOException {
+    try (ImageSink sink = open(disk, ONE)) {
+      LogSpool spool = sink.spool(ONE::totalBytes);
+      spool.append(ONE.redoSequence(), ByteBuffer.allocate(40), true);
+
+      assertThat(spool.isFull()).isTrue();
+      assertThat(spool.writtenSequence()).isEqualTo(ONE.redoSequence());
       sendAll(sink);
       sink.complete();
     }
@@ -129,13 +156,13 @@ class ImageSinkTest {
       refuses(sink, ONE, 0, 0);
       refuses(sink, ONE, 0, 200);
       refuses(sink, ONE, 2, 0);
-      refuses(sink, OTHER, 0, 100);
+      
       ByteBuffer tooLong = ByteBuffer.allocate(700);
       assertThatThrownBy(
-              () -> sink.receive(0, 100, tooLong, ImageChunk.crc32c(ONE.id(), 0, 100, tooLong)))
+              () -> sink.receive(0, 100, tooLong))
           .isInstanceOf(CorruptImageException.class);
       sendAll(sink);
-      assertThatThrownBy(() -> sink.receive(5, 0, tooLong, 0))
+      assertThatThrownBy(() -> sink.receive(5, 0, tooLong))
           .isInstanceOf(CorruptImageException.class);
     }
   }
@@ -231,14 +258,9 @@ class ImageSinkTest {
     }
   }
 
-  private static void flip(ByteBuffer bytes, int bit) {
-    bytes.put(bit / Byte.SIZE, (byte) (bytes.get(bit / Byte.SIZE) ^ (1 << (bit % Byte.SIZE))));
-  }
-
   private static void refuses(ImageSink sink, ImageManifest from, int file, long offset) {
     ByteBuffer bytes = bytes(from, file, offset);
-    int crc = ImageChunk.crc32c(from.id(), file, offset, bytes);
-    assertThatThrownBy(() -> sink.receive(file, offset, bytes, crc))
+    assertThatThrownBy(() -> sink.receive(file, offset, bytes))
         .isInstanceOf(CorruptImageException.class);
   }
 
@@ -255,8 +277,7 @@ class ImageSinkTest {
   private static void sendOne(ImageSink sink) throws IOException {
     ImagePosition next = sink.position();
     ByteBuffer bytes = bytes(sink.manifest(), next.file(), next.offset());
-    int crc = ImageChunk.crc32c(sink.manifest().id(), next.file(), next.offset(), bytes);
-    sink.receive(next.file(), next.offset(), bytes, crc);
+    sink.receive(next.file(), next.offset(), bytes);
   }
 
   /// The bytes of the chunk that begins there.

@@ -1,5 +1,6 @@
 package io.trivet.storage.member;
 
+import io.trivet.storage.disk.RealDisk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -7,7 +8,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.trivet.storage.checkpoint.CheckpointOptions;
 import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.image.CorruptImageException;
-import io.trivet.storage.image.ImageChunk;
 import io.trivet.storage.image.ImageFile;
 import io.trivet.storage.image.ImageManifest;
 import io.trivet.storage.image.ImagePosition;
@@ -73,7 +73,7 @@ class ImageRoundTripTest {
       try (ImageSource source = image(primary, seed)) {
         ImageManifest manifest = source.manifest();
         try (Storage standby = open("standby");
-            ImageSink sink = ImageSink.open(standby, manifest)) {
+            ImageSink sink = sink(standby, manifest)) {
           send(source, sink, () -> work(primary, workload, 10));
           sink.complete();
         }
@@ -111,7 +111,7 @@ class ImageRoundTripTest {
       work(primary, workload, 100);
       try (ImageSource source = image(primary, seed)) {
         try (Storage standby = open("standby");
-            ImageSink sink = ImageSink.open(standby, source.manifest())) {
+            ImageSink sink = sink(standby, source.manifest())) {
           send(source, sink, () -> work(primary, workload, 10));
           sink.complete();
         }
@@ -155,12 +155,12 @@ class ImageRoundTripTest {
       work(primary, new Workload(new SplittableRandom(5), 60, 400), 400);
       try (ImageSource source = image(primary, 5);
           Storage standby = open("standby")) {
-        try (ImageSink sink = ImageSink.open(standby, source.manifest())) {
+        try (ImageSink sink = sink(standby, source.manifest())) {
           while (sink.position().file() < 2) {
             sendOne(source, sink);
           }
         }
-        try (ImageSink sink = ImageSink.open(standby, source.manifest())) {
+        try (ImageSink sink = sink(standby, source.manifest())) {
           send(source, sink, () -> {});
           sink.complete();
         }
@@ -250,7 +250,7 @@ class ImageRoundTripTest {
       Workload workload = new Workload(new SplittableRandom(13), 60, 400);
       run(other, workload, new KeyspaceModel(DATABASES), 100);
       try (ImageSource source = image(other, 13);
-          ImageSink sink = ImageSink.open(standby, source.manifest())) {
+          ImageSink sink = sink(standby, source.manifest())) {
         send(source, sink, () -> {});
         sink.complete();
       }
@@ -274,7 +274,7 @@ class ImageRoundTripTest {
     try (TestNode primary = start("primary");
         Storage standby = open("standby")) {
       try (ImageSource source = image(primary, 9);
-          ImageSink sink = ImageSink.open(standby, source.manifest())) {
+          ImageSink sink = sink(standby, source.manifest())) {
         send(source, sink, () -> {});
         sink.complete();
       }
@@ -300,18 +300,17 @@ class ImageRoundTripTest {
   }
 
   @Test
-  void aChunkThatRottedOnTheWayIsRefusedAndMayComeAgain() throws IOException {
+  void aChunkOutOfTurnIsRefusedAndMayComeAgain() throws IOException {
     try (TestNode primary = start("primary")) {
       work(primary, new Workload(new SplittableRandom(12), 60, 400), 100);
       try (ImageSource source = image(primary, 12);
           Storage standby = open("standby");
-          ImageSink sink = ImageSink.open(standby, source.manifest())) {
+          ImageSink sink = sink(standby, source.manifest())) {
         ByteBuffer bytes = ByteBuffer.allocate(CHUNK_BYTES);
         source.read(0, 0, bytes);
         bytes.flip();
-        int crc = ImageChunk.crc32c(source.manifest().id(), 0, 0, bytes);
-        bytes.put(0, (byte) ~bytes.get(0));
-        assertThatThrownBy(() -> sink.receive(0, 0, bytes, crc))
+        
+        assertThatThrownBy(() -> sink.receive(0, 1, bytes))
             .isInstanceOf(CorruptImageException.class);
         send(source, sink, () -> {});
         sink.complete();
@@ -444,13 +443,16 @@ class ImageRoundTripTest {
     }
   }
 
+  private static ImageSink sink(Storage storage, ImageManifest offered) throws IOException {
+    return ImageSink.open(RealDisk.at(storage.incomingDirectory()), offered, ImageSink.SYNC_BYTES);
+  }
+
   private static void sendOne(ImageSource source, ImageSink sink) throws IOException {
     ImagePosition next = sink.position();
     ByteBuffer bytes = ByteBuffer.allocate(CHUNK_BYTES);
     source.read(next.file(), next.offset(), bytes);
     bytes.flip();
-    int crc = ImageChunk.crc32c(source.manifest().id(), next.file(), next.offset(), bytes);
-    sink.receive(next.file(), next.offset(), bytes, crc);
+    sink.receive(next.file(), next.offset(), bytes);
   }
 
   /// The frames of the primary go into the standby's log up to `limitSequence`.

@@ -42,6 +42,22 @@ public final class SimStorage {
       RandomGenerator random,
       StorageListener listener)
       throws IOException {
+    return recover(disk, store, options, clock, random, listener, ImageOutcome.NONE, () -> {});
+  }
+
+  /// The same for a caller that transfers and installs images itself.
+  ///
+  /// @param forgetIncoming deletes what has arrived of an image
+  public static Storage recover(
+      SimDisk disk,
+      SimStore store,
+      StorageOptions options,
+      Clock clock,
+      RandomGenerator random,
+      StorageListener listener,
+      ImageOutcome image,
+      Runnable forgetIncoming)
+      throws IOException {
     StorageSignals signals = new StorageSignals(listener);
     Recovery recovery =
         Recovery.run(
@@ -64,8 +80,8 @@ public final class SimStorage {
             clock,
             random,
             listener,
-            new NoImages(),
-            ImageOutcome.NONE,
+            new NoImages(forgetIncoming),
+            image,
             disk,
             recovery,
             new OnCaller());
@@ -103,7 +119,7 @@ public final class SimStorage {
   }
 
   /// No directory for images.
-  private static final class NoImages implements ImagePlace {
+  private record NoImages(Runnable forget) implements ImagePlace {
     @Override
     public Path image(long id) {
       throw new ImageWanted("an image is made, although no log was lost");
@@ -115,7 +131,9 @@ public final class SimStorage {
     }
 
     @Override
-    public void forgetIncoming() {}
+    public void forgetIncoming() {
+      forget.run();
+    }
 
     @Override
     public void close() {}
