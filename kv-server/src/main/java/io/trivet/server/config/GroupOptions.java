@@ -2,6 +2,7 @@ package io.trivet.server.config;
 
 import static io.trivet.server.config.OptionDraft.choice;
 import static io.trivet.server.config.OptionDraft.integer;
+import static io.trivet.server.config.OptionDraft.memory;
 import static io.trivet.server.config.OptionDraft.text;
 import static io.trivet.server.config.OptionDraft.yesNo;
 
@@ -98,6 +99,16 @@ public final class GroupOptions {
                   + " in-sync copy is back with its disk, it resumes from the most complete one and"
                   + " logs what may be lost. no, on either data member: it waits for kv cluster"
                   + " recover.");
+  public static final Option<Long> TRANSFER_RATE =
+      memory("transfer-rate", 0, Long.MAX_VALUE)
+          .atRunTime()
+          .byDefault(64L << 20)
+          .means(
+              "Bytes per second at which this node sends checkpoint files for full resyncs, moves"
+                  + " and repairs; 0 means no limit. A change applies to a running transfer. A node"
+                  + " sends one transfer and receives one at a time, repairs first. The WAL is"
+                  + " replicated without a limit.");
+
   public static final Option<Integer> GROUP_LEASE_MS =
       integer("group-lease-ms", 50, MINUTE_MS)
           .byDefault(250)
@@ -192,6 +203,7 @@ public final class GroupOptions {
             REPLICA_MAX_STALENESS_MS,
             CONFIRMED_READS,
             GROUP_AUTO_RESUME,
+            TRANSFER_RATE,
             GROUP_LEASE_MS,
             GROUP_PROMISE_MS,
             GROUP_ELECTION_TIMEOUT_MS,

@@ -3,6 +3,7 @@ package io.trivet.server.failover;
 import io.trivet.raft.MemberStatus;
 import io.trivet.raft.MemberStatus.Phase;
 import io.trivet.raft.NodeAddress;
+import io.trivet.raft.NodeId;
 import io.trivet.raft.Presence;
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.jraft.JRaftConfigQuorum;
@@ -58,6 +59,9 @@ final class Availability implements MemberHeartbeats.Local, Drain.Quorum {
 
   /// Why the member is not ready; empty if it is.
   String unreadiness() {
+    if (!hasVote(settings.self().id())) {
+      return ""; // it is being moved in or out, and its shard does not depend on it
+    }
     return quorum.hasVote() ? readiness.reason() : "no vote yet; waiting for the other members";
   }
 
@@ -81,7 +85,7 @@ final class Availability implements MemberHeartbeats.Local, Drain.Quorum {
   @Override
   public void heard(NodeAddress member, MemberStatus status) {
     if (copy != null && status.phase() == Phase.LEAVING && phase == Phase.RUNNING) {
-      settings.dataMembers().stream()
+      view.roles().settings().dataMembers().stream()
           .filter(other -> other.peer().equals(member))
           .forEach(standby -> copy.removal().request(standby.id()));
     }
@@ -90,6 +94,11 @@ final class Availability implements MemberHeartbeats.Local, Drain.Quorum {
   @Override
   public Presence presence(NodeAddress member) {
     return heartbeats.presence(member);
+  }
+
+  @Override
+  public boolean hasVote(NodeId member) {
+    return view.roles().hasVote(member);
   }
 
   @Override

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Takes a corrupt copy that is open out of service, as soon as the group can do without it. A
-/// primary hands over to its standby; a standby that hears its primary closes its data, and
-/// [ExclusionWatch] goes on from there. The last copy keeps serving what is readable.
+/// primary hands over to its standby; a standby that hears its primary asks to be removed from the
+/// in-sync set and closes its data, and [ExclusionWatch] goes on from there. The last copy keeps
+/// serving what is readable.
 ///
 /// A corrupt checkpoint cannot be the source of a full resync, so the other copy could catch up
 /// only from the WAL. The WAL is therefore pinned while the copy is corrupt, and from when it
@@ -36,6 +37,10 @@ final class CorruptionWatch {
   /// the role back.
   private static final long SERVES_FIRST_NS = TimeUnit.SECONDS.toNanos(2);
 
+  /// A standby acknowledges for so long at most while its primary removes it. Less than the above.
+  private static final long LEAVES_WITHIN_NS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final long LEAVE_POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
   private static final long REMINDER_NS = TimeUnit.MINUTES.toNanos(1);
 
   private final CopyHealth health;
@@ -43,6 +48,7 @@ final class CorruptionWatch {
   private final AgentScheduler group;
   private final BooleanSupplier isServing;
   private final BooleanSupplier hearsPrimary;
+  private final BooleanSupplier asksToLeave;
   private final FailoverControl failover;
   private final Runnable restart;
   private @Nullable LogPin pin;
@@ -53,6 +59,8 @@ final class CorruptionWatch {
   private boolean hasConfig;
   private boolean isLastCopy;
 
+  /// @param asksToLeave asks the primary to remove this copy from the in-sync set; false if that is
+  ///   done, or the primary cannot be asked
   /// @param restart has the member restart, without waiting for that
   CorruptionWatch(
       CopyHealth health,
@@ -60,6 +68,7 @@ final class CorruptionWatch {
       AgentScheduler group,
       BooleanSupplier isServing,
       BooleanSupplier hearsPrimary,
+      BooleanSupplier asksToLeave,
       FailoverControl failover,
       Runnable restart) {
     this.health = health;
@@ -67,6 +76,7 @@ final class CorruptionWatch {
     this.group = group;
     this.isServing = isServing;
     this.hearsPrimary = hearsPrimary;
+    this.asksToLeave = asksToLeave;
     this.failover = failover;
     this.restart = restart;
     this.attemptNs = group.nowNs() + SERVES_FIRST_NS;
@@ -167,8 +177,18 @@ final class CorruptionWatch {
   private void withdraw() {
     if (!isOver) {
       LOG.warn("{}corrupt copy leaves the in-sync set for a full resync", health.label());
+      isOver = true;
+      leave(group.nowNs() + LEAVES_WITHIN_NS);
+    }
+  }
+
+  /// Writes would pause if the copy fell silent while commits still wait for it.
+  private void leave(long deadlineNs) {
+    if (group.nowNs() - deadlineNs < 0 && asksToLeave.getAsBoolean()) {
+      group.after(LEAVE_POLL_NS, () -> leave(deadlineNs));
+    } else {
       health.withdraw();
-      reopen();
+      restart.run();
     }
   }
 }

@@ -6,6 +6,8 @@ import io.trivet.raft.Member;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
+import io.trivet.raft.Roster;
+import io.trivet.raft.RosterEntry;
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.agent.AgentSettings;
 import io.trivet.raft.agent.AgentTimes;
@@ -15,13 +17,13 @@ import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.server.replication.PrimaryTarget;
 import io.trivet.server.replication.StandbySessions;
+import io.trivet.server.view.FailoverControl;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogListener;
 import io.trivet.storage.log.SyncPolicy;
 import io.trivet.storage.member.Corruption;
 import io.trivet.storage.member.Storage;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -61,6 +63,10 @@ final class DataMember implements LogListener {
   private final ClientDoor door;
   private final CorruptionWatch corruption;
   private final NodeSurroundings node;
+  private final GroupView view;
+  private final BootstrapProbe probe;
+  private final PlannedFailover failover;
+  private final SpoolReplay spool;
   private @Nullable GroupConfig observed; // on the group's thread
 
   DataMember(
@@ -73,68 +79,80 @@ final class DataMember implements LogListener {
       GroupView view,
       StandbySessions sessions,
       PrimaryWay way,
-      NodeSurroundings node) {
+      NodeSurroundings node)
+      throws IOException {
     this.settings = settings;
     this.files = files;
     this.sessions = sessions;
+    this.node = node;
+    this.view = view;
     Storage storage = data.storage();
     log = storage.log();
     disk = threads.disk();
     group = threads.group();
     clockNs = node.clock()::monotonicNs;
     Member self = new Member(settings.self().id(), files.incarnation());
-    this.node = node;
     door = new ClientDoor(data, view.roles(), node.clients());
-    following =
-        new Following(
-            storage,
-            files,
-            self,
-            () -> files.isOfNoGroup(storage.log().lastEpoch()),
-            data.watermark(),
-            door,
-            threads.appliers(),
-            disk,
-            clockNs,
-            node.restart(),
-            this::failed);
+    following = following(data, self, threads);
+    spool = new SpoolReplay(data, following, threads, node.onFailure());
+    probe =
+        new BootstrapProbe(
+            view.roles()::settings,
+            files::awaitsData,
+            answers -> way.open(following, answers, disk));
     health = new DataPathHealth(log, times(settings), clockNs.getAsLong());
-    role =
-        new PrimaryRole(
-            data,
-            door,
-            node.clients(),
-            sessions,
-            new Images(storage, node.random(), ReaderFeed.MAX_PINNED_BYTES),
-            following,
-            disk,
-            clockNs,
-            this::follow,
-            this::ask,
-            view);
+    role = role(data);
     agent =
         new GroupAgent(
             agentSettings(settings, node),
             self,
             quorum,
             new StoredReplica(
-                storage, files, following, health, group, disk, isFirst(), node.onFailure()),
+                storage, files, following, health, group, disk, probe, node.onFailure()),
             role,
             group,
             node.random(),
             other -> isThere(other, pulse));
     role.agent(agent);
     following.connect(agent, way.open(following, following, disk));
-    catchUp = new CatchUp(self, agent, following);
-    PlannedFailover failover = oversee(storage, data, view, node, clockNs);
+    catchUp = new CatchUp(self, agent, following, spool);
+    failover = oversee(storage, data, view, node, clockNs);
     removal = new StandbyRemoval(data, agent, node.clients(), group, failover);
+    role.removal(removal);
+    view.watchMembers(role::membersChanged);
     corruption = watchCorruption(failover, view);
     watchLease(view.roles(), node.clients(), pulse.isKept());
     group.execute(new StandstillSync(group, log, data.watermark())::look);
   }
 
-  private boolean isFirst() {
-    return settings.self().equals(settings.dataMembers().getFirst());
+  private Following following(MemberData data, Member self, MemberThreads threads) {
+    return new Following(
+        data,
+        files,
+        self,
+        settings.copyVersion(),
+        () -> files.isOfNoGroup(log.lastEpoch()),
+        door,
+        threads.appliers(),
+        disk,
+        clockNs,
+        node.restart(),
+        this::failed);
+  }
+
+  private PrimaryRole role(MemberData data) {
+    return new PrimaryRole(
+        data,
+        door,
+        node.clients(),
+        sessions,
+        new Images(data.images(), node.random(), ReaderFeed.MAX_PINNED_BYTES, disk),
+        following,
+        disk,
+        clockNs,
+        this::follow,
+        probe,
+        view);
   }
 
   private void watchLease(RoleState roles, GroupClients clients, boolean isInCluster) {
@@ -154,6 +172,7 @@ final class DataMember implements LogListener {
             group,
             role::isServing,
             following::isConnected,
+            this::asksToLeave,
             failover,
             node.restart());
     NodeId self = settings.self().id();
@@ -162,6 +181,18 @@ final class DataMember implements LogListener {
       group.execute(() -> configChanged(config));
     });
     return watch;
+  }
+
+  private boolean asksToLeave() {
+    GroupConfig config = agent.status().config();
+    boolean asks =
+        following.isConnected()
+            && config.peerVersion() >= PeerVersions.WITH_RECOVERY
+            && config.inSync().contains(settings.self().id());
+    if (asks) {
+      following.leave();
+    }
+    return asks;
   }
 
   /// What others see, and what an operator asks for.
@@ -193,7 +224,7 @@ final class DataMember implements LogListener {
   /// Applies what was recovered, and takes part.
   void start() {
     disk.execute(following::startApplying);
-    agent.start();
+    spool.start(agent::start);
     group.execute(this::syncLogEndOften);
     group.execute(corruption::look);
   }
@@ -252,6 +283,12 @@ final class DataMember implements LogListener {
     return removal;
   }
 
+  /// Ends this primary's epoch with a step of the caller's; see [PlannedFailover#begin(FinalStep,
+  /// long)].
+  FailoverControl.Answer endEpochWith(FinalStep step, long timeoutMs) {
+    return failover.begin(step, timeoutMs);
+  }
+
   /// The newest configuration known, if it names this very copy as in sync; else null.
   @Nullable GroupConfig configIfInSync() {
     GroupConfig config = agent.status().config();
@@ -298,6 +335,7 @@ final class DataMember implements LogListener {
   void end() {
     agent.close();
     sessions.end();
+    group.execute(probe::stop);
     group.execute(() -> following.stop(() -> left.complete(null))); // behind the agent's last word
   }
 
@@ -323,30 +361,26 @@ final class DataMember implements LogListener {
   }
 
   private boolean isThere(NodeId other, PeerPulse pulse) {
-    GroupMember member = settings.member(other);
-    return member != null && pulse.of(member.peer()) == PeerPulse.State.BEATS;
+    NodeAddress peer = peerOf(other, agent.status().config());
+    return peer != null && pulse.of(peer) == PeerPulse.State.BEATS;
   }
 
   private void follow(GroupConfig config) {
-    GroupMember member = settings.member(Objects.requireNonNull(config.primary(), "primary"));
-    if (member != null) {
-      following.follow(target(member, config.epoch()));
+    NodeId primary = Objects.requireNonNull(config.primary(), "primary");
+    NodeAddress peer = peerOf(primary, config);
+    if (peer != null) {
+      following.follow(PrimaryTarget.of(primary, peer, config.epoch()));
     }
   }
 
-  /// Has the other copy say whether it has data.
-  private void ask() {
-    for (GroupMember member : settings.dataMembers()) {
-      if (!member.equals(settings.self())) {
-        following.follow(target(member, 0));
-      }
+  private @Nullable NodeAddress peerOf(NodeId other, GroupConfig config) {
+    Roster roster = config.roster();
+    if (roster != null) {
+      RosterEntry entry = roster.find(other);
+      return entry == null ? null : entry.peer();
     }
-  }
-
-  private static PrimaryTarget target(GroupMember member, int epoch) {
-    NodeAddress peer = member.peer();
-    return new PrimaryTarget(
-        member.id(), InetSocketAddress.createUnresolved(peer.host(), peer.port()), epoch);
+    GroupMember member = view.roles().settings().member(other);
+    return member == null ? null : member.peer();
   }
 
   private static AgentSettings agentSettings(GroupSettings settings, NodeSurroundings node) {

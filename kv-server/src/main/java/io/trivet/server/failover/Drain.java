@@ -2,6 +2,7 @@ package io.trivet.server.failover;
 
 import io.trivet.raft.MemberStatus.Phase;
 import io.trivet.raft.NodeAddress;
+import io.trivet.raft.NodeId;
 import io.trivet.raft.Presence;
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.server.config.GroupMember;
@@ -9,6 +10,7 @@ import io.trivet.server.config.GroupSettings;
 import io.trivet.server.view.FailoverControl;
 import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.GroupFacts;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -24,8 +26,9 @@ import org.slf4j.LoggerFactory;
 /// 3. As standby, it asks the primary to remove it from the in-sync set, and acknowledges writes
 ///    until that is committed.
 ///
-/// The drain ends as soon as another member is down or stopping too. The group then loses its
-/// majority anyway, and should keep both copies in sync, so that any majority can start it again.
+/// The drain ends as soon as the members that stay are no majority, because another one is down or
+/// stopping too. The group should then keep its copies in sync, so that any majority can start it
+/// again.
 ///
 /// Threads: the group's.
 final class Drain {
@@ -44,6 +47,11 @@ final class Drain {
     /// Whether the member with this peer port is running.
     Presence presence(NodeAddress member);
 
+    /// Whether a member has a vote; one that is being moved in has none yet.
+    default boolean hasVote(NodeId member) {
+      return true;
+    }
+
     /// Tells the other members how far this one is.
     void announce(Phase phase);
 
@@ -59,7 +67,10 @@ final class Drain {
     DRAINED,
     /// Another member is down or stopping.
     NO_MAJORITY_LEFT,
-    /// The other copy is not connected, so there is nobody to take over or to ask.
+    /// The group has no other copy that could take over.
+    ONLY_COPY,
+
+    /// No other copy is connected, so there is nobody to take over or to ask.
     OTHER_COPY_NOT_CONNECTED,
     /// The primary runs a release that removes a standby only after its silence.
     OLDER_PRIMARY,
@@ -114,10 +125,18 @@ final class Drain {
   /// Does what is due; null while the drain goes on.
   private @Nullable Outcome step(GroupFacts facts, long nowNs) {
     GroupSettings settings = facts.settings();
-    if (isAnyOther(settings, Presence.DOWN) || isAnyOther(settings, Presence.STOPPING)) {
+    List<Presence> voters =
+        settings.others().stream()
+            .filter(other -> quorum.hasVote(other.id()))
+            .map(other -> quorum.presence(other.peer()))
+            .toList();
+    int votes = voters.size() + (quorum.hasVote(settings.self().id()) ? 1 : 0);
+    long staying =
+        voters.stream().filter(each -> each != Presence.DOWN && each != Presence.STOPPING).count();
+    if (staying <= votes / 2) {
       return Outcome.NO_MAJORITY_LEFT;
     }
-    if (isAnyOther(settings, Presence.UNKNOWN)) {
+    if (voters.contains(Presence.UNKNOWN)) {
       connectedNs = nowNs;
       return null;
     }
@@ -133,15 +152,10 @@ final class Drain {
     }
     return switch (facts.role()) {
       case VOTER -> Outcome.DRAINED;
-      case PRIMARY -> failOver(facts, nowNs);
+      case PRIMARY ->
+          settings.dataMembers().size() == 1 ? Outcome.ONLY_COPY : failOver(facts, nowNs);
       case STANDBY -> leaveInSyncSet(facts, nowNs);
     };
-  }
-
-  private boolean isAnyOther(GroupSettings settings, Presence presence) {
-    return settings.members().stream()
-        .filter(other -> !other.id().equals(settings.self().id()))
-        .anyMatch(other -> quorum.presence(other.peer()) == presence);
   }
 
   private @Nullable Outcome failOver(GroupFacts facts, long nowNs) {

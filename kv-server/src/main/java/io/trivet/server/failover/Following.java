@@ -1,24 +1,28 @@
 package io.trivet.server.failover;
 
 import io.trivet.raft.ConfigVersion;
+import io.trivet.raft.GroupConfig;
 import io.trivet.raft.Member;
+import io.trivet.raft.PeerVersions;
 import io.trivet.raft.agent.GroupAgent;
 import io.trivet.raft.group.JoinRule;
 import io.trivet.raft.group.Lineage;
 import io.trivet.server.commit.CommitWatermark;
-import io.trivet.server.replication.CatchUpProgress;
+import io.trivet.server.replication.CopyStatus;
 import io.trivet.server.replication.ImageTarget;
 import io.trivet.server.replication.LinkListener;
 import io.trivet.server.replication.PrimaryLink;
 import io.trivet.server.replication.PrimaryMark;
 import io.trivet.server.replication.PrimaryTarget;
 import io.trivet.server.replication.StandbyCopy;
+import io.trivet.server.replication.TransferProgress;
 import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.ServingState;
 import io.trivet.storage.digest.SlotDifference;
 import io.trivet.storage.disk.DiskFullException;
 import io.trivet.storage.image.ImageManifest;
 import io.trivet.storage.image.ImageSink;
+import io.trivet.storage.member.ImageOutcome;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.StoreException;
@@ -48,9 +52,14 @@ final class Following implements StandbyCopy, LinkListener {
 
   private static final UUID NO_IMAGE = new UUID(0, 0);
 
+  /// A primary with a corrupt checkpoint has no image to give, but may have its whole WAL.
+  private static final int OPTIONAL_IMAGE_ATTEMPTS = 3;
+
   private final Storage storage;
+  private final ImageStore images;
   private final MemberFiles files;
   private final Member self;
+  private final long copyVersion;
   private final BooleanSupplier isOfNoGroup;
   private final CommitWatermark watermark;
   private final ClientDoor door;
@@ -72,27 +81,31 @@ final class Following implements StandbyCopy, LinkListener {
   private volatile boolean isKeptAside;
   private volatile long lostNs;
   private volatile boolean isConnected;
-  private volatile @Nullable Loss lastAnswer; // before the group has begun
+  private volatile boolean isLeaving;
+  private int optionalImages; // on the disk's thread
 
+  /// @param copyVersion as in [CopyStatus]
   /// @param isOfNoGroup whether the log was begun without the group
   /// @param door closed while the data here is not the primary's
   Following(
-      Storage storage,
+      MemberData data,
       MemberFiles files,
       Member self,
+      long copyVersion,
       BooleanSupplier isOfNoGroup,
-      CommitWatermark watermark,
       ClientDoor door,
       Applying.Workers appliers,
       Executor disk,
       LongSupplier clockNs,
       Runnable restart,
       Consumer<Throwable> onFailure) {
-    this.storage = storage;
+    this.storage = data.storage();
+    this.images = data.images();
     this.files = files;
     this.self = self;
+    this.copyVersion = copyVersion;
     this.isOfNoGroup = isOfNoGroup;
-    this.watermark = watermark;
+    this.watermark = data.watermark();
     this.door = door;
     this.received = new ReceivingLog(storage);
     this.applying = new Applying(storage, appliers, this::applied, this::differs, onFailure);
@@ -134,7 +147,7 @@ final class Following implements StandbyCopy, LinkListener {
     link().stop(done);
   }
 
-  /// Lets no frame come in any more; stopped.
+  /// Lets no frame come in any more; no primary is followed.
   void close() {
     received.close();
   }
@@ -182,6 +195,25 @@ final class Following implements StandbyCopy, LinkListener {
     applying.start();
   }
 
+  /// Appends frames that a primary had committed, before this member follows one. They count as
+  /// committed here, so that checkpoints free memory meanwhile. On the disk's thread.
+  void takeCommitted(long address, int bytes) throws IOException {
+    received.takeAll(address, bytes);
+    int epoch = storage.log().lastEpoch();
+    mark.met(epoch);
+    mark.heard(epoch, storage.log().appendedSequence());
+    advance();
+  }
+
+  /// Asks the primary to remove this copy from the in-sync set, from now on; it goes on
+  /// acknowledging.
+  void leave() {
+    if (!isLeaving) {
+      isLeaving = true;
+      link().statusChanged();
+    }
+  }
+
   /// The log has grown, or is synced further.
   void logGrew() {
     applying.wake();
@@ -219,9 +251,9 @@ final class Following implements StandbyCopy, LinkListener {
     return lag.at(appliedSequence(), nowNs);
   }
 
-  /// How far it is on its way to the primary.
-  CatchUpProgress progress() {
-    return link().progress();
+  /// How far its full resync is; null if there is none.
+  @Nullable TransferProgress transfer() {
+    return link().transfer();
   }
 
   /// Up to where the primary whose frames were taken last said that its log is committed.
@@ -242,11 +274,6 @@ final class Following implements StandbyCopy, LinkListener {
   /// Whether the log here was begun without the group, and must not be compared with the group's.
   boolean isOfNoGroup() {
     return isOfNoGroup.getAsBoolean();
-  }
-
-  /// Whether the other copy, before the group has begun, said last that it has no data.
-  boolean isOtherEmpty() {
-    return lastAnswer == Loss.WITHOUT_DATA;
   }
 
   /// The epoch of the primary that it follows; 0 if none.
@@ -347,8 +374,25 @@ final class Following implements StandbyCopy, LinkListener {
   }
 
   @Override
+  public CopyStatus status() {
+    return new CopyStatus(copyVersion, storage.log().firstSequence(), isWhole(), isLeaving);
+  }
+
+  @Override
+  public void requestSync() {
+    storage.log().requestSync();
+  }
+
+  @Override
+  public boolean isRepair() {
+    return ResyncRule.isRepair(known(), self.node());
+  }
+
+  @Override
   public ImageTarget image(Bytes manifest) throws IOException {
-    ReceivedImage opened = ReceivedImage.open(storage, manifest);
+    ReceivedImage opened =
+        new ReceivedImage(
+            images, manifest, () -> known().peerVersion() >= PeerVersions.WITH_RECOVERY);
     image = opened;
     return opened;
   }
@@ -377,10 +421,7 @@ final class Following implements StandbyCopy, LinkListener {
 
   @Override
   public void lost(int epoch, Loss loss) {
-    if (epoch == 0) {
-      answered(loss);
-      return;
-    }
+
     disconnected();
     if (loss == Loss.REFUSED || loss == Loss.RESET) {
       agent().lostPrimary(epoch);
@@ -391,26 +432,6 @@ final class Following implements StandbyCopy, LinkListener {
     if (isConnected) {
       isConnected = false;
       lostNs = clockNs.getAsLong();
-    }
-  }
-
-  /// What the other copy says before the group has begun, or that it says nothing.
-  private void answered(Loss answer) {
-    if (answer != lastAnswer) {
-      lastAnswer = answer;
-      LOG.info(
-          "the group is not bootstrapped yet: {}",
-          switch (answer) {
-            case WITHOUT_DATA -> "the other copy has no data";
-            case TURNED_AWAY -> "the other copy has data, or a newer configuration";
-            case REFUSED, RESET, SILENT, CLOSED ->
-                "waiting to learn whether the other copy has data";
-          });
-      if (answer == Loss.WITHOUT_DATA && files.awaitsData()) {
-        LOG.error(
-            "the other copy was left out of the restore, and the group waits for its data. Stop"
-                + " that node, empty its dir, and restore there too");
-      }
     }
   }
 
@@ -439,7 +460,8 @@ final class Following implements StandbyCopy, LinkListener {
     if (files.difference() != null
         || sequence < firstSequence
         || !received.mayGoOnAt(sequence)
-        || received.isImageAheadOf(primary)) {
+        || received.isImageAheadOf(primary)
+        || choosesImage(primary)) {
       replace(sequence, answer);
       return;
     }
@@ -470,6 +492,15 @@ final class Following implements StandbyCopy, LinkListener {
     } catch (IOException | InterruptedException | RuntimeException e) {
       onFailure.accept(e);
     }
+  }
+
+  /// Whether this copy, which could follow, is empty and asks for an image all the same.
+  private boolean choosesImage(Lineage primary) {
+    ReceivedImage begun = image;
+    return storage.log().appendedSequence() == 0
+        && storage.imageOutcome() == ImageOutcome.NONE
+        && ResyncRule.prefersImage(known(), primary.endSequence())
+        && ((begun != null && begun.isComplete()) || optionalImages++ < OPTIONAL_IMAGE_ATTEMPTS);
   }
 
   /// Cuts off what the primary lacks, and takes it back from memory. Nobody reads meanwhile, and
@@ -544,7 +575,7 @@ final class Following implements StandbyCopy, LinkListener {
         restart.run();
         return;
       }
-      ImageManifest begun = ImageSink.begun(storage);
+      ImageManifest begun = ImageSink.begun(images.incoming());
       answer.accept(new ImageWanted(begun == null ? NO_IMAGE : Images.idOf(begun.id())));
     } catch (IOException e) {
       answer.accept(new Failed(String.valueOf(e.getMessage())));
@@ -579,6 +610,11 @@ final class Following implements StandbyCopy, LinkListener {
     if (used != null) {
       used.applied();
     }
+  }
+
+  private GroupConfig known() {
+    GroupAgent asked = agent;
+    return asked == null ? GroupConfig.NONE : asked.status().config();
   }
 
   private GroupAgent agent() {

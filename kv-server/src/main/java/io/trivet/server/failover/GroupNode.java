@@ -91,11 +91,12 @@ public final class GroupNode implements AutoCloseable {
             settings.groupId(), node.threads(), node.clock()::monotonicNs, node.onFailure());
     ExecutorService disk =
         Executors.newSingleThreadExecutor(work -> named(node, work, "group-disk"));
-    ExecutorService catchUp = Executors.newSingleThreadExecutor(node.threads());
+    ExecutorService catchUp = Executors.newCachedThreadPool(node.threads());
     StandbySessions sessions =
         new StandbySessions(
             link(settings, peers),
             otherCopies(settings),
+            peers.transfers(),
             node.clock(),
             catchUp,
             node.home(),
@@ -229,10 +230,7 @@ public final class GroupNode implements AutoCloseable {
 
   /// Why this member is not ready; empty if it is.
   public String unreadiness() {
-    String reason = Objects.requireNonNull(availability, "availability").unreadiness();
-    return reason.isEmpty() && !view.hasVote()
-        ? "no vote yet; waiting for the other members"
-        : reason;
+    return Objects.requireNonNull(availability, "availability").unreadiness();
   }
 
   /// Begins to give up this member's roles before it stops; called once at most.
@@ -351,6 +349,7 @@ public final class GroupNode implements AutoCloseable {
     return (copy, listener, blocking) ->
         new PrimaryLink(
             link(settings, peers),
+            peers.transfers(),
             node.home(),
             peers.transport().dialer(),
             copy,

@@ -8,19 +8,24 @@ import io.trivet.server.view.VerifyControl;
 import io.trivet.storage.digest.SlotDifference;
 import io.trivet.storage.digest.Verification;
 import io.trivet.storage.member.Storage;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Compares the standby's copy with this primary's, at an operator's wish.
+/// Compares the copies of all standbys that follow with this primary's, at an operator's wish.
 ///
-/// This node puts digests into the log; the standby compares itself as it applies them, and says
+/// This node puts digests into the log; each standby compares itself as it applies them, and says
 /// nothing while it is equal. So it is equal if, in one session, it has applied the last digest.
 /// One that differs leaves, and says why when it comes for an image; until then nothing is known.
 ///
@@ -43,8 +48,11 @@ final class GroupVerification implements VerifyControl {
   /// One comparison.
   private static final class Run {
     private final Verification work;
-    private final NodeId standby;
-    private final long session;
+
+    /// The session that each compared standby had at the start; after a difference, only that
+    /// one's.
+    private final Map<NodeId, Long> standbys = new TreeMap<>(Comparator.comparing(NodeId::text));
+
     private final long fromSequence;
     private final long beginNs;
     private State state = State.RUNNING;
@@ -54,13 +62,16 @@ final class GroupVerification implements VerifyControl {
     private long awayNs;
     private long endNs;
 
-    Run(Verification work, SessionProgress session, long fromSequence, long nowNs) {
+    Run(Verification work, List<SessionProgress> sessions, long fromSequence, long nowNs) {
       this.work = work;
-      this.standby = session.member().node();
-      this.session = session.session();
+      sessions.forEach(session -> standbys.put(session.member().node(), session.session()));
       this.fromSequence = fromSequence;
       this.beginNs = nowNs;
       this.endNs = nowNs;
+    }
+
+    String names() {
+      return standbys.keySet().stream().map(NodeId::text).collect(Collectors.joining(","));
     }
   }
 
@@ -82,20 +93,16 @@ final class GroupVerification implements VerifyControl {
     if (present != null && present.state == State.RUNNING) {
       return Answer.BUSY;
     }
-    for (SessionProgress session : sessions.progress()) {
-      if (follows(session)) {
-        long from = storage.log().appendedSequence();
-        Verification work = storage.verify(firstSlot, lastSlot);
-        run = new Run(work, session, from, clockNs.getAsLong());
-        LOG.info(
-            "verification started standby={} slots={}..{}",
-            session.member().node(),
-            firstSlot,
-            lastSlot);
-        return Answer.BEGUN;
-      }
+    List<SessionProgress> following =
+        sessions.progress().stream().filter(SessionProgress::follows).toList();
+    if (following.isEmpty()) {
+      return Answer.NO_STANDBY;
     }
-    return Answer.NO_STANDBY;
+    long from = storage.log().appendedSequence();
+    Run begun = new Run(storage.verify(firstSlot, lastSlot), following, from, clockNs.getAsLong());
+    run = begun;
+    LOG.info("verification started standby={} slots={}..{}", begun.names(), firstSlot, lastSlot);
+    return Answer.BEGUN;
   }
 
   @Override
@@ -104,12 +111,13 @@ final class GroupVerification implements VerifyControl {
     Run present = run;
     if (present == null) {
       Report none = Report.NONE;
-      return new Report(none.state(), null, 0, 0, 0, 0, 0, null, none.reason(), Map.copyOf(barred));
+      return new Report(
+          none.state(), List.of(), 0, 0, 0, 0, 0, null, none.reason(), Map.copyOf(barred));
     }
     long endNs = present.state == State.RUNNING ? clockNs.getAsLong() : present.endNs;
     return new Report(
         present.state,
-        present.standby,
+        List.copyOf(present.standbys.keySet()),
         present.work.slots(),
         present.work.slotsDone(),
         present.work.keys(),
@@ -146,9 +154,10 @@ final class GroupVerification implements VerifyControl {
         Long.toHexString(found.ownDigest()));
     Run present = run;
     if (present != null
-        && present.standby.equals(standby.node())
+        && present.standbys.containsKey(standby.node())
         && present.fromSequence < found.sequence()
         && (present.state == State.RUNNING || present.state == State.FAILED)) {
+      present.standbys.keySet().retainAll(Set.of(standby.node()));
       present.difference = found;
       present.reason = "";
       end(present, State.DIFFERENT);
@@ -168,24 +177,44 @@ final class GroupVerification implements VerifyControl {
     look();
   }
 
+  /// Only these nodes still have a copy.
+  synchronized void keepOnly(Set<NodeId> standbys) {
+    barred.keySet().retainAll(standbys);
+    Run present = run;
+    if (present != null
+        && present.state == State.RUNNING
+        && !standbys.containsAll(present.standbys.keySet())) {
+      fail(present, "a standby's copy was removed meanwhile");
+    }
+  }
+
   /// Looks how the comparison stands.
   private void look() {
     Run present = run;
     if (present == null || present.state != State.RUNNING) {
       return;
     }
-    SessionProgress session = session(present);
     if (!isServing.getAsBoolean()) {
       fail(present, "this node is not the primary any more");
     } else if (present.work.failure() != null) {
       fail(present, "this primary's own copy cannot be read: " + present.work.failure());
-    } else if (session != null && session.session() == present.session) {
-      boolean isCompared = session.appliedSequence() >= present.work.endSequence();
-      if (present.work.isDone() && isCompared) {
-        end(present, State.EQUAL);
-      }
     } else {
-      lookForAbsent(present, session);
+      lookAtStandbys(present);
+    }
+  }
+
+  private void lookAtStandbys(Run present) {
+    boolean isCompared = present.work.isDone(); // first: its end is final then
+    for (Map.Entry<NodeId, Long> standby : present.standbys.entrySet()) {
+      SessionProgress session = sessions.progress(standby.getKey());
+      if (session == null || session.session() != standby.getValue()) {
+        lookForAbsent(present, session);
+        return;
+      }
+      isCompared &= session.appliedSequence() >= present.work.endSequence();
+    }
+    if (isCompared) {
+      end(present, State.EQUAL);
     }
   }
 
@@ -197,25 +226,11 @@ final class GroupVerification implements VerifyControl {
       present.awayNs = nowNs;
       present.work.cancel();
     }
-    if (session != null && follows(session)) {
+    if (session != null && session.follows()) {
       fail(present, "the standby was away meanwhile");
     } else if (nowNs - present.awayNs > AWAY_NS) {
       fail(present, "the standby is away");
     }
-  }
-
-  private @Nullable SessionProgress session(Run present) {
-    for (SessionProgress session : sessions.progress()) {
-      if (session.member().node().equals(present.standby)) {
-        return session;
-      }
-    }
-    return null;
-  }
-
-  private static boolean follows(SessionProgress session) {
-    return session.state() == SessionProgress.State.CATCH_UP
-        || session.state() == SessionProgress.State.ONLINE;
   }
 
   private void fail(Run present, String why) {
@@ -229,7 +244,7 @@ final class GroupVerification implements VerifyControl {
     present.work.cancel();
     LOG.info(
         "verification finished standby={} state={} slots={} keys={} reason={}",
-        present.standby,
+        present.names(),
         state,
         present.work.slotsDone(),
         present.work.keys(),

@@ -75,6 +75,7 @@ final class GroupView implements GroupAccess {
   private volatile @Nullable Predicate<NodeAddress> answers;
   private volatile BooleanSupplier hasVote = () -> false;
   private volatile Consumer<GroupConfig> watcher = _ -> {};
+  private volatile Runnable membersWatcher = () -> {};
   private volatile PolicyControl policies =
       new PolicyWishes((policy, told) -> told.accept(PolicyOutcome.NOT_PRIMARY));
 
@@ -112,6 +113,11 @@ final class GroupView implements GroupAccess {
   /// Tells of each configuration from now on, on the thread on which they come.
   void watch(Consumer<GroupConfig> told) {
     watcher = told;
+  }
+
+  /// Tells of each change by [#moved] from now on, on the thread on which it comes.
+  void watchMembers(Runnable told) {
+    membersWatcher = told;
   }
 
   /// This member has joined its quorum.
@@ -195,7 +201,7 @@ final class GroupView implements GroupAccess {
           "primary node={} epoch={} before={}", newest.primary(), newest.epoch(), before.primary());
     }
     if (newest.primary() != null && !Objects.equals(newest.primary(), before.primary())) {
-      clients.primaryChanged(member(before.primary()), Objects.requireNonNull(primary()));
+      tellOfPrimary(member(before.primary()));
     }
     tellOfStandbys(before, newest);
   }
@@ -216,11 +222,17 @@ final class GroupView implements GroupAccess {
   /// Clients reach the members there now. Who waits to hear of another primary is told if it is the
   /// primary that has moved.
   void moved(List<GroupMember> members) {
-    if (members.equals(roles.settings().members())) {
+    if (members.equals(roles.listed())) {
       return;
     }
     GroupMember before = primary();
     roles.moved(members);
+    membersWatcher.run();
+    tellOfPrimary(before);
+  }
+
+  /// A primary whose client address is not known here yet is announced by [#moved].
+  private void tellOfPrimary(@Nullable GroupMember before) {
     GroupMember now = primary();
     if (now != null) {
       clients.primaryChanged(before, now);

@@ -1,5 +1,6 @@
 package io.trivet.server.failover;
 
+import io.trivet.raft.NodeId;
 import io.trivet.raft.group.Lineage;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.replication.ImageFeed;
@@ -81,12 +82,12 @@ final class LeadingLog implements PrimaryNode {
   }
 
   @Override
-  public ImageFeed image(UUID partial) throws IOException {
+  public ImageFeed image(NodeId standby, UUID partial) throws IOException {
     if (storage.redoSequence() < readableFrom.get()) {
       var _ =
           storage.checkpoint(); // not waited for: it may wait for commits. The standby asks again
       throw new IOException("no checkpoint covers the corrupt WAL range yet");
     }
-    return images.open(partial);
+    return images.open(standby, partial);
   }
 }

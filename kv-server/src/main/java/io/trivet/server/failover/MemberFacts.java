@@ -7,9 +7,9 @@ import io.trivet.raft.agent.GroupAgent;
 import io.trivet.raft.group.ResumeWait;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.config.GroupSettings;
-import io.trivet.server.replication.CatchUpProgress;
 import io.trivet.server.replication.SessionProgress;
 import io.trivet.server.replication.StandbySessions;
+import io.trivet.server.replication.TransferProgress;
 import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.GroupFacts.Link;
 import io.trivet.server.view.GroupFacts.LinkState;
@@ -89,19 +89,20 @@ record MemberFacts(
         session.durableSequence(),
         session.appliedSequence(),
         session.ackAgeMs(),
-        session.lagMs());
+        session.lagMs(),
+        session.transfer());
   }
 
   private Link link(long nowNs) {
     if (following.followedEpoch() == 0) {
       return Link.NONE;
     }
-    CatchUpProgress progress = following.progress();
+    TransferProgress transfer = following.transfer();
     boolean isUp = following.isConnected();
     LinkState state =
-        !isUp ? LinkState.CONNECTING : progress.isImage() ? LinkState.COPYING : LinkState.CONNECTED;
-    long copied = progress.isImage() ? progress.bytesDone() : 0;
-    long whole = progress.isImage() ? copied + progress.bytesLeft() : 0;
+        !isUp ? LinkState.CONNECTING : transfer != null ? LinkState.COPYING : LinkState.CONNECTED;
+    long copied = transfer == null ? 0 : transfer.doneBytes();
+    long whole = transfer == null ? 0 : transfer.totalBytes();
     long downMs = isUp ? 0 : Math.max(1, (nowNs - following.lostNs()) / NS_PER_MS);
     return new Link(state, silenceMs(nowNs), downMs, whole, copied, following.lag(nowNs));
   }

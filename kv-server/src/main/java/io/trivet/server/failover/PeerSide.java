@@ -12,6 +12,7 @@ import io.trivet.raft.peer.PeerTls;
 import io.trivet.raft.peer.PeerTransport;
 import io.trivet.server.cluster.TalkPort;
 import io.trivet.server.replication.LinkPort;
+import io.trivet.server.replication.Transfers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -85,6 +86,11 @@ public final class PeerSide implements AutoCloseable {
   /// Where the groups take part in Raft.
   public RaftPort raft() {
     return raft;
+  }
+
+  /// What the full resyncs of the node's groups share.
+  public Transfers transfers() {
+    return links.transfers();
   }
 
   LinkPort links() {

@@ -1,6 +1,8 @@
 package io.trivet.server.failover;
 
+import io.trivet.raft.GroupConfig;
 import io.trivet.raft.InSyncSet;
+import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.agent.GroupAgent;
@@ -11,6 +13,7 @@ import io.trivet.server.view.FailoverControl;
 import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.PauseControl;
 import io.trivet.storage.member.Storage;
+import java.util.Comparator;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -27,6 +30,9 @@ import org.slf4j.LoggerFactory;
 /// is over. If it is forced, the release does not wait longer than the time given: what the standby
 /// lacks then was not acknowledged to anybody.
 ///
+/// With a [FinalStep] in the place of a successor, commands are held and drained in the same way,
+/// and every in-sync copy fsyncs its WAL before the step is taken.
+///
 /// Threads: any; its work is done on the group's thread.
 final class PlannedFailover implements FailoverControl {
 
@@ -36,6 +42,8 @@ final class PlannedFailover implements FailoverControl {
   private static final long MOST_MS = 10_000;
 
   private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final String IN_FLIGHT = "earlier commands are still in flight";
+  private static final String NO_LONGER_PRIMARY = "this node is no longer the primary";
 
   private final Storage storage;
   private final GroupAgent agent;
@@ -46,10 +54,27 @@ final class PlannedFailover implements FailoverControl {
   private final BooleanSupplier isServing;
   private final Predicate<NodeId> isBarred;
   private volatile GroupFacts.Failover stage = GroupFacts.Failover.NONE;
-  private @Nullable NodeId target;
-  private boolean isForced;
+  private volatile @Nullable Plan plan;
+  private long syncRequestedAt;
   private PauseControl.Scope held = PauseControl.Scope.WRITE;
   private long deadlineNs;
+
+  /// How the epoch is to end.
+  private sealed interface Plan {}
+
+  private record Successor(NodeId node, boolean isForced) implements Plan {
+    @Override
+    public String toString() {
+      return node.text();
+    }
+  }
+
+  private record Step(FinalStep step) implements Plan {
+    @Override
+    public String toString() {
+      return "-";
+    }
+  }
 
   /// @param isBarred whether a standby's copy is known to be another than this primary's
   PlannedFailover(
@@ -77,20 +102,33 @@ final class PlannedFailover implements FailoverControl {
   }
 
   @Override
-  public synchronized Answer begin(Request request) {
+  public Answer begin(Request request) {
+    NodeId chosen = successor(request.target());
+    return begin(
+        chosen == null ? null : new Successor(chosen, request.isForced()), request.timeoutMs());
+  }
+
+  /// Holds and drains commands, has every in-sync copy fsync, and then takes the step. After
+  /// [Answer#BEGUN] the step is either taken or abandoned.
+  ///
+  /// @param timeoutMs after which it is abandoned, and commands go on
+  Answer begin(FinalStep step, long timeoutMs) {
+    return begin(new Step(step), timeoutMs);
+  }
+
+  private synchronized Answer begin(@Nullable Plan wanted, long timeoutMs) {
     if (!isServing.getAsBoolean()) {
       return Answer.NOT_PRIMARY;
     }
     if (stage != GroupFacts.Failover.NONE) {
       return Answer.BUSY;
     }
-    NodeId chosen = successor(request.target());
-    if (chosen == null) {
+    if (wanted == null) {
       return Answer.NO_STANDBY;
     }
     stage = GroupFacts.Failover.WAITING_FOR_STANDBY;
-    long forMs = request.timeoutMs() > 0 ? request.timeoutMs() : MOST_MS;
-    group.execute(() -> start(chosen, forMs, request.isForced()));
+    plan = wanted;
+    group.execute(() -> start(wanted, timeoutMs > 0 ? timeoutMs : MOST_MS));
     return Answer.BEGUN;
   }
 
@@ -108,29 +146,39 @@ final class PlannedFailover implements FailoverControl {
     if (stage != GroupFacts.Failover.WAITING_FOR_STANDBY) {
       return false;
     }
-    LOG.warn("planned failover aborted to={} reason={}", target, reason);
-    tenureEnded();
+    LOG.warn("planned failover aborted to={} reason={}", plan, reason);
+    end(reason);
     clients.resume();
     return true;
   }
 
   /// A tenure is over: what was planned in it is.
-  synchronized void tenureEnded() {
-    stage = GroupFacts.Failover.NONE;
-    target = null;
+  void tenureEnded() {
+    end(NO_LONGER_PRIMARY);
   }
 
-  /// Unless it was given up before it came to that, or the tenure is over.
-  private synchronized void start(NodeId chosen, long forMs, boolean forced) {
-    if (stage != GroupFacts.Failover.WAITING_FOR_STANDBY) {
-      return;
+  private synchronized void end(String reason) {
+    if (stage == GroupFacts.Failover.WAITING_FOR_STANDBY && plan instanceof Step(FinalStep step)) {
+      group.execute(() -> step.abandoned(reason));
     }
-    LOG.info("planned failover started to={}", chosen);
-    target = chosen;
-    isForced = forced;
-    deadlineNs = group.nowNs() + TimeUnit.MILLISECONDS.toNanos(forMs);
-    hold(PauseControl.Scope.WRITE);
-    look();
+    stage = GroupFacts.Failover.NONE;
+    plan = null;
+  }
+
+  /// Whether that plan was neither given up, and perhaps followed by an equal one, nor carried out.
+  @SuppressWarnings("ReferenceEquality") // the very plan
+  private boolean isWaiting(Plan begun) {
+    return stage == GroupFacts.Failover.WAITING_FOR_STANDBY && plan == begun;
+  }
+
+  private synchronized void start(Plan begun, long forMs) {
+    if (isWaiting(begun)) {
+      LOG.info("planned failover started to={}", begun);
+      deadlineNs = group.nowNs() + TimeUnit.MILLISECONDS.toNanos(forMs);
+      syncRequestedAt = -1;
+      hold(PauseControl.Scope.WRITE);
+      look(begun);
+    }
   }
 
   /// Unless it was given up: nobody would let the commands go on.
@@ -142,66 +190,120 @@ final class PlannedFailover implements FailoverControl {
     }
   }
 
-  /// Until the standby shows everything, and all are answered. The log need not come to rest before
-  /// reads are held: they append the deletion of each expired key that they meet.
-  private void look() {
-    NodeId to = target;
-    if (stage != GroupFacts.Failover.WAITING_FOR_STANDBY || to == null) {
-      return;
+  private void look(Plan begun) {
+    if (isWaiting(begun)) {
+      switch (begun) {
+        case Successor successor -> awaitSuccessor(successor);
+        case Step step -> awaitStep(step);
+      }
     }
+  }
+
+  /// Until the standby shows everything, and all are answered.
+  private void awaitSuccessor(Successor successor) {
+    NodeId to = successor.node();
     long end = storage.log().appendedSequence();
-    boolean isDone =
-        held == PauseControl.Scope.DATA
-            ? answers.haveLeft() && applied(to) >= end
-            : answers.areCommittedWithin(applied(to));
-    boolean isTimeUp = group.nowNs() - deadlineNs >= 0;
+    boolean isDone = isDrained(applied(to)) && applied(to) >= end;
     if (!inSync().contains(to)) {
       giveUp("the standby is not in sync any more");
-    } else if ((isDone && held == PauseControl.Scope.DATA) || (isTimeUp && isForced)) {
-      handOver(to);
-    } else if (isTimeUp) {
-      giveUp(applied(to) < end ? "the standby is behind" : "earlier commands are still in flight");
+    } else if (isDone || (isTimeUp() && successor.isForced())) {
+      finish(successor, done -> agent.handOver(to, done));
+    } else if (isTimeUp()) {
+      giveUp(applied(to) < end ? "the standby is behind" : IN_FLIGHT);
     } else {
-      if (isDone) {
-        hold(PauseControl.Scope.DATA);
+      group.after(LOOK_AGAIN_NS, () -> look(successor));
+    }
+  }
+
+  /// The copies and the step prepare while the last answers leave.
+  private void awaitStep(Step last) {
+    boolean isDrained = isDrained(Long.MAX_VALUE);
+    long end = storage.log().appendedSequence();
+    if (end != syncRequestedAt) {
+      syncRequestedAt = end;
+      storage.log().requestSync();
+      sessions.requestSync(end);
+    }
+    boolean isReady = last.step().isReady(end);
+    boolean isSynced = isSyncedThrough(end);
+    if (isTimeUp()) { // first: commands are no longer held
+      giveUp(!isReady ? "the step is not ready" : isSynced ? IN_FLIGHT : "a copy has not synced");
+    } else if (isDrained && isReady && isSynced) {
+      finish(last, done -> last.step().take(end, done));
+    } else {
+      group.after(LOOK_AGAIN_NS, () -> look(last));
+    }
+  }
+
+  /// Whether all commands are held and answered. Reads are held as soon as the writes are committed
+  /// and lie within `sequence`; the log need not come to rest before, since reads append the
+  /// deletion of each expired key that they meet.
+  private boolean isDrained(long sequence) {
+    if (held == PauseControl.Scope.DATA) {
+      return answers.haveLeft();
+    }
+    if (answers.areCommittedWithin(sequence) && !isTimeUp()) {
+      hold(PauseControl.Scope.DATA);
+    }
+    return false;
+  }
+
+  private boolean isSyncedThrough(long sequence) {
+    GroupConfig config = agent.status().config();
+    for (Member member : config.inSync().members()) {
+      SessionProgress session = sessions.progress(member.node());
+      boolean isSynced =
+          config.isPrimary(member.node())
+              ? storage.log().durableSequence() >= sequence
+              : session != null
+                  && session.member().equals(member)
+                  && session.durableSequence() >= sequence;
+      if (!isSynced) {
+        return false;
       }
-      group.after(LOOK_AGAIN_NS, this::look);
     }
+    return true;
   }
 
-  private synchronized void handOver(NodeId to) {
-    if (stage == GroupFacts.Failover.WAITING_FOR_STANDBY) {
+  private synchronized void finish(Plan begun, Consumer<Consumer<HandOver>> release) {
+    if (isWaiting(begun)) {
       stage = GroupFacts.Failover.HANDING_OVER;
-      agent.handOver(to, this::handedOver);
+      release.accept(outcome -> finished(begun, outcome));
     }
   }
 
-  private synchronized void handedOver(HandOver outcome) {
+  private synchronized void finished(Plan begun, HandOver outcome) {
     if (outcome != HandOver.REFUSED) {
       LOG.info("failover outcome={}", outcome);
     } else if (stage == GroupFacts.Failover.HANDING_OVER) {
       stage = GroupFacts.Failover.WAITING_FOR_STANDBY;
-      if (group.nowNs() - deadlineNs < 0) {
+      if (isTimeUp()) {
+        giveUp("it was refused after the timeout");
+      } else {
         clients.resume();
         hold(PauseControl.Scope.WRITE);
-        group.after(LOOK_AGAIN_NS, this::look);
-      } else {
-        giveUp("it was refused after the timeout");
+        group.after(LOOK_AGAIN_NS, () -> look(begun));
       }
+    } else if (begun instanceof Step(FinalStep step)) {
+      step.abandoned(NO_LONGER_PRIMARY);
     }
   }
 
+  /// The named standby if it can take over; without a name, the one that has applied the most.
   private @Nullable NodeId successor(@Nullable NodeId wanted) {
     InSyncSet inSync = inSync();
-    for (SessionProgress session : sessions.progress()) {
-      NodeId node = session.member().node();
-      if (inSync.contains(node)
-          && !isBarred.test(node)
-          && (wanted == null || wanted.equals(node))) {
-        return node;
-      }
-    }
-    return null;
+    return sessions.progress().stream()
+        .filter(session -> !session.status().isLeaving())
+        .sorted(Comparator.comparingLong(SessionProgress::appliedSequence).reversed())
+        .map(session -> session.member().node())
+        .filter(node -> inSync.contains(node) && !isBarred.test(node))
+        .filter(node -> wanted == null || wanted.equals(node))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private boolean isTimeUp() {
+    return group.nowNs() - deadlineNs >= 0;
   }
 
   private InSyncSet inSync() {
@@ -209,11 +311,7 @@ final class PlannedFailover implements FailoverControl {
   }
 
   private long applied(NodeId node) {
-    for (SessionProgress session : sessions.progress()) {
-      if (session.member().node().equals(node)) {
-        return session.appliedSequence();
-      }
-    }
-    return 0;
+    SessionProgress session = sessions.progress(node);
+    return session == null ? 0 : session.appliedSequence();
   }
 }

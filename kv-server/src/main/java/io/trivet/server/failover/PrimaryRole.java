@@ -3,6 +3,7 @@ package io.trivet.server.failover;
 import io.trivet.raft.AckLevel;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.Member;
+import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.agent.AgentListener;
 import io.trivet.raft.agent.GroupAgent;
@@ -13,6 +14,7 @@ import io.trivet.server.replication.StandbySessions;
 import io.trivet.storage.digest.SlotDifference;
 import io.trivet.storage.member.Storage;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -45,18 +47,20 @@ final class PrimaryRole implements AgentListener, SessionListener {
   private final Executor disk;
   private final LongSupplier clockNs;
   private final Consumer<GroupConfig> follow;
-  private final Runnable ask;
+  private final BootstrapProbe probe;
   private final GroupView view;
   private final StandbyCopies copies;
   private volatile @Nullable GroupAgent agent;
   private volatile @Nullable PlannedFailover failover;
   private volatile @Nullable GroupVerification verification;
+  private volatile @Nullable StandbyRemoval removal;
   private volatile boolean isServing;
+  private boolean isFeeding;
 
   /// @param door closed at the end of a tenure
   /// @param disk the thread that may wait for the disk, and for clients to be gone
   /// @param follow connects to the primary of a configuration
-  /// @param ask connects to the other copy while there is no configuration
+  /// @param probe asks the other copies while there is no configuration
   PrimaryRole(
       MemberData data,
       ClientDoor door,
@@ -67,7 +71,7 @@ final class PrimaryRole implements AgentListener, SessionListener {
       Executor disk,
       LongSupplier clockNs,
       Consumer<GroupConfig> follow,
-      Runnable ask,
+      BootstrapProbe probe,
       GroupView view) {
     this.storage = data.storage();
     this.watermark = data.watermark();
@@ -79,7 +83,7 @@ final class PrimaryRole implements AgentListener, SessionListener {
     this.disk = disk;
     this.clockNs = clockNs;
     this.follow = follow;
-    this.ask = ask;
+    this.probe = probe;
     this.view = view;
     this.copies = view.copies();
   }
@@ -99,6 +103,23 @@ final class PrimaryRole implements AgentListener, SessionListener {
     verification = told;
   }
 
+  /// Has it hear of standbys that ask to leave the in-sync set.
+  void removal(StandbyRemoval told) {
+    removal = told;
+  }
+
+  /// Feeds only the copies that the group has now, and releases the session, the image and the WAL
+  /// pin of any other node. Also deletes images that have become void.
+  void membersChanged() {
+    Set<NodeId> standbys = view.roles().otherCopies();
+    sessions.feedOnly(standbys);
+    images.keepOnlyFor(isFeeding ? standbys : Set.of());
+    GroupVerification told = verification;
+    if (told != null) {
+      told.keepOnly(standbys);
+    }
+  }
+
   /// Whether commands are executed as a primary does.
   boolean isServing() {
     return isServing;
@@ -106,7 +127,7 @@ final class PrimaryRole implements AgentListener, SessionListener {
 
   @Override
   public void unfounded() {
-    ask.run();
+    probe.ask();
   }
 
   @Override
@@ -118,7 +139,9 @@ final class PrimaryRole implements AgentListener, SessionListener {
   public void appointed(GroupConfig config) {
     LOG.info("promoted epoch={} inSync={}", config.epoch(), config.inSync());
     GroupAgent asked = required();
-    following.stop(() -> {}); // it may ask still whether there is other data
+    following.stop(() -> {});
+    isFeeding = true;
+    membersChanged();
     sessions.begin(
         new LeadingLog(
             config.epoch(), storage, watermark, images, () -> asked.beaconsAt(clockNs.getAsLong())),
@@ -151,7 +174,8 @@ final class PrimaryRole implements AgentListener, SessionListener {
       planned.tenureEnded();
     }
     sessions.end();
-    disk.execute(images::letGo);
+    isFeeding = false;
+    membersChanged();
     disk.execute(() -> {
       cut.join();
       following.startApplying();
@@ -170,7 +194,10 @@ final class PrimaryRole implements AgentListener, SessionListener {
     sessions.agreedOn(config.peerVersion());
     storage.keyspace().hasOlderPeers(config.peerVersion() < PeerVersions.WITH_RECOVERY);
     view.observed(config);
-    images.look(disk); // the floor is raised every few seconds while the log grows
+    membersChanged(); // for void images too: the floor rises every few seconds while the log grows
+    if (config.epoch() > 0) {
+      probe.stop();
+    }
   }
 
   @Override
@@ -181,13 +208,21 @@ final class PrimaryRole implements AgentListener, SessionListener {
   }
 
   @Override
-  public void joined(int epoch, Member member, long session) {
+  public void joined(int epoch, Member member, long session, long copyVersion) {
     required().joined(epoch, member);
     GroupVerification told = verification;
     if (told != null) {
       told.joined(member);
     }
-    disk.execute(images::letGo);
+    images.release(member.node());
+  }
+
+  @Override
+  public void leaving(int epoch, Member member) {
+    StandbyRemoval told = removal;
+    if (told != null) {
+      told.request(member.node());
+    }
   }
 
   @Override

@@ -1,31 +1,34 @@
 package io.trivet.server.failover;
 
 import io.trivet.server.replication.ImageTarget;
-import io.trivet.storage.image.ImageChunk;
 import io.trivet.storage.image.ImageManifest;
 import io.trivet.storage.image.ImagePosition;
 import io.trivet.storage.image.ImageSink;
-import io.trivet.storage.member.Storage;
+import io.trivet.storage.image.LogSpool;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// An image of the primary's data on its way in.
 final class ReceivedImage implements ImageTarget {
 
+  private final ImageStore store;
   private final ImageSink sink;
   private final ImageManifest manifest;
+  private final BooleanSupplier maySpool;
 
-  private ReceivedImage(ImageSink sink) {
-    this.sink = sink;
-    this.manifest = sink.manifest();
-  }
-
-  /// Takes up the image that is offered, or begins with it.
-  static ReceivedImage open(Storage storage, Bytes manifest) throws IOException {
-    ByteBuffer encoded = ByteBuffer.wrap(manifest.array());
-    return new ReceivedImage(ImageSink.open(storage, ImageManifest.decode(encoded)));
+  /// Resumes the image that is offered, or begins with it.
+  ///
+  /// @param maySpool whether every release that may open this directory knows spool files
+  ReceivedImage(ImageStore store, Bytes offered, BooleanSupplier maySpool) throws IOException {
+    this.store = store;
+    this.manifest = ImageManifest.decode(ByteBuffer.wrap(offered.array()));
+    this.sink = ImageSink.open(store.incoming(), manifest, store.syncBytes());
+    this.maySpool = maySpool;
   }
 
   /// Whether all of it is here, durably.
@@ -34,19 +37,32 @@ final class ReceivedImage implements ImageTarget {
   }
 
   @Override
-  public @Nullable Missing missing() throws IOException {
+  public List<Missing> missing() {
     ImagePosition next = sink.position();
-    if (next.file() >= manifest.files().size()) {
-      sink.complete();
-      return null;
+    List<Missing> missing = new ArrayList<>();
+    for (int file = next.file(); file < manifest.files().size(); file++) {
+      long offset = file == next.file() ? next.offset() : 0;
+      long bytes = manifest.files().get(file).bytes() - offset;
+      if (bytes > 0) {
+        missing.add(new Missing(file, offset, bytes));
+      }
     }
-    long left = manifest.files().get(next.file()).bytes() - next.offset();
-    return new Missing(next.file(), next.offset(), left);
+    return missing;
+  }
+
+  @Override
+  public @Nullable LogSpool spool() throws IOException {
+    return maySpool.getAsBoolean() ? sink.spool(store::spareBytes) : null;
+  }
+
+  @Override
+  public void complete() throws IOException {
+    sink.complete();
   }
 
   @Override
   public void write(int file, long offset, ByteBuffer bytes) throws IOException {
-    sink.receive(file, offset, bytes, ImageChunk.crc32c(manifest.id(), file, offset, bytes));
+    sink.receive(file, offset, bytes);
   }
 
   @Override
@@ -55,12 +71,9 @@ final class ReceivedImage implements ImageTarget {
   }
 
   @Override
-  public long presentBytes() {
-    return manifest.bytesBefore(sink.position());
-  }
-
-  @Override
   public void close() throws IOException {
-    sink.close();
+    try (sink) {
+      sink.sync();
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.trivet.server.failover;
 
 import io.trivet.raft.LogPosition;
 import io.trivet.raft.group.Lineage;
+import io.trivet.storage.disk.DiskFullException;
 import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogReceiver;
@@ -85,6 +86,21 @@ final class ReceivingLog {
     }
     log.endBatch();
     return taken;
+  }
+
+  /// Appends whole frames at the end of the log, and begins their epochs. Blocks on the disk until
+  /// all have found room.
+  void takeAll(long address, int bytes) throws IOException {
+    openAt(log.appendedSequence());
+    for (int at = take(address, bytes); at < bytes; at += take(address + at, bytes - at)) {
+      if (isNextEpochWanted()) {
+        beginNextEpoch();
+      } else if (log.isDiskFull()) {
+        throw new DiskFullException("no space for the next segment of the log");
+      } else {
+        log.flush();
+      }
+    }
   }
 
   /// Whether frames wait for an epoch to be begun.

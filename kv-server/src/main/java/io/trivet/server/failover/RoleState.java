@@ -4,15 +4,21 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.Roster;
+import io.trivet.raft.RosterEntry;
 import io.trivet.server.cluster.ChangeWaits;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.server.view.ServingState;
 import io.trivet.storage.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What this node may answer now, for each command to look at.
@@ -22,6 +28,7 @@ final class RoleState {
 
   private final Clock clock;
   private final ChangeWaits waits = new ChangeWaits();
+  private volatile List<GroupMember> listed;
   private volatile GroupSettings settings;
   private volatile LongSupplier stalenessMs = () -> Long.MAX_VALUE;
   private volatile GroupConfig config = GroupConfig.NONE;
@@ -54,6 +61,7 @@ final class RoleState {
   RoleState(GroupSettings settings, Clock clock) {
     this.clock = clock;
     this.settings = settings;
+    this.listed = settings.members();
     synchronized (this) {
       this.serving = derived();
     }
@@ -85,10 +93,52 @@ final class RoleState {
     return settings;
   }
 
-  /// Clients reach the members elsewhere from now on.
+  /// The members as the node last listed them, whatever the roster says.
+  List<GroupMember> listed() {
+    return listed;
+  }
+
+  /// Clients reach the members elsewhere from now on, or there are other members.
   synchronized void moved(List<GroupMember> members) {
-    settings = settings.with(members);
+    listed = List.copyOf(members);
+    followRoster();
     update();
+  }
+
+  /// A committed roster says who the other members are and which of them have copies. One whose
+  /// client address is not listed yet is left out. This member is what it was started as.
+  @GuardedBy("this")
+  private void followRoster() {
+    Roster roster = config.roster();
+    List<GroupMember> members = new ArrayList<>();
+    for (GroupMember member : listed) {
+      RosterEntry entry = roster == null ? null : roster.find(member.id());
+      if (roster == null || member.id().equals(settings.self().id())) {
+        members.add(member);
+      } else if (entry != null) {
+        GroupMember.Kind kind = entry.hasCopy() ? GroupMember.Kind.DATA : GroupMember.Kind.VOTER;
+        members.add(new GroupMember(member.id(), kind, member.client(), entry.peer()));
+      }
+    }
+    settings = settings.with(members);
+  }
+
+  /// The other nodes that have a copy.
+  Set<NodeId> otherCopies() {
+    Roster roster = config.roster();
+    Stream<NodeId> copies =
+        roster == null
+            ? settings.dataMembers().stream().map(GroupMember::id)
+            : roster.copies().stream();
+    return copies
+        .filter(node -> !node.equals(settings.self().id()))
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /// Whether a member votes; without a roster all do.
+  boolean hasVote(NodeId member) {
+    Roster roster = config.roster();
+    return roster == null || roster.hasVote(member);
   }
 
   /// Runs this after each change, from now on; it must not block.
@@ -100,6 +150,7 @@ final class RoleState {
   void config(GroupConfig newest) {
     synchronized (this) {
       config = newest;
+      followRoster();
       update();
     }
     listener.run();

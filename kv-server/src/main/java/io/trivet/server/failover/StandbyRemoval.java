@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The primary's side of a [Drain]: removes a stopping standby from the in-sync set while that
-/// standby still acknowledges writes.
+/// Removes a standby from the in-sync set while it still acknowledges writes: the primary's side of
+/// a [Drain], and of the withdrawal of a corrupt copy ([CorruptionWatch]).
 ///
 /// The last copy must have synced everything that is committed, so the log is synced continuously
 /// first; commits then do not wait for the change. If `min-in-sync` needs the standby, writes in

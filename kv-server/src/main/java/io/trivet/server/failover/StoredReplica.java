@@ -27,10 +27,9 @@ final class StoredReplica implements LocalReplica {
   private final DataPathHealth health;
   private final AgentScheduler group;
   private final Executor disk;
-  private final boolean isFirst;
+  private final BootstrapProbe probe;
   private final Consumer<Throwable> onFailure;
 
-  /// @param isFirst whether it is the first data member of the list
   /// @param disk one thread
   /// @param onFailure told of what cannot be done, ever: the node must stop (I19)
   StoredReplica(
@@ -40,7 +39,7 @@ final class StoredReplica implements LocalReplica {
       DataPathHealth health,
       AgentScheduler group,
       Executor disk,
-      boolean isFirst,
+      BootstrapProbe probe,
       Consumer<Throwable> onFailure) {
     this.storage = storage;
     this.files = files;
@@ -48,7 +47,7 @@ final class StoredReplica implements LocalReplica {
     this.health = health;
     this.group = group;
     this.disk = disk;
-    this.isFirst = isFirst;
+    this.probe = probe;
     this.onFailure = onFailure;
   }
 
@@ -82,16 +81,9 @@ final class StoredReplica implements LocalReplica {
     return following.isUnconfirmed();
   }
 
-  /// {@inheritDoc}
-  ///
-  /// Of two copies with data the first of the list founds. One that awaits data founds nothing
-  /// empty.
   @Override
   public boolean mayFound() {
-    boolean hasData = storage.log().lastEpoch() > 0;
-    return hasData
-        ? isFirst || following.isOtherEmpty()
-        : following.isOtherEmpty() && !files.awaitsData();
+    return probe.mayBootstrap(storage.log().lastEpoch() > 0);
   }
 
   @Override

@@ -84,6 +84,7 @@ record Peering(@Nullable GroupTls tls, @Nullable PeerGuard guard, KnownPeers kno
         lookUp(side, member.peer());
         lookUp(side, member.client());
       }
+      side.transfers().limit(() -> config.get(GroupOptions.TRANSFER_RATE));
       GroupMetrics.bindVotes(node.metrics(), side.raft().votes());
       return new Peering(tls, guard, known, side);
     } catch (IOException e) {

@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +36,7 @@ final class Feed {
   private final PrimaryNode node;
   private final PrimaryMarks marks;
   private final LogFeed log;
+  private final LongSupplier limit;
   private final long session;
   private final int windowBytes;
   private final Executor catchUp;
@@ -52,6 +54,8 @@ final class Feed {
   private volatile long sentSequence;
   private volatile boolean isOnline;
 
+  /// @param limit up to where the log may be sent, at most the written sequence; asked on any
+  ///   thread
   /// @param fromSequence behind which the log reads
   /// @param windowBytes of the standby
   /// @param catchUp where the disk is read
@@ -60,7 +64,7 @@ final class Feed {
       LinkChannel link,
       PrimaryNode node,
       PrimaryMarks marks,
-      LogFeed log,
+      LongSupplier limit,
       long session,
       long fromSequence,
       int windowBytes,
@@ -69,7 +73,8 @@ final class Feed {
     this.link = link;
     this.node = node;
     this.marks = marks;
-    this.log = log;
+    this.log = node.feed(fromSequence);
+    this.limit = limit;
     this.session = session;
     this.windowBytes = windowBytes;
     this.catchUp = catchUp;
@@ -216,7 +221,7 @@ final class Feed {
     if (isReading) {
       return false;
     }
-    int bytes = log.readMemory(node.writtenSequence());
+    int bytes = log.readMemory(limit.getAsLong());
     if (bytes == LogFeed.ON_DISK) {
       isOnline = false;
       readFromDisk();
@@ -247,7 +252,7 @@ final class Feed {
     int bytes;
     String failure = null;
     try {
-      bytes = log.read(node.writtenSequence());
+      bytes = log.read(limit.getAsLong());
     } catch (IOException | RuntimeException e) {
       LOG.warn("cannot read the WAL for a standby session={}", session, e);
       bytes = 0;

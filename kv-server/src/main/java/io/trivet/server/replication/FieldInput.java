@@ -90,11 +90,15 @@ final class FieldInput {
     long committed = number64();
     long end = number64();
     long wallMs = number64();
+    return new PrimaryMark(committed, end, wallMs, flag());
+  }
+
+  boolean flag() throws MalformedMessageException {
     int flags = need(1).readUnsignedByte();
     if (flags > 1) {
       throw new MalformedMessageException("flags of " + flags);
     }
-    return new PrimaryMark(committed, end, wallMs, flags == 1);
+    return flags == 1;
   }
 
   Lineage lineage() throws MalformedMessageException {

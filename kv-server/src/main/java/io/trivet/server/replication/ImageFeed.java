@@ -7,11 +7,23 @@ import java.nio.ByteBuffer;
 /// An image of the primary's data as one session reads it. While it is open, it does not change and
 /// the log behind it stays.
 ///
-/// Threads: one at a time; may block on the disk.
+/// Threads: [#read] and [#close] one at a time, and they may block on the disk; the rest any.
 public interface ImageFeed extends AutoCloseable {
 
   /// What the other end's [ImageTarget] is made of; at most 1 MiB.
   Bytes manifest();
+
+  /// Bytes of the whole image.
+  long totalBytes();
+
+  /// Bytes of the files before the one with this index.
+  long bytesBefore(int file);
+
+  /// The standby has spooled the log durably up to `sequence`, so that part need not stay.
+  void keepLogFrom(long sequence);
+
+  /// The log that has to follow this image is gone: it must not be offered again.
+  void discard();
 
   /// Fills `target` with the bytes of a file from `offset` on.
   ///

@@ -79,6 +79,20 @@ final class LinkChannel {
     }
   }
 
+  /// Sends a chunk without copying its payload, which the channel owns from now on.
+  void sendChunk(LinkMessage.Chunk chunk) {
+    ByteBuf header;
+    try {
+      header = codec.encodeHeader(channel.alloc(), chunk);
+    } catch (OutOfMemoryError e) {
+      chunk.bytes().release();
+      breakOff(e);
+      return;
+    }
+    var _ = channel.write(header, channel.voidPromise());
+    var _ = channel.writeAndFlush(chunk.bytes(), channel.voidPromise());
+  }
+
   /// Clients have used up the memory for buffers. Nothing may follow a message that is left out;
   /// the next connection goes on from what has arrived.
   private void breakOff(OutOfMemoryError error) {

@@ -15,6 +15,11 @@ import io.trivet.server.replication.LinkMessage.ImageOffer;
 import io.trivet.server.replication.LinkMessage.ImageRequest;
 import io.trivet.server.replication.LinkMessage.ImageWanted;
 import io.trivet.server.replication.LinkMessage.Refused;
+import io.trivet.server.replication.LinkMessage.SpoolWanted;
+import io.trivet.server.replication.LinkMessage.Spooled;
+import io.trivet.server.replication.LinkMessage.Status;
+import io.trivet.server.replication.LinkMessage.SyncWanted;
+import io.trivet.server.replication.LinkMessage.TransferWanted;
 import io.trivet.server.replication.LinkMessage.Welcome;
 import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.memory.Native;
@@ -57,6 +62,13 @@ import org.jspecify.annotations.Nullable;
 /// | 12 | CHUNK | file u32, offset u64, CRC-32C of the payload u32 | 1 byte to 256 KiB of the file |
 /// | 13 | IMAGE_DONE | | |
 /// | 14 | DIFFERS | slot u32, sequence u64, digests 8 (primary) and 8 (standby) | |
+/// | 15 | TRANSFER_WANTED | image id 16, repair u8 | |
+/// | 16 | SPOOL_WANTED | from u64 | |
+/// | 17 | SPOOLED | written u64, durable u64 | |
+/// | 18 | STATUS | copy version u64, first u64, whole u8, leaving u8 | |
+/// | 19 | SYNC_WANTED | | |
+///
+/// Types 15 to 19 are sent only in a session of peer version 3 or later.
 ///
 /// mark = committed u64, end u64, wall ms u64, flags u8 (1: healthy). text = length u8, ASCII. All
 /// numbers are big-endian, and none has its highest bit set but CRCs, digests, ids and sessions. A
@@ -107,6 +119,12 @@ final class LinkCodec {
     return out.writerIndex(out.writerIndex() + bytes);
   }
 
+  /// Makes the bytes that precede a chunk's payload, which the caller sends after them.
+  ByteBuf encodeHeader(ByteBufAllocator memory, Chunk chunk) {
+    ByteBuf out = memory.directBuffer(COVERED_AT + TYPICAL_FIELD_BYTES);
+    return header(out, chunk, chunk.bytes().readableBytes());
+  }
+
   /// Reads one message.
   ///
   /// @param in exactly the bytes behind a length; a payload is a retained slice of it
@@ -150,6 +168,7 @@ final class LinkCodec {
       case Chunk chunk -> chunk.bytes();
       case Hello _, Welcome _, Refused _, Follow _, ImageWanted _, Beat _, Ack _ -> null;
       case ImageOffer _, ImageRequest _, ImageDone _, Differs _ -> null;
+      case TransferWanted _, SpoolWanted _, Spooled _, Status _, SyncWanted _ -> null;
     };
   }
 
@@ -163,6 +182,10 @@ final class LinkCodec {
 
   private ByteBuf begin(ByteBufAllocator memory, LinkMessage message, int payloadBytes) {
     ByteBuf out = memory.directBuffer(COVERED_AT + TYPICAL_FIELD_BYTES + payloadBytes);
+    return header(out, message, payloadBytes).ensureWritable(payloadBytes);
+  }
+
+  private ByteBuf header(ByteBuf out, LinkMessage message, int payloadBytes) {
     out.writeZero(COVERED_AT);
     out.writeByte(LinkFields.type(message));
     out.writeInt(message.epoch()).writeLong(message.session());
@@ -170,7 +193,7 @@ final class LinkCodec {
     int fieldsEnd = out.writerIndex();
     out.setInt(0, fieldsEnd - LENGTH_BYTES + payloadBytes);
     out.setInt(LENGTH_BYTES, sum(out, COVERED_AT, fieldsEnd - COVERED_AT));
-    return out.ensureWritable(payloadBytes);
+    return out;
   }
 
   private int sum(ByteBuf bytes, int from, int count) {

@@ -21,6 +21,11 @@ import io.trivet.server.replication.LinkMessage.ImageOffer;
 import io.trivet.server.replication.LinkMessage.ImageRequest;
 import io.trivet.server.replication.LinkMessage.ImageWanted;
 import io.trivet.server.replication.LinkMessage.Refused;
+import io.trivet.server.replication.LinkMessage.SpoolWanted;
+import io.trivet.server.replication.LinkMessage.Spooled;
+import io.trivet.server.replication.LinkMessage.Status;
+import io.trivet.server.replication.LinkMessage.SyncWanted;
+import io.trivet.server.replication.LinkMessage.TransferWanted;
 import io.trivet.server.replication.LinkMessage.Welcome;
 import io.trivet.storage.digest.SlotDifference;
 import io.trivet.storage.frame.FrameDescriptor;
@@ -48,6 +53,11 @@ final class LinkFields {
       case Chunk _ -> 12;
       case ImageDone _ -> 13;
       case Differs _ -> 14;
+      case TransferWanted _ -> 15;
+      case SpoolWanted _ -> 16;
+      case Spooled _ -> 17;
+      case Status _ -> 18;
+      case SyncWanted _ -> 19;
     };
   }
 
@@ -80,8 +90,16 @@ final class LinkFields {
           out.writeInt(request.file()).writeLong(request.offset()).writeInt(request.bytes());
       case Chunk chunk ->
           out.writeInt(chunk.file()).writeLong(chunk.offset()).writeInt(chunk.crc());
-      case ImageDone _ -> {}
+      case ImageDone _, SyncWanted _ -> {}
       case Differs differs -> write(differs.difference(), out);
+      case TransferWanted wanted -> {
+        uuid(wanted.partial(), out);
+        out.writeBoolean(wanted.isRepair());
+      }
+      case SpoolWanted wanted -> out.writeLong(wanted.fromSequence());
+      case Spooled spooled ->
+          out.writeLong(spooled.writtenSequence()).writeLong(spooled.durableSequence());
+      case Status status -> write(status.status(), out);
     }
   }
 
@@ -109,6 +127,11 @@ final class LinkFields {
       }
       case 13 -> new ImageDone(epoch, session);
       case 14 -> new Differs(epoch, session, difference(in));
+      case 15 -> new TransferWanted(epoch, session, in.uuid(), in.flag());
+      case 16 -> new SpoolWanted(epoch, session, in.number64());
+      case 17 -> new Spooled(epoch, session, in.number64(), in.number64());
+      case 18 -> new Status(epoch, session, status(in));
+      case 19 -> new SyncWanted(epoch, session);
       default -> throw new MalformedMessageException("a message of type " + type);
     };
   }
@@ -132,6 +155,15 @@ final class LinkFields {
   private static void write(SlotDifference difference, ByteBuf out) {
     out.writeInt(difference.slot()).writeLong(difference.sequence());
     out.writeLong(difference.primaryDigest()).writeLong(difference.ownDigest());
+  }
+
+  private static void write(CopyStatus status, ByteBuf out) {
+    out.writeLong(status.copyVersion()).writeLong(status.firstSequence());
+    out.writeBoolean(status.isWhole()).writeBoolean(status.isLeaving());
+  }
+
+  private static CopyStatus status(FieldInput in) throws MalformedMessageException {
+    return new CopyStatus(in.number64(), in.number64(), in.flag(), in.flag());
   }
 
   private static SlotDifference difference(FieldInput in) throws MalformedMessageException {

@@ -134,4 +134,24 @@ sealed interface LinkMessage {
 
   /// Standby: it has the whole image, and will say from where it follows.
   record ImageDone(int epoch, long session) implements LinkMessage {}
+
+  /// Standby, in the place of [ImageWanted] from peer version 3 on, like all messages below.
+  ///
+  /// @param isRepair whether the transfer restores redundancy, and so goes before moves
+  record TransferWanted(int epoch, long session, UUID partial, boolean isRepair)
+      implements LinkMessage {}
+
+  /// Standby, after an [ImageOffer]: it spools the committed frames after `fromSequence`, which
+  /// come as [Frames] and [FramePart] between the chunks.
+  record SpoolWanted(int epoch, long session, long fromSequence) implements LinkMessage {}
+
+  /// Standby: how far its spool reaches. Unlike an [Ack], this never counts for a commit.
+  record Spooled(int epoch, long session, long writtenSequence, long durableSequence)
+      implements LinkMessage {}
+
+  /// Standby, before it follows and after each change.
+  record Status(int epoch, long session, CopyStatus status) implements LinkMessage {}
+
+  /// Primary: the standby is to fsync what it has acknowledged as written, whatever its policy.
+  record SyncWanted(int epoch, long session) implements LinkMessage {}
 }

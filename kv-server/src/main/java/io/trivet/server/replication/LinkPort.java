@@ -27,6 +27,7 @@ public final class LinkPort {
   private final int helloMs;
   private final Map<String, StandbySessions> groups = new ConcurrentHashMap<>();
   private final AtomicInteger unknown = new AtomicInteger();
+  private final Transfers transfers = new Transfers();
 
   /// A port that waits for greetings as long as the links do.
   public LinkPort() {
@@ -41,6 +42,11 @@ public final class LinkPort {
   /// What the peer port speaks with standbys.
   public PeerProtocol protocol() {
     return PeerProtocol.of(LinkCodec.MAGIC, this::accept);
+  }
+
+  /// What the full resyncs of this node's groups share.
+  public Transfers transfers() {
+    return transfers;
   }
 
   /// From now on the standbys of that group are served.

@@ -10,7 +10,6 @@ import io.trivet.raft.PeerVersions;
 /// @param helloMs within which a new connection must have said who it is, and been answered
 /// @param stallMs for which the other end may take nothing of what waits for it
 /// @param windowBytes of frames on their way, not acknowledged as written; what a standby holds
-/// @param imageBytesPerSecond with which an image is sent to one standby; the primary's
 /// @param versions that this end offers
 public record LinkSettings(
     String groupId,
@@ -19,7 +18,6 @@ public record LinkSettings(
     int helloMs,
     int stallMs,
     int windowBytes,
-    long imageBytesPerSecond,
     PeerVersions versions) {
 
   static final int HELLO_MS = 1_000;
@@ -41,34 +39,15 @@ public record LinkSettings(
         windowBytes >= LinkCodec.MAX_FRAMES_BYTES && windowBytes <= MAX_WINDOW_BYTES,
         "windowBytes",
         windowBytes);
-    require(
-        imageBytesPerSecond >= LinkCodec.MAX_CHUNK_BYTES,
-        "imageBytesPerSecond",
-        imageBytesPerSecond);
   }
 
   /// With all peer versions of this build.
   public LinkSettings(
-      String groupId,
-      int beatMs,
-      int silenceMs,
-      int helloMs,
-      int stallMs,
-      int windowBytes,
-      long imageBytesPerSecond) {
-    this(
-        groupId,
-        beatMs,
-        silenceMs,
-        helloMs,
-        stallMs,
-        windowBytes,
-        imageBytesPerSecond,
-        PeerVersions.KNOWN);
+      String groupId, int beatMs, int silenceMs, int helloMs, int stallMs, int windowBytes) {
+    this(groupId, beatMs, silenceMs, helloMs, stallMs, windowBytes, PeerVersions.KNOWN);
   }
 
-  /// A beat each 100 ms, 2 s of silence, 1 s for the greeting, 2 s of stall, a window of 8 MiB, 64
-  /// MiB of image a second.
+  /// A beat each 100 ms, 2 s of silence, 1 s for the greeting, 2 s of stall, a window of 8 MiB.
   public static LinkSettings of(String groupId) {
     return of(groupId, BEAT_MS);
   }
@@ -89,18 +68,16 @@ public record LinkSettings(
         Math.max(helloMs, HELLO_PROMISES * promiseMs),
         Math.max(stallMs, TIMEOUT_PROMISES * promiseMs),
         windowBytes,
-        imageBytesPerSecond,
         versions);
   }
 
   /// These with other peer versions.
   public LinkSettings offering(PeerVersions offered) {
-    return new LinkSettings(
-        groupId, beatMs, silenceMs, helloMs, stallMs, windowBytes, imageBytesPerSecond, offered);
+    return new LinkSettings(groupId, beatMs, silenceMs, helloMs, stallMs, windowBytes, offered);
   }
 
   private static LinkSettings of(String groupId, int beatMs) {
-    return new LinkSettings(groupId, beatMs, 2_000, HELLO_MS, 2_000, 8 << 20, 64L << 20);
+    return new LinkSettings(groupId, beatMs, 2_000, HELLO_MS, 2_000, 8 << 20);
   }
 
   private static void require(boolean isValid, String name, long value) {

@@ -4,6 +4,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.trivet.raft.PeerVersions;
 import io.trivet.server.replication.LinkListener.Loss;
 import io.trivet.server.replication.LinkMessage.Ack;
 import io.trivet.server.replication.LinkMessage.Beat;
@@ -24,6 +25,7 @@ import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.thread.ThreadRoots;
 import io.trivet.storage.digest.SlotDifference;
 import java.io.IOException;
+import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -61,22 +63,26 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
   private final PrimaryTarget target;
   private final LinkChannel link;
   private final LinkSettings settings;
+  private final Transfers transfers;
   private final StandbyCopy copy;
   private final LinkListener listener;
   private final Executor blocking;
   private final Ending lost;
-  private final long openedNs;
+
   private final AtomicBoolean isAckWanted = new AtomicBoolean();
   private final AtomicBoolean isAppliedTold = new AtomicBoolean();
   private State state = State.GREETING;
+  private int version;
   private long session;
+  private boolean hadImage;
+  private @Nullable CopyStatus reported;
   private boolean isAckDue;
   private boolean isInRead;
   private boolean isCaughtUp;
   private Ack acked = new Ack(0, 0, 0, 0, 0);
-  private volatile long fromSequence;
+
   private long followsSinceNs;
-  private volatile long endSequence;
+  private long endSequence;
   private volatile @Nullable FrameInbox inbox;
   private volatile @Nullable ImageReceiver image;
 
@@ -86,6 +92,7 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
       PrimaryTarget target,
       LinkChannel link,
       LinkSettings settings,
+      Transfers transfers,
       StandbyCopy copy,
       LinkListener listener,
       Executor blocking,
@@ -93,11 +100,11 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
     this.target = target;
     this.link = link;
     this.settings = settings;
+    this.transfers = transfers;
     this.copy = copy;
     this.listener = listener;
     this.blocking = blocking;
     this.lost = lost;
-    this.openedNs = link.clock().monotonicNs();
   }
 
   /// Closes the connection; on return nothing will be taken or acknowledged any more.
@@ -145,25 +152,31 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// How far it is on its way.
-  CatchUpProgress progress() {
+  /// How far its full resync is; null if there is none.
+  ///
+  /// Threads: any.
+  @Nullable TransferProgress transfer() {
     ImageReceiver receiver = image;
-    FrameInbox arrived = inbox;
-    if (receiver != null) {
-      return progress(
-          true, receiver.presentBytes(), receiver.totalBytes() - receiver.presentBytes());
+    return receiver == null ? null : receiver.progress();
+  }
+
+  /// Sends the copy's status if it has changed. A request to leave is repeated, since the primary
+  /// acts on it only while it can.
+  void report() {
+    if (state == State.FOLLOWING && version >= PeerVersions.WITH_RECOVERY) {
+      CopyStatus status = copy.status();
+      if (status.isLeaving() || !status.equals(reported)) {
+        reported = status;
+        link.send(new LinkMessage.Status(target.epoch(), session, status));
+      }
     }
-    if (arrived == null) {
-      return CatchUpProgress.NONE;
-    }
-    long received = arrived.receivedSequence();
-    return progress(false, received - fromSequence, Math.max(0, endSequence - received));
   }
 
   /// Begins the conversation; the handler is in the pipeline.
   ///
-  /// @param version the peer version to ask for
-  void greet(int version) {
+  /// @param wantedVersion the peer version to ask for
+  void greet(int wantedVersion) {
+    version = wantedVersion;
     Channel channel = link.channel();
     var _ = channel.write(Unpooled.copyInt(LinkCodec.MAGIC));
     link.send(new Hello(target.epoch(), version, settings.groupId(), copy.self(), copy.config()));
@@ -258,10 +271,15 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
       case Welcome welcome when state == State.GREETING -> welcome(welcome);
       case ImageOffer offer when state == State.IMAGE && image != null ->
           image.offered(offer.manifest());
-      case Chunk chunk when state == State.IMAGE && image != null -> {
-        chunk.bytes().retain();
-        image.take(chunk);
+      case Chunk chunk when state == State.IMAGE && image != null -> image.take(chunk);
+      case Frames frames when state == State.IMAGE && image != null ->
+          image.spool(frames.startSequence(), frames.bytes(), true);
+      case FramePart part when state == State.IMAGE && image != null -> {
+        boolean isLast = part.offset() + part.bytes().readableBytes() == part.frameBytes();
+        image.spool(part.startSequence() + part.offset(), part.bytes(), isLast);
       }
+      case Frames _, FramePart _ when state == State.GREETING && hadImage -> {} // too late to spool
+      case LinkMessage.SyncWanted _ when state == State.FOLLOWING -> copy.requestSync();
       default ->
           throw new MalformedMessageException(
               message.getClass().getSimpleName() + " while " + state);
@@ -298,26 +316,39 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
     }
     switch (meeting) {
       case Follow(long sequence) -> follow(sequence);
-      case ImageWanted(var partial) -> {
-        state = State.IMAGE;
-        image =
-            new ImageReceiver(
-                link, target.epoch(), session, copy, blocking, this::imageDone, this::imageFailed);
-        SlotDifference difference = copy.difference();
-        if (difference != null) {
-          link.send(new LinkMessage.Differs(target.epoch(), session, difference));
-        }
-        link.send(new LinkMessage.ImageWanted(target.epoch(), session, partial));
-      }
+      case ImageWanted(var partial) -> fetchImage(partial);
       case Fenced(int promisedEpoch) ->
           close(Loss.CLOSED, "a newer epoch is promised: " + promisedEpoch);
       case Failed(String reason) -> close(Loss.CLOSED, reason);
     }
   }
 
+  private void fetchImage(UUID partial) {
+    state = State.IMAGE;
+    hadImage = true;
+    SlotDifference difference = copy.difference();
+    if (difference != null) {
+      link.write(new LinkMessage.Differs(target.epoch(), session, difference));
+    }
+    ImageReceiver receiver =
+        new ImageReceiver(
+            link,
+            target.epoch(),
+            session,
+            version,
+            copy,
+            transfers,
+            blocking,
+            this::imageDone,
+            this::imageFailed);
+    image = receiver;
+    receiver.begin(partial);
+    link.flush();
+  }
+
   private void follow(long sequence) {
     state = State.FOLLOWING;
-    fromSequence = sequence;
+
     followsSinceNs = link.clock().monotonicNs();
     inbox = new FrameInbox(copy, sequence, settings.windowBytes());
     LOG.info(
@@ -326,6 +357,7 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
         target.epoch(),
         session,
         sequence);
+    report();
     link.write(new LinkMessage.Follow(target.epoch(), session, sequence, settings.windowBytes()));
     ack();
   }
@@ -347,6 +379,9 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
 
   private void appliedTold() {
     isAppliedTold.set(false);
+    if (reported != null && !reported.isWhole()) {
+      report();
+    }
     ackSoon();
   }
 
@@ -394,6 +429,7 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
       return;
     }
     if (link.isWritable()) {
+      report();
       ack();
     }
     link.atNextBeat(this::tick);
@@ -437,12 +473,6 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
     if (receiver != null) {
       receiver.close();
     }
-  }
-
-  private CatchUpProgress progress(boolean isImage, long done, long left) {
-    long elapsedNs = link.clock().monotonicNs() - openedNs;
-    long rate = done * 1_000 / Math.max(1, TimeUnit.NANOSECONDS.toMillis(elapsedNs));
-    return new CatchUpProgress(isImage, done, left, rate == 0 ? -1 : left / rate);
   }
 
   /// Hears of the end of a connection that nobody stopped.

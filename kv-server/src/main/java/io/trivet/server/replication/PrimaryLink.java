@@ -27,6 +27,7 @@ public final class PrimaryLink {
   private static final int PROBES_PER_HELLO = 10;
 
   private final LinkSettings settings;
+  private final Transfers transfers;
   private final EventLoop loop;
   private final PeerDialer dialer;
   private final StandbyCopy copy;
@@ -42,11 +43,13 @@ public final class PrimaryLink {
   private boolean isRefusalTold;
   private volatile @Nullable PrimaryConnection connection;
 
+  /// @param transfers of this node
   /// @param loop of the connections
   /// @param dialer for channels of the loop's kind
   /// @param blocking where images are written; in order
   public PrimaryLink(
       LinkSettings settings,
+      Transfers transfers,
       EventLoop loop,
       PeerDialer dialer,
       StandbyCopy copy,
@@ -55,6 +58,7 @@ public final class PrimaryLink {
       Clock clock,
       RandomGenerator random) {
     this.settings = settings;
+    this.transfers = transfers;
     this.loop = loop;
     this.dialer = dialer;
     this.copy = copy;
@@ -117,10 +121,20 @@ public final class PrimaryLink {
     });
   }
 
-  /// How far the copy is on its way to the primary, for people.
-  public CatchUpProgress progress() {
+  /// The copy's [CopyStatus] has changed, and the primary should know at once.
+  public void statusChanged() {
+    loop.execute(() -> {
+      PrimaryConnection open = connection;
+      if (open != null) {
+        open.report();
+      }
+    });
+  }
+
+  /// How far the copy's full resync is; null if there is none.
+  public @Nullable TransferProgress transfer() {
     PrimaryConnection open = connection;
-    return open == null ? CatchUpProgress.NONE : open.progress();
+    return open == null ? null : open.transfer();
   }
 
   private void drop() {
@@ -174,6 +188,7 @@ public final class PrimaryLink {
             wanted,
             new LinkChannel(channel, settings, clock, codec),
             settings,
+            transfers,
             copy,
             listener,
             blocking,

@@ -1,5 +1,6 @@
 package io.trivet.server.replication;
 
+import io.trivet.raft.NodeId;
 import io.trivet.raft.group.Lineage;
 import java.io.IOException;
 import java.util.UUID;
@@ -30,8 +31,8 @@ public interface PrimaryNode {
   /// A reader of the log behind `sequence`, the end of a frame or 0.
   LogFeed feed(long sequence);
 
-  /// An image. May block for long.
+  /// An image for a standby. May block for long.
   ///
   /// @param partial the one of which the standby has a part, if it can still be had; zeros: none
-  ImageFeed image(UUID partial) throws IOException;
+  ImageFeed image(NodeId standby, UUID partial) throws IOException;
 }

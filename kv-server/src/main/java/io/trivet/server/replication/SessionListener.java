@@ -13,7 +13,12 @@ import io.trivet.storage.digest.SlotDifference;
 public interface SessionListener {
 
   /// The member follows: its log is the primary's up to some place, and ends there.
-  void joined(int epoch, Member member, long session);
+  ///
+  /// @param copyVersion as in [CopyStatus]
+  void joined(int epoch, Member member, long session, long copyVersion);
+
+  /// The member asks to be removed from the in-sync set, and repeats that until it leaves.
+  default void leaving(int epoch, Member member) {}
 
   /// What the member holds, of this primary's log; none of the three falls within a session.
   ///

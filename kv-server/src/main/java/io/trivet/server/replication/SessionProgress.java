@@ -1,6 +1,7 @@
 package io.trivet.server.replication;
 
 import io.trivet.raft.Member;
+import org.jspecify.annotations.Nullable;
 
 /// How one standby's session stands, for people.
 ///
@@ -13,6 +14,8 @@ import io.trivet.raft.Member;
 /// @param lagBytes of the primary's log that the standby has not written
 /// @param lagMs since the standby had written all there was; 0 if it has now
 /// @param ackAgeMs since the last acknowledgement
+/// @param status as the standby last reported it
+/// @param transfer null unless the state is [State#IMAGE]
 public record SessionProgress(
     Member member,
     String address,
@@ -24,7 +27,13 @@ public record SessionProgress(
     long appliedSequence,
     long lagBytes,
     long lagMs,
-    long ackAgeMs) {
+    long ackAgeMs,
+    CopyStatus status,
+    @Nullable TransferProgress transfer) {
+  /// Whether the standby receives the log into its WAL.
+  public boolean follows() {
+    return state == State.CATCH_UP || state == State.ONLINE;
+  }
 
   /// What a session is about.
   public enum State {

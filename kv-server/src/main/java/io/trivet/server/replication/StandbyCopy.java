@@ -67,6 +67,15 @@ public interface StandbyCopy {
   /// What is visible in the keyspace; likewise.
   long appliedSequence();
 
+  /// What the primary is told about the copy.
+  CopyStatus status();
+
+  /// Has all that is written fsynced soon.
+  void requestSync();
+
+  /// Whether a full resync of this copy would restore the redundancy of its group.
+  boolean isRepair();
+
   /// Where an image goes. Called on the blocking executor.
   ///
   /// @throws IOException if the manifest is none, or there is no room

@@ -5,6 +5,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.PeerVersions;
 import io.trivet.raft.peer.SocketText;
 import io.trivet.server.replication.LinkMessage.Ack;
 import io.trivet.server.replication.LinkMessage.Beat;
@@ -15,14 +16,21 @@ import io.trivet.server.replication.LinkMessage.ImageDone;
 import io.trivet.server.replication.LinkMessage.ImageRequest;
 import io.trivet.server.replication.LinkMessage.ImageWanted;
 import io.trivet.server.replication.LinkMessage.Refused;
+import io.trivet.server.replication.LinkMessage.SpoolWanted;
+import io.trivet.server.replication.LinkMessage.Spooled;
+import io.trivet.server.replication.LinkMessage.Status;
+import io.trivet.server.replication.LinkMessage.SyncWanted;
+import io.trivet.server.replication.LinkMessage.TransferWanted;
 import io.trivet.server.replication.LinkMessage.Welcome;
 import io.trivet.server.replication.StandbySessions.Tenure;
 import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.thread.ThreadRoots;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,10 +78,14 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
   private volatile Ack acked = new Ack(0, 0, 0, 0, 0);
   private volatile long ackedNs;
   private volatile long levelNs;
-  private @Nullable ImageSender image;
+  private volatile CopyStatus status = CopyStatus.UNREPORTED;
+  private volatile @Nullable ImageSender image;
+  private boolean hadImage;
+  private long unsentSync; // the sequence that the standby is yet to be asked to fsync; else 0
 
   /// Fixed by the greeting.
-  private record Greeted(Tenure tenure, Member member, long session, PrimaryMarks marks) {
+  private record Greeted(
+      Tenure tenure, Member member, int version, long session, PrimaryMarks marks) {
     int epoch() {
       return tenure.node().epoch();
     }
@@ -109,6 +121,20 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
     }
   }
 
+  /// Has the standby fsync as soon as it has written up to `sequence`. A standby before peer
+  /// version 3 is not asked.
+  ///
+  /// Threads: any.
+  void requestSync(long sequence) {
+    link.loop()
+        .execute(() -> {
+          if (state == State.FOLLOWING && known().version() >= PeerVersions.WITH_RECOVERY) {
+            unsentSync = Math.max(unsentSync, sequence);
+            sendSync();
+          }
+        });
+  }
+
   /// Ends the session.
   ///
   /// @param then run on the event loop when it is over, also if it already was
@@ -126,6 +152,7 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
   SessionProgress progress() {
     Greeted known = known();
     Feed fed = feed;
+    ImageSender sender = image;
     Ack last = acked;
     long nowNs = link.clock().monotonicNs();
     long lagBytes = Math.max(0, known.tenure().node().writtenSequence() - last.writtenSequence());
@@ -140,7 +167,9 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
         last.appliedSequence(),
         lagBytes,
         lagBytes == 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(nowNs - levelNs),
-        TimeUnit.NANOSECONDS.toMillis(nowNs - ackedNs));
+        TimeUnit.NANOSECONDS.toMillis(nowNs - ackedNs),
+        status,
+        sender == null ? null : sender.progress());
   }
 
   @Override
@@ -168,7 +197,7 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
       fed.pump();
     }
     if (link.isWritable() && sender != null) {
-      sender.pump();
+      sender.writable();
     }
   }
 
@@ -216,11 +245,20 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
     switch (message) {
       case Ack ack -> take(ack);
       case Follow follow when state == State.JOINING -> follow(follow);
-      case ImageWanted wanted when state == State.JOINING -> sendImage(wanted);
+      case Status told when state == State.JOINING || state == State.FOLLOWING -> take(told);
+      case ImageWanted wanted when state == State.JOINING -> sendImage(wanted.partial(), true);
+      case TransferWanted wanted when state == State.JOINING ->
+          sendImage(wanted.partial(), wanted.isRepair());
       case Differs differs when state == State.JOINING -> differs(differs);
       case ImageRequest request when state == State.IMAGE && image != null ->
           image.requested(request);
-      case ImageDone _ when state == State.IMAGE -> welcome();
+      case SpoolWanted(_, _, long from) when state == State.IMAGE && image != null ->
+          image.spool(from, limit -> feed(from, limit, sessions.settings().windowBytes()));
+      case Spooled report when state == State.IMAGE && image != null -> image.spooled(report);
+      case ImageDone _ when state == State.IMAGE -> {
+        closeImage();
+        welcome();
+      }
       default -> {
         LinkCodec.release(message);
         throw new MalformedMessageException(message.getClass().getSimpleName() + " while " + state);
@@ -262,7 +300,7 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
       link.sendLast(refused);
     } else if (tenure != null) {
       PrimaryMarks marks = new PrimaryMarks(tenure.node(), link.clock());
-      greeted = new Greeted(tenure, hello.member(), sessions.nextSession(), marks);
+      greeted = new Greeted(tenure, hello.member(), hello.version(), sessions.nextSession(), marks);
       decoder.trust();
       goHome();
     }
@@ -317,6 +355,10 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
       close("this node is no longer the primary");
       return;
     }
+    if (!sessions.isFed(node())) {
+      close(StandbySessions.RETIRED);
+      return;
+    }
     LOG.info("standby connected {}", this);
     welcome();
     link.atNextBeat(this::tick);
@@ -343,28 +385,34 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
       throw new MalformedMessageException("it follows from " + from);
     }
     int windowBytes = Math.min(follow.windowBytes(), sessions.settings().windowBytes());
-    Feed fed =
-        new Feed(
-            link,
-            node,
-            known.marks(),
-            node.feed(from),
-            known.session(),
-            from,
-            windowBytes,
-            sessions.catchUp(),
-            this::close);
+    Feed fed = feed(from, node::writtenSequence, windowBytes);
     state = State.FOLLOWING;
     feed = fed;
-    if (image == null) {
+    if (!hadImage) {
       sessions.joins().countResumption();
     }
-    closeImage();
     levelNs = link.clock().monotonicNs();
     sessions.feeds(this);
     LOG.info("standby is replicating {} from={}", this, from);
-    known.tenure().listener().joined(known.epoch(), known.member(), known.session());
+    known
+        .tenure()
+        .listener()
+        .joined(known.epoch(), known.member(), known.session(), status.copyVersion());
     fed.pump();
+  }
+
+  private Feed feed(long fromSequence, LongSupplier limit, int windowBytes) {
+    Greeted known = known();
+    return new Feed(
+        link,
+        known.tenure().node(),
+        known.marks(),
+        limit,
+        known.session(),
+        fromSequence,
+        windowBytes,
+        sessions.catchUp(),
+        this::close);
   }
 
   private void differs(Differs differs) {
@@ -372,9 +420,9 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
     known.tenure().listener().differs(known.epoch(), known.member(), differs.difference());
   }
 
-  private void sendImage(ImageWanted wanted) {
+  private void sendImage(UUID partial, boolean isRepair) {
     Greeted known = known();
-    closeImage();
+    hadImage = true;
     state = State.IMAGE;
     sessions.joins().countImage();
     ImageSender sender =
@@ -382,12 +430,21 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
             link,
             known.tenure().node(),
             known.session(),
-            sessions.settings().imageBytesPerSecond(),
+            sessions.transfers(),
+            isRepair,
             sessions.catchUp(),
             this::close);
     image = sender;
-    LOG.info("standby requested a full resync {} partial={}", this, wanted.partial());
-    sender.open(wanted.partial());
+    LOG.info("standby requested a full resync {} partial={}", this, partial);
+    sender.open(node(), partial);
+  }
+
+  private void take(Status told) {
+    status = told.status();
+    if (told.status().isLeaving() && state == State.FOLLOWING) {
+      Greeted known = known();
+      known.tenure().listener().leaving(known.epoch(), known.member());
+    }
   }
 
   private void take(Ack ack) throws MalformedMessageException {
@@ -414,6 +471,17 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
             ack.durableSequence(),
             ack.appliedSequence());
     fed.acked(ack.writtenSequence());
+    sendSync();
+  }
+
+  private void sendSync() {
+    if (unsentSync != 0 && acked.writtenSequence() >= unsentSync) {
+      boolean isSynced = acked.durableSequence() >= unsentSync;
+      unsentSync = 0;
+      if (!isSynced) {
+        link.send(new SyncWanted(known().epoch(), known().session()));
+      }
+    }
   }
 
   /// Acknowledgements are cumulative, and none is of what was not sent.

@@ -29,10 +29,13 @@ import org.slf4j.LoggerFactory;
 /// Threads: any; each session lives on its event loop.
 public final class StandbySessions {
 
+  /// Why the session of a node without a copy ends.
+  static final String RETIRED = "the node no longer has a copy in this group";
+
   private static final Logger LOG = LoggerFactory.getLogger(StandbySessions.class);
 
   private final LinkSettings settings;
-  private final Set<NodeId> standbys;
+  private final Transfers transfers;
   private final Clock clock;
   private final Executor catchUp;
   private final @Nullable EventLoop home;
@@ -40,6 +43,7 @@ public final class StandbySessions {
   private final AtomicLong lastSession = new AtomicLong();
   private final Map<NodeId, StandbySession> sessions = new ConcurrentHashMap<>();
   private final JoinCounts joins = new JoinCounts();
+  private volatile Set<NodeId> standbys;
   private volatile StandbySession[] fed = {};
   private volatile @Nullable Tenure tenure;
   private volatile CompletableFuture<Void> promotion = CompletableFuture.completedFuture(null);
@@ -52,20 +56,24 @@ public final class StandbySessions {
 
   private record KnownPrimary(int epoch, @Nullable NodeId node) {}
 
-  /// @param standbys the other data nodes of the group: nobody else gets a session
-  /// @param catchUp where disks are read; in order
+  /// @param standbys who gets a session, until [#feedOnly]
+  /// @param transfers of this node
+  /// @param catchUp where disks are read, by up to two tasks of each session at a time. With one
+  ///   thread, making an image delays the WAL of the other standbys
   /// @param home the event loop to which the connections move, of the same kind as that which
   ///   accepts them; null: they stay. The loop that writes the log, if latency counts
   /// @param tls that is spoken on the connections already; null for plain text
   public StandbySessions(
       LinkSettings settings,
       Set<NodeId> standbys,
+      Transfers transfers,
       Clock clock,
       Executor catchUp,
       @Nullable EventLoop home,
       @Nullable PeerTls tls) {
     this.settings = settings;
     this.standbys = Set.copyOf(standbys);
+    this.transfers = transfers;
     this.clock = clock;
     this.catchUp = catchUp;
     this.home = home;
@@ -106,6 +114,24 @@ public final class StandbySessions {
     }
   }
 
+  /// Only these nodes have a session from now on; those of all others are closed, soon.
+  public void feedOnly(Set<NodeId> copies) {
+    standbys = Set.copyOf(copies);
+    for (StandbySession session : sessions.values()) {
+      if (!isFed(session.node())) {
+        session.end(RETIRED, () -> {});
+      }
+    }
+  }
+
+  /// Has every standby that follows now fsync its WAL once it has written up to `sequence`, if it
+  /// speaks peer version 3. The acknowledgements tell when that is done.
+  public void requestSync(long sequence) {
+    for (StandbySession session : fed) {
+      session.requestSync(sequence);
+    }
+  }
+
   /// Who is primary, for those that ask here in vain.
   public void primaryIs(int epoch, @Nullable NodeId node) {
     known = new KnownPrimary(epoch, node);
@@ -131,9 +157,15 @@ public final class StandbySessions {
     }
   }
 
-  /// How the sessions stand, for people.
+  /// How the sessions stand.
   public List<SessionProgress> progress() {
     return sessions.values().stream().map(StandbySession::progress).toList();
+  }
+
+  /// How the session of a node stands; null if it has none.
+  public @Nullable SessionProgress progress(NodeId node) {
+    StandbySession session = sessions.get(node);
+    return session == null ? null : session.progress();
   }
 
   /// How standbys have joined.
@@ -143,6 +175,14 @@ public final class StandbySessions {
 
   LinkSettings settings() {
     return settings;
+  }
+
+  Transfers transfers() {
+    return transfers;
+  }
+
+  boolean isFed(NodeId node) {
+    return standbys.contains(node);
   }
 
   Executor catchUp() {
@@ -174,7 +214,7 @@ public final class StandbySessions {
       return refused(LinkRefusal.OTHER_VERSION);
     }
     NodeId node = hello.member().node();
-    if (!standbys.contains(node) || (tls != null && !tls.isOf(channel, node))) {
+    if (!isFed(node) || (tls != null && !tls.isOf(channel, node))) {
       return refused(LinkRefusal.UNKNOWN_NODE);
     }
     if (present == null) {

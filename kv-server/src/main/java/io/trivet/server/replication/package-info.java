@@ -7,7 +7,8 @@
 ///
 /// Primary: [StandbySessions] takes connections, a [StandbySession] is one standby, its [Feed]
 /// pumps the log. Standby: [PrimaryLink] keeps one connection to the primary, [PrimaryConnection]
-/// is the one it has. Wire: [LinkMessage], [LinkCodec].
+/// is the one it has. A full resync goes from an [ImageSender] to an [ImageReceiver], as the node's
+/// [Transfers] allow. Wire: [LinkMessage], [LinkCodec].
 ///
 /// Threads: a connection and all that belongs to it live on one event loop, which never blocks;
 /// what may touch a disk runs on an executor that the caller gives.

@@ -3,6 +3,7 @@ package io.trivet.server.view;
 import io.trivet.raft.NodeId;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
+import io.trivet.server.replication.TransferProgress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,7 @@ public record GroupFacts(
   /// @param silenceMs since its last acknowledgement
   /// @param lagMs how long ago the primary appended the first that the standby has not
   ///   acknowledged; 0 if there is nothing
+  /// @param transfer how far its full resync is; null if this node sends it none
   public record Standby(
       NodeId id,
       StandbyState state,
@@ -71,7 +73,8 @@ public record GroupFacts(
       long durable,
       long applied,
       long silenceMs,
-      long lagMs) {}
+      long lagMs,
+      @Nullable TransferProgress transfer) {}
 
   /// How far a standby is with joining.
   public enum StandbyState {

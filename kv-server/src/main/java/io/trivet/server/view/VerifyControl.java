@@ -2,10 +2,11 @@ package io.trivet.server.view;
 
 import io.trivet.raft.NodeId;
 import io.trivet.storage.digest.SlotDifference;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Compares the primary's copy with that of its standby, slot by slot, as VERIFY asks for it.
+/// Compares the primary's copy with those of its standbys, slot by slot, as VERIFY asks for it.
 ///
 /// Threads: any. Nothing waits: what comes of it, [#report] tells.
 public interface VerifyControl {
@@ -53,7 +54,7 @@ public interface VerifyControl {
 
   /// The last comparison, and who may not be primary.
   ///
-  /// @param standby whose copy is compared; null if there was no comparison
+  /// @param standbys whose copies are compared; after a difference, only the one that differs
   /// @param slotsDone whose digests are in the log
   /// @param keys that were digested
   /// @param sequence the end of the last digest in the log
@@ -62,7 +63,7 @@ public interface VerifyControl {
   /// @param barred standbys whose copy differs, until they follow with an image
   record Report(
       State state,
-      @Nullable NodeId standby,
+      List<NodeId> standbys,
       int slots,
       int slotsDone,
       long keys,
@@ -74,10 +75,10 @@ public interface VerifyControl {
 
     /// There was no comparison.
     public static final Report NONE =
-        new Report(State.NONE, null, 0, 0, 0, 0, 0, null, "", Map.of());
+        new Report(State.NONE, List.of(), 0, 0, 0, 0, 0, null, "", Map.of());
   }
 
-  /// Begins a comparison of the slots `[firstSlot, lastSlot]`, both included, with a standby.
+  /// Begins a comparison of the slots `[firstSlot, lastSlot]`, both included, with every standby.
   Answer begin(int firstSlot, int lastSlot);
 
   /// How the last one stands.

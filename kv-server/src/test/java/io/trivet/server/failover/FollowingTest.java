@@ -62,10 +62,10 @@ final class FollowingTest {
     try (Storage primary = open(folder.resolve("primary"));
         Storage standby = open(folder.resolve("standby"))) {
       primary.start(() -> 0, () -> false, Thread.ofPlatform().daemon().factory());
-      Images images = new Images(primary, random, Long.MAX_VALUE);
+      Images images = ImagesTest.images(primary, random, Long.MAX_VALUE);
       Following following = following(standby);
-      send(images.open(Images.idOf(0)), following);
-      images.letGo();
+      send(images.open(ImagesTest.STANDBY, Images.idOf(0)), following);
+      images.release(ImagesTest.STANDBY);
       following.prepare(0, 0, EMPTY, 0, told::add);
       following.close();
       following.finishApplying();
@@ -85,9 +85,9 @@ final class FollowingTest {
       SomeFrames.fill(primary.log(), 1);
       end = primary.log().appendedSequence();
       primary.start(() -> end, () -> false, Thread.ofPlatform().daemon().factory());
-      Images images = new Images(primary, random, Long.MAX_VALUE);
-      send(images.open(Images.idOf(0)), following(standby));
-      images.letGo();
+      Images images = ImagesTest.images(primary, random, Long.MAX_VALUE);
+      send(images.open(ImagesTest.STANDBY, Images.idOf(0)), following(standby));
+      images.release(ImagesTest.STANDBY);
     }
     try (Storage standby = open(folder.resolve("standby"))) {
       Following following = following(standby);
@@ -103,19 +103,6 @@ final class FollowingTest {
     }
   }
 
-  @Test
-  void copyThatAwaitsDataFoundsNoGroupWithAnEmptyOne(@TempDir Path folder) throws IOException {
-    try (Storage storage = open(folder)) {
-      Following following = following(storage);
-      following.lost(0, Following.Loss.WITHOUT_DATA);
-      assertThat(mayFound(storage, new SimDisk(random), following)).isTrue();
-
-      SimDisk restored = new SimDisk(random);
-      MemberFiles.awaitData(restored);
-      assertThat(mayFound(storage, restored, following)).isFalse();
-    }
-  }
-
   private static Lineage withNextEpoch(long startSequence, long endSequence) {
     return new Lineage(
         List.of(new EpochStart(1, 0), new EpochStart(2, startSequence)), endSequence);
@@ -123,11 +110,12 @@ final class FollowingTest {
 
   private static void send(ImageFeed image, Following following) throws IOException {
     try (ImageTarget target = following.image(image.manifest())) {
-      for (ImageTarget.Missing next = target.missing(); next != null; next = target.missing()) {
+      for (ImageTarget.Missing next : target.missing()) {
         ByteBuffer bytes = ByteBuffer.allocate((int) next.bytes());
         image.read(next.file(), next.offset(), bytes);
         target.write(next.file(), next.offset(), bytes.flip());
       }
+      target.complete();
     }
   }
 
@@ -138,12 +126,6 @@ final class FollowingTest {
 
   private MemberFiles files(Storage storage, SimDisk disk) throws IOException {
     return MemberFiles.open(disk, random, storage.log().lineage(), new UUID(1, 1));
-  }
-
-  private boolean mayFound(Storage storage, SimDisk disk, Following following) throws IOException {
-    return new StoredReplica(
-            storage, files(storage, disk), following, null, null, Runnable::run, false, told::add)
-        .mayFound();
   }
 
   private Following following(Storage storage) throws IOException {
@@ -159,11 +141,11 @@ final class FollowingTest {
     MemberData data = new MemberData(storage, new CommitWatermark(0, gate), gate);
     MemberFiles files = files(storage, new SimDisk(random));
     return new Following(
-        storage,
+        data,
         files,
         new Member(self.id(), files.incarnation()),
+        0,
         () -> false,
-        data.watermark(),
         new ClientDoor(data, new RoleState(settings, new SettableClock()), new SimNode.Nobody()),
         work -> ApplyThread.start(work, Thread::new),
         Runnable::run,

@@ -47,7 +47,7 @@ final class LeadingLogTest implements StorageListener {
       long end = storage.log().flush();
       storage.start(() -> end, () -> false, this::heldThread);
       CommitWatermark watermark = new CommitWatermark(end, ReleasePermit.ALWAYS);
-      Images images = new Images(storage, random, Long.MAX_VALUE);
+      Images images = ImagesTest.images(storage, random, Long.MAX_VALUE);
       LeadingLog log = new LeadingLog(2, storage, watermark, images, () -> true);
       damageSecondSegment(folder, isGone);
 
@@ -56,12 +56,13 @@ final class LeadingLogTest implements StorageListener {
         assertThatIOException().isThrownBy(() -> feed.read(end));
         assertThat(log.firstSequence()).isGreaterThan(reached);
       }
-      assertThatIOException().isThrownBy(() -> log.image(Images.idOf(0)));
+      assertThatIOException().isThrownBy(() -> log.image(ImagesTest.STANDBY, Images.idOf(0)));
       threadsMayRun.complete(true);
       assertThat(checkpoint).succeedsWithin(Duration.ofMinutes(1));
-      ByteBuffer manifest = ByteBuffer.wrap(log.image(Images.idOf(0)).manifest().array());
+      ByteBuffer manifest =
+          ByteBuffer.wrap(log.image(ImagesTest.STANDBY, Images.idOf(0)).manifest().array());
       assertThat(ImageManifest.decode(manifest).redoSequence()).isEqualTo(end);
-      images.letGo();
+      images.release(ImagesTest.STANDBY);
     }
   }
 

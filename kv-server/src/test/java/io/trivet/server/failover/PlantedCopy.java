@@ -3,6 +3,7 @@ package io.trivet.server.failover;
 import io.trivet.raft.ConfigVersion;
 import io.trivet.raft.Member;
 import io.trivet.raft.group.Lineage;
+import io.trivet.server.replication.CopyStatus;
 import io.trivet.server.replication.ImageTarget;
 import io.trivet.server.replication.LinkListener;
 import io.trivet.server.replication.PrimaryMark;
@@ -76,6 +77,21 @@ final class PlantedCopy implements StandbyCopy, LinkListener {
   @Override
   public long appliedSequence() {
     return copy.appliedSequence();
+  }
+
+  @Override
+  public CopyStatus status() {
+    return copy.status();
+  }
+
+  @Override
+  public void requestSync() {
+    copy.requestSync();
+  }
+
+  @Override
+  public boolean isRepair() {
+    return copy.isRepair();
   }
 
   @Override

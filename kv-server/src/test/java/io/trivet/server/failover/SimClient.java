@@ -60,7 +60,7 @@ final class SimClient {
 
   /// Reads on any node, by a connection of its own on which READONLY was sent.
   private void read(Bytes key) {
-    SimServer server = group.copy(group.world.random.nextInt(2)).server();
+    SimServer server = group.copy(group.world.random.nextInt(group.copies().size())).server();
     if (server != null) {
       SimRequest next = SimRequest.ofReader(key);
       server.laterOnLoop(group.world.delayNs(MS, 20 * MS), () -> server.execute(next));

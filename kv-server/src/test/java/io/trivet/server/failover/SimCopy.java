@@ -13,6 +13,7 @@ import io.trivet.storage.disk.SimCrash;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.disk.SimFault;
 import io.trivet.storage.log.LogBeginning;
+import io.trivet.storage.member.ImageOutcome;
 import io.trivet.storage.member.SimStore;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ final class SimCopy implements SimPart {
   final int index;
 
   final NodeId id;
+  final SimImages images;
   SimDisk log;
   SimDisk promises;
   SimStore store;
@@ -79,6 +81,7 @@ final class SimCopy implements SimPart {
     this.promises = new SimDisk(world.random.split());
     this.store = new SimStore(world.random.split());
     this.diskNs = world.between(SimWorld.MS, 16 * SimWorld.MS);
+    this.images = new SimImages(this);
     machine.parts.add(this);
     machine.copies.add(this);
   }
@@ -204,6 +207,7 @@ final class SimCopy implements SimPart {
     log = new SimDisk(world.random.split());
     promises = new SimDisk(world.random.split());
     store = new SimStore(world.random.split());
+    images.forgetAll();
     names.clear();
   }
 
@@ -270,6 +274,7 @@ final class SimCopy implements SimPart {
     health = new CopyHealth("");
     log.crashProcess();
     promises.crashProcess();
+    images.killed();
     store.crash(world.random);
   }
 
@@ -279,6 +284,7 @@ final class SimCopy implements SimPart {
     health = new CopyHealth("");
     log.losePower(world.random.split());
     promises.losePower(world.random.split());
+    images.losePower();
     store.crash(world.random);
   }
 
@@ -322,7 +328,12 @@ final class SimCopy implements SimPart {
 
     @Override
     public SimServer open() throws IOException {
-      return new SimServer(group, SimCopy.this, run);
+      ImageOutcome image = images.install();
+      if (image == ImageOutcome.INSTALLED) {
+        crashAtCall = -1; // they were those of the former disk
+        errorAtCall = -1;
+      }
+      return new SimServer(group, SimCopy.this, run, image);
     }
 
     @Override
@@ -337,6 +348,7 @@ final class SimCopy implements SimPart {
       MemberFiles.forgetCopy(promises, world.random.split());
       log = new SimDisk(world.random.split());
       store = new SimStore(world.random.split());
+      images.forgetAll();
       names.clear();
       crashAtCall = -1;
       setAside++;

@@ -200,7 +200,8 @@ final class SimMachines {
   }
 
   private SimMachine otherThan(SimMachine machine) {
-    return all.get((machine.index + 1 + world.random.nextInt(all.size() - 1)) % all.size());
+    return all.get(
+        (machine.index + 1 + world.random.nextInt(Math.max(1, all.size() - 1))) % all.size());
   }
 
   private void cutFrom(SimMachine machine, long durationNs) {

@@ -32,6 +32,7 @@ import io.trivet.storage.member.Scrub;
 import io.trivet.storage.member.SimStorage;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.member.StorageListener;
+import io.trivet.storage.member.StorageOptions;
 import io.trivet.storage.member.StorageSteps;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.StoreException;
@@ -39,7 +40,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +70,7 @@ final class SimServer implements StorageListener, AgentScheduler {
   private boolean isWired;
   private boolean isClosed;
 
-  SimServer(SimulatedGroup group, SimCopy copy, SimRun run) throws IOException {
+  SimServer(SimulatedGroup group, SimCopy copy, SimRun run, ImageOutcome image) throws IOException {
     this.group = group;
     this.world = group.world;
     this.copy = copy;
@@ -82,8 +82,7 @@ final class SimServer implements StorageListener, AgentScheduler {
     this.catchUpThread = new SimThread(run, true, copy.diskNs, 200 * MS);
     this.loop = new SimLoop(run, group.network, group.name);
     Random random = new Random(world.random.nextLong());
-    storage =
-        SimStorage.recover(copy.log, copy.store, group.storageOptions(), machine, random, this);
+    storage = recover(random, image);
     cutAtStart();
     gate = new RoleGate(machine::monotonicNs, () -> false);
     boolean isLeaseIgnored = group.plant == SimPlant.ANSWERS_WITHOUT_A_LEASE;
@@ -92,24 +91,27 @@ final class SimServer implements StorageListener, AgentScheduler {
             storage.startReport().redoSequence(), isLeaseIgnored ? ReleasePermit.ALWAYS : gate);
     service = new SimService(this, storage, watermark, this::cutsClients);
     GroupSettings settings = group.settings(copy);
+    links.transfers().limit(group::transferRate);
     sessions =
         new StandbySessions(
-            LinkSettings.of(settings.groupId()),
-            Set.of(group.peerOf(copy).id),
+            LinkSettings.of(group.name),
+            group.othersThan(copy),
+            links.transfers(),
             machine,
             catchUpThread,
             null,
             null);
+
     links.open(sessions);
     group.network.listen(settings.self().peer().port(), loop, links::accept);
     view =
         new GroupView(
             settings, service, FailoverCall.plain(List.of()), this::follow, machine, Thread::new);
-    MemberFiles files = openFiles(random);
+    MemberFiles files = openFiles(random, image);
     member =
         new DataMember(
             settings,
-            new MemberData(storage, watermark, gate),
+            new MemberData(storage, watermark, gate, copy.images),
             files,
             group.quorum.port(run::later, copy.index),
             machine.pulse,
@@ -128,7 +130,13 @@ final class SimServer implements StorageListener, AgentScheduler {
     copy.log.onCall((operation, name) -> lookMeanwhile(name));
   }
 
-  private MemberFiles openFiles(Random random) throws IOException {
+  private Storage recover(Random random, ImageOutcome image) throws IOException {
+    StorageOptions options = group.storageOptions();
+    Runnable forget = copy.images::forgetIncoming;
+    return SimStorage.recover(copy.log, copy.store, options, machine, random, this, image, forget);
+  }
+
+  private MemberFiles openFiles(Random random, ImageOutcome image) throws IOException {
     byte[] boot =
         group.plant == SimPlant.CLEAN_STOP_HOLDS_FOR_EVER && copy.promises.list().contains("boot")
             ? copy.promises.bytes("boot")
@@ -136,8 +144,7 @@ final class SimServer implements StorageListener, AgentScheduler {
     MemberFiles files =
         group.plant == SimPlant.CORRUPTION_GOES_UNNOTICED
             ? MemberFiles.open(copy.promises, random, storage.log().lineage(), machine.bootId())
-            : MemberFiles.start(
-                copy.promises, random, storage.log(), ImageOutcome.NONE, machine.bootId());
+            : MemberFiles.start(copy.promises, random, storage.log(), image, machine.bootId());
     copy.started(this, files.incarnation());
     if (boot != null) {
       copy.promises.put("boot", boot);
@@ -337,6 +344,11 @@ final class SimServer implements StorageListener, AgentScheduler {
     if (world.chance(20)) {
       var _ = failovers.abort();
     }
+  }
+
+  /// It is to end its epoch with that step.
+  FailoverControl.Answer endEpochWith(FinalStep step, long timeoutMs) {
+    return member.endEpochWith(step, timeoutMs);
   }
 
   /// A standby that stops asks to be removed from the in-sync set.
@@ -587,6 +599,7 @@ final class SimServer implements StorageListener, AgentScheduler {
     Executor lookups = new SimThread(run, false, MS, 50 * MS);
     return new PrimaryLink(
         LinkSettings.of(group.name),
+        links.transfers(),
         loop,
         new PeerDialer(SimChannel.class, null, new PeerNames(lookups)),
         planted,
@@ -615,7 +628,7 @@ final class SimServer implements StorageListener, AgentScheduler {
   }
 
   private void restart() {
-    if (copy.health.state() == CopyHealth.State.SOUND) {
+    if (copy.health.state() == CopyHealth.State.SOUND && !group.transfersImages()) {
       group.machines.broken(machine + " wants to start over from an image", null);
     } else {
       group.machines.restart(copy);

@@ -259,7 +259,7 @@ final class SimWatch {
   private void isHeld(long needed, int epoch, int neededEpoch) {
     GroupConfig config = group.quorum.newest();
     boolean isOfWrites = needed > KeyspaceTxn.INITIAL_STATE;
-    for (int i = 0; i < 2 && isOfWrites && config.epoch() == epoch; i++) {
+    for (int i = 0; i < group.copies().size() && isOfWrites && config.epoch() == epoch; i++) {
       SimCopy copy = group.copy(i);
       SimServer holder = copy.server();
       boolean counts =

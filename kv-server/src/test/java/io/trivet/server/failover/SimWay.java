@@ -9,10 +9,10 @@ interface SimWay {
   /// The last request was refused, or nobody answered it: the next one goes elsewhere.
   void turn();
 
-  /// To the copy that answered last, or to the other one.
+  /// To the copy that answered last, or to the next one.
   static SimWay straight(SimulatedGroup group) {
     return new SimWay() {
-      private int copy = group.world.random.nextInt(2);
+      private int copy = group.world.random.nextInt(group.copies().size());
 
       @Override
       public void send(SimRequest request) {
@@ -26,7 +26,7 @@ interface SimWay {
 
       @Override
       public void turn() {
-        copy = 1 - copy;
+        copy = (copy + 1) % group.copies().size();
       }
     };
   }

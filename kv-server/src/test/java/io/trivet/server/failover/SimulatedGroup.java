@@ -5,7 +5,7 @@ import static io.trivet.raft.agent.SimWorld.MS;
 import io.trivet.raft.AckLevel;
 import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.GroupConfig;
-import io.trivet.raft.Member;
+import io.trivet.raft.NodeId;
 import io.trivet.raft.Proposal;
 import io.trivet.raft.WritePolicy;
 import io.trivet.raft.agent.SimQuorum;
@@ -17,17 +17,22 @@ import io.trivet.storage.disk.SimCrash;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.log.SyncPolicy;
 import io.trivet.storage.member.SimStorage.ImageWanted;
+import io.trivet.storage.member.SimStore;
 import io.trivet.storage.member.StorageOptions;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
-/// Two copies of a group with the real data path of a member, their quorum, and clients.
+/// One to three copies of a group with the real data path of a member, their quorum, and clients.
 final class SimulatedGroup {
   static final int KEYS = 5;
 
@@ -45,6 +50,10 @@ final class SimulatedGroup {
   final SimQuorum quorum;
   final SimWatch watch;
   final SimPlant plant;
+
+  /// The rows of every image that was made for a transfer, by its id.
+  final Map<Long, SimStore> imageRows = new HashMap<>();
+
   private final List<GroupMember> members;
   private final List<Bytes> keys;
   private final CommitPolicy policy;
@@ -56,9 +65,11 @@ final class SimulatedGroup {
   private long number;
   private int images;
   private boolean hasAllTypes;
+  private boolean transfersImages;
+  private long transferRate;
 
   /// @param members those with data first
-  /// @param hosts the machines of these two
+  /// @param hosts the machines of those with data
   /// @param keys of the lists that clients ask for
   SimulatedGroup(
       String name,
@@ -74,11 +85,12 @@ final class SimulatedGroup {
     this.network = machines.network;
     this.keys = keys;
     this.plant = plant;
-    this.copies = List.of(new SimCopy(this, hosts.get(0), 0), new SimCopy(this, hosts.get(1), 1));
+    this.copies =
+        IntStream.range(0, hosts.size()).mapToObj(i -> new SimCopy(this, hosts.get(i), i)).toList();
     this.watch = new SimWatch(this);
     this.quorum = new SimQuorum(world, this::sent);
     AckLevel level = world.chance(50) ? AckLevel.SYNCED : AckLevel.WRITTEN;
-    this.policy = new CommitPolicy(WritePolicy.IN_SYNC, level, world.chance(15) ? 2 : 1);
+    this.policy = new CommitPolicy(WritePolicy.IN_SYNC, level, minInSync(15));
     this.options = chooseOptions(level);
     this.isPolicyChanged = world.chance(30);
     for (int i = 0; i < copies.size(); i++) {
@@ -103,6 +115,22 @@ final class SimulatedGroup {
         options.withLog(options.log().withSegmentBytes(1 << 13).withRetainedBytes(retainedBytes));
   }
 
+  /// Its images go over the link at this rate, at the newest peer version; the rate may change
+  /// later.
+  void transferImages(long bytesPerSecond) {
+    quorum.upgraded();
+    transfersImages = true;
+    transferRate = bytesPerSecond;
+  }
+
+  boolean transfersImages() {
+    return transfersImages;
+  }
+
+  long transferRate() {
+    return transferRate;
+  }
+
   /// How many were taken.
   int images() {
     return images;
@@ -124,7 +152,7 @@ final class SimulatedGroup {
     clients.forEach(client -> client.hold(areHeld));
   }
 
-  /// I37: when the faults are over it serves again, and both copies are equal.
+  /// I37: when the faults are over it serves again, and all copies are equal.
   void recover(Simulation simulation) throws IOException {
     long before = watch.answers();
     simulation.runUntil(
@@ -133,15 +161,17 @@ final class SimulatedGroup {
         IN_SYNC_WITHIN_NS,
         this,
         "the in-sync set is not full",
-        () -> quorum.newest().inSync().size() == 2);
+        () -> quorum.newest().inSync().size() == copies.size());
     holdClients(true);
     simulation.runUntil(RESTS_WITHIN_NS, this, "the standby does not catch up", this::isAtRest);
     if (isHopeful()) {
-      watch.finished(running(0), running(1), keys);
+      for (SimCopy copy : copies) {
+        watch.finished(running(0), running(copy.index), keys);
+      }
     }
   }
 
-  /// Whether any node is left that could be primary: both may have lost what they acknowledged.
+  /// Whether any node is left that could be primary: all may have lost what they acknowledged.
   boolean isHopeful() {
     GroupConfig newest = quorum.newest();
     return newest.epoch() == 0 || copies.stream().anyMatch(copy -> copy.isVouchedFor(newest));
@@ -149,8 +179,10 @@ final class SimulatedGroup {
 
   /// Whether another copy has all that is committed, so that this one may be lost.
   boolean isHeldBeside(SimCopy copy) {
-    Member other = peerOf(copy).member();
-    return peerOf(copy).isRunning() && other != null && quorum.newest().vouchesFor(other);
+    return copies.stream()
+        .filter(other -> !other.equals(copy) && other.isRunning())
+        .map(SimCopy::member)
+        .anyMatch(other -> other != null && quorum.newest().vouchesFor(other));
   }
 
   /// Whether a primary answers.
@@ -164,18 +196,20 @@ final class SimulatedGroup {
     return new SimRequest(key, 0, Set.copyOf(watch.acknowledged(key)));
   }
 
-  /// Both run, keep their roles, and have applied the same.
+  /// All run, keep their roles, and have applied the same.
   private boolean isAtRest() {
-    SimServer one = copies.get(0).server();
-    SimServer other = copies.get(1).server();
-    return one != null
-        && other != null
-        && one.isServing() != other.isServing()
-        && !one.isHandingOver()
-        && !other.isHandingOver()
-        && one.shows() == other.shows()
-        && one.storage().log().appendedSequence() == other.storage().log().appendedSequence()
-        && one.shows() == one.storage().log().appendedSequence();
+    List<SimServer> all = copies.stream().map(SimCopy::server).filter(Objects::nonNull).toList();
+    return all.size() == copies.size()
+        && all.stream().filter(SimServer::isServing).count() == 1
+        && all.stream()
+            .allMatch(each ->
+                !each.isHandingOver()
+                    && each.shows() == all.getFirst().shows()
+                    && each.shows() == each.storage().log().appendedSequence());
+  }
+
+  private int minInSync(int percentOfTwo) {
+    return world.chance(percentOfTwo) ? Math.min(2, copies.size()) : 1;
   }
 
   GroupSettings settings(SimCopy self) {
@@ -199,12 +233,24 @@ final class SimulatedGroup {
     return copies.get(index);
   }
 
-  SimCopy copyOn(SimMachine machine) {
-    return copies.get(copies.getFirst().machine.equals(machine) ? 0 : 1);
+  List<SimCopy> copies() {
+    return copies;
   }
 
+  SimCopy copyOn(SimMachine machine) {
+    return copies.stream().filter(copy -> copy.machine.equals(machine)).findFirst().orElseThrow();
+  }
+
+  /// The next copy; with two, the other one.
   SimCopy peerOf(SimCopy copy) {
-    return copies.get(1 - copy.index);
+    return copies.get((copy.index + 1) % copies.size());
+  }
+
+  Set<NodeId> othersThan(SimCopy copy) {
+    return copies.stream()
+        .filter(other -> !other.equals(copy))
+        .map(other -> other.id)
+        .collect(Collectors.toSet());
   }
 
   Bytes key(int index) {
@@ -288,7 +334,7 @@ final class SimulatedGroup {
   /// An operator changes the policy, in some histories.
   void changePolicy() {
     WritePolicy writes = world.chance(50) ? WritePolicy.PRIMARY : WritePolicy.IN_SYNC;
-    int minInSync = world.chance(20) ? 2 : 1;
+    int minInSync = minInSync(20);
     for (SimCopy copy : copies) {
       SimServer server = copy.server();
       if (isPolicyChanged && server != null && server.isServing()) {

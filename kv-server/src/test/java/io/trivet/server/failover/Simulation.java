@@ -8,6 +8,7 @@ import io.trivet.raft.agent.SimWorld;
 import io.trivet.server.config.GroupMember;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -43,12 +44,13 @@ final class Simulation {
 
   /// Two machines with one group, whose voter is only in its quorum.
   static Simulation ofGroup(long seed, SimPlant plant) {
-    SimMachines machines = new SimMachines(new SimWorld(seed), 2);
-    List<GroupMember> members =
-        List.of(
-            member("n1", GroupMember.Kind.DATA, PORT),
-            member("n2", GroupMember.Kind.DATA, PORT + 1),
-            member("n3", GroupMember.Kind.VOTER, PORT + 2));
+    return ofGroup(seed, plant, 2);
+  }
+
+  /// The same with one to three copies.
+  static Simulation ofGroup(long seed, SimPlant plant, int copies) {
+    SimMachines machines = new SimMachines(new SimWorld(seed), copies);
+    List<GroupMember> members = members(copies);
     List<Bytes> keys =
         IntStream.range(0, SimulatedGroup.KEYS).mapToObj(i -> Bytes.utf8("list:" + i)).toList();
     SimulatedGroup group =
@@ -56,9 +58,15 @@ final class Simulation {
     return new Simulation(machines, List.of(group), SimWay::straight, () -> {});
   }
 
-  private static GroupMember member(String id, GroupMember.Kind kind, int port) {
-    NodeAddress address = new NodeAddress("127.0.0.1", port);
-    return new GroupMember(new NodeId(id), kind, address, address);
+  /// Three members, of which the first have copies.
+  static List<GroupMember> members(int copies) {
+    List<GroupMember> members = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      NodeAddress address = new NodeAddress("127.0.0.1", PORT + i);
+      GroupMember.Kind kind = i < copies ? GroupMember.Kind.DATA : GroupMember.Kind.VOTER;
+      members.add(new GroupMember(new NodeId("n" + (i + 1)), kind, address, address));
+    }
+    return members;
   }
 
   /// The first group.

@@ -145,13 +145,13 @@ public final class FakeGroup implements GroupAccess, FailoverControl {
     NodeId id = new NodeId(standby);
     long durable = isDurable ? sequence : 0;
     standbys.removeIf(each -> each.id().equals(id));
-    standbys.add(new Standby(id, StandbyState.ONLINE, sequence, durable, sequence, 1_400, 0));
+    standbys.add(new Standby(id, StandbyState.ONLINE, sequence, durable, sequence, 1_400, 0, null));
     copies.heard(id, sequence, durable);
   }
 
   /// A standby has come and is in this state.
   public void join(String standby, StandbyState state) {
-    standbys.add(new Standby(new NodeId(standby), state, 0, 0, 0, 100, 0));
+    standbys.add(new Standby(new NodeId(standby), state, 0, 0, 0, 100, 0, null));
   }
 
   /// A standby follows no more.

@@ -36,6 +36,7 @@ final class CopyInMemory implements StandbyCopy {
   volatile List<EpochStart> epochsOfPrimary = List.of();
   volatile @Nullable ImageTarget target;
   final AtomicBoolean lacksSpaceOnce = new AtomicBoolean();
+  volatile boolean isRepair;
   volatile long lead;
   private volatile long end;
 
@@ -114,6 +115,21 @@ final class CopyInMemory implements StandbyCopy {
   @Override
   public long appliedSequence() {
     return Math.min(applied, end);
+  }
+
+  @Override
+  public CopyStatus status() {
+    return CopyStatus.UNREPORTED;
+  }
+
+  @Override
+  public void requestSync() {
+    durable = Long.MAX_VALUE;
+  }
+
+  @Override
+  public boolean isRepair() {
+    return isRepair;
   }
 
   @Override

@@ -49,8 +49,7 @@ final class EarlyHandshakeTest {
   }
 
   private RawEnd connectEarly(int helloMs) throws IOException {
-    sessions =
-        ports.sessions(new LinkSettings("main", 10, 5_000, helloMs, 5_000, 2 << 20, 64L << 20));
+    sessions = ports.sessions(new LinkSettings("main", 10, 5_000, helloMs, 5_000, 2 << 20));
     sessions.expectPromotion();
     RawEnd standby = RawEnd.connect(ports.listen(sessions));
     standby.send(

@@ -37,7 +37,7 @@ final class FeedTest {
   @BeforeEach
   void start() throws IOException {
     log = new LogOfPrimary(1 << 22, EPOCH);
-    LinkSettings settings = new LinkSettings("main", 10, 20_000, 5_000, 20_000, 1 << 28, 64L << 20);
+    LinkSettings settings = new LinkSettings("main", 10, 20_000, 5_000, 20_000, 1 << 28);
     sessions = ports.sessions(settings);
     sessions.begin(log, standbys);
     address = ports.listen(sessions);

@@ -1,18 +1,24 @@
 package io.trivet.server.replication;
 
+import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.DiskFullException;
+import io.trivet.storage.image.LogSpool;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// An image of files of given sizes, and the place where a copy of it is put together.
 final class ImageInMemory implements ImageFeed {
   final byte[][] files;
   final AtomicInteger closed = new AtomicInteger();
+  volatile long keptFrom;
+  volatile boolean isDiscarded;
 
   ImageInMemory(int... fileBytes) {
     files = new byte[fileBytes.length][];
@@ -26,6 +32,26 @@ final class ImageInMemory implements ImageFeed {
   @Override
   public Bytes manifest() {
     return Bytes.utf8("of " + files.length);
+  }
+
+  @Override
+  public long totalBytes() {
+    return bytesBefore(files.length);
+  }
+
+  @Override
+  public long bytesBefore(int file) {
+    return Arrays.stream(files).limit(file).mapToLong(bytes -> bytes.length).sum();
+  }
+
+  @Override
+  public void keepLogFrom(long sequence) {
+    keptFrom = sequence;
+  }
+
+  @Override
+  public void discard() {
+    isDiscarded = true;
   }
 
   @Override
@@ -44,6 +70,7 @@ final class ImageInMemory implements ImageFeed {
   static final class Copy implements ImageTarget {
     final byte[][] files;
     final AtomicInteger closed = new AtomicInteger();
+    volatile @Nullable Disk spoolDisk;
     volatile int failAtBytes = Integer.MAX_VALUE;
     private final long totalBytes;
     private final int[] present;
@@ -65,14 +92,20 @@ final class ImageInMemory implements ImageFeed {
     }
 
     @Override
-    public @Nullable Missing missing() {
-      for (int i = 0; i < files.length; i++) {
-        if (present[i] < files[i].length) {
-          return new Missing(i, present[i], files[i].length - present[i]);
-        }
-      }
-      return null;
+    public List<Missing> missing() {
+      return IntStream.range(0, files.length)
+          .filter(i -> present[i] < files[i].length)
+          .mapToObj(i -> new Missing(i, present[i], files[i].length - present[i]))
+          .toList();
     }
+
+    @Override
+    public @Nullable LogSpool spool() throws IOException {
+      return spoolDisk == null ? null : LogSpool.open(spoolDisk, 0, 1, () -> true);
+    }
+
+    @Override
+    public void complete() {}
 
     @Override
     public void write(int file, long offset, ByteBuffer bytes) throws IOException {
@@ -94,8 +127,7 @@ final class ImageInMemory implements ImageFeed {
       return totalBytes;
     }
 
-    @Override
-    public long presentBytes() {
+    long presentBytes() {
       return presentBytes;
     }
 

@@ -6,6 +6,7 @@ import io.trivet.raft.ConfigVersion;
 import io.trivet.raft.Incarnation;
 import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.PeerVersions;
 import io.trivet.raft.group.Lineage;
 import io.trivet.raft.group.Lineage.EpochStart;
 import io.trivet.server.replication.LinkMessage.Chunk;
@@ -15,12 +16,15 @@ import io.trivet.server.replication.LinkMessage.ImageRequest;
 import io.trivet.server.replication.LinkMessage.ImageWanted;
 import io.trivet.server.replication.LinkMessage.Welcome;
 import io.trivet.server.replication.StandbyCopy.Follow;
+import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,17 +104,104 @@ final class ImageTransferTest {
 
   @Test
   void imageIsSentNoFasterThanTheRate() throws IOException {
-    LinkSettings slow = new LinkSettings("main", 10, 5_000, 5_000, 5_000, 2 << 20, 16 << 20);
-    sessions.end();
-    sessions = ports.sessions(slow);
-    sessions.begin(log, standbys);
+    ports.transfers.limit(() -> 16 << 20);
     long startNs = System.nanoTime();
     follow();
     Await.until("some", () -> primaries.beats > 0);
-    Await.until("progress", () -> link.progress().isImage() && link.progress().bytesDone() > 0);
+    Await.until(
+        "progress", () -> link.transfer() instanceof TransferProgress at && at.doneBytes() > 0);
     Await.until("joined", () -> standbys.count("joined") == 1);
     long bytes = target.totalBytes() - 3 * LinkCodec.MAX_CHUNK_BYTES; // the last, and a burst
     assertThat(System.nanoTime() - startNs).isGreaterThan(bytes * 1_000_000_000L / (16 << 20));
+  }
+
+  @Test
+  void newRateAppliesToTheRunningTransfer() {
+    ports.transfers.limit(() -> 1);
+    follow();
+    Await.until("begun", () -> target.presentBytes() > 0);
+
+    ports.transfers.limit(() -> Transfers.UNLIMITED);
+
+    Await.until("joined", () -> standbys.count("joined") == 1);
+    assertThat(standbys.lines).containsExactly("joined 1 n2 1");
+    assertThat(target.isCopyOf(image)).isTrue();
+  }
+
+  @Test
+  void committedFramesOfAnySizeAreSpooledAndUnpinned() throws IOException {
+    SimDisk spooled = new SimDisk(new SplittableRandom(1));
+    target.spoolDisk = spooled;
+    ports.transfers.limit(() -> 1);
+    log.append(100, 1);
+    log.append(3 << 20, 2);
+    long committed = log.append(100, 3);
+    log.append(100, 4);
+    log.committed.set(committed);
+
+    follow();
+
+    Await.until("unpinned", () -> image.keptFrom >= committed);
+    int beats = primaries.beats;
+    Await.until("some beats", () -> primaries.beats > beats + 3);
+    assertThat(spooled.usedBytes()).isEqualTo(committed);
+    assertThat(standbys.written).as("a spool counts for no commit").isEqualTo(-1);
+  }
+
+  @Test
+  void imageWhoseLogIsGoneIsDiscarded() throws IOException {
+    target.spoolDisk = new SimDisk(new SplittableRandom(1));
+    log.append(1 << 17, 1);
+    log.append(1 << 17, 2);
+    log.log.pruneBefore(log.append(100, 3));
+
+    follow();
+
+    Await.until("discarded", () -> image.isDiscarded);
+    assertThat(standbys.lines).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void moveWaitsForAnotherTransferUntilItBecomesARepair(boolean isOnSender) {
+    var _ = (isOnSender ? ports.transfers.outbound() : ports.transfers.inbound()).enter(false);
+    follow();
+    Await.until("some beats", () -> primaries.beats > 5);
+    assertThat(log.wantedImage).as("no image is made").isNotEqualTo(PARTIAL);
+
+    copy.isRepair = true;
+
+    Await.until("joined", () -> standbys.count("joined") == 1);
+    assertThat(target.isCopyOf(image)).isTrue();
+  }
+
+  @Test
+  void sessionBeforePeerVersionThreeTransfersWithoutASpool() throws IOException {
+    SimDisk spooled = new SimDisk(new SplittableRandom(1));
+    target.spoolDisk = spooled;
+    log.committed.set(log.append(100, 1));
+    link = ports.link(LinkPorts.SETTINGS.offering(new PeerVersions(1, 2)), copy, primaries);
+
+    follow();
+
+    Await.until("joined", () -> standbys.count("joined") == 1);
+    assertThat(target.isCopyOf(image)).isTrue();
+    assertThat(spooled.calls()).isZero();
+  }
+
+  @Test
+  void retiredStandbyLosesItsSessionAndItsTurn() {
+    ports.transfers.limit(() -> 1);
+    follow();
+    Await.until("begun", () -> target.presentBytes() > 0);
+
+    sessions.feedOnly(Set.of());
+
+    Await.until("refused", () -> primaries.count("lost 1 TURNED_AWAY") > 0);
+    Await.until("closed", () -> image.closed.get() == 1);
+    assertThat(sessions.progress()).isEmpty();
+    assertThat(ports.transfers.outbound().enter(false).hasTurn()).isTrue();
+    assertThat(ports.transfers.inbound().enter(false).hasTurn()).isTrue();
   }
 
   @Test
@@ -144,7 +235,7 @@ final class ImageTransferTest {
         primary.read(Hello.class);
         Lineage lineage = new Lineage(List.of(new EpochStart(1, 0)), 64);
         primary.send(new Welcome(1, 7, lineage, 0, 0));
-        primary.read(ImageWanted.class);
+        primary.read(LinkMessage.TransferWanted.class);
         primary.send(new ImageOffer(1, 7, Bytes.utf8("x")));
         ImageRequest request = primary.read(ImageRequest.class);
         primary.send(

@@ -45,7 +45,12 @@ final class LinkMessages {
         new LinkMessage.ImageRequest(3, 9, 2, 1L << 33, 1 << 18),
         new LinkMessage.Chunk(3, 9, 2, 1L << 33, 0xCAFEBABE, payload(5)),
         new LinkMessage.Differs(3, 9, new SlotDifference(16383, 4096, -2, 7)),
-        new LinkMessage.ImageDone(Integer.MAX_VALUE, Long.MIN_VALUE));
+        new LinkMessage.ImageDone(Integer.MAX_VALUE, Long.MIN_VALUE),
+        new LinkMessage.TransferWanted(3, 9, STORAGE, true),
+        new LinkMessage.SpoolWanted(3, 9, 4096),
+        new LinkMessage.Spooled(3, 9, 4096, 1024),
+        new LinkMessage.Status(3, 9, new CopyStatus(17, 64, true, false)),
+        new LinkMessage.SyncWanted(3, 9));
   }
 
   private static ByteBuf payload(int count) {

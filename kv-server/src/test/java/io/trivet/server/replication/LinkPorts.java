@@ -34,8 +34,7 @@ final class LinkPorts implements AutoCloseable {
   static final NodeId PRIMARY = new NodeId("n1");
 
   /// Quick where a test would have to wait, patient where a slow machine would fail it.
-  static final LinkSettings SETTINGS =
-      new LinkSettings("main", 10, 5_000, 5_000, 5_000, 2 << 20, 64L << 20);
+  static final LinkSettings SETTINGS = new LinkSettings("main", 10, 5_000, 5_000, 5_000, 2 << 20);
 
   final MultiThreadIoEventLoopGroup loops =
       new MultiThreadIoEventLoopGroup(3, NioIoHandler.newFactory());
@@ -45,6 +44,7 @@ final class LinkPorts implements AutoCloseable {
   final ExecutorService names = Executors.newSingleThreadExecutor();
   final ExecutorService disk = Executors.newSingleThreadExecutor();
   final List<Channel> accepted = new ArrayList<>(); // guarded by this
+  final Transfers transfers = new Transfers();
   private @Nullable Channel listening;
 
   /// What the port speaks.
@@ -52,17 +52,23 @@ final class LinkPorts implements AutoCloseable {
 
   StandbySessions sessions(LinkSettings settings) {
     return new StandbySessions(
-        settings, Set.of(new NodeId("n2"), new NodeId("n3")), new SystemClock(), disk, null, null);
+        settings,
+        Set.of(new NodeId("n2"), new NodeId("n3")),
+        transfers,
+        new SystemClock(),
+        disk,
+        null,
+        null);
   }
 
   StandbySessions sessions(PeerTls tls) {
     return new StandbySessions(
-        SETTINGS, Set.of(new NodeId("n2")), new SystemClock(), disk, null, tls);
+        SETTINGS, Set.of(new NodeId("n2")), transfers, new SystemClock(), disk, null, tls);
   }
 
   StandbySessions sessionsAtHome() {
     return new StandbySessions(
-        SETTINGS, Set.of(new NodeId("n2")), new SystemClock(), disk, homeLoop, null);
+        SETTINGS, Set.of(new NodeId("n2")), transfers, new SystemClock(), disk, homeLoop, null);
   }
 
   /// Listens, on the port it had before if it had one.
@@ -116,6 +122,7 @@ final class LinkPorts implements AutoCloseable {
   PrimaryLink link(LinkSettings settings, StandbyCopy copy, LinkListener listener) {
     return new PrimaryLink(
         settings,
+        transfers,
         standbyLoop,
         new PeerDialer(NioSocketChannel.class, null, new PeerNames(names)),
         copy,

@@ -26,8 +26,7 @@ import org.junit.jupiter.api.Test;
 /// Ends that say nothing, take nothing, or are no ends of the link.
 @Tag("servers")
 final class LinkTimeoutTest {
-  private static final LinkSettings HASTY =
-      new LinkSettings("main", 10, 100, 100, 100, 2 << 20, 64L << 20);
+  private static final LinkSettings HASTY = new LinkSettings("main", 10, 100, 100, 100, 2 << 20);
 
   private final LinkPorts ports = new LinkPorts();
   private final Recorder standbys = new Recorder();
@@ -104,8 +103,7 @@ final class LinkTimeoutTest {
     sessions.end();
     ports.stopListening();
     StandbySessions patient =
-        ports.sessions(
-            new LinkSettings("main", 600_000, 900_000, 5_000, 900_000, 2 << 20, 64L << 20));
+        ports.sessions(new LinkSettings("main", 600_000, 900_000, 5_000, 900_000, 2 << 20));
     patient.begin(log, standbys);
     try (RawEnd standby = RawEnd.connect(ports.listen(patient))) {
       standby.send(hello());

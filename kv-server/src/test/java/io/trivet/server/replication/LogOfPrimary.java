@@ -1,5 +1,6 @@
 package io.trivet.server.replication;
 
+import io.trivet.raft.NodeId;
 import io.trivet.raft.group.Lineage;
 import io.trivet.storage.disk.DiskFullException;
 import io.trivet.storage.disk.SimDisk;
@@ -103,7 +104,7 @@ final class LogOfPrimary implements PrimaryNode, AutoCloseable {
   }
 
   @Override
-  public ImageFeed image(UUID partial) throws IOException {
+  public ImageFeed image(NodeId standby, UUID partial) throws IOException {
     wantedImage = partial;
     if (lacksSpaceOnce.getAndSet(false)) {
       throw new DiskFullException("no space");

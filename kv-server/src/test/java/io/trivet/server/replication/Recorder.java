@@ -19,7 +19,7 @@ final class Recorder implements SessionListener, LinkListener {
   }
 
   @Override
-  public void joined(int epoch, Member member, long session) {
+  public void joined(int epoch, Member member, long session, long copyVersion) {
     lines.add("joined " + epoch + " " + member.node() + " " + session);
   }
 

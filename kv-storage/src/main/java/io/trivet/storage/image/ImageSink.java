@@ -1,8 +1,5 @@
 package io.trivet.storage.image;
 
-import java.util.Set;
-import java.util.function.LongSupplier;
-import java.util.function.BooleanSupplier;
 import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.DiskFile;
 import io.trivet.storage.disk.DiskFullException;
@@ -12,6 +9,9 @@ import io.trivet.storage.member.ImageMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Takes in another node's image, beside the data that this node has; the next start of the storage
@@ -68,7 +68,8 @@ public final class ImageSink implements AutoCloseable {
   ///
   /// @param syncBytes after which the image, and separately the spool, are synced
   /// @throws DiskFullException if there is no space for the rest
-  public static ImageSink open(Disk incoming, ImageManifest offered, long syncBytes) throws IOException {
+  public static ImageSink open(Disk incoming, ImageManifest offered, long syncBytes)
+      throws IOException {
     ImageSink sink = new ImageSink(incoming, offered, syncBytes);
     if (!sink.takeUp()) {
       sink.startOver();
@@ -126,7 +127,8 @@ public final class ImageSink implements AutoCloseable {
     return isComplete;
   }
 
-  /// Takes the next chunk, whose checksum the caller has verified. It is durable after some more, or after [#complete].
+  /// Takes the next chunk, whose checksum the caller has verified. It is durable after some more,
+  /// or after [#complete].
   ///
   /// @param file its index in the manifest
   /// @param offset of its first byte in the file
@@ -193,8 +195,7 @@ public final class ImageSink implements AutoCloseable {
     }
   }
 
-  private void check(int index, long offset, ByteBuffer bytes)
-      throws CorruptImageException {
+  private void check(int index, long offset, ByteBuffer bytes) throws CorruptImageException {
     if (index != position.file() || offset != position.offset()) {
       throw new CorruptImageException(
           "a chunk at file %d, offset %d, and %s is next".formatted(index, offset, position));
@@ -205,7 +206,6 @@ public final class ImageSink implements AutoCloseable {
       throw new CorruptImageException(
           "a chunk of %d bytes at %s".formatted(bytes.remaining(), position));
     }
-    
   }
 
   /// Goes on behind every file that is whole.

@@ -1,17 +1,17 @@
 package io.trivet.storage.image;
 
-import java.nio.ByteBuffer;
 import io.trivet.storage.disk.Disk;
-import org.jspecify.annotations.Nullable;
-import java.io.IOException;
 import io.trivet.storage.disk.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Stores the primary's committed WAL beside an image that is still arriving, so that the primary
 /// need not keep that WAL for the whole transfer (ADR-0066). [SpooledLog] reads it back.
 ///
-/// Frames go to an open file, which is synced and renamed when it is large enough. Only these sealed
-/// files survive a crash or a lost connection.
+/// Frames go to an open file, which is synced and renamed when it is large enough. Only these
+/// sealed files survive a crash or a lost connection.
 ///
 /// Invariants: the sealed files are contiguous from the image's redo sequence to
 /// [#durableSequence], which is at most [#writtenSequence].

@@ -1,7 +1,7 @@
 package io.trivet.storage.image;
 
-import java.nio.ByteBuffer;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 
 /// An image for another node, and the pin on the WAL that has to follow it. [ImageSource] is the
 /// real one.

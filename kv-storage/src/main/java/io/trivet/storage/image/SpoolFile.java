@@ -1,11 +1,11 @@
 package io.trivet.storage.image;
 
 import io.trivet.storage.disk.Disk;
-import java.util.List;
+import io.trivet.storage.disk.DiskFile;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Pattern;
-import io.trivet.storage.disk.DiskFile;
 
 /// A sealed file of a [LogSpool]: whole WAL frames from `startSequence` on, with nothing around
 /// them.

@@ -1,15 +1,15 @@
 package io.trivet.storage.image;
 
-import io.trivet.storage.memory.Native;
 import io.trivet.storage.disk.Disk;
-import java.util.ArrayDeque;
-import io.trivet.storage.frame.FrameFault;
-import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.disk.DiskFile;
-import java.nio.ByteBuffer;
-import java.io.IOException;
-import java.util.Deque;
 import io.trivet.storage.frame.FrameCheck;
+import io.trivet.storage.frame.FrameDescriptor;
+import io.trivet.storage.frame.FrameFault;
+import io.trivet.storage.memory.Native;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
 
 /// Reads the files of a [LogSpool] after their image was installed. They have moved into the
 /// checkpoint's directory with the image, so they never lie beside any other data.

@@ -156,10 +156,9 @@ class ImageSinkTest {
       refuses(sink, ONE, 0, 0);
       refuses(sink, ONE, 0, 200);
       refuses(sink, ONE, 2, 0);
-      
+
       ByteBuffer tooLong = ByteBuffer.allocate(700);
-      assertThatThrownBy(
-              () -> sink.receive(0, 100, tooLong))
+      assertThatThrownBy(() -> sink.receive(0, 100, tooLong))
           .isInstanceOf(CorruptImageException.class);
       sendAll(sink);
       assertThatThrownBy(() -> sink.receive(5, 0, tooLong))

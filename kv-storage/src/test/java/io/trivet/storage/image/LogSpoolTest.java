@@ -1,20 +1,20 @@
 package io.trivet.storage.image;
 
-import io.trivet.storage.memory.Native;
-import io.trivet.storage.disk.SimDisk;
-import io.trivet.storage.disk.SimCrash;
-import java.util.SplittableRandom;
-import java.util.stream.LongStream;
-import io.trivet.storage.disk.SimFault;
-import java.nio.ByteBuffer;
-import java.util.List;
-import java.io.IOException;
-import io.trivet.storage.frame.FrameWriter;
-import java.util.ArrayList;
-import java.io.ByteArrayOutputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.trivet.storage.disk.SimCrash;
+import io.trivet.storage.disk.SimDisk;
+import io.trivet.storage.disk.SimFault;
+import io.trivet.storage.frame.FrameWriter;
+import io.trivet.storage.memory.Native;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /// What a spool reports as durable is read back after any crash (I8).

@@ -1,11 +1,11 @@
 package io.trivet.storage.member;
 
-import io.trivet.storage.disk.RealDisk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.trivet.storage.checkpoint.CheckpointOptions;
+import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.image.CorruptImageException;
 import io.trivet.storage.image.ImageFile;
@@ -309,7 +309,7 @@ class ImageRoundTripTest {
         ByteBuffer bytes = ByteBuffer.allocate(CHUNK_BYTES);
         source.read(0, 0, bytes);
         bytes.flip();
-        
+
         assertThatThrownBy(() -> sink.receive(0, 1, bytes))
             .isInstanceOf(CorruptImageException.class);
         send(source, sink, () -> {});

@@ -195,9 +195,14 @@ final class Failover {
   private @Nullable NodeId target(GroupFacts group, Map<NodeId, SlotDifference> barred) {
     Bytes name = host;
     NodeId id = name == null ? null : named(group, name.toString());
+    boolean hasNoChoice =
+        name == null
+            && group.standbys().stream()
+                .map(GroupFacts.Standby::id)
+                .noneMatch(each -> group.inSync().contains(each) && !barred.containsKey(each));
     for (GroupFacts.Standby standby : group.standbys()) {
       SlotDifference difference = barred.get(standby.id());
-      if (difference != null && (name == null || standby.id().equals(id))) {
+      if (difference != null && (hasNoChoice || standby.id().equals(id))) {
         throw new CommandError(ErrorText.FAILOVER_TARGET_DIFFERS, difference.slot());
       }
     }

@@ -7,6 +7,7 @@ import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupOptions;
+import io.trivet.server.replication.TransferProgress;
 import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.GroupFacts.Link;
 import io.trivet.server.view.GroupFacts.LinkState;
@@ -190,8 +191,23 @@ final class InfoReplication {
                   standby.applied(),
                   Math.max(0, group.log().appended() - standby.written()),
                   standby.lagMs()));
+      TransferProgress transfer = standby.transfer();
+      if (transfer != null) {
+        text.field("transfer" + index, transfer(standby.id(), transfer));
+      }
       index++;
     }
+  }
+
+  private static String transfer(NodeId standby, TransferProgress transfer) {
+    return "id=%s,state=%s,done_bytes=%d,total_bytes=%d,bytes_per_second=%d,seconds_left=%d"
+        .formatted(
+            standby,
+            transfer.isQueued() ? "queued" : "running",
+            transfer.doneBytes(),
+            transfer.totalBytes(),
+            transfer.bytesPerSecond(),
+            transfer.secondsLeft());
   }
 
   /// What Redis Sentinel says of the groups it watches: here it is the one that the node belongs

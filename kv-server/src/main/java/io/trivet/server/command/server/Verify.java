@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// VERIFY: compares the standby's copy with this primary's while both work. The answer tells that it
+/// VERIFY: compares the standbys' copies with this primary's while all work. The answer tells that it
 /// has begun, as with BGSAVE; what comes of it, VERIFY STATUS tells.
 ///
 ///     VERIFY [first-slot last-slot]
@@ -81,10 +81,10 @@ final class Verify {
       throw new CommandError(ErrorText.SYNTAX_ERROR);
     }
     Report report = control.report();
-    NodeId standby = report.standby();
+    List<String> standbys = report.standbys().stream().map(NodeId::text).toList();
     List<Reply> fields = new ArrayList<>();
     text(fields, "state", report.state().name().toLowerCase(Locale.ROOT));
-    text(fields, "standby", standby == null ? "" : standby.text());
+    text(fields, "standby", String.join(",", standbys));
     number(fields, "slots", report.slots());
     number(fields, "slots-done", report.slotsDone());
     number(fields, "keys", report.keys());

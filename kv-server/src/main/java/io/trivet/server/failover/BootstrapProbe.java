@@ -1,0 +1,117 @@
+package io.trivet.server.failover;
+
+import io.trivet.raft.NodeId;
+import io.trivet.server.config.GroupMember;
+import io.trivet.server.config.GroupSettings;
+import io.trivet.server.replication.LinkListener;
+import io.trivet.server.replication.LinkListener.Loss;
+import io.trivet.server.replication.PrimaryLink;
+import io.trivet.server.replication.PrimaryMark;
+import io.trivet.server.replication.PrimaryTarget;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Asks the other copies of a group that has never had a primary whether they have data, and
+/// decides whether this copy may bootstrap the group.
+///
+/// Of several copies with data, the first in the list of members bootstraps. An empty copy does so
+/// only if all are empty.
+///
+/// Threads: the group's; answers come on the event loop of the links.
+final class BootstrapProbe {
+  private static final Logger LOG = LoggerFactory.getLogger(BootstrapProbe.class);
+
+  private final Supplier<GroupSettings> settings;
+  private final BooleanSupplier awaitsData;
+  private final Function<LinkListener, PrimaryLink> links;
+  private final Map<NodeId, PrimaryLink> asking = new LinkedHashMap<>();
+  private final Map<NodeId, Loss> answers = new ConcurrentHashMap<>();
+
+  /// @param awaitsData whether another copy is to bring restored data
+  /// @param links makes a link that follows nobody yet
+  BootstrapProbe(
+      Supplier<GroupSettings> settings,
+      BooleanSupplier awaitsData,
+      Function<LinkListener, PrimaryLink> links) {
+    this.settings = settings;
+    this.awaitsData = awaitsData;
+    this.links = links;
+  }
+
+  /// Asks every other copy again and again, until [#stop].
+  void ask() {
+    for (GroupMember other : settings.get().others()) {
+      if (!other.isVoter()) {
+        asking
+            .computeIfAbsent(other.id(), node -> links.apply(new Answers(node)))
+            .follow(PrimaryTarget.of(other.id(), other.peer(), 0));
+      }
+    }
+  }
+
+  /// Asks no more.
+  void stop() {
+    asking.values().forEach(link -> link.stop(() -> {}));
+    asking.clear();
+  }
+
+  /// Whether no other copy may have data that would be passed over.
+  boolean mayBootstrap(boolean hasData) {
+    NodeId self = settings.get().self().id();
+    Stream<NodeId> copies = settings.get().dataMembers().stream().map(GroupMember::id);
+    Predicate<NodeId> isOther = node -> !node.equals(self);
+    Stream<NodeId> rivals = hasData ? copies.takeWhile(isOther) : copies.filter(isOther);
+    return (hasData || !awaitsData.getAsBoolean())
+        && rivals.allMatch(node -> answers.get(node) == Loss.WITHOUT_DATA);
+  }
+
+  /// Takes what another copy says, or that it says nothing.
+  void answered(NodeId node, Loss answer) {
+    if (answers.put(node, answer) == answer) {
+      return;
+    }
+    LOG.info(
+        "the group is not bootstrapped yet: {} node={}",
+        switch (answer) {
+          case WITHOUT_DATA -> "the other copy has no data";
+          case TURNED_AWAY -> "the other copy has data, or a newer configuration";
+          case REFUSED, RESET, SILENT, CLOSED -> "waiting to learn whether the other copy has data";
+        },
+        node);
+    if (awaitsData.getAsBoolean() && areAllOthersEmpty()) {
+      LOG.error(
+          "the other copy was left out of the restore, and the group waits for its data. Stop"
+              + " that node, empty its dir, and restore there too");
+    }
+  }
+
+  private boolean areAllOthersEmpty() {
+    return settings.get().others().stream()
+        .allMatch(other -> other.isVoter() || answers.get(other.id()) == Loss.WITHOUT_DATA);
+  }
+
+  /// A link that asks in epoch 0 is always refused; the refusal is the answer.
+  private final class Answers implements LinkListener {
+    private final NodeId node;
+
+    Answers(NodeId node) {
+      this.node = node;
+    }
+
+    @Override
+    public void heard(int epoch, PrimaryMark mark) {}
+
+    @Override
+    public void lost(int epoch, Loss loss) {
+      answered(node, loss);
+    }
+  }
+}

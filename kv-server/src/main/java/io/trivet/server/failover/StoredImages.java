@@ -1,0 +1,43 @@
+package io.trivet.server.failover;
+
+import io.trivet.storage.disk.Disk;
+import io.trivet.storage.disk.DiskFullException;
+import io.trivet.storage.disk.RealDisk;
+import io.trivet.storage.image.ImageSink;
+import io.trivet.storage.image.ImageSource;
+import io.trivet.storage.image.PinnedImage;
+import io.trivet.storage.member.DataDirectory;
+import io.trivet.storage.member.Storage;
+import java.io.IOException;
+import java.util.random.RandomGenerator;
+
+/// The images of a member whose data is in a directory.
+record StoredImages(Storage storage) implements ImageStore {
+  @Override
+  public PinnedImage make(RandomGenerator random, long maxPinnedBytes) throws IOException {
+    if (storage.diskReserve().isTouched()) { // it would be void at once
+      throw new DiskFullException("free disk space is below disk-reserve-size");
+    }
+    return ImageSource.make(storage, random, maxPinnedBytes);
+  }
+
+  @Override
+  public Disk incoming() throws IOException {
+    return RealDisk.at(storage.incomingDirectory());
+  }
+
+  @Override
+  public Disk installed() throws IOException {
+    return RealDisk.at(DataDirectory.checkpoint(storage.incomingDirectory().resolveSibling("")));
+  }
+
+  @Override
+  public long spareBytes() {
+    return storage.diskReserve().spareBytes();
+  }
+
+  @Override
+  public long syncBytes() {
+    return ImageSink.SYNC_BYTES;
+  }
+}

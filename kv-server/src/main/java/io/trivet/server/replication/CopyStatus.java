@@ -1,0 +1,13 @@
+package io.trivet.server.replication;
+
+/// What a standby reports about its copy besides its acknowledgements, from peer version 3 on.
+///
+/// @param copyVersion the version of the configuration that gave the node this copy; 0 for a
+///   founder
+/// @param firstSequence where its WAL begins
+/// @param isWhole false until the WAL has been applied past the end of an installed image (I14)
+/// @param isLeaving whether it asks to be removed from the in-sync set
+public record CopyStatus(long copyVersion, long firstSequence, boolean isWhole, boolean isLeaving) {
+  /// Stands for a standby that reports none.
+  public static final CopyStatus UNREPORTED = new CopyStatus(0, 0, true, false);
+}
