@@ -13,9 +13,12 @@ import io.trivet.raft.Proposal.RaiseFloor;
 import io.trivet.raft.Proposal.RaisePeerVersion;
 import io.trivet.raft.Proposal.Release;
 import io.trivet.raft.Proposal.Shrink;
+import io.trivet.raft.group.SplitRule;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +30,7 @@ final class ConfigCodecTest {
   private static final GroupConfig RELEASED =
       new GroupConfig(PAIR.at(), Configs.A, true, PAIR.inSync(), PAIR.policy(), PAIR.floor(), 0);
   private static final GroupConfig FORCED = Configs.forced(AckLevel.SYNCED);
+  private static final GroupConfig SPLIT = Shards.after(Shards.PAIR, Shards.split(Shards.PAIR));
   private static final List<GroupConfig> CONFIGS =
       List.of(
           GroupConfig.NONE,
@@ -35,6 +39,8 @@ final class ConfigCodecTest {
           Configs.lone(AckLevel.WRITTEN),
           FORCED,
           reporting(),
+          Shards.moving(),
+          SPLIT,
           largest());
 
   private static final List<Proposal> PROPOSALS =
@@ -50,6 +56,11 @@ final class ConfigCodecTest {
           new ChangeLease(PAIR.at(), Configs.A, 1000, PAIR.floor()),
           new Proposal.Report(PAIR.at(), Configs.member(Configs.B), PAIR.floor(), true),
           new Proposal.Resume(PAIR.at(), Configs.member(Configs.B)),
+          new Release(PAIR.at(), Configs.A, PAIR.floor(), Configs.B),
+          Shards.split(Shards.PAIR),
+          SplitRule.founding(SPLIT, Shards.cloneOn(Configs.B)),
+          Shards.proposal(Shards.PAIR, new RosterChange.Initial(members(), Shards.ALL)),
+          Shards.proposal(Shards.PAIR, new RosterChange.Enlist(Shards.voter(Shards.Y))),
           new Force(PAIR.at(), Configs.member(Configs.B), new LogPosition(2, 60)));
 
   /// Persistent bytes: a change here is a change of the format.
@@ -102,6 +113,48 @@ final class ConfigCodecTest {
   void proposalHasItsGoldenBytes() {
     assertThat(HexFormat.of().formatHex(ProposalCodec.encode(PROPOSALS.get(1))))
         .isEqualTo("0102030000000700000000000000" + "0161" + "0162" + "020000006400000000000000");
+  }
+
+  @Test
+  void successorAndShardFollowASecondByteOfFlags() {
+    String member = "581b0000"; // port 7000
+    String founder = "01" + "00".repeat(16);
+    assertThat(HexFormat.of().formatHex(GroupConfigCodec.encode(Shards.PAIR.released(Configs.B))))
+        .startsWith("0193")
+        .endsWith(
+            ("03" + "03" + "0162")
+                + ("03" + "01610161" + member + "01" + founder)
+                + ("01620162" + member + "01" + founder)
+                + ("01760176" + member + "00" + founder)
+                + ("0000000000000000" + "0500000000000000" + "02")
+                + ("00000000" + "ff3f0000" + "00000000" + "00"));
+  }
+
+  @Test
+  void rosterChangesHaveTheirGoldenBytes() throws MalformedConfigException {
+    Map<RosterChange, String> golden =
+        Map.of(
+            new RosterChange.FollowMap(3), "0203",
+            new RosterChange.Enlist(Shards.copy(Shards.Y)), "0301790179581b000001",
+            new RosterChange.GrantVote(Shards.Y), "040179",
+            new RosterChange.RevokeVote(Shards.Y), "050179",
+            new RosterChange.Retire(Shards.Y), "060179",
+            new RosterChange.SetCopy(Shards.Y), "070179",
+            new RosterChange.SetVoter(Shards.Y), "080179",
+            new RosterChange.AbortSplit(2), "0902000000",
+            new RosterChange.ClearSplit(2), "0a02000000");
+    for (Map.Entry<RosterChange, String> change : golden.entrySet()) {
+      Proposal proposal = Shards.proposal(Shards.PAIR, change.getKey());
+      byte[] bytes = ProposalCodec.encode(proposal);
+      assertThat(HexFormat.of().formatHex(bytes))
+          .isEqualTo(
+              "010e030000000700000000000000"
+                  + "0161"
+                  + "0500000000000000"
+                  + change.getValue()
+                  + "020000006400000000000000");
+      assertThat(ProposalCodec.decode(bytes)).isEqualTo(proposal);
+    }
   }
 
   @Test
@@ -178,6 +231,20 @@ final class ConfigCodecTest {
         .toList();
   }
 
+  private static List<ShardMember> members() {
+    return Shards.PAIR.roster().entries().stream().map(RosterEntry::member).toList();
+  }
+
+  private static ShardState largestShard(InSyncSet all) {
+    List<RosterEntry> entries = new ArrayList<>();
+    for (int i = 0; i < Roster.MAX_ENTRIES; i++) {
+      NodeAddress peer = new NodeAddress("h".repeat(ShardMember.MAX_HOST_LENGTH), i + 1);
+      entries.add(new RosterEntry(all.nodes().get(i), peer, true, true, i, i));
+    }
+    return ShardState.of(new Roster(entries, Long.MAX_VALUE, Long.MAX_VALUE, 3), Shards.ALL)
+        .withSplit(new SplitRecord(2, Shards.UPPER, 3, PAIR.floor(), STRICT, all));
+  }
+
   private static GroupConfig reporting() {
     return new GroupConfig(
             PAIR.at(), Configs.A, false, PAIR.inSync(), PAIR.policy(), PAIR.floor(), 2)
@@ -205,6 +272,8 @@ final class ConfigCodecTest {
                 Integer.MAX_VALUE,
                 all.members().stream()
                     .map(member -> new CopyReport(member.node(), PAIR.floor(), false))
-                    .toList()));
+                    .toList()))
+        .released(all.nodes().getFirst())
+        .withShard(largestShard(all));
   }
 }

@@ -1,6 +1,7 @@
 package io.trivet.raft.agent;
 
 import io.trivet.raft.GroupConfig;
+import io.trivet.raft.NodeId;
 
 /// What the server does at the agent's word.
 ///
@@ -29,6 +30,10 @@ public interface AgentListener {
   /// The quorum has just confirmed this node's epoch: what was held for want of a lease, or of a
   /// confirmation, may leave. Comes at any time of a tenure, several times a second.
   void mayAnswer(int epoch);
+
+  /// This node's copy is to be dropped, so the primary role must move first: start a planned
+  /// failover to that standby, unless one is in progress. Repeated with a growing delay.
+  default void handOverWanted(NodeId to) {}
 
   /// This node's tenure is over: held replies are dropped, their connections closed (I27); no frame
   /// of the epoch is appended any more.

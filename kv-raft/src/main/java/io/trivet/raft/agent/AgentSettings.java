@@ -7,8 +7,8 @@ import java.util.function.BooleanSupplier;
 
 /// What the operator says of the group.
 ///
-/// @param dataMembers the nodes with a copy, in the order of the configuration; the first begins a
-///   fresh group
+/// @param dataMembers the nodes that may bootstrap the group, in the order in which they try, and
+///   its copies until it has a roster. Empty for an enlisted member and for a split's child (E8)
 /// @param policy what it takes to acknowledge a write; with it a fresh group begins, and that of
 ///   any other stays as it is
 /// @param times delays

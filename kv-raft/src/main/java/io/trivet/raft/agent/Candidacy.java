@@ -6,12 +6,16 @@ import io.trivet.raft.InSyncSet;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.Outcome;
 import io.trivet.raft.Proposal;
+import io.trivet.raft.SplitRecord;
 import io.trivet.raft.group.EpochFence;
 import io.trivet.raft.group.Lineage;
 import io.trivet.raft.group.NominationRule;
 import io.trivet.raft.group.NominationRule.Verdict;
 import io.trivet.raft.group.PrimaryTenure;
 import io.trivet.raft.group.ResumeRule;
+import io.trivet.raft.group.RetentionRule;
+import io.trivet.raft.group.RetentionRule.Retention;
+import io.trivet.raft.group.SplitRule;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,6 +53,9 @@ final class Candidacy {
   private @Nullable Verdict lastVerdict;
   private @Nullable ConfigVersion toldAgainst;
   private @Nullable Forced forced;
+
+  /// Of a split's child: the parent's configuration with the split record.
+  private @Nullable GroupConfig parent;
 
   /// An operator's word that has not been answered yet.
   ///
@@ -132,12 +139,23 @@ final class Candidacy {
     stand(NominationRule.alone(world.self()), promises.fence());
   }
 
+  /// Allows this clone to bootstrap the child that the parent's split record describes (E8).
+  void foundChild(GroupConfig withSplit) {
+    parent = withSplit;
+  }
+
+  /// The parent's configuration while this group is a child that is not bootstrapped; else null.
+  private @Nullable GroupConfig foundingParent() {
+    return promises.known().epoch() == 0 ? parent : null;
+  }
+
   private @Nullable ForceOutcome refusal(long sequence) {
     GroupConfig config = promises.known();
     if (isStanding) {
       return ForceOutcome.BUSY;
     }
-    if (world.replica().lineage().endSequence() != sequence) {
+    Retention retention = RetentionRule.ofCopy(config, world.self(), world.replica().copyVersion());
+    if (world.replica().lineage().endSequence() != sequence || retention != Retention.KEEP) {
       return ForceOutcome.CHANGED;
     }
     ForceOutcome refusal = refusal(judgeForced(promises.fence().nominating(config.at())));
@@ -184,8 +202,9 @@ final class Candidacy {
     isLost = true;
   }
 
-  /// The known epoch is released. A standby stands at once. Who released it waits for that from now
-  /// on: however long the quorum took, the standby could not know before.
+  /// The known epoch is released. The successor stands at once; if none is named, every standby
+  /// does. The others wait from now on: however long the quorum took, the successor could not know
+  /// before.
   void released() {
     promiseAnew();
     tick(world.scheduler().nowNs());
@@ -217,6 +236,11 @@ final class Candidacy {
   /// Whether anything but the state of the log and the promises speaks for it.
   private boolean hasReason(GroupConfig config, long silentNs) {
     AgentTimes times = world.times();
+    GroupConfig splitting = foundingParent();
+    if (splitting != null) {
+      return splitting.isPrimary(world.self().node())
+          || silentNs >= AgentTimes.ns(times.handOverMs());
+    }
     if (config.epoch() == 0) {
       int place = world.settings().dataMembers().indexOf(world.self().node());
       boolean hasData = world.replica().lineage().lastEpoch() > 0;
@@ -239,11 +263,18 @@ final class Candidacy {
   /// Whether the group lacks a primary, as far as can be told here.
   private boolean isWanted(GroupConfig config, long silentNs) {
     AgentTimes times = world.times();
+    NodeId successor = config.successor();
+    if (world.self().node().equals(successor)) {
+      return true;
+    }
     if (config.isPrimary(world.self().node())) {
       boolean isGivenUp = config.isReleased() || host.isReigning();
       return !isGivenUp || silentNs >= AgentTimes.ns(times.handOverMs());
     }
     boolean isOver = !config.resume().reports().isEmpty(); // the primary reports first (I38)
+    if (successor != null) {
+      return (isOver || silentNs >= AgentTimes.ns(times.handOverMs())) && failsOver(config);
+    }
     boolean isGone = isOver || silentNs >= AgentTimes.ns(patienceMs());
     return config.isReleased() || (isGone && failsOver(config));
   }
@@ -289,6 +320,11 @@ final class Candidacy {
   }
 
   private Verdict judge(InSyncSet kept, EpochFence fence) {
+    GroupConfig splitting = foundingParent();
+    if (splitting != null) {
+      SplitRecord split = SplitRule.founding(splitting, world.self()).split();
+      return SplitRule.judge(split, world.self(), fence, world.replica().lineage());
+    }
     if (isResuming) {
       LocalReplica replica = world.replica();
       return ResumeRule.judge(
@@ -351,8 +387,14 @@ final class Candidacy {
     GroupConfig config = promises.known();
     Lineage log = world.replica().lineage();
     nominatedEpoch = NominationRule.nextEpoch(config, log);
+    GroupConfig splitting = foundingParent();
     Proposal nomination;
-    if (isResuming) {
+    if (splitting != null) {
+      Proposal.FoundChild found = SplitRule.founding(splitting, world.self());
+      nominatedEpoch = found.split().parentEpoch() + 1;
+      isOnReleased = true; // the split has released the parent's epoch, so no lease is left (I22)
+      nomination = found;
+    } else if (isResuming) {
       nomination = new Proposal.Resume(config.at(), world.self());
     } else if (forced != null) {
       nomination = NominationRule.forced(config, world.self(), log);

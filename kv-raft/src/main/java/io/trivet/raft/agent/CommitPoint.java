@@ -162,6 +162,7 @@ public final class CommitPoint {
         return;
       }
       tenure = now.observing(config);
+      forgetDropped(now.config(), tenure.config());
       takesWrites = tenure.takesWrites();
       isMore = advance();
     }
@@ -264,6 +265,26 @@ public final class CommitPoint {
       }
       return sequence;
     }
+  }
+
+  /// Up to where every in-sync member but one has fsynced the log.
+  long durableSequenceWithout(NodeId excluded) {
+    synchronized (lock) {
+      PrimaryTenure now = tenure;
+      return now == null
+          ? 0
+          : now.config().inSync().without(excluded).members().stream()
+              .mapToLong(member -> heldSequence(member, AckLevel.SYNCED))
+              .min()
+              .orElse(0);
+    }
+  }
+
+  /// One epoch may see any number of moves, and the list of standbys is bounded.
+  @GuardedBy("lock")
+  private void forgetDropped(GroupConfig before, GroupConfig after) {
+    standbys.removeIf(standby ->
+        before.mayHoldCopy(standby.member.node()) && !after.mayHoldCopy(standby.member.node()));
   }
 
   @GuardedBy("lock")

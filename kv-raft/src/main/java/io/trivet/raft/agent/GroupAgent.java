@@ -7,6 +7,7 @@ import io.trivet.raft.ConfigQuorum.Reading;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.ShardIntent;
 import io.trivet.raft.agent.AgentStatus.Role;
 import io.trivet.raft.group.EpochFence;
 import io.trivet.raft.group.JoinRule;
@@ -51,6 +52,8 @@ public final class GroupAgent {
   private volatile long beaconUntilNs;
   private volatile boolean isReigning;
   private volatile AgentStatus status;
+  private @Nullable ShardIntent intent;
+  private volatile @Nullable RosterStatus rosterStatus;
 
   /// An agent that is not started yet.
   ///
@@ -121,6 +124,25 @@ public final class GroupAgent {
     return status;
   }
 
+  /// How far the shard has followed the cluster map; null unless this node is its primary and has
+  /// both a roster and an intent.
+  public @Nullable RosterStatus rosterStatus() {
+    return rosterStatus;
+  }
+
+  /// Sets what the cluster map wants of this shard. As primary, this node proposes the steps that
+  /// lead there. An intent of an older map is ignored; writes and failovers need none (E1).
+  public void intend(ShardIntent wanted) {
+    onThread(() -> {
+      if (intent == null || wanted.mapVersion() >= intent.mapVersion()) {
+        intent = wanted;
+        if (reign != null) {
+          reign.intend(wanted);
+        }
+      }
+    });
+  }
+
   /// What this node has promised: a standby acknowledges nothing of an epoch that it does not
   /// admit.
   public EpochFence fence() {
@@ -134,10 +156,17 @@ public final class GroupAgent {
   }
 
   /// A standby is in a session of this node's epoch; its acknowledgements go to the [#commitPoint].
-  public void joined(int epoch, Member standby) {
+  ///
+  /// @param copyVersion the standby's [LocalReplica#copyVersion]
+  public void joined(int epoch, Member standby, long copyVersion) {
     if (commitPoint.joined(epoch, standby)) {
-      onReign(epoch, current -> current.joined(standby));
+      onReign(epoch, current -> current.joined(standby, copyVersion));
     }
+  }
+
+  /// The same for a standby that the group has had since it was created.
+  public void joined(int epoch, Member standby) {
+    joined(epoch, standby, 0);
   }
 
   /// The session of a standby has ended.
@@ -192,12 +221,38 @@ public final class GroupAgent {
   ///
   /// @param done told once
   public void handOver(NodeId to, Consumer<HandOver> done) {
+    release(current -> current.handOver(to, done), done);
+  }
+
+  /// Gives this node's epoch up and transfers the pending child's slots (E10). The caller may take
+  /// its intake up again only if the answer is [HandOver#REFUSED]. After [HandOver#UNDECIDED] the
+  /// next configuration shows whether the split happened, and the clones must be kept until then.
+  ///
+  /// @param done told once
+  public void split(SplitRequest request, Consumer<HandOver> done) {
+    release(current -> current.split(request, done), done);
+  }
+
+  /// Lets this node, whose copy is a clone, bootstrap the child of a split unless another clone
+  /// has. Call it after each start for as long as the parent has the record.
+  ///
+  /// @param parent a committed configuration whose split record names this group's shard
+  public void foundChild(GroupConfig parent) {
+    onThread(() -> {
+      candidacy.foundChild(parent);
+      if (isStarted && promises.known().epoch() == 0) {
+        candidacy.tick(world.scheduler().nowNs());
+      }
+    });
+  }
+
+  private void release(Consumer<Reign> release, Consumer<HandOver> done) {
     onThread(() -> {
       Reign current = reign;
       if (current == null) {
         done.accept(HandOver.REFUSED);
       } else {
-        current.handOver(to, done);
+        release.accept(current);
         if (current.isStopped()) {
           candidacy.promiseAnew();
         }
@@ -320,7 +375,7 @@ public final class GroupAgent {
     } else if (isStarted) {
       listen();
       candidacy.tick(nowNs);
-      if (reign == null) {
+      if (reign == null && promises.known().mayHoldCopy(world.self().node())) {
         resumption.tick(nowNs);
       }
     }
@@ -402,6 +457,9 @@ public final class GroupAgent {
         world.scheduler().nowNs() + times.oldLeaseWaitNs(config) + AgentTimes.ns(times.beaconMs());
     isReigning = true;
     reign = begun;
+    if (intent != null) {
+      begun.intend(intent);
+    }
     begun.start();
   }
 
@@ -416,7 +474,14 @@ public final class GroupAgent {
 
   private void follow(GroupConfig config) {
     int epoch = config.epoch();
-    if (epoch == 0 || config.isPrimary(world.self().node()) || !promises.fence().admits(epoch)) {
+    if (!config.mayHoldCopy(world.self().node())) {
+      if (followedEpoch != 0) {
+        world.replica().detach(() -> {});
+      }
+      followedEpoch = 0;
+    } else if (epoch == 0
+        || config.isPrimary(world.self().node())
+        || !promises.fence().admits(epoch)) {
       followedEpoch = 0;
     } else if (followedEpoch != epoch) {
       followedEpoch = epoch;
@@ -467,6 +532,7 @@ public final class GroupAgent {
             promises.fence(),
             candidacy.lastVerdict(),
             resumption.waiting());
+    rosterStatus = reign == null ? null : reign.rosterStatus();
   }
 
   private Role role() {

@@ -1,6 +1,6 @@
 package io.trivet.raft.agent;
 
-/// What came of a planned hand-over.
+/// What came of a planned hand-over, or of a split.
 public enum HandOver {
   /// Nothing was given up: this node goes on as it was, if it was primary. Another proposal may
   /// have been on its way: it can be asked again.

@@ -1,5 +1,6 @@
 package io.trivet.raft.agent;
 
+import io.trivet.raft.NodeId;
 import io.trivet.raft.group.EpochFence;
 import io.trivet.raft.group.Lineage;
 
@@ -36,6 +37,21 @@ public interface LocalReplica {
   /// Whether the group may begin with this copy, which all others follow then: no other may have
   /// data that is not here.
   boolean mayFound();
+
+  /// The [io.trivet.raft.RosterEntry#copyVersion] for which this copy was created.
+  default long copyVersion() {
+    return 0;
+  }
+
+  /// On the primary: whether that copy, which may be this one, holds WAL that is not archived yet
+  /// and that no other in-sync copy has. The copy is not dropped while that is so.
+  default boolean isArchiveSource(NodeId copy) {
+    return false;
+  }
+
+  /// On the primary: asks the standbys to fsync through that sequence. Their acknowledgements show
+  /// when they have.
+  default void requestStandbySync(long sequence) {}
 
   /// Whether the data path made progress of late, or had nothing to do (I26). Any thread.
   boolean isHealthyAt(long nowNs);

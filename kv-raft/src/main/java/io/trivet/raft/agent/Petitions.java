@@ -11,20 +11,30 @@ import io.trivet.raft.Proposal;
 import io.trivet.raft.Proposal.Admit;
 import io.trivet.raft.Proposal.ChangeLease;
 import io.trivet.raft.Proposal.ChangePolicy;
+import io.trivet.raft.Proposal.ChangeRoster;
 import io.trivet.raft.Proposal.RaiseFloor;
 import io.trivet.raft.Proposal.RaisePeerVersion;
 import io.trivet.raft.Proposal.Release;
 import io.trivet.raft.Proposal.Shrink;
+import io.trivet.raft.Proposal.Split;
+import io.trivet.raft.Roster;
+import io.trivet.raft.RosterChange;
+import io.trivet.raft.RosterEntry;
+import io.trivet.raft.SlotRange;
 import io.trivet.raft.agent.CommitPoint.Standing;
+import io.trivet.raft.group.RosterStep;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// What a primary asks of the quorum: to be without a standby that is silent, to count one that has
-/// caught up, the policy, the peer version, the lease, the floor (I3, I4, I20, I22).
+/// caught up, the policy, the peer version, the lease, the roster, the floor (I3, I4, I20, I22).
 ///
 /// One proposal is on its way at a time. After an unknown outcome it is repeated if it is still
 /// wanted, and else the floor is proposed as it is: any newer configuration settles the matter. All
@@ -46,7 +56,11 @@ final class Petitions {
   private final Consumer<GroupConfig> observed;
   private final Backoff backoff;
   private final List<StandbyWatch> watches = new ArrayList<>();
-  private final List<Member> joined = new ArrayList<>();
+  private final RosterDriver roster;
+
+  /// The standbys in a session, each with the roster's version for which its copy was created.
+  private final Map<Member, Long> joined = new LinkedHashMap<>();
+
   private GroupConfig config;
   private @Nullable LogPosition floor;
   private long floorNs;
@@ -59,6 +73,11 @@ final class Petitions {
   private long awaitNs;
   private long awaitedLagBytes = NEAR_BYTES;
   private @Nullable WantedPolicy wanted;
+
+  /// What was committed when an in-sync copy became due to be dropped; null if none is.
+  private @Nullable Long dropSequence;
+
+  private long syncNotBeforeNs;
 
   /// What an operator waits for.
   private record WantedPolicy(CommitPolicy policy, Consumer<PolicyOutcome> done) {}
@@ -80,6 +99,8 @@ final class Petitions {
     this.floorNs = nowNs;
     this.notBeforeNs = nowNs;
     this.awaitNs = nowNs;
+    this.syncNotBeforeNs = nowNs;
+    this.roster = new RosterDriver(world, config);
     keepWatches(nowNs);
   }
 
@@ -89,7 +110,9 @@ final class Petitions {
       floorNs = nowNs;
     }
     config = newer;
+    roster.observed(newer);
     floor = null;
+    dropSequence = null;
     isUnsettled = false;
     isPolicyProposed = false;
     notBeforeNs = nowNs;
@@ -98,15 +121,20 @@ final class Petitions {
     settlePolicy();
   }
 
+  /// Decides the steps towards the cluster map's intent.
+  RosterDriver roster() {
+    return roster;
+  }
+
   /// A standby is in a session of this epoch.
-  void joined(Member standby) {
+  void joined(Member standby, long copyVersion) {
     left(standby.node());
-    joined.add(standby);
+    joined.put(standby, copyVersion);
     awaitedLagBytes = NEAR_BYTES;
   }
 
   void left(Member standby) {
-    if (joined.contains(standby)) {
+    if (joined.containsKey(standby)) {
       left(standby.node());
     }
   }
@@ -120,13 +148,15 @@ final class Petitions {
   }
 
   private void left(NodeId node) {
-    joined.removeIf(member -> member.node().equals(node));
+    joined.keySet().removeIf(member -> member.node().equals(node));
   }
 
   /// Proposes what is wanted now and allowed.
   void tick(long nowNs, boolean isServing) {
     Member overdue = overdue(nowNs);
-    commitPoint.awaitOwnSync(overdue != null);
+    RosterStep step = roster.evaluate(nowNs, isServing);
+    boolean isShrinking = overdue != null || droppedInSync(step) != null;
+    commitPoint.awaitOwnSync(isShrinking && config.inSync().size() == 2);
     stopAwaiting(nowNs);
     if (isOpen || nowNs - notBeforeNs < 0) {
       return;
@@ -136,7 +166,8 @@ final class Petitions {
     } else if (!admit(nowNs, isServing)
         && !changePolicy(isServing)
         && !raisePeerVersion(isServing)
-        && !changeLease(isServing)) {
+        && !changeLease(isServing)
+        && !changeRoster(step, nowNs, isServing)) {
       raiseFloor(nowNs, isServing);
     }
   }
@@ -146,12 +177,36 @@ final class Petitions {
     return !isOpen && !isUnsettled;
   }
 
-  /// Gives the epoch up, if that is allowed now.
+  /// Gives the epoch up in favor of a standby, if that is allowed now.
   ///
   /// @param released told once what became of it, if this returns true
-  boolean release(Consumer<Outcome> released) {
-    Proposal release = new Release(config.at(), world.self().node(), floor());
+  boolean release(NodeId to, Consumer<Outcome> released) {
+    NodeId successor = config.peerVersion() >= PeerVersions.WITH_ROSTER ? to : null;
+    Proposal release = new Release(config.at(), world.self().node(), floor(), successor);
     return propose(release, true, released);
+  }
+
+  /// Gives the epoch and the child's slots up, if the map still wants that and it is allowed now.
+  ///
+  /// @param released told once what became of it, if this returns true
+  boolean split(SplitRequest request, Consumer<Outcome> released) {
+    RosterStep step = roster.evaluate(world.scheduler().nowNs(), true);
+    if (!(step instanceof RosterStep.PrepareSplit(int child, SlotRange range))
+        || child != request.child()) {
+      return false;
+    }
+    long sequence = request.endSequence();
+    LogPosition end = sequence == config.floor().sequence() ? config.floor() : position(sequence);
+    Proposal split =
+        new Split(
+            config.at(),
+            world.self().node(),
+            roster.mapVersion(),
+            child,
+            range,
+            request.clones(),
+            end);
+    return propose(split, true, released);
   }
 
   private @Nullable Member overdue(long nowNs) {
@@ -169,7 +224,13 @@ final class Petitions {
   /// that need no standby would be ahead of every sync.
   private void shrink(Member standby, boolean isServing) {
     Proposal shrink = new Shrink(config.at(), world.self().node(), standby.node(), floor());
-    if (!propose(shrink, isServing) && !isSyncing) {
+    if (!propose(shrink, isServing)) {
+      sync();
+    }
+  }
+
+  private void sync() {
+    if (!isSyncing) {
       isSyncing = true;
       LocalReplica replica = world.replica();
       replica.sync(() -> {
@@ -180,11 +241,11 @@ final class Petitions {
   }
 
   private boolean admit(long nowNs, boolean isServing) {
-    for (Member member : joined) {
+    for (Member member : joined.keySet()) {
       Standing standing = commitPoint.standing(member.node());
       if (standing != null
           && standing.member().equals(member)
-          && world.settings().dataMembers().contains(member.node())
+          && isCurrentCopy(member)
           && !config.inSync().contains(member.node())
           && standing.lagSequences() <= FAR_BYTES
           && standing.heldSequence() >= config.floor().sequence()) {
@@ -197,6 +258,18 @@ final class Petitions {
       }
     }
     return false;
+  }
+
+  /// E5, E7: a copy from before its node was enlisted again is about to be deleted.
+  private boolean isCurrentCopy(Member member) {
+    Roster members = config.roster();
+    if (members == null) {
+      return world.settings().dataMembers().contains(member.node());
+    }
+    RosterEntry entry = members.find(member.node());
+    return entry != null
+        && entry.hasCopy()
+        && Objects.equals(joined.get(member), entry.copyVersion());
   }
 
   /// Under load a standby is always a little behind what is committed without it. Commits wait for
@@ -219,7 +292,7 @@ final class Petitions {
     Member member = awaited;
     if (member != null
         && (nowNs - awaitNs >= 0
-            || !joined.contains(member)
+            || !joined.containsKey(member)
             || config.inSync().contains(member.node()))) {
       awaited = null;
       awaitNs = nowNs + 10 * AgentTimes.ns(world.times().retryMs());
@@ -263,6 +336,54 @@ final class Petitions {
     return config.leaseMs() != leaseMs
         && config.peerVersion() >= PeerVersions.WITH_LEASE
         && propose(new ChangeLease(config.at(), world.self().node(), leaseMs, floor()), isServing);
+  }
+
+  /// A primary that does not serve takes these steps too: with too few copies for `min-in-sync`, it
+  /// serves only after the repair.
+  private boolean changeRoster(@Nullable RosterStep step, long nowNs, boolean isServing) {
+    if (step instanceof RosterStep.MovePrimary(NodeId to) && isServing) {
+      roster.handOver(to, nowNs);
+    }
+    NodeId dropped = droppedInSync(step);
+    if (dropped == null) {
+      dropSequence = null;
+    }
+    if (!(step instanceof RosterStep.Change(RosterChange change))) {
+      return false;
+    }
+    return dropped == null
+        ? proposeChange(change, floor(), isServing)
+        : drop(change, dropped, nowNs, isServing);
+  }
+
+  /// E6. The copies that remain fsync what was committed when the step became due. They would never
+  /// reach a target that moved with the writes.
+  private boolean drop(RosterChange change, NodeId dropped, long nowNs, boolean isServing) {
+    long sequence = dropSequence == null ? commitPoint.committedSequence() : dropSequence;
+    dropSequence = sequence;
+    if (commitPoint.durableSequenceWithout(dropped) >= sequence
+        && proposeChange(change, floor(sequence), isServing)) {
+      return true;
+    }
+    if (nowNs - syncNotBeforeNs >= 0) {
+      syncNotBeforeNs = nowNs + AgentTimes.ns(world.times().retryMs());
+      sync();
+      world.replica().requestStandbySync(world.replica().writtenSequence());
+    }
+    return false;
+  }
+
+  private boolean proposeChange(RosterChange change, LogPosition held, boolean isServing) {
+    NodeId self = world.self().node();
+    return propose(
+        new ChangeRoster(config.at(), self, roster.mapVersion(), change, held), isServing);
+  }
+
+  /// The in-sync copy that the step drops; null if there is none.
+  private @Nullable NodeId droppedInSync(@Nullable RosterStep step) {
+    NodeId dropped =
+        step instanceof RosterStep.Change(RosterChange change) ? change.dropped() : null;
+    return dropped != null && config.inSync().contains(dropped) ? dropped : null;
   }
 
   private void settlePolicy() {
@@ -338,9 +459,12 @@ final class Petitions {
     if (fixed != null) {
       return fixed;
     }
-    long sequence = Math.min(heldSequence, commitPoint.floorSequence());
-    LogPosition committed = new LogPosition(world.replica().lineage().epochOf(sequence), sequence);
+    LogPosition committed = position(Math.min(heldSequence, commitPoint.floorSequence()));
     return committed.compareTo(config.floor()) > 0 ? committed : config.floor();
+  }
+
+  private LogPosition position(long sequence) {
+    return new LogPosition(world.replica().lineage().epochOf(sequence), sequence);
   }
 
   private static LogPosition floorOf(Proposal proposal) {
@@ -352,8 +476,8 @@ final class Petitions {
       case ChangeLease change -> change.floor();
       case RaisePeerVersion raise -> raise.floor();
       case RaiseFloor raise -> raise.floor();
-      case Proposal.ChangeRoster change -> change.floor();
-      case Proposal.Split split -> split.floor();
+      case ChangeRoster change -> change.floor();
+      case Split split -> split.floor();
       case Proposal.Appoint _,
           Proposal.FoundChild _,
           Proposal.Found _,

@@ -5,9 +5,12 @@ import io.trivet.raft.GroupConfig;
 import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.Outcome;
+import io.trivet.raft.ShardIntent;
 import io.trivet.raft.agent.CommitPoint.Standing;
 import io.trivet.raft.group.PrimaryTenure;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// | appointed | the configuration | begins the epoch in the log |
 /// | begun | the epoch's start is durable | feeds standbys, waits for older leases and for its tail |
 /// | serving | both waited for, and a lease of its own | serves |
-/// | stopped | a release was proposed | nothing; the successor's appointment ends it |
+/// | stopped | a release or a split was proposed | nothing; the successor's appointment ends it |
 ///
 /// Threads: the agent's.
 final class Reign {
@@ -117,8 +120,8 @@ final class Reign {
   }
 
   /// The standby's first acknowledgement is usually the last thing that a new primary waits for.
-  void joined(Member standby) {
-    petitions.joined(standby);
+  void joined(Member standby, long copyVersion) {
+    petitions.joined(standby, copyVersion);
     if (isBegun && !isStopped) {
       serve(world.scheduler().nowNs());
     }
@@ -136,6 +139,16 @@ final class Reign {
     }
   }
 
+  /// The newest intent that this node knows.
+  void intend(ShardIntent intent) {
+    petitions.roster().intend(intent);
+  }
+
+  /// Null without a roster or an intent, and once the epoch is given up.
+  @Nullable RosterStatus rosterStatus() {
+    return isStopped ? null : petitions.roster().status();
+  }
+
   /// Has another policy put in force.
   void changePolicy(CommitPolicy policy, Consumer<PolicyOutcome> done) {
     petitions.changePolicy(policy, done);
@@ -147,25 +160,47 @@ final class Reign {
   void handOver(NodeId to, Consumer<HandOver> done) {
     Standing standing = commitPoint.standing(to);
     boolean isReady =
-        isServing
-            && !isStopped
-            && standing != null
+        standing != null
             && standing.lagSequences() == 0
             && standing.member().equals(tenure.config().inSync().find(to)); // else it may not stand
-    if (!isReady || !petitions.mayRelease()) {
+    if (release(isReady, told -> petitions.release(to, told), done)) {
+      LOG.info("releasing the primary role for a planned failover epoch={} to={}", epoch(), to);
+    }
+  }
+
+  /// Gives the epoch up, and with it the slots of a child whose clones hold everything (E10).
+  ///
+  /// @param done told once
+  void split(SplitRequest request, Consumer<HandOver> done) {
+    boolean isReady =
+        request.epoch() == epoch()
+            && request.endSequence() == world.replica().lineage().endSequence();
+    if (release(isReady, told -> petitions.split(request, told), done)) {
+      LOG.info(
+          "releasing the primary role for a split epoch={} child={}", epoch(), request.child());
+    }
+  }
+
+  /// I25: the lease is dropped before the proposal leaves, and for good if it does.
+  ///
+  /// @param propose sends the proposal unless it is not allowed, and reports its outcome
+  /// @return whether it was sent
+  private boolean release(
+      boolean isReady, Predicate<Consumer<Outcome>> propose, Consumer<HandOver> done) {
+    if (!isReady || !isServing || isStopped || !petitions.mayRelease()) {
       done.accept(HandOver.REFUSED);
-      return;
+      return false;
     }
     keeper.stop();
     confirmations.end();
-    if (petitions.release(outcome -> done.accept(released(outcome)))) {
-      LOG.info("releasing the primary role for a planned failover epoch={} to={}", epoch(), to);
+    if (propose.test(outcome -> done.accept(released(outcome)))) {
       stop();
-    } else {
-      keeper.resume();
-      confirmations.begin(epoch());
-      done.accept(HandOver.REFUSED);
+      return true;
     }
+    keeper.resume();
+    confirmations.begin(epoch());
+    done.accept(HandOver.REFUSED);
+    return false;
   }
 
   /// The tenure is over, or the process ends.

@@ -60,4 +60,13 @@ public final class RetentionRule {
     return settled.version() > enlistedVersion
         && (entry == null || entry.enlistedVersion() != enlistedVersion);
   }
+
+  /// Whether the node was enlisted again, so that it must replace its vote with a new one. Any
+  /// committed roster may say so: a primary enlists only when Raft has removed the former member.
+  ///
+  /// @param enlistedVersion stored with the vote; 0 if none is
+  public static boolean isEnlistedAgain(Roster committed, NodeId node, long enlistedVersion) {
+    RosterEntry entry = committed.find(node);
+    return entry != null && entry.enlistedVersion() > enlistedVersion;
+  }
 }

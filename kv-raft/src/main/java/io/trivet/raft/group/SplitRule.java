@@ -20,8 +20,9 @@ public final class SplitRule {
   public enum CloneFate {
     /// A split may still name the clone.
     KEEP,
-    /// The parent has given the slots away: the clone becomes this node's copy of the child. If the
-    /// cluster map no longer lists that child, it was aborted and a later split took its slots.
+    /// The parent has given the slots away: the clone becomes this node's copy of the child. It is
+    /// discarded instead if the child's roster gives this node no copy, or if the cluster map has
+    /// removed that child because it was aborted and a later split took its slots.
     JOIN_CHILD,
     /// No split has named the clone, and none can any more.
     DISCARD

@@ -11,9 +11,12 @@ import io.trivet.raft.ConfigVersion;
 import io.trivet.raft.Configs;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.RosterChange;
+import io.trivet.raft.Shards;
 import io.trivet.raft.group.EpochFence;
 import io.trivet.raft.group.Lineage;
 import io.trivet.raft.group.Lineage.EpochStart;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -125,6 +128,34 @@ final class CandidacyTest {
     candidacy.released();
 
     assertThat(waitsMs(MOST_MS)).isEqualTo(handOverMs);
+  }
+
+  @Test
+  void standbyLeavesAReleasedEpochToTheNamedSuccessorAtFirst() {
+    promises.observe(Shards.moving().next().released(Shards.Y));
+    candidacy.released();
+    assertThat(waitsMs(MOST_MS)).isEqualTo(AgentTimes.DEFAULT.handOverMs());
+  }
+
+  @Test
+  void namedSuccessorStandsAtOnceEvenIfItIsNotToFailOver() {
+    failsOver = false;
+    promises.observe(Shards.moving().next().released(B));
+    candidacy.released();
+    assertThat(host.isStanding).isTrue();
+  }
+
+  /// Its node is about to delete it (E7).
+  @Test
+  void copyFromBeforeItsNodeGotANewOneIsNotForced() {
+    RosterChange[] anew = {new RosterChange.SetVoter(B), new RosterChange.SetCopy(B)};
+    promises.observe(Shards.after(Shards.wanting(Shards.PAIR, 1), anew));
+    waitsMs(AgentTimes.DEFAULT.greetMs());
+    List<ForceOutcome> outcomes = new ArrayList<>();
+
+    candidacy.force(200, outcomes::add);
+
+    assertThat(outcomes).containsExactly(ForceOutcome.CHANGED);
   }
 
   private static GroupConfig pairOf(NodeId primary, boolean isReleased) {

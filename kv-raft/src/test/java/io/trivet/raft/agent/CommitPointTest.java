@@ -9,12 +9,16 @@ import io.trivet.raft.AckLevel;
 import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.Configs;
 import io.trivet.raft.GroupConfig;
+import io.trivet.raft.InSyncSet;
 import io.trivet.raft.LogPosition;
+import io.trivet.raft.NodeId;
 import io.trivet.raft.Outcome.Committed;
 import io.trivet.raft.Proposal;
 import io.trivet.raft.Proposal.Admit;
 import io.trivet.raft.Proposal.ChangePolicy;
 import io.trivet.raft.Proposal.Shrink;
+import io.trivet.raft.RosterChange;
+import io.trivet.raft.Shards;
 import io.trivet.raft.group.GroupConfigMachine;
 import io.trivet.raft.group.PrimaryTenure;
 import java.util.ArrayList;
@@ -34,6 +38,21 @@ final class CommitPointTest {
   @BeforeEach
   void beginAsAPair() {
     point.begin(PrimaryTenure.begin(PAIR, true, 100));
+  }
+
+  @Test
+  void oneEpochTakesMoreStandbysThanAGroupCanHaveAtOnce() {
+    CommitPoint moving = new CommitPoint((_, _) -> {});
+    GroupConfig config = Shards.PAIR;
+    moving.begin(PrimaryTenure.begin(config, true, 0));
+    for (int i = 0; i <= InSyncSet.MAX_MEMBERS; i++) {
+      NodeId node = new NodeId("n" + i);
+      config = Shards.after(config, new RosterChange.Enlist(Shards.copy(node)));
+      moving.observing(config);
+      assertThat(moving.joined(config.epoch(), member(node))).isTrue();
+      config = Shards.after(config, new RosterChange.Retire(node));
+      moving.observing(config);
+    }
   }
 
   @Test

@@ -62,7 +62,7 @@ final class PetitionsTest {
   void beginAlone() {
     point.begin(PrimaryTenure.begin(LONE, true, 100));
     point.joined(LONE.epoch(), member(B));
-    petitions.joined(member(B));
+    petitions.joined(member(B), 0);
     write(WROTE);
   }
 
@@ -160,7 +160,7 @@ final class PetitionsTest {
     assertThat(commitLast(both).inSync().contains(B)).isFalse();
     tickAfter(1_000);
     assertThat(quorum.proposals).hasSize(2);
-    petitions.joined(member(B));
+    petitions.joined(member(B), 0);
     tickAfter(20);
     assertThat(quorum.proposals.getLast()).isInstanceOf(Proposal.Admit.class);
   }

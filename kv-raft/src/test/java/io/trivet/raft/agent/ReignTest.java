@@ -56,11 +56,11 @@ final class ReignTest {
     quorum.confirm(PAIR);
     point.joined(PAIR.epoch(), member(B));
     point.heard(PAIR.epoch(), member(B), TAIL - 1, TAIL - 1);
-    reign.joined(member(B));
+    reign.joined(member(B), 0);
     assertThat(reign.isServing()).isFalse();
 
     point.heard(PAIR.epoch(), member(B), TAIL, TAIL);
-    reign.joined(member(B));
+    reign.joined(member(B), 0);
 
     assertThat(reign.isServing()).isTrue();
   }

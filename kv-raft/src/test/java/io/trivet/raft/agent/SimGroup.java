@@ -6,6 +6,7 @@ import io.trivet.raft.AckLevel;
 import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.Member;
+import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.Proposal;
 import io.trivet.raft.WritePolicy;
@@ -14,8 +15,11 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/// Two nodes with a copy and a quorum, faults, and clients: one history from one seed.
+/// Nodes and a quorum, faults, and clients: one history from one seed. Its own histories have two
+/// nodes with a copy; [SimShard] runs it with more nodes and changing members.
 final class SimGroup {
   private static final long FAULTS_NS = 8_000 * MS;
   private static final long SERVES_WITHIN_NS = 10_000 * MS;
@@ -35,10 +39,15 @@ final class SimGroup {
   final SimQuorum quorum;
   final SimObserver observer;
   final Plant plant;
-  private final List<SimNode> nodes;
-  private final long[] cutUntilNs = new long[2];
+  final List<SimNode> nodes;
+
+  /// Those that may bootstrap the group.
+  List<NodeId> founders;
+
+  private final long[] cutUntilNs;
   private long number;
   private long looks;
+  private long glances;
   private final boolean hasOperator;
   private final boolean resumes;
   private GroupConfig lastSeen = GroupConfig.NONE;
@@ -50,36 +59,55 @@ final class SimGroup {
 
   /// @param leaseMs draws the lease that a node wants
   SimGroup(long seed, Plant plant, ToIntFunction<SimWorld> leaseMs) {
-    this.world = new SimWorld(seed);
+    this(new SimWorld(seed), seed, plant, leaseMs, 2, null);
+  }
+
+  /// @param inherited the policy of a split's parent; null draws one
+  SimGroup(
+      SimWorld world,
+      long seed,
+      Plant plant,
+      ToIntFunction<SimWorld> leaseMs,
+      int size,
+      @Nullable CommitPolicy inherited) {
+    this.world = world;
     this.plant = plant;
     this.hasOperator = seed % 3 == 0;
     this.comparesLogs = seed % 5 == 1;
     this.resumes = seed % 4 != 0;
-    this.nodes = List.of(node(0, leaseMs), node(1, leaseMs));
+    this.nodes = IntStream.range(0, size).mapToObj(index -> node(index, leaseMs)).toList();
+    this.founders = nodes.stream().map(each -> each.id).toList();
+    this.cutUntilNs = new long[size];
     this.observer = new SimObserver(nodes);
     this.quorum = new SimQuorum(world, this::sent).upgraded();
     AckLevel level = world.chance(50) ? AckLevel.SYNCED : AckLevel.WRITTEN;
-    this.policy = new CommitPolicy(WritePolicy.IN_SYNC, level, world.chance(15) ? 2 : 1);
+    CommitPolicy drawn = new CommitPolicy(WritePolicy.IN_SYNC, level, world.chance(15) ? 2 : 1);
+    this.policy = inherited == null ? drawn : inherited;
     this.isConfirming = world.chance(50);
+  }
+
+  SimNode node(NodeId id) {
+    return nodes.stream().filter(node -> node.id.equals(id)).findAny().orElseThrow();
   }
 
   private SimNode node(int index, ToIntFunction<SimWorld> leaseMs) {
     return new SimNode(world, index, 0.01, leaseMs.applyAsInt(world));
   }
 
-  private static int someLeaseMs(SimWorld world) {
+  static int someLeaseMs(SimWorld world) {
     return world.chance(60) ? GroupConfig.USUAL_LEASE_MS : (int) world.between(50, 2500);
   }
 
   AgentSettings settings(SimNode node) {
     int driftPercent = plant == Plant.NO_WAIT_FOR_THE_OLD_LEASE ? -50 : 1;
     AgentTimes times = times(node.leaseMs, driftPercent, AgentTimes.DEFAULT.promiseMs());
-    return new AgentSettings(
-        nodes.stream().map(each -> each.id).toList(), policy, times, () -> true, () -> resumes);
+    return new AgentSettings(founders, policy, times, () -> true, () -> resumes);
   }
 
+  /// Any other node.
   SimNode peerOf(SimNode node) {
-    return nodes.get(1 - node.index);
+    int distance = nodes.size() == 2 ? 1 : world.random.nextInt(1, nodes.size());
+    return nodes.get((node.index + distance) % nodes.size());
   }
 
   long nextNumber() {
@@ -90,12 +118,8 @@ final class SimGroup {
   ///
   /// @return how many answers clients got
   long run() {
-    nodes.forEach(this::start);
-    writeOften();
-    breakOften();
-    operateOften();
+    begin();
     world.runUntil(FAULTS_NS, this::look);
-    areFaultsOver = true;
     heal();
     long before = observer.acknowledgements();
     if (isHopeful()) {
@@ -108,7 +132,16 @@ final class SimGroup {
     return observer.acknowledgements();
   }
 
-  /// The same, and now and then both copies lose their eligibility at about the same time.
+  /// Starts the nodes, the clients, the operator, and the faults unless [#heal] has ended them.
+  void begin() {
+    nodes.forEach(this::start);
+    writeOften();
+    breakOften();
+    operateOften();
+  }
+
+  /// The same as [#run], and now and then both copies lose their eligibility at about the same
+  /// time.
   void runWithOutages() {
     world.after(world.between(500 * MS, 2500 * MS), this::cutAllOften);
     run();
@@ -210,8 +243,11 @@ final class SimGroup {
 
   /// Whether any node is left that could be primary: both may have lost what they acknowledged, and
   /// then an operator must help.
-  private boolean isHopeful() {
-    return hasOperator || isVouched() || isResumable();
+  boolean isHopeful() {
+    GroupConfig config = quorum.newest();
+    boolean canBeForced =
+        hasOperator && nodes.stream().anyMatch(node -> !node.isDead && config.mayHoldCopy(node.id));
+    return canBeForced || isVouched() || isResumable();
   }
 
   /// I38: every in-sync member has its disk, and synced writes are not known to be gone.
@@ -221,7 +257,7 @@ final class SimGroup {
         nodes.stream().filter(node -> config.inSync().contains(node.id)).toList();
     return resumes
         && (config.peerVersion() >= PeerVersions.WITH_RECOVERY || !config.isReleased())
-        && inSync.stream().allMatch(node -> hasItsDisk(config, node))
+        && inSync.stream().allMatch(node -> !node.isDead && hasItsDisk(config, node))
         && (config.ackLevel() == AckLevel.WRITTEN
             || inSync.stream().anyMatch(node -> node.disk.lineage().has(config.floor())));
   }
@@ -232,7 +268,8 @@ final class SimGroup {
   }
 
   private boolean isVouched() {
-    return nodes.stream().anyMatch(node -> quorum.newest().vouchesFor(node.member()));
+    return nodes.stream()
+        .anyMatch(node -> !node.isDead && quorum.newest().vouchesFor(node.member()));
   }
 
   /// Sends outside a session: refused by a machine without the process, lost by one without power.
@@ -270,6 +307,14 @@ final class SimGroup {
     return 5;
   }
 
+  /// Looks after each commit, and otherwise after one event in twenty; every answer is checked
+  /// anyway.
+  void glance() {
+    if (!quorum.newest().at().equals(lastSeen.at()) || glances++ % 20 == 0) {
+      look();
+    }
+  }
+
   private void look() {
     if (quorum.newest().forcedEpoch() > observer.forcedEpoch()) {
       observer.forced(lastSeen, quorum.newest());
@@ -278,10 +323,16 @@ final class SimGroup {
     observer.look(quorum.newest(), looks++ % 8 == 0);
   }
 
-  private void start(SimNode node) {
-    SimProcess process = new SimProcess(this, node);
+  /// Starts the node's server, and its copy if it has one.
+  void start(SimNode node) {
+    if (node.isDead) {
+      return;
+    }
+    SimProcess process = node.hasCopy() ? new SimProcess(this, node) : null;
     node.start(process);
-    process.start();
+    if (process != null) {
+      process.start();
+    }
   }
 
   private void writeOften() {
@@ -296,7 +347,7 @@ final class SimGroup {
 
   private void breakOften() {
     if (!areFaultsOver) {
-      breakSomething(nodes.get(world.random.nextInt(2)));
+      breakSomething(nodes.get(world.random.nextInt(nodes.size())));
       world.after(world.between(20 * MS, 1500 * MS), this::breakOften);
     }
   }
@@ -304,7 +355,7 @@ final class SimGroup {
   /// An operator who is too quick: most of what he asks for is refused.
   private void operateOften() {
     if (hasOperator) {
-      SimProcess process = nodes.get(world.random.nextInt(2)).process();
+      SimProcess process = nodes.get(world.random.nextInt(nodes.size())).process();
       if (process != null && (!areFaultsOver || !isVouched())) {
         process.later(0, process::force);
       }
@@ -324,10 +375,7 @@ final class SimGroup {
         cut(peerOf(node), world.chance(70) ? durationNs : 0);
       }
       case 6 -> quorum.cut(node.index, durationNs);
-      case 7 -> {
-        quorum.cut(0, durationNs);
-        quorum.cut(1, durationNs);
-      }
+      case 7 -> nodes.forEach(each -> quorum.cut(each.index, durationNs));
       case 8 -> node.stalledUntilNs = world.nowNs() + durationNs;
       case 9 -> {
         cut(node, durationNs);
@@ -353,21 +401,28 @@ final class SimGroup {
     cutUntilNs[from.index] = Math.max(cutUntilNs[from.index], world.nowNs() + durationNs);
   }
 
-  private void stop(SimNode node, long durationNs, Runnable how) {
-    SimProcess stopped = node.process();
-    if (stopped == null) {
-      return;
+  void stop(SimNode node, long durationNs, Runnable how) {
+    if (node.isUp) {
+      end(node, how);
+      world.after(durationNs, () -> start(node));
     }
-    how.run();
-    SimProcess peer = peerOf(node).process();
-    if (peer != null && node.isPowered) {
-      peer.later(2 * MS, peer::reset);
-      peer.later(2 * MS, () -> peer.left(stopped));
-    }
-    world.after(durationNs, () -> start(node));
   }
 
-  private void heal() {
+  /// Ends the process of a node's copy; the others notice unless its machine has lost power.
+  void end(SimNode node, Runnable how) {
+    SimProcess stopped = node.process();
+    how.run();
+    for (SimNode other : nodes) {
+      SimProcess peer = other.process();
+      if (stopped != null && peer != null && node.isPowered) {
+        peer.later(2 * MS, () -> peer.reset(stopped));
+      }
+    }
+  }
+
+  /// Ends the faults.
+  void heal() {
+    areFaultsOver = true;
     quorum.heal();
     for (SimNode node : nodes) {
       cutUntilNs[node.index] = 0;

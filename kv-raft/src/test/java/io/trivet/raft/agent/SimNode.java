@@ -6,8 +6,10 @@ import io.trivet.raft.NodeId;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// A machine with a copy: its disk, its clock, and the process on it, if one runs.
+/// A machine of a group: its disk, its clock, and the process of its copy, if one runs.
 final class SimNode {
+  static final long NONE = -1;
+
   final int index;
   final NodeId id;
   SimDisk disk = new SimDisk();
@@ -27,6 +29,19 @@ final class SimNode {
   long pausedUntilNs;
   long stalledUntilNs;
   boolean isPowered = true;
+
+  /// Whether its server runs, with or without a copy.
+  boolean isUp;
+
+  /// Whether it stays down for good.
+  boolean isDead;
+
+  /// The roster version for which its copy was created; [#NONE] without a copy.
+  long copyVersion;
+
+  /// The roster version for which its vote was created; [#NONE] without a vote.
+  long voteVersion;
+
   private final SimWorld world;
   private final long clockOffsetNs;
   private final double clockRate;
@@ -39,7 +54,7 @@ final class SimNode {
     this.world = world;
     this.index = index;
     this.leaseMs = leaseMs;
-    this.id = new NodeId(index == 0 ? "a" : "b");
+    this.id = new NodeId(Character.toString('a' + index));
     this.clockOffsetNs = world.random.nextLong() >> 2;
     this.clockRate = 1 + maxDrift * (2 * world.random.nextDouble() - 1);
   }
@@ -54,7 +69,7 @@ final class SimNode {
 
   Member member() {
     return new Member(
-        id, new Incarnation(new UUID(index + 2L * diskName, storage), new UUID(index, boot)));
+        id, new Incarnation(new UUID(index + 16L * diskName, storage), new UUID(index, boot)));
   }
 
   @Nullable SimProcess process() {
@@ -66,8 +81,14 @@ final class SimNode {
     return running != null && running.agent().lease().isValidAt(clockNs());
   }
 
-  void start(SimProcess started) {
+  boolean hasCopy() {
+    return copyVersion != NONE;
+  }
+
+  /// @param started null if it has no copy
+  void start(@Nullable SimProcess started) {
     isPowered = true;
+    isUp = true;
     process = started;
   }
 
@@ -82,6 +103,7 @@ final class SimNode {
   /// The process dies; what it had written stays.
   void kill() {
     process = null;
+    isUp = false;
     pausedUntilNs = 0;
   }
 
@@ -107,6 +129,17 @@ final class SimNode {
   /// @param isRenamed whether its storage id says so
   void wipe(boolean isRenamed) {
     cutPower();
+    emptyDisk(isRenamed);
+  }
+
+  /// The copy is stopped and deleted, while the server keeps running.
+  void deleteCopy() {
+    process = null;
+    copyVersion = NONE;
+    emptyDisk(true);
+  }
+
+  private void emptyDisk(boolean isRenamed) {
     diskName += isRenamed ? 1 : 0;
     storage++;
     disk = new SimDisk();

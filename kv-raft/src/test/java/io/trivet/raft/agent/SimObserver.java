@@ -19,11 +19,11 @@ final class SimObserver {
   private final Map<Long, SimRecord> names = new HashMap<>();
   private final Map<Integer, SimProcess> primaries = new HashMap<>();
   private final Map<Integer, Integer> released = new HashMap<>();
-  private final ConfigVersion[] nominatedOn = new ConfigVersion[2];
-  private final Loss[] reports = new Loss[2];
+  private final ConfigVersion[] nominatedOn;
+  private final Loss[] reports;
   private int forcedEpoch;
-  private final int[] heldByRemovedDisk = new int[2];
-  private final boolean[] isRolledBack = new boolean[2];
+  private final int[] heldByRemovedDisk;
+  private final boolean[] isRolledBack;
   private int forces;
   private int resumes;
   private int acknowledged;
@@ -31,6 +31,21 @@ final class SimObserver {
 
   SimObserver(List<SimNode> nodes) {
     this.nodes = nodes;
+    this.nominatedOn = new ConfigVersion[nodes.size()];
+    this.reports = new Loss[nodes.size()];
+    this.heldByRemovedDisk = new int[nodes.size()];
+    this.isRolledBack = new boolean[nodes.size()];
+  }
+
+  /// A split's child must keep what its parent has committed.
+  void inherit(SimObserver parent) {
+    committed.addAll(parent.committed);
+    acknowledged = parent.acknowledged;
+  }
+
+  /// Whether the node has fsynced everything that is committed.
+  boolean hasSyncedAll(SimNode node) {
+    return holds(node, committed.size()) && node.disk.synced >= committed.size();
   }
 
   long acknowledgements() {
@@ -141,7 +156,7 @@ final class SimObserver {
   void sent(int node, Proposal proposal) {
     if (proposal.beginsEpoch()) {
       nominatedOn[node] = proposal.expected();
-    } else if (proposal instanceof Proposal.Release) {
+    } else if (proposal.releasesEpoch()) {
       released.put(proposal.expected().epoch(), node);
       check(!nodes.get(node).holdsLease(), "I25: node " + node + " releases with a lease");
     }

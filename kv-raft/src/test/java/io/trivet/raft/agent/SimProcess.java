@@ -6,6 +6,7 @@ import io.trivet.raft.AckLevel;
 import io.trivet.raft.ConfigQuorum;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.Member;
+import io.trivet.raft.NodeId;
 import io.trivet.raft.agent.SimDisk.SimRecord;
 import io.trivet.raft.group.EpochFence;
 import io.trivet.raft.group.JoinRule.Fenced;
@@ -18,7 +19,9 @@ import io.trivet.raft.group.Loss;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a server: its agent, and in a few lines what the storage, the link and the clients'
@@ -26,6 +29,10 @@ import org.jspecify.annotations.Nullable;
 final class SimProcess implements AgentScheduler, LocalReplica, AgentListener {
   final SimNode node;
   final Member member;
+
+  /// As its handshake states it.
+  long copyVersion;
+
   private final SimGroup group;
   private final SimWorld world;
   private final GroupAgent agent;
@@ -40,11 +47,12 @@ final class SimProcess implements AgentScheduler, LocalReplica, AgentListener {
   private int tailSequence;
   private boolean isServing;
   private boolean isIntakeStopped;
-  private @Nullable SimSession feed;
+  private final Map<NodeId, SimSession> feeds = new TreeMap<>();
 
   // As standby.
   private boolean isDetached = true;
   private int followedEpoch;
+  private @Nullable SimNode followed;
   private int connection;
   private @Nullable SimSession session;
 
@@ -53,6 +61,7 @@ final class SimProcess implements AgentScheduler, LocalReplica, AgentListener {
     this.world = group.world;
     this.node = node;
     this.member = node.member();
+    this.copyVersion = node.copyVersion;
     this.agent =
         new GroupAgent(
             group.settings(node),
@@ -93,6 +102,11 @@ final class SimProcess implements AgentScheduler, LocalReplica, AgentListener {
 
   boolean isServing() {
     return isServing;
+  }
+
+  /// The epoch that this process leads, or of the primary that it has a session with; else 0.
+  int currentEpoch() {
+    return session == null ? reignEpoch : session.epoch;
   }
 
   boolean isRunning() {
@@ -179,6 +193,16 @@ final class SimProcess implements AgentScheduler, LocalReplica, AgentListener {
   @Override
   public boolean mayFound() {
     return true; // nobody has data before
+  }
+
+  @Override
+  public long copyVersion() {
+    return node.copyVersion;
+  }
+
+  @Override
+  public void requestStandbySync(long sequence) {
+    feeds.values().forEach(feed -> feed.toStandby(SimProcess::syncBehind));
   }
 
   @Override
@@ -278,7 +302,7 @@ final class SimProcess implements AgentScheduler, LocalReplica, AgentListener {
   @Override
   public void appointed(GroupConfig config) {
     reignEpoch = config.epoch();
-    feed = null;
+    feeds.clear();
     group.observer.appointed(this, reignEpoch);
   }
 
@@ -299,7 +323,7 @@ final class SimProcess implements AgentScheduler, LocalReplica, AgentListener {
     reignEpoch = 0;
     isServing = false;
     held.clear();
-    feed = null;
+    feeds.clear();
   }
 
   @Override
@@ -348,12 +372,29 @@ final class SimProcess implements AgentScheduler, LocalReplica, AgentListener {
     return asked == 0 ? agent.lease().permitsAt(nowNs()) : agent.confirmations().isConfirmed(asked);
   }
 
-  /// A planned hand-over: stops its intake, waits for the standby, tells the agent.
+  /// A planned hand-over to any standby.
   void handOver() {
-    if (isServing && !isIntakeStopped) {
-      isIntakeStopped = true;
-      awaitStandby(1000);
+    List<NodeId> standbys = agent.status().config().inSync().without(node.id).nodes();
+    handOverWanted(standbys.isEmpty() ? group.peerOf(node).id : standbys.getLast());
+  }
+
+  /// Stops its intake, waits for the standby, tells the agent.
+  @Override
+  public void handOverWanted(NodeId to) {
+    if (stopIntake()) {
+      awaitStandby(to, 1000);
     }
+  }
+
+  /// Holds writes; false if this process takes none anyway.
+  boolean stopIntake() {
+    boolean wasOpen = isServing && !isIntakeStopped;
+    isIntakeStopped |= wasOpen;
+    return wasOpen;
+  }
+
+  void resumeIntake() {
+    isIntakeStopped = false;
   }
 
   /// An operator looks at what would be lost, and forces this node to be primary.
@@ -364,23 +405,23 @@ final class SimProcess implements AgentScheduler, LocalReplica, AgentListener {
     agent.force(config.epoch(), loss.end().sequence(), outcome -> {});
   }
 
-  private void awaitStandby(int looksLeft) {
-    SimSession current = feed;
+  private void awaitStandby(NodeId to, int looksLeft) {
+    SimSession current = feeds.get(to);
     boolean isReady = current != null && current.ackedSequence == node.disk.size();
     if (!isServing) {
       isIntakeStopped = false;
     } else if (isReady && looksLeft > 0) {
       agent.handOver(
-          group.peerOf(node).id,
+          to,
           result -> {
             if (result == HandOver.REFUSED) {
-              later(MS, () -> awaitStandby(looksLeft - 1));
+              later(MS, () -> awaitStandby(to, looksLeft - 1));
             }
           });
     } else if (looksLeft == 0) {
       isIntakeStopped = false;
     } else {
-      later(10 * MS, () -> awaitStandby(looksLeft - 1));
+      later(10 * MS, () -> awaitStandby(to, looksLeft - 1));
     }
   }
 
@@ -388,9 +429,10 @@ final class SimProcess implements AgentScheduler, LocalReplica, AgentListener {
     later(
         50 * MS,
         () -> {
-          SimSession current = feed;
-          if (current != null && agent.beaconsAt(nowNs())) {
-            current.toStandby(standby -> standby.heard(current, List.of(), 0));
+          if (agent.beaconsAt(nowNs())) {
+            for (SimSession feed : feeds.values()) {
+              feed.toStandby(standby -> standby.heard(feed, List.of(), 0));
+            }
           }
           beat();
         });
@@ -405,16 +447,16 @@ final class SimProcess implements AgentScheduler, LocalReplica, AgentListener {
 
   void join(SimSession joined) {
     if (reignEpoch == joined.epoch && joined.fedSequence <= node.disk.size()) {
-      feed = joined;
-      agent.joined(joined.epoch, joined.standby.member);
+      feeds.put(joined.standby.node.id, joined);
+      agent.joined(joined.epoch, joined.standby.member, joined.standby.copyVersion);
       feed();
     }
   }
 
   void left(SimProcess standby) {
-    SimSession current = feed;
+    SimSession current = feeds.get(standby.node.id);
     if (current != null && current.standby == standby) {
-      feed = null;
+      feeds.remove(standby.node.id);
       agent.left(current.epoch, standby.member);
     }
   }
@@ -425,8 +467,11 @@ final class SimProcess implements AgentScheduler, LocalReplica, AgentListener {
   }
 
   private void feed() {
-    SimSession current = feed;
-    if (current != null && current.fedSequence < node.disk.size()) {
+    feeds.values().forEach(this::feed);
+  }
+
+  private void feed(SimSession current) {
+    if (current.fedSequence < node.disk.size()) {
       int from = current.fedSequence;
       List<SimRecord> records = List.copyOf(node.disk.log.subList(from, node.disk.size()));
       current.fedSequence = node.disk.size();
@@ -443,15 +488,16 @@ final class SimProcess implements AgentScheduler, LocalReplica, AgentListener {
   public void follow(GroupConfig config) {
     isDetached = false;
     followedEpoch = config.epoch();
+    followed = group.node(config.primary());
     connect();
   }
 
   private void connect() {
     session = null;
     int mine = ++connection;
-    SimProcess primary = group.peerOf(node).process();
+    SimProcess primary = followed.process();
     if (primary == null) {
-      if (group.peerOf(node).isPowered) {
+      if (followed.isPowered) {
         later(MS, () -> lost(mine));
       }
     } else {
@@ -491,8 +537,12 @@ final class SimProcess implements AgentScheduler, LocalReplica, AgentListener {
         });
   }
 
-  void reset() {
-    lost(connection);
+  /// Another process has ended, and its machine closes its connections.
+  void reset(SimProcess stopped) {
+    if (stopped.node == followed) {
+      lost(connection);
+    }
+    left(stopped);
   }
 
   private void greeted(SimProcess primary, int mine, int epoch, Lineage lineage) {

@@ -7,22 +7,28 @@ import io.trivet.raft.GroupConfig;
 import io.trivet.raft.Outcome;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.Proposal;
+import io.trivet.raft.RaftMembership;
 import io.trivet.raft.group.GroupConfigMachine;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// A quorum as bad as its contract allows: proposals that are committed late, that arrive twice, or
-/// whose outcome nobody learns; views that lag; reads that take their time; outages.
+/// whose outcome nobody learns; views that lag; reads that take their time; outages. With a
+/// [SimMembership] it answers only its members, and only while they have a majority.
 public final class SimQuorum {
   private static final long TIMEOUT_NS = 400 * MS;
 
   private final SimWorld world;
   private final BiConsumer<Integer, Proposal> sent;
   private final List<GroupConfig> history = new ArrayList<>(List.of(GroupConfig.NONE));
-  private final long[] cutUntilNs = new long[3];
+  private final Map<Integer, Long> cutUntilNs = new HashMap<>();
+  private BiConsumer<GroupConfig, GroupConfig> committed = (before, after) -> {};
+  private @Nullable SimMembership membership;
   private long syncNs;
   private boolean isReliable;
   private boolean isUpgraded;
@@ -49,13 +55,26 @@ public final class SimQuorum {
     return history.getLast();
   }
 
+  /// Raft's membership decides from now on who is answered.
+  ///
+  /// @param told of each change, with the configuration before it, at the moment of its commit
+  void runOn(SimMembership raft, BiConsumer<GroupConfig, GroupConfig> told) {
+    membership = raft;
+    committed = told;
+  }
+
+  /// A committed configuration that is up to so many versions old.
+  GroupConfig stale(int versions) {
+    return history.get(Math.max(0, history.size() - 1 - world.random.nextInt(versions + 1)));
+  }
+
   /// Nothing of that node's comes through for so long.
   public void cut(int node, long durationNs) {
-    cutUntilNs[node] = Math.max(cutUntilNs[node], world.nowNs() + durationNs);
+    cutUntilNs.merge(node, world.nowNs() + durationNs, Math::max);
   }
 
   public void heal() {
-    Arrays.fill(cutUntilNs, 0);
+    cutUntilNs.clear();
   }
 
   /// Nothing is lost from now on, and nothing late; but a decision takes the syncs of a majority.
@@ -75,16 +94,29 @@ public final class SimQuorum {
     return new Port(process, node);
   }
 
-  private boolean isCut(int node) {
-    return world.nowNs() < cutUntilNs[node];
+  /// Whether the network has cut the node off.
+  boolean isPartitioned(int node) {
+    return world.nowNs() < cutUntilNs.getOrDefault(node, 0L);
   }
 
-  private Outcome decide(Proposal proposal) {
-    Outcome outcome = GroupConfigMachine.apply(newest(), proposal);
+  private boolean isCut(int node) {
+    return isPartitioned(node) || (membership != null && !membership.answers(node));
+  }
+
+  /// An entry that finds no majority waits in the leader's log.
+  private void decide(Proposal proposal, Consumer<Outcome> decided) {
+    if (membership != null && !membership.hasMajority()) {
+      world.after(TIMEOUT_NS, () -> decide(proposal, outcome -> {}));
+      decided.accept(new Outcome.Unknown());
+      return;
+    }
+    GroupConfig before = newest();
+    Outcome outcome = GroupConfigMachine.apply(before, proposal);
     if (outcome instanceof Outcome.Committed(GroupConfig next)) {
       history.add(next);
+      committed.accept(before, next);
     }
-    return outcome;
+    decided.accept(outcome);
   }
 
   /// What one process has of the quorum.
@@ -106,14 +138,14 @@ public final class SimQuorum {
       boolean isLost = isCut(node) || fails(12);
       if (!isLost) {
         long delayNs = 2 * syncNs + world.delayNs(4 * MS, 60 * MS);
-        world.after(delayNs, () -> answer(decide(proposal), decided));
+        world.after(delayNs, () -> decide(proposal, outcome -> answer(outcome, decided)));
         if (fails(10)) {
-          world.after(world.between(MS, 3000 * MS), () -> decide(proposal));
+          world.after(world.between(MS, 3000 * MS), () -> decide(proposal, outcome -> {}));
         }
         return;
       }
       if (world.chance(60)) {
-        world.after(world.between(MS, 3000 * MS), () -> decide(proposal));
+        world.after(world.between(MS, 3000 * MS), () -> decide(proposal, outcome -> {}));
       }
       process.later(TIMEOUT_NS, () -> decided.accept(new Outcome.Unknown()));
     }
@@ -184,6 +216,11 @@ public final class SimQuorum {
     @Override
     public int sharedPeerVersion(int agreed) {
       return isCut(node) || !isUpgraded ? agreed : PeerVersions.KNOWN.newest();
+    }
+
+    @Override
+    public RaftMembership membership() {
+      return membership == null || isCut(node) ? RaftMembership.UNKNOWN : membership.report();
     }
 
     @Override
