@@ -2,6 +2,7 @@ package io.trivet.cli.log;
 
 import io.trivet.storage.effect.DigestRange;
 import io.trivet.storage.effect.EffectRecord;
+import io.trivet.storage.effect.ShardSplit;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.Idempotency;
 import io.trivet.storage.value.PendingEntry;
@@ -10,6 +11,7 @@ import io.trivet.storage.value.ReleasedEntry;
 import io.trivet.storage.value.StreamChange;
 import io.trivet.storage.value.StreamHead;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /// An effect in words, on one line.
 ///
@@ -48,6 +50,7 @@ record EffectText(int maxValueBytes) {
       case EffectRecord.OfStream e -> named("stream", e) + ": " + of(e.change());
       case EffectRecord.AssignSpace e ->
           "database %d begins anew as space %d".formatted(e.database(), e.space());
+      case EffectRecord.KeepSlots e -> "keep only slots " + e.slots() + cause(e.split());
       case EffectRecord.DigestMark e -> digestMark(e.range());
       case EffectRecord.DigestSum e ->
           "digest of the mark at %d: %016x of %d keys"
@@ -96,6 +99,13 @@ record EffectText(int maxValueBytes) {
 
   private String in(Bytes group, Bytes consumer) {
     return quoted(consumer) + " of group " + quoted(group);
+  }
+
+  private static String cause(@Nullable ShardSplit split) {
+    return split == null
+        ? ""
+        : ": shard %d was split off shard %d at sequence %d"
+            .formatted(split.child(), split.parent(), split.sequence());
   }
 
   private static String digestMark(DigestRange range) {

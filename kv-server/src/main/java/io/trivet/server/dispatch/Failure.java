@@ -5,6 +5,7 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.keyspace.NoRoomException;
+import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.keyspace.StringTooLargeException;
 import io.trivet.storage.keyspace.WrongTypeException;
 import io.trivet.storage.memory.MemoryFullException;
@@ -25,6 +26,7 @@ final class Failure {
     return switch (e) {
       case CommandError error -> error.reply();
       case WrongTypeException _ -> Reply.error(ErrorText.WRONG_TYPE);
+      case SlotDroppedException _ -> Reply.error(ErrorText.SLOT_NOT_SERVED);
       case NoRoomException need -> Reply.error(reason(need));
       case StringTooLargeException _ -> Reply.error(ErrorText.REPLY_TOO_LARGE);
       case FrameTooLargeException _ -> Reply.error(ErrorText.CHANGE_TOO_LARGE);

@@ -1,7 +1,9 @@
 package io.trivet.storage.checkpoint;
 
+import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.keyspace.CheckpointSource;
 import io.trivet.storage.keyspace.DatabaseMap;
+import io.trivet.storage.keyspace.DroppedSlots;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.keyspace.Slot;
@@ -32,7 +34,8 @@ import org.slf4j.LoggerFactory;
 /// write it, its large strings first ([LargeStrings]), tell the keyspace; (4) clear the lists of
 /// expiries and of large strings of what is stale; (5) wait until (2) is stable, write the
 /// manifest, flush, and only then publish the redo sequence; (6) drop the rows of the dead spaces:
-/// no frame behind the redo sequence knows them.
+/// no frame behind the redo sequence knows them. Dropped slots go the same way, but their rows are
+/// deleted in steps between checkpoints ([DroppedRows]).
 ///
 /// Why a fuzzy image is enough: an entry in the store may be newer than the redo sequence, never
 /// older than its last change before it, and replay skips what an entry has already by its version
@@ -82,6 +85,8 @@ public final class Checkpointer {
   private final SpilledBatch spilled;
   private final StaleExpiries staleExpiries;
   private final LargeStringWalk strings;
+  private final DroppedSlots droppedSlots;
+  private final DroppedRows droppedRows;
   private final CheckpointRequests requests = new CheckpointRequests();
   private final CheckpointMeter meter;
   private final CheckpointPace pace = new CheckpointPace();
@@ -97,6 +102,7 @@ public final class Checkpointer {
   private Phase phase = Phase.BETWEEN;
   private long startedNs;
   private long nextRedo;
+  private SlotSpan nextSlots = SlotSpan.ALL;
   private DatabaseMap databases = new DatabaseMap(0, List.of(), List.of());
   private List<Integer> buried = List.of();
   private List<Integer> dying = List.of();
@@ -135,6 +141,8 @@ public final class Checkpointer {
     this.spilled = new SpilledBatch(this.store);
     this.staleExpiries = new StaleExpiries(this.store, residence);
     this.strings = new LargeStringWalk(this.store, residence);
+    this.droppedSlots = keyspace.droppedSlots();
+    this.droppedRows = new DroppedRows(this.store);
     this.meter = new CheckpointMeter(clock);
     this.startedNs = clock.monotonicNs();
     source.flushedUpTo(manifest.redoSequence());
@@ -149,7 +157,7 @@ public final class Checkpointer {
       return Step.WORKED;
     }
     return switch (phase) {
-      case BETWEEN -> isUnchanged() ? unchanged() : isDue() ? begin() : Step.IDLE;
+      case BETWEEN -> between();
       case DRAIN -> drain();
       case WRITE -> isStable(batch.version()) ? write() : Step.AWAITS_COMMIT;
       case EXPIRIES -> dropStaleExpiries();
@@ -261,6 +269,11 @@ public final class Checkpointer {
     listener.failed(cause);
   }
 
+  private Step between() throws IOException {
+    Step step = isUnchanged() ? unchanged() : isDue() ? begin() : Step.IDLE;
+    return step == Step.WORKED || droppedRows.step(manifest.slots()) ? Step.WORKED : step;
+  }
+
   private boolean isUnchanged() {
     return unsavedBytes() <= 0 && dying.isEmpty();
   }
@@ -283,6 +296,7 @@ public final class Checkpointer {
   private boolean isDue() {
     long unsaved = unsavedBytes();
     return requests.isWaiting()
+        || droppedSlots.isUnsettledAt(log.committedSequence())
         || unsaved >= pace.dueBytes(options.redoBytes(), spareDiskBytes)
         || idleNs() == 0;
   }
@@ -298,9 +312,19 @@ public final class Checkpointer {
     log.makeDurable();
     // Before the databases: every change of them below it must show.
     nextRedo = Math.max(redoSequence(), log.stableSequence());
+    settleDroppedSlots();
     databases = source.databases();
     buryDeadSpaces();
     return next(Phase.DRAIN);
+  }
+
+  /// The changes of freed slots are never written, so no manifest from now on may precede the frame
+  /// that dropped them, and no cut brings them back.
+  private void settleDroppedSlots() {
+    DroppedSlots.Trim settled = droppedSlots.settle(nextRedo);
+    nextSlots = settled.slots();
+    nextRedo = Math.max(nextRedo, settled.sequence());
+    storedSequence = Math.max(storedSequence, settled.sequence());
   }
 
   /// Chooses the spaces whose end lies before the redo sequence: those of now, or, if a database
@@ -412,8 +436,7 @@ public final class Checkpointer {
             manifest.hashSeed(),
             nextRedo,
             log.epochOf(nextRedo),
-            log.lastEpoch(),
-            databases.spaces());
+            log.lastEpoch(), databases.spaces(), nextSlots);
     next.write(batch.rows());
     noteStored(databases.version());
     store.write(batch.rows());
@@ -453,6 +476,7 @@ public final class Checkpointer {
       batch.clear();
     }
     residence.forgetDeadSpaces(buried);
+    droppedRows.step(manifest.slots()); // under load there is no other time between checkpoints
     return next(Phase.BETWEEN);
   }
 

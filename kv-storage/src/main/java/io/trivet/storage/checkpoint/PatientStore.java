@@ -65,6 +65,11 @@ final class PatientStore implements CheckpointStore {
     untilThereIsSpace(() -> store.dropRange(from, to));
   }
 
+  @Override
+  public void reclaim() throws StoreException {
+    untilThereIsSpace(store::reclaim);
+  }
+
   private void untilThereIsSpace(Call call) throws StoreException {
     while (true) {
       try {

@@ -103,6 +103,7 @@ public final class EffectDecoder {
       case ASSIGN_SPACE -> new EffectRecord.AssignSpace(space, integer());
       case DIGEST_MARK -> new EffectRecord.DigestMark(digestRange());
       case DIGEST_SUM -> new EffectRecord.DigestSum(varLong(), varLong(), payload.getLong());
+      case KEEP_SLOTS -> keepSlots();
     };
   }
 
@@ -137,6 +138,22 @@ public final class EffectDecoder {
 
   private DigestRange digestRange() {
     return new DigestRange(integer(), payload.getLong(), varLong(), varLong());
+  }
+
+  private EffectRecord keepSlots() {
+    try {
+      return new EffectRecord.KeepSlots(new SlotSpan(integer(), integer()), flag() ? split() : null);
+    } catch (IllegalArgumentException e) {
+      throw new CorruptEffectException("effect with an " + e.getMessage());
+    }
+  }
+
+  private ShardSplit split() {
+    int parent = integer();
+    int child = integer();
+    SlotSpan parentSlots = new SlotSpan(integer(), integer());
+    SlotSpan childSlots = new SlotSpan(parentSlots.to(), integer());
+    return new ShardSplit(parent, parentSlots, child, childSlots, varLong());
   }
 
   private double score() {

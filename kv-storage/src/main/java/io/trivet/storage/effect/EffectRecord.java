@@ -5,6 +5,7 @@ import io.trivet.storage.value.Encoding;
 import io.trivet.storage.value.StreamChange;
 import io.trivet.storage.value.ValueType;
 import java.util.Collection;
+import org.jspecify.annotations.Nullable;
 
 /// One deterministic change of one key, decoded. [EffectType] has the bytes.
 public sealed interface EffectRecord {
@@ -99,6 +100,21 @@ public sealed interface EffectRecord {
 
     @Override
     default Bytes key() {
+      return Bytes.EMPTY;
+    }
+  }
+
+  /// The keys of all other slots are gone, in every space but that of the function libraries.
+  ///
+  /// @param split the cause; null if the primary no longer knew it
+  record KeepSlots(SlotSpan slots, @Nullable ShardSplit split) implements EffectRecord {
+    @Override
+    public int space() {
+      return 0;
+    }
+
+    @Override
+    public Bytes key() {
       return Bytes.EMPTY;
     }
   }

@@ -23,6 +23,8 @@ package io.trivet.storage.effect;
 ///  ASSIGN_SPACE    database varlong           (its space is the one of the effect, its key empty)
 ///  DIGEST_MARK     slot varlong | hash seed u64 | from order varlong | to order varlong
 ///  DIGEST_SUM      mark varlong | keys varlong | sum u64
+///  KEEP_SLOTS      from varlong | to varlong | split u8, and if that is 1, all as varlong:
+///                  parent | child | parent's from | child's from | child's to | sequence
 /// ```
 ///
 /// The second form is for a key that the frame has named before, with its space: the effects of a
@@ -32,6 +34,9 @@ package io.trivet.storage.effect;
 /// A mark changes nothing: it is the place in the log at which the digest that the sum tells of was
 /// taken of some keys ([DigestRange]). The two have space 0 and an empty key, and frames of their
 /// own.
+///
+/// KEEP_SLOTS has the same form. It drops all keys outside the slots `[from, to)`, and only a split
+/// writes it ([ShardSplit]).
 ///
 /// Byte strings are a varlong length and the bytes; an expiry is milliseconds since 1970, 0 for
 /// none; scores are the bits of the double, little-endian. List indexes count from the head.
@@ -61,7 +66,8 @@ public enum EffectType {
   DIGEST_SUM(20),
   HASH_SET_EXPIRY(21),
   HASH_EXPIRE(22),
-  STREAM_CHANGE(23);
+  STREAM_CHANGE(23),
+  KEEP_SLOTS(24);
 
   /// Is added to the code where the key is one that the frame has named before.
   static final int NAMED_BEFORE = 0x80;
@@ -81,6 +87,11 @@ public enum EffectType {
   /// Whether a frame whose payload begins with this byte changes nothing: a mark or a sum.
   public static boolean isDigest(byte first) {
     return first == DIGEST_MARK.code || first == DIGEST_SUM.code;
+  }
+
+  /// Whether a frame whose payload begins with this byte drops slots.
+  public static boolean isKeepSlots(byte first) {
+    return first == KEEP_SLOTS.code;
   }
 
   static EffectType of(int code) {

@@ -5,6 +5,7 @@ import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.Encoding;
 import io.trivet.storage.value.StreamChange;
 import io.trivet.storage.value.ValueType;
+import org.jspecify.annotations.Nullable;
 
 /// Writes effects into the payload of a frame, without garbage. [EffectType] has the bytes.
 ///
@@ -192,6 +193,21 @@ public final class EffectWriter {
   public void assignSpace(int space, int database) {
     startWithoutKey(EffectType.ASSIGN_SPACE, space);
     frame.putVarLong(database);
+  }
+
+  public void keepSlots(SlotSpan slots, @Nullable ShardSplit split) {
+    startWithoutKey(EffectType.KEEP_SLOTS, 0);
+    frame.putVarLong(slots.from());
+    frame.putVarLong(slots.to());
+    frame.putByte(split == null ? 0 : 1);
+    if (split != null) {
+      frame.putVarLong(split.parent());
+      frame.putVarLong(split.child());
+      frame.putVarLong(split.parentSlots().from());
+      frame.putVarLong(split.childSlots().from());
+      frame.putVarLong(split.childSlots().to());
+      frame.putVarLong(split.sequence());
+    }
   }
 
   public void digestMark(DigestRange range) {

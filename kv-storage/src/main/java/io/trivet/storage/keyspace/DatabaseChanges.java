@@ -1,6 +1,11 @@
 package io.trivet.storage.keyspace;
 
-/// Which data each numbered database has, changed within a transaction that holds all slots.
+import io.trivet.storage.effect.ShardSplit;
+import io.trivet.storage.effect.SlotSpan;
+import org.jspecify.annotations.Nullable;
+
+/// Which data each numbered database has, and of which slots, changed within a transaction that
+/// holds all slots.
 ///
 /// Threads: the transaction's.
 public final class DatabaseChanges {
@@ -9,6 +14,7 @@ public final class DatabaseChanges {
   private final Keyspace keyspace;
   private boolean isChanged;
   private boolean isFlushed;
+  private @Nullable SlotSpan keptSlots;
 
   DatabaseChanges(KeyspaceTxn txn) {
     this.txn = txn;
@@ -56,11 +62,29 @@ public final class DatabaseChanges {
     assign(other, first);
   }
 
-  private void assign(int database, Space space) {
+  /// Drops the keys of all other slots at the commit. The transaction changes nothing else.
+  ///
+  /// @param slots among those that are kept so far
+  public void keepSlots(SlotSpan slots, @Nullable ShardSplit split) {
+    requireAllWritable();
+    txn.effects().keepSlots(slots, split);
+    keepReplayed(slots);
+  }
+
+  /// Drops slots as a logged frame says.
+  void keepReplayed(SlotSpan slots) {
+    keptSlots = slots;
+  }
+
+  private void requireAllWritable() {
     txn.requireWritable();
     if (!txn.holdsAll()) {
       throw new IllegalStateException("spaces change under all slot locks only");
     }
+  }
+
+  private void assign(int database, Space space) {
+    requireAllWritable();
     Databases databases = keyspace.databases();
     Space former = databases.space(database);
     txn.effects().assignSpace(space.id(), database);
@@ -81,6 +105,9 @@ public final class DatabaseChanges {
     if (isChanged) {
       keyspace.databases().version(sequence);
     }
+    if (keptSlots != null) {
+      keyspace.droppedSlots().apply(new DroppedSlots.Trim(sequence, keptSlots));
+    }
   }
 
   /// Whether a database was to be flushed or exchanged, even an empty one.
@@ -91,6 +118,7 @@ public final class DatabaseChanges {
   void forget() {
     isChanged = false;
     isFlushed = false;
+    keptSlots = null;
   }
 
   /// The space that a database had. The one that it got is forgotten if nobody else has it: the log

@@ -89,10 +89,10 @@ final class Databases {
     return isAssumed && spaces.values().stream().allMatch(space -> space.liveKeys() == 0);
   }
 
-  /// Whether a space that no database has any more is still to be freed.
+  /// Whether keys of a flushed database or of a dropped slot are still to be freed.
   boolean hasFlushedKeys() {
     return spaces.values().stream()
-        .anyMatch(space -> space.database() == Space.NONE && space.liveKeys() > 0);
+        .anyMatch(Space::hasKeysToFree);
   }
 
   /// The space with this number, living or dead, or null if it is forgotten or never was.

@@ -50,7 +50,7 @@ public final class EffectApplier {
   /// True if an effect can be applied without a look at what its key holds.
   static boolean saysWhatItMet(EffectRecord effect) {
     return switch (effect) {
-      case EffectRecord.AssignSpace _, EffectRecord.OfNothing _ -> true;
+      case EffectRecord.AssignSpace _, EffectRecord.KeepSlots _, EffectRecord.OfNothing _ -> true;
       case EffectRecord.PutString put -> put.replaced() != Replaced.ANYTHING;
       default -> false;
     };
@@ -59,15 +59,18 @@ public final class EffectApplier {
   /// True if an effect changes a part of what its key holds.
   static boolean needsValue(EffectRecord effect) {
     return switch (effect) {
-      case EffectRecord.AssignSpace _,
-          EffectRecord.OfNothing _,
-          EffectRecord.PutString _,
+      case EffectRecord.AssignSpace _, EffectRecord.KeepSlots _, EffectRecord.OfNothing _, EffectRecord.PutString _,
           EffectRecord.PutCollection _,
           EffectRecord.Delete _,
           EffectRecord.SetExpiry _ ->
           false;
       default -> true;
     };
+  }
+
+  /// True if an effect has no key, and is applied under all slot locks.
+  static boolean isOfAllSlots(EffectRecord effect) {
+    return effect instanceof EffectRecord.AssignSpace || effect instanceof EffectRecord.KeepSlots;
   }
 
   private static boolean replacesValue(EffectRecord effect) {
@@ -145,7 +148,7 @@ public final class EffectApplier {
     int count = 0;
     EffectRecord last = null;
     for (EffectRecord effect : effects) {
-      if (effect instanceof EffectRecord.AssignSpace) {
+      if (isOfAllSlots(effect)) {
         txn.lockAll();
         return;
       }
@@ -173,8 +176,7 @@ public final class EffectApplier {
       boolean needsNothing =
           isLive
               ? saysWhatItMet(effect)
-              : effect instanceof EffectRecord.AssignSpace
-                  || effect instanceof EffectRecord.OfNothing;
+              : isOfAllSlots(effect) || effect instanceof EffectRecord.OfNothing;
       if (!needsNothing && !isMet(effect, met)) {
         try {
           entry = txn.lookup().entryInSpace(effect.space(), effect.key());
@@ -217,6 +219,10 @@ public final class EffectApplier {
   private void apply(EffectRecord effect) {
     if (effect instanceof EffectRecord.AssignSpace assign) {
       txn.databases().assignReplayed(assign.database(), keyspace.databases().known(assign.space()));
+      return;
+    }
+    if (effect instanceof EffectRecord.KeepSlots keep) {
+      txn.databases().keepReplayed(keep.slots());
       return;
     }
     if (effect instanceof EffectRecord.OfNothing) {
@@ -292,8 +298,7 @@ public final class EffectApplier {
       case EffectRecord.ListRemove e -> new ListEditor(txn, entry).remove(e.count(), e.element());
       case EffectRecord.ListTrim e ->
           trim(new ListEditor(txn, entry), Math.toIntExact(e.from()), Math.toIntExact(e.to()));
-      case EffectRecord.AssignSpace _, EffectRecord.OfNothing _ ->
-          throw new IllegalStateException("has no entry");
+      case EffectRecord.AssignSpace _, EffectRecord.KeepSlots _, EffectRecord.OfNothing _ -> throw new IllegalStateException("has no entry");
     }
   }
 

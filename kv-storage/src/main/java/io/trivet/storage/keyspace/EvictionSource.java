@@ -56,7 +56,8 @@ public final class EvictionSource {
     return sample.best;
   }
 
-  /// Memory of flushed databases, which a checkpoint will free. Walks all slots if there is any.
+  /// Memory of flushed databases and dropped slots, which a checkpoint will free. Walks all slots if
+  /// there is any.
   public long flushedBytes() {
     if (!keyspace.databases().hasFlushedKeys()) {
       return 0;
@@ -114,7 +115,7 @@ public final class EvictionSource {
       boolean hasNone =
           (policy.sparesLasting() ? table.expiringKeys() == 0 : table.used() == 0)
               || (onlyCollections && table.expanded().isEmpty());
-      int database = hasNone ? -1 : keyspace.databaseOf(table.space().id());
+      int database = hasNone ? -1 : table.space().database();
       if (database < 0) {
         return;
       }

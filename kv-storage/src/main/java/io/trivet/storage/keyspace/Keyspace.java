@@ -32,6 +32,7 @@ public final class Keyspace {
   private final Databases databases;
   private final Departures departures = new Departures();
   private final KeptKeys kept = new KeptKeys();
+  private final DroppedSlots droppedSlots = new DroppedSlots(this);
   private final AccessClock accessClock = new AccessClock();
   private final long hashSeed;
   private final LongAdder heapBytes = new LongAdder();
@@ -222,6 +223,10 @@ public final class Keyspace {
     return coldKeys;
   }
 
+  public DroppedSlots droppedSlots() {
+    return droppedSlots;
+  }
+
   public int databaseCount() {
     return databases.count();
   }
@@ -380,12 +385,17 @@ public final class Keyspace {
   }
 
   /// The table of a slot and space, made on first use; under the slot's lock.
+  ///
+  /// @throws SlotDroppedException if the slot belongs to another shard
   SlotTable table(int slot, Space space) {
     SlotTable table = tableIfAny(slot, space);
     return table == null ? addTable(slot, space, StoredKeys.NONE, SlotTable.UNKNOWN) : table;
   }
 
   SlotTable addTable(int slot, Space space, StoredKeys stored, long recoveredSequence) {
+    if (droppedSlots.has(space.id(), slot)) {
+      throw new SlotDroppedException(slot);
+    }
     SlotTable table = new SlotTable(slot, space, hashSeed, stored, recoveredSequence);
     SlotTable[] old = tables[slot];
     SlotTable[] more = Arrays.copyOf(old, old.length + 1);
@@ -408,6 +418,18 @@ public final class Keyspace {
   void free(SlotTable table) {
     heapBytes.add(-table.expanded().heapBytes());
     table.free();
+  }
+
+  /// Frees the tables of some spaces in a slot, and holds its lock only to take them out.
+  void freeTables(int slot, IntPredicate isOf) {
+    List<SlotTable> taken;
+    locks.lock(slot);
+    try {
+      taken = takeTables(slot, isOf);
+    } finally {
+      locks.unlock(slot);
+    }
+    taken.forEach(this::free);
   }
 
   /// Frees and forgets a space that no database has and the store knows nothing of; under all slot

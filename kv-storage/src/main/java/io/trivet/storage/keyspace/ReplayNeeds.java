@@ -70,7 +70,7 @@ public final class ReplayNeeds implements AutoCloseable {
     if (effect instanceof EffectRecord.OfNothing || !isWanted.test(effect)) {
       return false;
     }
-    if (effect instanceof EffectRecord.AssignSpace) {
+    if (EffectApplier.isOfAllSlots(effect)) {
       return true;
     }
     if (sequence == formerSequence && EffectApplier.isSameKey(effect, former)) {

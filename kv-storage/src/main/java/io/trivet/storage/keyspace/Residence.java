@@ -172,10 +172,11 @@ public final class Residence {
     }
   }
 
-  /// Where a key belongs that was named before the store was asked; null if that was too long ago.
+  /// Where a key belongs that was named before the store was asked; null if that was too long ago,
+  /// or if its slot was dropped.
   private @Nullable SlotTable tableFor(ColdKey key, long hash) {
     Space space = keyspace.databases().knownOrNull(key.space());
-    return space != null && keyspace.departures().of(hash) == key.departures()
+    return space != null && !keyspace.droppedSlots().has(key.space(), key.slot()) && keyspace.departures().of(hash) == key.departures()
         ? keyspace.table(key.slot(), space)
         : null;
   }
@@ -256,14 +257,7 @@ public final class Residence {
   public void freeDeadSpaces(Collection<Integer> spaces) {
     Set<Integer> dead = Set.copyOf(spaces);
     for (int slot = 0; slot < Slot.COUNT && !dead.isEmpty(); slot++) {
-      List<SlotTable> tables;
-      keyspace.locks().lock(slot);
-      try {
-        tables = keyspace.takeTables(slot, dead::contains);
-      } finally {
-        keyspace.locks().unlock(slot);
-      }
-      tables.forEach(keyspace::free);
+      keyspace.freeTables(slot, dead::contains);
     }
   }
 
@@ -344,11 +338,11 @@ public final class Residence {
   ///
   /// @param spaces of the first databases, by number; the rest is new in the configuration
   public void takeBackDatabases(List<Integer> spaces) {
-    lockAll();
+    keyspace.locks().lockAll();
     try {
       keyspace.databases().takeBack(spaces);
     } finally {
-      unlockAll();
+      keyspace.locks().unlockAll();
     }
   }
 
@@ -504,18 +498,6 @@ public final class Residence {
       int live = RecordDescriptor.isTombstone(record) ? 0 : 1;
       table.addLiveKeys(stored - live);
       takeOut(table, cell);
-    }
-  }
-
-  private void lockAll() {
-    for (int slot = 0; slot < Slot.COUNT; slot++) {
-      keyspace.locks().lock(slot);
-    }
-  }
-
-  private void unlockAll() {
-    for (int slot = 0; slot < Slot.COUNT; slot++) {
-      keyspace.locks().unlock(slot);
     }
   }
 

@@ -77,6 +77,19 @@ final class SlotLocks {
     LOCKED.setRelease(locked, slot, state(slot) == ENTERED ? LASTING : FREE);
   }
 
+  /// For a keyspace that serves nobody, so that no transaction is lasting.
+  void lockAll() {
+    for (int slot = 0; slot < Slot.COUNT; slot++) {
+      lock(slot);
+    }
+  }
+
+  void unlockAll() {
+    for (int slot = 0; slot < Slot.COUNT; slot++) {
+      unlock(slot);
+    }
+  }
+
   private boolean lockSlowly(int slot) {
     for (int round = 0; state(slot) < LASTING; round++) {
       if (round < SPINS) {

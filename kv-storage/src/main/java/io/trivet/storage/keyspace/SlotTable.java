@@ -28,7 +28,7 @@ final class SlotTable {
   static final int MOST_TAIL = 64;
 
   private final int slot;
-  private final Space space;
+  private Space space;
   private final long hashSeed;
   private final long recoveredSequence;
   private final ExpandedValues expanded = new ExpandedValues();
@@ -73,6 +73,20 @@ final class SlotTable {
 
   Space space() {
     return space;
+  }
+
+  /// Counts for another space of the same number from now on: see [DroppedSlots].
+  void moveTo(Space twin) {
+    countKeys(-1);
+    space = twin;
+    countKeys(1);
+  }
+
+  private void countKeys(int sign) {
+    space.addLiveKeys(sign * liveKeys);
+    space.addExpiringKeys((long) sign * expiringKeys);
+    space.addColdExpiringKeys(sign * coldExpiring);
+    space.addTimedHashes((long) sign * timedHashes);
   }
 
   ExpandedValues expanded() {

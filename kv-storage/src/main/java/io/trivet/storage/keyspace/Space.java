@@ -1,6 +1,7 @@
 package io.trivet.storage.keyspace;
 
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /// The content of one numbered database between two flushes: a generation (I13).
 ///
@@ -30,6 +31,7 @@ final class Space {
   private final LongAdder dirtyEntries;
   private long assignedSequence;
   private volatile int database = NONE;
+  private volatile @Nullable Space hidden;
 
   /// @param nativeBytes of all spaces of the keyspace: its records and tables
   /// @param dirtyEntries likewise of all
@@ -41,6 +43,23 @@ final class Space {
 
   int id() {
     return id;
+  }
+
+  /// The twin that has the tables of [DroppedSlots]: it has the same number, counters of its own
+  /// and no database. Under all slot locks.
+  Space hidden() {
+    Space twin = hidden;
+    if (twin == null) {
+      twin = new Space(id, nativeBytes, dirtyEntries);
+      hidden = twin;
+    }
+    return twin;
+  }
+
+  /// Whether a checkpoint will free keys of this space: all of a dead one, else the hidden ones.
+  boolean hasKeysToFree() {
+    Space twin = hidden;
+    return (database == NONE && liveKeys() > 0) || (twin != null && twin.liveKeys() > 0);
   }
 
   /// The number of the database that has this space, or [#NONE] if it is dead.

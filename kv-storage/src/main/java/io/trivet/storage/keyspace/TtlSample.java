@@ -48,7 +48,7 @@ public final class TtlSample {
   /// The slot's table of the space, if it has expiring keys; only a hint without the lock.
   private static @Nullable SlotTable expiring(Keyspace keyspace, int slot, Space space) {
     for (SlotTable table : keyspace.tables(slot)) {
-      if (table.space().id() == space.id() && table.expiringKeys() > 0) {
+      if (table.space() == space && table.expiringKeys() > 0) {
         return table;
       }
     }

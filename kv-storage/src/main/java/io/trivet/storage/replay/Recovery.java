@@ -148,12 +148,15 @@ public record Recovery(
   private static long restore(Keyspace keyspace, CheckpointStore store, CheckpointManifest manifest)
       throws StoreException {
     Residence residence = new Residence(keyspace);
+    keyspace.droppedSlots().restore(manifest.slots());
     long storedSequence = Math.max(manifest.redoSequence(), HighestVersion.read(store));
     byte[] counts = {StoreKey.COUNT};
     try (StoreCursor cursor = store.cursor(counts, StoreKey.behind(counts))) {
       while (cursor.next()) {
         SlotCount count = SlotCount.read(store, cursor.key(), cursor.value());
-        residence.restoreTable(count.space(), count.slot(), count.keys(), count.sequence());
+        if (!keyspace.droppedSlots().has(count.space(), count.slot())) {
+          residence.restoreTable(count.space(), count.slot(), count.keys(), count.sequence());
+        }
         storedSequence = Math.max(storedSequence, count.sequence());
       }
     }

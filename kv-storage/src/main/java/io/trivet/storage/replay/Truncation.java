@@ -40,6 +40,9 @@ final class Truncation {
    *     and to the databases.
    * (6) Forget the spaces that came up in the cut.
    *
+   * Slots that were dropped but not freed yet are visible from (3) to (6), so their keys are treated
+   * like all others. A checkpoint that frees them counts as one that shows the frame which dropped them.
+   *
    * A checkpoint that was under way has been given up. Entries in a batch that it did not write count
    * as stored in memory although they are not: their slots are forgotten as a whole, in (3), and made
    * anew in (5); but not in spaces that it had freed in order to drop them.
@@ -89,6 +92,7 @@ final class Truncation {
         appliedSequence,
         (end, epoch, wallTimeMs, address, bytes) -> note(end, new EffectSequence(address, bytes)));
     String cut = log.truncateAfter(sequence);
+    keyspace.droppedSlots().beginTruncation();
     residence.cutAfter(sequence);
     named.forEach(name -> residence.discard(name.space, name.key));
     for (int slot : unwritten) {
@@ -100,6 +104,7 @@ final class Truncation {
     replay(manifest.redoSequence(), sequence);
     assigned.removeIf(space -> keyspace.databaseOf(space) >= 0);
     residence.forgetDeadSpaces(assigned);
+    keyspace.droppedSlots().endTruncation(sequence);
     return cut;
   }
 
@@ -114,7 +119,7 @@ final class Truncation {
   private void note(EffectRecord effect) {
     if (effect instanceof EffectRecord.AssignSpace) {
       assigned.add(effect.space());
-    } else if (!(effect instanceof EffectRecord.OfNothing)) {
+    } else if (!(effect instanceof EffectRecord.OfNothing || effect instanceof EffectRecord.KeepSlots)) {
       named.add(new Name(effect.space(), effect.key()));
     }
   }
@@ -143,6 +148,9 @@ final class Truncation {
   private boolean isWanted(EffectRecord effect) {
     if (effect instanceof EffectRecord.AssignSpace) {
       return !assigned.isEmpty();
+    }
+    if (effect instanceof EffectRecord.KeepSlots) {
+      return false; // DroppedSlots remembers the frames that stay
     }
     return named.contains(new Name(effect.space(), effect.key()))
         || emptied.contains(new Place(effect.space(), Slot.of(effect.key().array())));

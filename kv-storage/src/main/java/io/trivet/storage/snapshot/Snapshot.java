@@ -1,5 +1,6 @@
 package io.trivet.storage.snapshot;
 
+import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.Libraries;
 import io.trivet.storage.keyspace.RecordKind;
@@ -65,6 +66,11 @@ public final class Snapshot implements AutoCloseable {
   /// How many numbered databases there are: a node that starts on the folder needs as many.
   public int databases() {
     return manifest.spaces().size();
+  }
+
+  /// The slots whose keys it has: all, unless its shard took part in a split.
+  public SlotSpan slots() {
+    return manifest.slots();
   }
 
   /// The keys of all databases, also those whose time has come.
@@ -199,8 +205,10 @@ public final class Snapshot implements AutoCloseable {
     }
   }
 
+  /// Rows of dropped slots may still be in the store.
   private StoreCursor rowsOf(byte kind, int space) throws IOException {
-    byte[] from = StoreKey.ofSpace(kind, space);
-    return store.cursor(from, StoreKey.behind(from));
+    SlotSpan slots = space == Libraries.SPACE ? SlotSpan.ALL : manifest.slots();
+    return store.cursor(
+        StoreKey.ofSlot(kind, space, slots.from()), StoreKey.ofSlot(kind, space, slots.to()));
   }
 }

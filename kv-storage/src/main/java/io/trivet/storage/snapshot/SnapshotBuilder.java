@@ -1,5 +1,6 @@
 package io.trivet.storage.snapshot;
 
+import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.keyspace.KeyHash;
 import io.trivet.storage.keyspace.Libraries;
@@ -141,7 +142,7 @@ public final class SnapshotBuilder implements AutoCloseable {
     }
     StoreBatch last = new StoreBatch();
     List<Integer> spaces = IntStream.range(0, databases).boxed().toList();
-    new CheckpointManifest(hashSeed, SEQUENCE, EPOCH, EPOCH, spaces).write(last);
+    new CheckpointManifest(hashSeed, SEQUENCE, EPOCH, EPOCH, spaces, SlotSpan.ALL).write(last);
     HighestVersion.write(last, SEQUENCE);
     store.write(last);
     store.flush();

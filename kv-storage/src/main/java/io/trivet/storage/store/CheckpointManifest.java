@@ -1,5 +1,6 @@
 package io.trivet.storage.store;
 
+import io.trivet.storage.effect.SlotSpan;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,13 +11,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```
 ///  offset  bytes  field
-///       0      4  format: 1
+///       0      4  format: 1, or 2 if slots were dropped
 ///       4      8  seed of the key hash, drawn when the directory was made
 ///      12      8  redo sequence: every frame up to it is in the rows
 ///      20      4  epoch of the frame that ends at the redo sequence; 0: unknown, or no frame
 ///      24      4  newest epoch that this node had begun
 ///      28      4  n, the number of databases; 0: the log has yet to say
 ///      32    4 n  the space of each
+///       .      4  in format 2: the slots `[from, to)` that the data covers, 2 bytes each
 ///       .      4  CRC-32C of all before
 /// ```
 ///
@@ -24,12 +26,14 @@ import org.jspecify.annotations.Nullable;
 /// written with the rows of the checkpoint before the flush that makes them durable.
 ///
 /// @param spaces by the number of the database
+/// @param slots rows of other slots are not part of the data, except for the function libraries
 public record CheckpointManifest(
-    long hashSeed, long redoSequence, int redoEpoch, int lastEpoch, List<Integer> spaces) {
+    long hashSeed, long redoSequence, int redoEpoch, int lastEpoch, List<Integer> spaces, SlotSpan slots) {
 
   private static final byte[] ROW = {StoreKey.MANIFEST};
 
-  private static final int FORMAT = 1;
+  private static final int FORMAT_OF_ALL_SLOTS = 1;
+  private static final int FORMAT = 2;
   private static final int FIXED_BYTES = 32;
 
   public CheckpointManifest {
@@ -38,7 +42,7 @@ public record CheckpointManifest(
 
   /// The manifest of an empty directory.
   public static CheckpointManifest fresh(long hashSeed) {
-    return new CheckpointManifest(hashSeed, 0, 0, 0, List.of());
+    return new CheckpointManifest(hashSeed, 0, 0, 0, List.of(), SlotSpan.ALL);
   }
 
   /// Adds the manifest's row to a batch.
@@ -47,10 +51,14 @@ public record CheckpointManifest(
   }
 
   private byte[] encode() {
-    ByteBuffer bytes = ByteBuffer.allocate(FIXED_BYTES + (spaces.size() + 1) * Integer.BYTES);
-    bytes.putInt(FORMAT).putLong(hashSeed).putLong(redoSequence);
+    int format = slots.equals(SlotSpan.ALL) ? FORMAT_OF_ALL_SLOTS : FORMAT;
+    ByteBuffer bytes = ByteBuffer.allocate(FIXED_BYTES + (int) restBytes(format, spaces.size()));
+    bytes.putInt(format).putLong(hashSeed).putLong(redoSequence);
     bytes.putInt(redoEpoch).putInt(lastEpoch).putInt(spaces.size());
     spaces.forEach(bytes::putInt);
+    if (format == FORMAT) {
+      bytes.putChar((char) slots.from()).putChar((char) slots.to());
+    }
     bytes.putInt(sum(bytes.array(), bytes.position()));
     return bytes.array();
   }
@@ -88,16 +96,24 @@ public record CheckpointManifest(
     int redoEpoch = bytes.getInt();
     int lastEpoch = bytes.getInt();
     int databases = bytes.getInt();
-    if (format != FORMAT || bytes.remaining() != (databases + 1L) * Integer.BYTES) {
+    if (format < FORMAT_OF_ALL_SLOTS || databases < 0 || bytes.remaining() != restBytes(format, databases)) {
       return null;
     }
     List<Integer> spaces = new ArrayList<>(databases);
     for (int database = 0; database < databases; database++) {
       spaces.add(bytes.getInt());
     }
-    return sum(row, bytes.position()) == bytes.getInt()
-        ? new CheckpointManifest(hashSeed, redoSequence, redoEpoch, lastEpoch, spaces)
-        : null;
+    int sumAt = row.length - Integer.BYTES;
+    if (sum(row, sumAt) != bytes.getInt(sumAt)) {
+      return null;
+    }
+    SlotSpan slots = format == FORMAT ? new SlotSpan(bytes.getChar(), bytes.getChar()) : SlotSpan.ALL;
+    return new CheckpointManifest(hashSeed, redoSequence, redoEpoch, lastEpoch, spaces, slots);
+  }
+
+  /// The bytes that follow the fixed fields.
+  private static long restBytes(int format, int databases) {
+    return (databases + (format == FORMAT ? 2L : 1L)) * Integer.BYTES;
   }
 
   /// The checksum of the first `length` bytes.

@@ -33,6 +33,12 @@ public interface CheckpointStore extends AutoCloseable {
   /// may become durable at once, in part.
   void dropRange(byte[] from, byte[] to) throws StoreException;
 
+  /// Makes everything written durable, and frees the space of dropped ranges in the background,
+  /// even if nothing more is written.
+  default void reclaim() throws StoreException {
+    flush();
+  }
+
   /// Lets the store tidy up in the background from now on. Before, it leaves the processors to the
   /// start.
   void compact() throws StoreException;

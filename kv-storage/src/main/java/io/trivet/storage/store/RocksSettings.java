@@ -31,7 +31,7 @@ final class RocksSettings implements AutoCloseable {
 
   /// A checkpoint every 16 MiB of log leaves files of about that size: compacted eight at a time
   /// they cost what four larger ones would.
-  private static final int LEVEL_0_FILES = 8;
+  static final int LEVEL_0_FILES = 8;
 
   /// Of level 0, of the first level in use, and so on; the last for all others. In the upper levels
   /// rows are soon written again, and zstd would be most of what that costs. Only a store of more

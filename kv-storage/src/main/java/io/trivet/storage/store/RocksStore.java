@@ -47,6 +47,7 @@ final class RocksStore implements CheckpointStore {
       new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
   private final ReadWriteLock use = new ReentrantReadWriteLock();
   private boolean isClosed;
+  private boolean isReclaiming; // the writer's
 
   private RocksStore(Path directory, RocksSettings settings, RocksDB database) {
     this.directory = directory;
@@ -154,6 +155,10 @@ final class RocksStore implements CheckpointStore {
   public void flush() throws StoreException {
     enter();
     try {
+      if (isReclaiming) {
+        compactLevel0At(RocksSettings.LEVEL_0_FILES);
+        isReclaiming = false;
+      }
       database.flush(flushes);
       adjustPace();
     } catch (RocksDBException e) {
@@ -174,6 +179,29 @@ final class RocksStore implements CheckpointStore {
     } finally {
       leave();
     }
+  }
+
+  /// {@inheritDoc}
+  ///
+  /// The deletion of a range waits in level 0 until that has enough files. Until the next flush,
+  /// one is enough. A manual compaction would block checkpoints for as long as it runs.
+  @Override
+  public void reclaim() throws StoreException {
+    flush();
+    enter();
+    try {
+      compactLevel0At(1);
+      isReclaiming = true;
+    } catch (RocksDBException e) {
+      throw failure(directory, "start of compaction", e);
+    } finally {
+      leave();
+    }
+  }
+
+  private void compactLevel0At(int files) throws RocksDBException {
+    database.setOptions(
+        MutableColumnFamilyOptions.builder().setLevel0FileNumCompactionTrigger(files).build());
   }
 
   @Override

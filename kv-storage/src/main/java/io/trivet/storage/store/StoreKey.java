@@ -137,6 +137,11 @@ public final class StoreKey {
     return new StoreKey().start(kind).putInt(space).copy();
   }
 
+  /// The place before all entries, rows, pieces or counts of a slot, which may be 16384.
+  public static byte[] ofSlot(byte kind, int space, int slot) {
+    return new StoreKey().start(kind).putInt(space).putShort(slot).copy();
+  }
+
   /// The place among a slot's entries before all of an order and above.
   public static byte[] entriesFrom(int space, int slot, long order) {
     StoreKey key = new StoreKey().start(ENTRY).putInt(space).putShort(slot);

@@ -84,6 +84,11 @@ public final class WatchedStore implements CheckpointStore {
   }
 
   @Override
+  public void reclaim() throws StoreException {
+    run(store::reclaim);
+  }
+
+  @Override
   public void compact() throws StoreException {
     if (mayCompact.getAsBoolean()) {
       run(store::compact);

@@ -5,6 +5,7 @@ import io.trivet.storage.keyspace.EvictionSource;
 import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.log.GroupLog;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -140,7 +141,7 @@ public final class Deletions {
         txn.raise(KeyEvent.EVICTED, victim.key());
         laterBytes += victim.remainingBytes();
       }
-    } catch (ColdMissException e) {
+    } catch (ColdMissException | SlotDroppedException e) {
       return; // it is gone by other means
     } finally {
       txn.commit();

@@ -8,6 +8,7 @@ import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.ExpiryWalk;
@@ -122,8 +123,8 @@ public final class ExpiryCycle {
     List<ColdKey> due = new ArrayList<>();
     for (ExpiryWalk.Due each : coldWalk.step(nowMs, COLD_KEYS_A_STEP * effort)) {
       int space = each.expiry().space();
-      if (!each.isStale() && keyspace.databaseOf(space) >= 0) {
-        due.add(
+      if (!each.isStale() && keyspace.databaseOf(space) >= 0 && !keyspace.droppedSlots().has(space, each.expiry().slot())) {
+ due.add(
             residence.coldKey(space, each.expiry().slot(), each.expiry().key(), each.isOfField()));
       }
     }
@@ -175,9 +176,9 @@ public final class ExpiryCycle {
         return Outcome.NONE;
       }
       return hasMore ? Outcome.SOME : Outcome.ALL;
-    } catch (ColdMissException e) {
+    } catch (ColdMissException | SlotDroppedException e) {
       txn.commit();
-      return Outcome.NONE; // evicted meanwhile: the list of the store has it
+      return Outcome.NONE; // dropped meanwhile, or evicted: then the store lists it
     } finally {
       txn.unlock();
     }
