@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// Threads: started and closed by one.
 public final class GroupNode implements AutoCloseable {
 
-  private static final String MEMBER = "group";
+  static final String MEMBER = "group";
 
   private static final int DISK_ENDS_WITHIN_S = 5;
 

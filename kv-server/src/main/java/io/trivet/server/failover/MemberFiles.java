@@ -323,6 +323,23 @@ final class MemberFiles {
     }
   }
 
+  /// Writes the files of a copy whose log was synced through `end` in another group, from which
+  /// this one is split. It is as if the copy had stopped cleanly there. Durable on return.
+  static void inherit(Disk disk, Incarnation copy, LogPosition end) throws IOException {
+    if (disk.list().contains(ORIGIN)) {
+      disk.delete(ORIGIN); // without it, the log counts as the group's
+    }
+    if (!disk.list().contains(FENCE)) {
+      new MetadataFile(disk, FENCE, FENCE_KIND).replace(encode(EpochFence.OPEN));
+    }
+    identify(disk, copy.storageId());
+    new MetadataFile(disk, BOOT, BOOT_KIND)
+        .replace(encode(new Boot(copy.bootId(), copy.bootId(), end)));
+    try (LogEndMark mark = new LogEndMark(disk)) {
+      mark.begin(copy.storageId(), copy.bootId(), end.sequence(), false);
+    }
+  }
+
   /// The data is about to be set aside: the empty copy that follows is another one (I6), and keeps
   /// only the promises. Durable on return.
   static void forgetCopy(Disk disk, RandomGenerator random) throws IOException {

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 ///  DIR/checkpoint/  the store of the checkpoint
 ///  DIR/incoming/    what has come of an image of another node's data (ImageInstall)
 ///  DIR/corrupt/     a corrupt checkpoint and log that were set aside (CorruptCopy)
+///  DIR/clone*/      the data of a shard that is being split off another (CloneInstall)
 ///  DIR/image-*/     copies of the checkpoint for other nodes, and snapshots, of this process only
 /// ```
 ///
@@ -110,6 +111,11 @@ public final class DataDirectory implements Folders, ImagePlace {
     return path.resolve(ImageInstall.CHECKPOINT);
   }
 
+  /// The place of the log in the directory at `path`.
+  public static Path wal(Path path) {
+    return path.resolve(ImageInstall.WAL);
+  }
+
   /// The place for an image in the directory at `path`.
   public static Path incoming(Path path) {
     return path.resolve(ImageInstall.INCOMING);
@@ -120,7 +126,7 @@ public final class DataDirectory implements Folders, ImagePlace {
   }
 
   Path wal() {
-    return path.resolve(ImageInstall.WAL);
+    return wal(path);
   }
 
   Path checkpoint() {

@@ -175,6 +175,7 @@ public final class Storage implements AutoCloseable {
         MemoryShare memory = options.memory().share()) {
       directory.deleteImages();
       CorruptCopy.finish(directory);
+      CloneInstall.finish(directory);
       ImageOutcome image = ImageInstall.run(directory, options.rocks());
       Disk disk = RealDisk.at(directory.wal());
       recovery =
@@ -258,6 +259,11 @@ public final class Storage implements AutoCloseable {
   public synchronized void forgetIncoming() throws IOException {
     requireOpen();
     images.forgetIncoming();
+  }
+
+  /// Those that it was opened with.
+  public StorageOptions options() {
+    return options;
   }
 
   public Keyspace keyspace() {

@@ -108,7 +108,7 @@ public final class MemoryBudget {
   }
 
   /// How many members there are; at least one.
-  int shares() {
+  public int shares() {
     return Math.max(1, shares.size());
   }
 

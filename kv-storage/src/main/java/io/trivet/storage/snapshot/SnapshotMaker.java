@@ -2,6 +2,7 @@ package io.trivet.storage.snapshot;
 
 import io.trivet.storage.checkpoint.CheckpointCopy;
 import io.trivet.storage.disk.RealDisk;
+import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.frame.CorruptFrameException;
 import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.image.ImageFile;
@@ -12,6 +13,7 @@ import io.trivet.storage.log.LogReader;
 import io.trivet.storage.log.LogReceiver;
 import io.trivet.storage.member.DataDirectory;
 import io.trivet.storage.member.ImageMark;
+import io.trivet.storage.member.SlotTrim;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.member.StorageListener;
 import io.trivet.storage.replay.StandbyApplier;
@@ -19,6 +21,7 @@ import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.RocksHome;
 import io.trivet.storage.store.StoreFile;
+import io.trivet.storage.time.Clock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -34,19 +37,14 @@ import java.util.function.LongSupplier;
 /// Threads: one; every call blocks on the disk.
 public final class SnapshotMaker implements AutoCloseable {
 
-  /// Frames are applied whenever so many bytes of them have come.
-  private static final int BATCH_BYTES = 256 << 10;
-
   private static final String WAY_OUT =
       "The file was already corrupt on the node: use an earlier backup, and check that"
           + " node's disk";
 
   private final Path folder;
-  private final Storage storage;
-  private final StandbyApplier applier;
-  private final LogReceiver receiver;
-  private final long endSequence;
-  private boolean isClosed;
+  private final LogFollower follower;
+  private final Clock clock;
+  private long sequence;
 
   /// Says how far a log is replayed.
   @FunctionalInterface
@@ -55,14 +53,11 @@ public final class SnapshotMaker implements AutoCloseable {
     boolean includes(long sequence, long wallTimeMs);
   }
 
-  private SnapshotMaker(Path folder, Storage storage, SnapshotSettings settings)
-      throws IOException {
+  private SnapshotMaker(Path folder, LogFollower follower, Clock clock) {
     this.folder = folder;
-    this.storage = storage;
-    this.endSequence = storage.consistentFromSequence();
-    storage.start(() -> Long.MAX_VALUE, () -> false, settings.threads());
-    this.applier = storage.applier();
-    this.receiver = storage.log().receiver();
+    this.follower = follower;
+    this.clock = clock;
+    this.sequence = follower.sequence();
   }
 
   /// Where the files of an image go, for a snapshot in `folder`. They must be durable for the
@@ -111,8 +106,8 @@ public final class SnapshotMaker implements AutoCloseable {
     ImageMark mark = new ImageMark(0, copy.redoSequence(), copy.endSequence(), copy.epochs());
     try (LogPin _ = copy.pin();
         SnapshotMaker maker = begin(folder, mark, settings);
-        LogReader frames = source.log().reader(copy.redoSequence(), BATCH_BYTES)) {
-      for (int bytes; (bytes = frames.read(sequence)) > 0; maker.apply()) {
+        LogReader frames = source.log().reader(copy.redoSequence(), LogFollower.BATCH_BYTES)) {
+      for (int bytes; (bytes = frames.read(sequence)) > 0; maker.follower.apply()) {
         for (int at = 0; at < bytes; at += FrameDescriptor.length(frames.address() + at)) {
           maker.append(frames.address() + at);
         }
@@ -148,17 +143,13 @@ public final class SnapshotMaker implements AutoCloseable {
             settings.clock(),
             new SplittableRandom(stored.hashSeed()), // only chooses what leaves memory
             new StorageListener() {});
-    try {
-      return new SnapshotMaker(folder, storage, settings);
-    } catch (IOException | RuntimeException e) {
-      storage.close();
-      throw e;
-    }
+    return new SnapshotMaker(
+        folder, LogFollower.start(storage, settings.threads()), settings.clock());
   }
 
   /// The end of the last frame that it has.
   public long sequence() {
-    return receiver.position();
+    return sequence;
   }
 
   /// Replays whole frames that lie one behind the other, byte for byte as the log had them. Those
@@ -187,8 +178,8 @@ public final class SnapshotMaker implements AutoCloseable {
           return false;
         }
         append(input.address());
-        if (end - applier.appliedSequence() >= BATCH_BYTES) {
-          apply();
+        if (end - follower.applier().appliedSequence() >= LogFollower.BATCH_BYTES) {
+          follower.apply();
         }
       }
       return true;
@@ -196,19 +187,29 @@ public final class SnapshotMaker implements AutoCloseable {
   }
 
   private void append(long frame) throws IOException {
-    GroupLog log = storage.log();
-    if (FrameDescriptor.epoch(frame) > log.lastEpoch()) {
-      receiver.beginEpoch(FrameDescriptor.epoch(frame));
-    }
-    if (!log.hasRoom(FrameDescriptor.length(frame))) {
-      log.flush();
-    }
-    receiver.append(frame, FrameDescriptor.length(frame));
+    follower.append(frame);
+    sequence = follower.sequence();
   }
 
-  private void apply() throws IOException {
-    storage.log().endBatch();
-    while (applier.step()) {}
+  /// Ends the replay with only these slots. If the frames stopped between a split and the
+  /// KEEP_SLOTS frame that follows it, this adds that frame in an epoch of its own.
+  ///
+  /// @throws IOException also if the frames have dropped some of these slots
+  public void keepOnly(SlotSpan slots) throws IOException {
+    follower.requireConsistent();
+    follower.apply();
+    Storage storage = follower.storage();
+    SlotSpan kept = storage.keyspace().droppedSlots().kept();
+    if (!kept.contains(slots)) {
+      throw new IOException(
+          "the data covers slots %s instead of %s, because the archive lacks a split. Restore to an earlier time, or from a later backup"
+              .formatted(kept, slots));
+    }
+    if (SlotTrim.isNeeded(storage, slots)) {
+      follower.stopReceiving();
+      storage.beginEpoch(storage.nextEpoch());
+      sequence = SlotTrim.append(storage, slots, null, clock.wallMs());
+    }
   }
 
   /// Writes all to the store, closes the maker, and opens the snapshot as of [#sequence]. The
@@ -216,13 +217,9 @@ public final class SnapshotMaker implements AutoCloseable {
   ///
   /// @throws IOException also if the log has not reached the image's end sequence (I14)
   public Snapshot finish() throws IOException {
-    long sequence = sequence();
-    if (sequence < endSequence) {
-      throw new IOException(
-          "the data is inconsistent before sequence %d, and its WAL ends at %d"
-              .formatted(endSequence, sequence));
-    }
-    apply();
+    Storage storage = follower.storage();
+    follower.requireConsistent();
+    follower.apply();
     storage.log().flush(); // a checkpoint takes no frame that another thread is still writing
     long storedSequence = storage.checkpointNow(Long.MAX_VALUE).redoSequence();
     if (storedSequence != sequence) {
@@ -235,23 +232,12 @@ public final class SnapshotMaker implements AutoCloseable {
 
   /// The slots that were found equal to digests in the log; all of those after [#finish].
   public int comparedSlots() {
-    return applier.comparedSlots();
+    return follower.applier().comparedSlots();
   }
 
   /// Ends the threads; a second call does nothing.
   @Override
   public void close() throws IOException {
-    if (!isClosed) {
-      isClosed = true;
-      boolean isInterrupted = Thread.interrupted(); // else memory would go before its threads have
-      try {
-        receiver.close();
-        storage.close();
-      } finally {
-        if (isInterrupted) {
-          Thread.currentThread().interrupt();
-        }
-      }
-    }
+    follower.close();
   }
 }

@@ -7,7 +7,8 @@
 ///
 /// Main types: [SnapshotMaker] (makes one), [SnapshotBuilder] (makes one of keys from elsewhere),
 /// [Snapshot] (reads it), [SnapshotKey] and [StoredValue] (what a walk shows), [ContentDigest]
-/// (compares). Each is for one thread, which is no event loop.
+/// (compares), [RunningClone] (keeps following, for a split). Each is for one thread, which is no
+/// event loop.
 @NullMarked
 package io.trivet.storage.snapshot;
 
