@@ -170,7 +170,7 @@ public final class BackupRun {
         files.add(storeFile(shard, file, lock));
       }
       return new BackupManifest.Shard(
-          shard.number(), shard.image(), files, log, shard.sequence(), shard.last());
+          shard.number(), shard.image(), files, log, shard.sequence(), shard.last(), shard.slots());
     } catch (IOException e) {
       throw new IOException(FileFailure.text(e), e);
     } finally {

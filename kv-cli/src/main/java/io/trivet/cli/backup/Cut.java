@@ -2,12 +2,15 @@ package io.trivet.cli.backup;
 
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.SideBySide;
+import io.trivet.raft.map.ClusterMap;
+import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.keyspace.Slot;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +56,9 @@ public final class Cut implements AutoCloseable {
         SideBySide.require(cut.shards, LiveShard::hold);
       }
       SideBySide.require(cut.shards, LiveShard::cut);
+      if (!cut.map.isEmpty()) {
+        cut.requireAllSlots();
+      }
       return cut;
     } catch (IOException e) {
       cut.close();
@@ -80,6 +86,17 @@ public final class Cut implements AutoCloseable {
     for (LiveShard shard : shards) {
       shard.close();
     }
+  }
+
+  /// The map was read before the cut, and a split may lie between them.
+  private void requireAllSlots() throws IOException {
+    ClusterMap before = SlotCoverage.decode(map);
+    shards.forEach(shard -> shard.assumeSlots(SlotCoverage.inMap(before, shard.number())));
+    List<SlotSpan> spans = new ArrayList<>();
+    for (LiveShard shard : shards) {
+      spans.add(Objects.requireNonNullElse(shard.slots(), SlotSpan.ALL));
+    }
+    SlotCoverage.require(spans);
   }
 
   private void digest(Pace pace, Digested digested) throws IOException {

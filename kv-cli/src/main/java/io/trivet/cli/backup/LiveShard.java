@@ -4,6 +4,7 @@ import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.resp.RespClient;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.cli.resp.ServerAddress;
+import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.image.ImageManifest;
 import io.trivet.storage.repository.Chunk;
 import io.trivet.storage.repository.FrameMark;
@@ -42,6 +43,7 @@ public final class LiveShard implements ShardCopy, AutoCloseable {
   private long sequence;
   private long timeMs;
   private @Nullable FrameMark last;
+  private @Nullable SlotSpan slots;
 
   /// Connects.
   LiveShard(int number, ClientPort primary, Pace pace) throws IOException {
@@ -77,12 +79,25 @@ public final class LiveShard implements ShardCopy, AutoCloseable {
     sequence = Long.parseLong(words.get(0).text());
     timeMs = Long.parseLong(words.get(1).text());
     last = words.get(2).text().isEmpty() ? null : FrameMark.parse(words.get(2).text());
+    slots = words.size() > 3 ? SlotSpan.parse(words.get(3).text()) : null;
     return this;
   }
 
   @Override
   public int number() {
     return number;
+  }
+
+  @Override
+  public @Nullable SlotSpan slots() {
+    return slots;
+  }
+
+  /// Takes the slots from the map, unless the primary has reported those that a split left it.
+  void assumeSlots(@Nullable SlotSpan mapped) {
+    if (slots == null) {
+      slots = mapped;
+    }
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.trivet.cli.backup;
 
 import io.trivet.storage.digest.CopyDiffersException;
 import io.trivet.storage.disk.RealDisk;
+import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.repository.ShardCopy;
 import io.trivet.storage.snapshot.Snapshot;
 import io.trivet.storage.snapshot.SnapshotMaker;
@@ -43,6 +44,10 @@ public record Unpacking(long sequence, long keys, int databases, int comparedSlo
             Thread.ofPlatform().daemon().factory());
     try (SnapshotMaker maker = SnapshotMaker.begin(folder, copy.image(), settings)) {
       maker.replay(Words.heading(copy) + "the log", copy.frames(), (_, _) -> true);
+      SlotSpan slots = copy.slots();
+      if (slots != null) {
+        maker.keepOnly(slots);
+      }
       try (Snapshot made = maker.finish()) {
         return new Unpacking(made.sequence(), made.keys(), made.databases(), maker.comparedSlots());
       }

@@ -1,5 +1,6 @@
 package io.trivet.cli.export;
 
+import io.trivet.cli.backup.SlotCoverage;
 import io.trivet.cli.backup.SnapshotFolder;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.jraft.MapFile;
@@ -7,6 +8,7 @@ import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapShard;
 import io.trivet.server.SecondCopy;
 import io.trivet.storage.disk.DirectoryLockedException;
+import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.member.DataDirectory;
 import io.trivet.storage.member.UnfinishedRestore;
 import io.trivet.storage.snapshot.Snapshot;
@@ -59,7 +61,8 @@ final class StoppedFolders {
       throws IOException {
     List<List<Path>> shards = new ArrayList<>();
     List<String> absent = new ArrayList<>();
-    for (List<MemberFolder> folders : shards(given)) {
+    List<List<MemberFolder>> found = List.copyOf(shards(given));
+    for (List<MemberFolder> folders : found) {
       shards.add(copies(folders));
       absent.addAll(absent(folders));
     }
@@ -72,7 +75,34 @@ final class StoppedFolders {
       }
       warnings.accept(risk);
     }
-    return furthest(shards, scratch, lines);
+    List<Snapshot> snapshots = furthest(shards, scratch, lines);
+    if (found.getFirst().getFirst().shard() > 0 && !isOneShard(found, given)) {
+      requireAllSlots(found, snapshots);
+    }
+    return snapshots;
+  }
+
+  /// A cluster that was stopped during a split may have some keys twice, or lack the new shard.
+  private static void requireAllSlots(List<List<MemberFolder>> shards, List<Snapshot> snapshots)
+      throws IOException {
+    List<SlotSpan> spans = new ArrayList<>();
+    for (int i = 0; i < shards.size(); i++) {
+      SlotSpan kept = snapshots.get(i).slots();
+      SlotSpan mapped = SlotCoverage.inMap(map(shards.get(i)), shards.get(i).getFirst().shard());
+      spans.add(kept.equals(SlotSpan.ALL) && mapped != null ? mapped : kept);
+    }
+    try {
+      SlotCoverage.require(spans);
+    } catch (IOException e) {
+      throw new IOException(
+          e.getMessage() + ": give the directories of all nodes, or start the cluster to finish it",
+          e);
+    }
+  }
+
+  /// Whether the folders of one shard were named themselves, and so only that shard is wanted.
+  private static boolean isOneShard(Collection<List<MemberFolder>> shards, List<Path> given) {
+    return shards.size() == 1 && Set.copyOf(paths(shards.iterator().next())).containsAll(given);
   }
 
   private static List<Path> copies(List<MemberFolder> folders) throws IOException {
@@ -140,7 +170,7 @@ final class StoppedFolders {
       }
       return shards.values();
     }
-    if (shards.size() == 1 && Set.copyOf(paths(found)).containsAll(given)) {
+    if (isOneShard(shards.values(), given)) {
       return shards.values();
     }
     List<Integer> missing =

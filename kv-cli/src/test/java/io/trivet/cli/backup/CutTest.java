@@ -41,7 +41,7 @@ class CutTest {
   private final AtomicInteger elections = new AtomicInteger();
   private volatile String identity = "ours";
   private volatile ServerAddress other = address;
-  private volatile String map = "map";
+  private volatile boolean isCluster = true;
   private volatile String runId = "run";
   private volatile String primary = "";
   private volatile int shards;
@@ -73,6 +73,20 @@ class CutTest {
   void shardThatRefusesLeavesNoCut() {
     cutAnswer = "-ERR BACKUP failed: too late\r\n";
     assertThatThrownBy(() -> take(2)).hasMessageContaining("too late");
+  }
+
+  @Test
+  void splitAfterTheMapWasReadLeavesNoCut() {
+    cutAnswer = "*4\r\n:7\r\n:1000\r\n$0\r\n\r\n" + bulk("0-8191");
+
+    assertThatThrownBy(() -> take(1)).hasMessageContaining("slot 8192 is in no shard");
+  }
+
+  @Test
+  void shardsThatOverlapLeaveNoCut() {
+    cutAnswer = "*4\r\n:7\r\n:1000\r\n$0\r\n\r\n" + bulk("0-8191");
+
+    assertThatThrownBy(() -> take(2)).hasMessageContaining("slot 0 is in two shards");
   }
 
   @Test
@@ -125,7 +139,7 @@ class CutTest {
       alike.shards = 1;
       alike.runId = "another";
       shards = 1;
-      map = "";
+      isCluster = false;
       other = alike.address;
       primary = alike.address.toString();
       assertThatThrownBy(() -> Origin.at(port(), _ -> {}))
@@ -138,7 +152,7 @@ class CutTest {
   @Test
   void singleNodeThatAnswersNoMoreIsWaitedFor() throws IOException {
     shards = 1;
-    map = "";
+    isCluster = false;
     other = null;
     Origin origin = Origin.at(port(), _ -> identity = "ours");
     identity = "not yet";
@@ -203,12 +217,24 @@ class CutTest {
   }
 
   private String primaries() {
-    StringBuilder answer = new StringBuilder("*" + (2 + 2 * shards) + "\r\n" + bulk(map));
+    StringBuilder answer =
+        new StringBuilder("*" + (2 + 2 * shards) + "\r\n" + bulk(isCluster ? map() : ""));
     for (int shard = 1; shard <= shards; shard++) {
       answer.append(":" + shard + "\r\n" + bulk(primary));
     }
     String who = bulk(identity) + bulk(runId);
     return answer + (other == null ? "*2\r\n" + who : "*3\r\n" + who + bulk(other.toString()));
+  }
+
+  private String map() {
+    StringBuilder map =
+        new StringBuilder("trivet-map 1\ncluster " + "a".repeat(40) + " 1\nkeepers a\n");
+    map.append("node a a:1 a:1000\nnode b b:1 b:1000\nnode c c:1 c:1000\n");
+    for (int shard = 1; shard <= shards; shard++) {
+      int first = (shard - 1) * 16_384 / shards;
+      map.append("shard %d %d-%d a b c\n".formatted(shard, first, shard * 16_384 / shards - 1));
+    }
+    return map.toString();
   }
 
   private static String bulk(String text) {

@@ -3,9 +3,12 @@ package io.trivet.server.backup;
 import io.trivet.server.view.BackupControl;
 import io.trivet.storage.Interlude;
 import io.trivet.storage.disk.FileFailure;
+import io.trivet.storage.effect.ShardSplit;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogPin;
 import io.trivet.storage.member.Storage;
+import io.trivet.storage.repository.ArchivedMap;
+import io.trivet.storage.repository.ArchivedSplit;
 import io.trivet.storage.repository.FrameMark;
 import io.trivet.storage.repository.History;
 import io.trivet.storage.repository.LogArchive;
@@ -16,6 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -24,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +42,7 @@ import org.slf4j.LoggerFactory;
 /// Invariants: only what is committed and on this disk is archived. No writer waits for the store.
 /// What is kept for it is bounded; beyond the bound the log goes, and a new history begins.
 ///
-/// Threads: its own; [#facts], [#finish] and [#close] any.
+/// Threads: its own; [#facts], [#isArchivedThrough], [#finish] and [#close] any.
 final class Archiver {
   private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
 
@@ -56,6 +61,7 @@ final class Archiver {
   /// A history as this primary writes it.
   ///
   /// @param before what the archive had of it; null if it is new
+  /// @param splits all that it records so far
   /// @param isBreak whether it is new although the shard has had another
   private record Stint(
       LogArchive archive,
@@ -64,6 +70,7 @@ final class Archiver {
       long begunMs,
       LogTap tap,
       @Nullable History before,
+      List<ArchivedSplit> splits,
       boolean isBreak) {}
 
   private final Place place;
@@ -73,9 +80,11 @@ final class Archiver {
   private final GroupLog log;
   private final LongSupplier intervalMs;
   private final LongSupplier keepBytes;
+  private final Supplier<String> map;
   private LogPin pin;
   private @Nullable Stint stint;
   private String publishedId = "";
+  private String archivedMap = "";
   private final AtomicLong failures = new AtomicLong();
   private final AtomicLong breaks = new AtomicLong();
   private volatile long lastBreakMs;
@@ -84,16 +93,19 @@ final class Archiver {
   private volatile String error = "";
   private volatile @Nullable Interlude<IOException> lastTurn;
   private volatile boolean isFinishing;
+  private volatile boolean isHurried;
   private volatile @Nullable Thread thread;
 
   /// @param keepBytes of log that may be kept for the archive
+  /// @param map the cluster map as text; empty if there is none
   Archiver(
       Place place,
       int shard,
       Primacy primacy,
       ArchiveClaim claim,
       LongSupplier intervalMs,
-      LongSupplier keepBytes) {
+      LongSupplier keepBytes,
+      Supplier<String> map) {
     this.place = place;
     this.shard = shard;
     this.primacy = primacy;
@@ -101,6 +113,7 @@ final class Archiver {
     this.log = primacy.storage().log();
     this.intervalMs = intervalMs;
     this.keepBytes = keepBytes;
+    this.map = map;
     this.pin = log.pins().add(log.firstSequence(), keepBytes.getAsLong());
     this.currentMs = primacy.clock().wallMs();
   }
@@ -138,6 +151,16 @@ final class Archiver {
         failures.get(),
         breaks.get(),
         why);
+  }
+
+  /// See [MemberBackups#isArchivedThrough].
+  boolean isArchivedThrough(long firstSequence) {
+    boolean isArchived =
+        firstSequence <= Math.max(sequence, log.firstSequence()) || claim.hasRival();
+    if (!isArchived && error.isEmpty()) {
+      isHurried = true;
+    }
+    return isArchived;
   }
 
   /// When the shard's present history began, if it has had another; else 0.
@@ -183,10 +206,11 @@ final class Archiver {
       long nowNs = primacy.clock().monotonicNs();
       boolean isPrimary = primacy.isPrimary().getAsBoolean();
       long restNs = turnNs + intervalMs.getAsLong() * Clock.NS_PER_MS - nowNs;
-      if (isFirst || restNs <= 0 || (isPrimary && !wasPrimary)) {
+      if (isFirst || restNs <= 0 || isHurried || (isPrimary && !wasPrimary)) {
         turnNs = nowNs;
         wasPrimary = isPrimary;
         turn();
+        isHurried = false;
       } else {
         LockSupport.parkNanos(Math.min(restNs, TimeUnit.SECONDS.toNanos(1)));
       }
@@ -248,14 +272,35 @@ final class Archiver {
       present = locate(end);
       stint = present;
     }
+    archiveMap(present);
     LogTap tap = present.tap;
     do {
       long from = tap.position();
       if (from < end.sequence()) {
         present.archive.append(present.id, from, tap.take(end.sequence(), PART_BYTES));
+        noteSplits(present);
       }
       publish(present, end);
     } while (tap.position() < end.sequence());
+  }
+
+  private void archiveMap(Stint present) throws IOException {
+    String text = shard == LogArchive.MAP_SHARD ? map.get() : "";
+    if (!text.isEmpty() && !text.equals(archivedMap)) {
+      present.archive.putMap(present.id, new ArchivedMap(primacy.clock().wallMs(), text));
+      archivedMap = text;
+    }
+  }
+
+  /// A child's WAL begins with frames of its parent, which may record splits of other shards.
+  private void noteSplits(Stint present) throws IOException {
+    for (ArchivedSplit found : present.tap.takeSplits()) {
+      ShardSplit split = found.split();
+      if (split.parent() == shard || split.child() == shard) {
+        FrameMark base = LogTap.frameEndingAt(primacy.storage(), present.epoch, split.sequence());
+        present.splits.add(new ArchivedSplit(split, found.frame(), base));
+      }
+    }
   }
 
   /// The last turn of a primary that has lost its majority, as the last node of a cluster to stop.
@@ -291,10 +336,19 @@ final class Archiver {
       if (endsInThisLog(each.last(), end.epoch()) && hasUnpublished(archive, each, end)) {
         lastBreakMs = each.equals(histories.getFirst()) ? 0 : each.begunMs();
         LogTap tap = new LogTap(storage, end.epoch(), each.last().sequence());
-        return new Stint(archive, end.epoch(), each.id(), each.begunMs(), tap, each, false);
+        return new Stint(
+            archive,
+            end.epoch(),
+            each.id(),
+            each.begunMs(),
+            tap,
+            each,
+            new ArrayList<>(each.splits()),
+            false);
       }
     }
     keepFrom(0);
+    archivedMap = "";
     String id = History.newId(shard, end.timeMs(), new SecureRandom());
     LogTap tap = new LogTap(storage, end.epoch(), pin.sequence());
     return new Stint(
@@ -304,6 +358,7 @@ final class Archiver {
         end.timeMs(),
         tap,
         null,
+        new ArrayList<>(),
         !histories.isEmpty() || !publishedId.isEmpty());
   }
 
@@ -345,7 +400,7 @@ final class Archiver {
       return;
     }
     long reachMs = last.sequence() >= end.sequence() ? end.timeMs() : last.timeMs() - 1;
-    History history = new History(present.id, present.begunMs, reachMs, last);
+    History history = new History(present.id, present.begunMs, reachMs, last, present.splits);
     present.archive.publish(history);
     if (!present.id.equals(publishedId)) {
       publishedId = present.id;

@@ -1,14 +1,20 @@
 package io.trivet.server.backup;
 
+import io.trivet.storage.effect.EffectDecoder;
+import io.trivet.storage.effect.EffectRecord;
+import io.trivet.storage.effect.EffectType;
 import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogReader;
 import io.trivet.storage.log.PrunedException;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.repository.ArchivedSplit;
 import io.trivet.storage.repository.FrameMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Takes the bytes of a primary's log in pieces of any size, also within a frame.
@@ -26,6 +32,7 @@ final class LogTap implements AutoCloseable {
   private ByteBuffer batch = ByteBuffer.allocate(0);
   private int nextFrameAt;
   private @Nullable FrameMark last;
+  private final List<ArchivedSplit> splits = new ArrayList<>();
 
   /// @param from the end of a frame, or where the log begins
   LogTap(Storage storage, int epoch, long from) {
@@ -60,6 +67,13 @@ final class LogTap implements AutoCloseable {
   /// The last frame that was taken to its end; null before the first.
   @Nullable FrameMark last() {
     return last;
+  }
+
+  /// The splits in the frames that were taken to their end since the last call; without their base.
+  List<ArchivedSplit> takeSplits() {
+    List<ArchivedSplit> taken = List.copyOf(splits);
+    splits.clear();
+    return taken;
   }
 
   /// The next bytes below `limit`, the end of a frame; none only if the limit is reached.
@@ -108,11 +122,25 @@ final class LogTap implements AutoCloseable {
       if (nextFrameAt + length > batch.position()) {
         break;
       }
+      noteSplit(nextFrameAt, length);
       lastAt = nextFrameAt;
       nextFrameAt += length;
     }
     if (lastAt >= 0) {
       last = FrameMark.of(batch.slice(lastAt, FrameDescriptor.HEADER_BYTES));
+    }
+  }
+
+  private void noteSplit(int frameAt, int length) {
+    long payload = reader.address() + frameAt + FrameDescriptor.HEADER_BYTES;
+    int bytes = length - FrameDescriptor.HEADER_BYTES;
+    if (bytes > 0
+        && EffectType.isKeepSlots(Native.getByte(payload))
+        && new EffectDecoder(Native.view(payload, bytes)).next()
+            instanceof EffectRecord.KeepSlots keep
+        && keep.split() != null) {
+      FrameMark frame = FrameMark.of(batch.slice(frameAt, FrameDescriptor.HEADER_BYTES));
+      splits.add(new ArchivedSplit(keep.split(), frame, null));
     }
   }
 }

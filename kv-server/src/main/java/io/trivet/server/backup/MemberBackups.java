@@ -29,6 +29,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,9 +88,15 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
   /// Keeps the log that the archive may lack from being pruned.
   ///
   /// @param shard its number; 0 without a cluster
+  /// @param map the cluster map as text; empty if there is none
   /// @throws IOException if the log is to be archived in a place that cannot be one
   public static MemberBackups open(
-      Config config, int shard, Primacy primacy, PauseControl pauses, ThreadFactory threads)
+      Config config,
+      int shard,
+      Supplier<String> map,
+      Primacy primacy,
+      PauseControl pauses,
+      ThreadFactory threads)
       throws IOException {
     Archiver archiver = null;
     if (config.get(BackupOptions.ARCHIVE_LOG)) {
@@ -102,7 +109,8 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
               primacy,
               ArchiveClaim.of(config.get(DurabilityOptions.DIR), primacy.clock()),
               () -> config.get(BackupOptions.ARCHIVE_INTERVAL_MS),
-              () -> config.get(BackupOptions.ARCHIVE_KEEP_SIZE));
+              () -> config.get(BackupOptions.ARCHIVE_KEEP_SIZE),
+              map);
     }
     FolderStore folder = new FolderStore(config.get(DurabilityOptions.DIR));
     MemberBackups backups =
@@ -184,6 +192,13 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
   @Override
   public Archive archive() {
     return archiver == null ? Archive.OFF : archiver.facts();
+  }
+
+  /// Whether a copy whose WAL begins at `firstSequence` could continue the archive as well as this
+  /// primary. Until then, a planned failover to that copy would leave a gap, so the next upload is
+  /// brought forward. True also if nothing is archived. Never blocks.
+  public boolean isArchivedThrough(long firstSequence) {
+    return archiver == null || archiver.isArchivedThrough(firstSequence);
   }
 
   @Override

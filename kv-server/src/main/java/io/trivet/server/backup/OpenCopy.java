@@ -126,7 +126,9 @@ final class OpenCopy implements BackupControl.Copy, AutoCloseable {
     }
     tap = new LogTap(storage, epoch, from);
     FrameMark last = LogTap.frameEndingAt(storage, epoch, end.sequence());
-    cut = new BackupControl.Cut(end.sequence(), timeMs, last);
+    cut =
+        new BackupControl.Cut(
+            end.sequence(), timeMs, last, storage.keyspace().droppedSlots().kept());
     return cut;
   }
 

@@ -40,8 +40,11 @@ public record ClonedCopy(Incarnation incarnation, int parentEpoch) {
       throws IOException {
     UUID storageId = new UUID(random.nextLong(), random.nextLong());
     UUID bootId = BootId.current();
-    ByteBuffer bytes = ByteBuffer.allocate(4 * Long.BYTES + Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-    file(member).replace(MemberFiles.put(MemberFiles.put(bytes, storageId), bootId).putInt(parentEpoch).flip());
+    ByteBuffer bytes =
+        ByteBuffer.allocate(4 * Long.BYTES + Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    file(member)
+        .replace(
+            MemberFiles.put(MemberFiles.put(bytes, storageId), bootId).putInt(parentEpoch).flip());
     return new ClonedCopy(new Incarnation(storageId, bootId), parentEpoch);
   }
 
@@ -50,7 +53,8 @@ public record ClonedCopy(Incarnation incarnation, int parentEpoch) {
   ///
   /// @throws io.trivet.storage.frame.CorruptFrameException if its identity is corrupt
   public static @Nullable ClonedCopy in(Path member) throws IOException {
-    ByteBuffer bytes = Files.isDirectory(CloneInstall.clonePath(member)) ? file(member).read() : null;
+    ByteBuffer bytes =
+        Files.isDirectory(CloneInstall.clonePath(member)) ? file(member).read() : null;
     if (bytes == null) {
       return null;
     }

@@ -2,6 +2,8 @@ package io.trivet.server.node;
 
 import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapText;
 import io.trivet.server.backup.MemberBackups;
 import io.trivet.server.backup.Primacy;
 import io.trivet.server.cluster.Tenure;
@@ -30,6 +32,7 @@ import io.trivet.server.resp.RespEncoder;
 import io.trivet.server.session.BlockedCalls;
 import io.trivet.server.tls.SocketTls;
 import io.trivet.server.view.BackupControl;
+import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.FailoverControl;
 import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.GroupFacts;
@@ -261,7 +264,19 @@ final class MemberRun {
             () -> settings == null || gate.isLeading(),
             node.clock());
     return MemberBackups.open(
-        config, plan.shard(), primacy, services.pause(), Server.THREADS.daemons("backup"));
+        config,
+        plan.shard(),
+        this::mapText,
+        primacy,
+        services.pause(),
+        Server.THREADS.daemons("backup"));
+  }
+
+  /// The cluster map that this node has; empty if it has none.
+  private String mapText() {
+    ClusterAccess cluster = plan.cluster();
+    ClusterMap map = cluster == null ? null : cluster.facts().map();
+    return map == null ? "" : MapText.encode(map);
   }
 
   private GroupAccess alone() throws IOException {

@@ -3,6 +3,7 @@ package io.trivet.server.view;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.image.ImageManifest;
 import io.trivet.storage.repository.Chunk;
 import io.trivet.storage.repository.FrameMark;
@@ -96,7 +97,8 @@ public interface BackupControl {
   /// Where a copy ends; it is committed.
   ///
   /// @param last the frame that ends there; null if the log has none
-  record Cut(long sequence, long timeMs, @Nullable FrameMark last) {}
+  /// @param slots that the data covers: all, unless the shard took part in a split
+  record Cut(long sequence, long timeMs, @Nullable FrameMark last, SlotSpan slots) {}
 
   /// Something that is done with a copy, and may wait.
   @FunctionalInterface

@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.commit.ReleasePermit;
+import io.trivet.storage.effect.ShardSplit;
+import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.member.SlotTrim;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.member.StorageListener;
 import io.trivet.storage.member.StorageOptions;
+import io.trivet.storage.repository.ArchivedSplit;
 import io.trivet.storage.repository.FolderStore;
 import io.trivet.storage.repository.History;
 import io.trivet.storage.repository.LogArchive;
@@ -130,16 +134,67 @@ final class ArchiverTest {
     assertThat(history().last().sequence()).isEqualTo(watermark.committedSequence());
   }
 
+  @Test
+  void copyWhoseWalBeginsLaterCanContinueOnlyAfterTheNextUpload() throws IOException {
+    long firstSequence = write();
+    watermark.advance(firstSequence);
+
+    assertThat(archiver.isArchivedThrough(history().last().sequence())).isTrue();
+    assertThat(archiver.isArchivedThrough(firstSequence)).isFalse();
+    archiver.turn();
+    assertThat(archiver.isArchivedThrough(firstSequence)).isTrue();
+  }
+
+  @Test
+  void timelineKeepsTheSplitsOfItsShardAndEachMapOnce() throws IOException {
+    long end = write();
+    ShardSplit own =
+        new ShardSplit(1, new SlotSpan(0, 15_000), 2, new SlotSpan(15_000, 16_384), end);
+    ShardSplit other =
+        new ShardSplit(3, new SlotSpan(0, 14_000), 4, new SlotSpan(14_000, 15_000), end);
+    long trimmed = SlotTrim.append(storage, own.parentSlots(), own, 1);
+    watermark.advance(SlotTrim.append(storage, other.parentSlots(), other, 2));
+    storage.log().flush();
+    Archiver first = archiver(watermark, HOME, 1);
+    first.turn();
+    turnClock.advanceMs(1);
+    first.turn();
+    History history = new LogArchive(store).histories(1).getFirst();
+    assertThat(store.list("maps/" + history.id())).hasSize(1);
+
+    watermark.advance(write());
+    archiver(watermark, HOME, 1).turn();
+
+    ArchivedSplit split = history.splits().getFirst();
+    assertThat(new LogArchive(store).histories(1))
+        .singleElement()
+        .extracting(History::splits)
+        .isEqualTo(List.of(split));
+    assertThat(split.split()).isEqualTo(own);
+    assertThat(split.frame().sequence()).isEqualTo(trimmed);
+    assertThat(split.base()).isNotNull().isEqualTo(LogTap.frameEndingAt(storage, 1, end));
+  }
+
   private Archiver archiver(CommitWatermark committed) throws IOException {
     return archiver(committed, HOME);
   }
 
   private Archiver archiver(CommitWatermark committed, String home) throws IOException {
+    return archiver(committed, home, 0);
+  }
+
+  private Archiver archiver(CommitWatermark committed, String home, int shard) throws IOException {
     ArchiveClaim claim = new ArchiveClaim(new FolderStore(directory), home, turnClock);
     Primacy primacy =
         new Primacy(storage, committed, ReleasePermit.ALWAYS, isPrimary::get, turnClock);
     return new Archiver(
-        () -> store, 0, primacy, claim, () -> INTERVAL_MS, () -> Long.MAX_VALUE / 2);
+        () -> store,
+        shard,
+        primacy,
+        claim,
+        () -> INTERVAL_MS,
+        () -> Long.MAX_VALUE / 2,
+        () -> "a map");
   }
 
   private void stopWithoutMajority(Archiver stopped) {

@@ -89,7 +89,8 @@ final class MemberBackupsTest {
     Primacy primacy =
         new Primacy(storage, new CommitWatermark(0, permit), permit, () -> true, clock);
     List<String> words = List.of("--dir", folder.toString());
-    backups = MemberBackups.open(ConfigLoader.load(null, words), shard, primacy, null, THREADS);
+    backups =
+        MemberBackups.open(ConfigLoader.load(null, words), shard, () -> "", primacy, null, THREADS);
   }
 
   private void begin(long client) {

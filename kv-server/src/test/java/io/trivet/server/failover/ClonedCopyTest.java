@@ -81,7 +81,8 @@ final class ClonedCopyTest {
   private MemberFiles start(UUID bootId) throws IOException {
     try (Storage storage = open(child)) {
       Disk disk = RealDisk.at(child.resolve(GroupNode.MEMBER));
-      MemberFiles files = MemberFiles.start(disk, random, storage.log(), storage.imageOutcome(), bootId);
+      MemberFiles files =
+          MemberFiles.start(disk, random, storage.log(), storage.imageOutcome(), bootId);
       files.logEnd().close();
       return files;
     }

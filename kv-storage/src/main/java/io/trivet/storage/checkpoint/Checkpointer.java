@@ -436,7 +436,9 @@ public final class Checkpointer {
             manifest.hashSeed(),
             nextRedo,
             log.epochOf(nextRedo),
-            log.lastEpoch(), databases.spaces(), nextSlots);
+            log.lastEpoch(),
+            databases.spaces(),
+            nextSlots);
     next.write(batch.rows());
     noteStored(databases.version());
     store.write(batch.rows());

@@ -61,7 +61,10 @@ final class DroppedRows {
       return false;
     }
     try {
-      phase = phase == Phase.RANGES ? dropRanges() : phase == Phase.EXPIRIES ? filterExpiries() : dropCounts();
+      phase =
+          phase == Phase.RANGES
+              ? dropRanges()
+              : phase == Phase.EXPIRIES ? filterExpiries() : dropCounts();
     } catch (CorruptStoreException e) {
       // As for other stale rows: they only take space, and checkpoints must go on.
       LOG.warn("rows of dropped slots stay on disk until the next start reason={}", e.getMessage());

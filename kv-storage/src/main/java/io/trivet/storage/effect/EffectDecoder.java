@@ -142,7 +142,8 @@ public final class EffectDecoder {
 
   private EffectRecord keepSlots() {
     try {
-      return new EffectRecord.KeepSlots(new SlotSpan(integer(), integer()), flag() ? split() : null);
+      return new EffectRecord.KeepSlots(
+          new SlotSpan(integer(), integer()), flag() ? split() : null);
     } catch (IllegalArgumentException e) {
       throw new CorruptEffectException("effect with an " + e.getMessage());
     }

@@ -91,8 +91,7 @@ final class Databases {
 
   /// Whether keys of a flushed database or of a dropped slot are still to be freed.
   boolean hasFlushedKeys() {
-    return spaces.values().stream()
-        .anyMatch(Space::hasKeysToFree);
+    return spaces.values().stream().anyMatch(Space::hasKeysToFree);
   }
 
   /// The space with this number, living or dead, or null if it is forgotten or never was.

@@ -59,7 +59,10 @@ public final class EffectApplier {
   /// True if an effect changes a part of what its key holds.
   static boolean needsValue(EffectRecord effect) {
     return switch (effect) {
-      case EffectRecord.AssignSpace _, EffectRecord.KeepSlots _, EffectRecord.OfNothing _, EffectRecord.PutString _,
+      case EffectRecord.AssignSpace _,
+          EffectRecord.KeepSlots _,
+          EffectRecord.OfNothing _,
+          EffectRecord.PutString _,
           EffectRecord.PutCollection _,
           EffectRecord.Delete _,
           EffectRecord.SetExpiry _ ->
@@ -298,7 +301,8 @@ public final class EffectApplier {
       case EffectRecord.ListRemove e -> new ListEditor(txn, entry).remove(e.count(), e.element());
       case EffectRecord.ListTrim e ->
           trim(new ListEditor(txn, entry), Math.toIntExact(e.from()), Math.toIntExact(e.to()));
-      case EffectRecord.AssignSpace _, EffectRecord.KeepSlots _, EffectRecord.OfNothing _ -> throw new IllegalStateException("has no entry");
+      case EffectRecord.AssignSpace _, EffectRecord.KeepSlots _, EffectRecord.OfNothing _ ->
+          throw new IllegalStateException("has no entry");
     }
   }
 

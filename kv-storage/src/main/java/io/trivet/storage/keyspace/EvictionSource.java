@@ -56,8 +56,8 @@ public final class EvictionSource {
     return sample.best;
   }
 
-  /// Memory of flushed databases and dropped slots, which a checkpoint will free. Walks all slots if
-  /// there is any.
+  /// Memory of flushed databases and dropped slots, which a checkpoint will free. Walks all slots
+  /// if there is any.
   public long flushedBytes() {
     if (!keyspace.databases().hasFlushedKeys()) {
       return 0;

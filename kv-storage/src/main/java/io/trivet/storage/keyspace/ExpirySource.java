@@ -77,7 +77,8 @@ public final class ExpirySource {
   }
 
   private static boolean mayBeDue(SlotTable table) {
-    return (table.expiringKeys() > 0 || table.timedHashes() > 0) && table.space().database() != Space.NONE;
+    return (table.expiringKeys() > 0 || table.timedHashes() > 0)
+        && table.space().database() != Space.NONE;
   }
 
   private static void show(SlotTable table, int from, int to, long nowMs, Visitor visitor) {

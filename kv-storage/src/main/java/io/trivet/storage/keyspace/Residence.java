@@ -176,7 +176,9 @@ public final class Residence {
   /// or if its slot was dropped.
   private @Nullable SlotTable tableFor(ColdKey key, long hash) {
     Space space = keyspace.databases().knownOrNull(key.space());
-    return space != null && !keyspace.droppedSlots().has(key.space(), key.slot()) && keyspace.departures().of(hash) == key.departures()
+    return space != null
+            && !keyspace.droppedSlots().has(key.space(), key.slot())
+            && keyspace.departures().of(hash) == key.departures()
         ? keyspace.table(key.slot(), space)
         : null;
   }

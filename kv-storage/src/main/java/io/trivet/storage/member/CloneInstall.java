@@ -33,15 +33,16 @@ public final class CloneInstall {
     return member.resolve(CLONE);
   }
 
-  /// Moves the clone into the member's directory, by renaming; durable on return. After a crash,
-  /// a second call or the next start finishes it.
+  /// Moves the clone into the member's directory, by renaming; durable on return. After a crash, a
+  /// second call or the next start finishes it.
   ///
   /// @throws IOException if the member has other data, or its directory is open
   public static void adopt(Path member) throws IOException {
     try (DataDirectory directory = DataDirectory.open(member, new StorageListener() {})) {
       if (directory.has(CLONE) && DataDirectory.hasData(member)) {
         throw new IOException(
-            "%s already has data, so its clone is not installed. Move either away".formatted(member));
+            "%s already has data, so its clone is not installed. Move either away"
+                .formatted(member));
       }
       if (directory.has(CLONE)) {
         directory.rename(CLONE, ADOPTED);

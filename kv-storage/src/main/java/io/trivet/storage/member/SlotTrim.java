@@ -8,15 +8,15 @@ import io.trivet.storage.keyspace.KeyspaceTxn;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Reduces a primary's data to the slots of its shard after a split, by a KEEP_SLOTS frame
-/// (ADR 0068). Its time depends on the number of slots and databases, not on the keys.
+/// Reduces a primary's data to the slots of its shard after a split, by a KEEP_SLOTS frame (ADR
+/// 0068). Its time depends on the number of slots and databases, not on the keys.
 public final class SlotTrim {
 
   private SlotTrim() {}
 
-  /// Appends the frame, unless the data covers no more than `slots` already. Without a split,
-  /// data that was never trimmed and has no key outside `slots` needs none either: a cluster that
-  /// never splits stays readable for earlier releases.
+  /// Appends the frame, unless the data covers no more than `slots` already. Without a split, data
+  /// that was never trimmed and has no key outside `slots` needs none either: a cluster that never
+  /// splits stays readable for earlier releases.
   ///
   /// For a primary that has begun its epoch and does not serve yet. The frame is committed like any
   /// other.

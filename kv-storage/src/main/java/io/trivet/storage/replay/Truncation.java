@@ -119,7 +119,8 @@ final class Truncation {
   private void note(EffectRecord effect) {
     if (effect instanceof EffectRecord.AssignSpace) {
       assigned.add(effect.space());
-    } else if (!(effect instanceof EffectRecord.OfNothing || effect instanceof EffectRecord.KeepSlots)) {
+    } else if (!(effect instanceof EffectRecord.OfNothing
+        || effect instanceof EffectRecord.KeepSlots)) {
       named.add(new Name(effect.space(), effect.key()));
     }
   }

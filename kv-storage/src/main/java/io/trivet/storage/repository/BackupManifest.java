@@ -1,5 +1,6 @@
 package io.trivet.storage.repository;
 
+import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.image.ImageManifest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,13 +30,27 @@ public record BackupManifest(
   /// @param files the chunks of each file of the image, in its order
   /// @param sequence of the cut
   /// @param last the frame that ends there; null if the primary's log had none
+  /// @param slots that it owned at the cut; null without a cluster, and in backups of earlier
+  ///   releases
   public record Shard(
       int number,
       ImageManifest image,
       List<List<Chunk>> files,
       List<Chunk> log,
       long sequence,
-      @Nullable FrameMark last) {
+      @Nullable FrameMark last,
+      @Nullable SlotSpan slots) {
+
+    /// One whose slots are not recorded.
+    public Shard(
+        int number,
+        ImageManifest image,
+        List<List<Chunk>> files,
+        List<Chunk> log,
+        long sequence,
+        @Nullable FrameMark last) {
+      this(number, image, files, log, sequence, last, null);
+    }
 
     /// Of its files and its log.
     public long bytes() {
@@ -46,6 +61,10 @@ public record BackupManifest(
   /// Whether it is of that origin, or that is not known.
   public boolean mayBeOf(String other) {
     return origin.isEmpty() || other.isEmpty() || origin.equals(other);
+  }
+
+  boolean hasShard(int number) {
+    return shards.stream().anyMatch(shard -> shard.number == number);
   }
 
   /// Of all shards.
@@ -74,6 +93,9 @@ public record BackupManifest(
       text.line("shard", shard.number).line("sequence", shard.sequence);
       if (shard.last != null) {
         text.line("frame", shard.last.text());
+      }
+      if (shard.slots != null) {
+        text.line("slots", shard.slots);
       }
       text.line("image", Base64.getEncoder().encodeToString(shard.image.encode().array()));
       for (int i = 0; i < shard.files.size(); i++) {
@@ -111,6 +133,7 @@ public record BackupManifest(
   private static Shard shard(List<List<String>> lines) throws IOException {
     byte[] image = Base64.getDecoder().decode(SealedText.word(lines, "image"));
     List<String> frame = SealedText.words(lines, "frame");
+    List<String> slots = SealedText.words(lines, "slots");
     return new Shard(
         Integer.parseInt(SealedText.word(lines, "shard")),
         ImageManifest.decode(ByteBuffer.wrap(image)),
@@ -120,7 +143,8 @@ public record BackupManifest(
             .toList(),
         chunks(SealedText.words(lines, "log")),
         Long.parseLong(SealedText.word(lines, "sequence")),
-        frame.isEmpty() ? null : FrameMark.parse(frame.getFirst()));
+        frame.isEmpty() ? null : FrameMark.parse(frame.getFirst()),
+        slots.isEmpty() ? null : SlotSpan.parse(slots.getFirst()));
   }
 
   private static Object[] sums(List<Chunk> chunks) {

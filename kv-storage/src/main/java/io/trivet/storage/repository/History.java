@@ -2,7 +2,9 @@ package io.trivet.storage.repository;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// An unbroken stretch of a shard's log in the archive. A primary goes on with the one whose last
 /// frame its own log has; if there is none, after a gap or a fork, it begins another.
@@ -11,8 +13,19 @@ import java.util.random.RandomGenerator;
 /// @param begunMs since when it is the history of its shard, on the wall clock
 /// @param reachMs it has all that was acknowledged before
 /// @param last its last frame
-public record History(String id, long begunMs, long reachMs, FrameMark last) {
+/// @param splits that its frames record, in their order
+public record History(
+    String id, long begunMs, long reachMs, FrameMark last, List<ArchivedSplit> splits) {
   private static final String KIND = "history";
+
+  public History {
+    splits = List.copyOf(splits);
+  }
+
+  /// One that records no split.
+  public History(String id, long begunMs, long reachMs, FrameMark last) {
+    this(id, begunMs, reachMs, last, List.of());
+  }
 
   /// The id of a new one.
   public static String newId(int shard, long nowMs, RandomGenerator random) {
@@ -24,6 +37,11 @@ public record History(String id, long begunMs, long reachMs, FrameMark last) {
     return id.startsWith(shard + "-");
   }
 
+  /// The split that created its shard; null unless it reaches back to that.
+  @Nullable ArchivedSplit origin() {
+    return splits.stream().filter(each -> isOf(id, each.split().child())).findFirst().orElse(null);
+  }
+
   /// For people.
   public String describe() {
     return "%s from %s to %s, sequence %d"
@@ -32,11 +50,13 @@ public record History(String id, long begunMs, long reachMs, FrameMark last) {
   }
 
   byte[] encode() {
-    return new SealedText(KIND)
-        .line("begun", Instant.ofEpochMilli(begunMs))
-        .line("reach", Instant.ofEpochMilli(reachMs))
-        .line("frame", last.text())
-        .seal();
+    SealedText text =
+        new SealedText(KIND)
+            .line("begun", Instant.ofEpochMilli(begunMs))
+            .line("reach", Instant.ofEpochMilli(reachMs))
+            .line("frame", last.text());
+    splits.forEach(split -> text.line("split", split.text()));
+    return text.seal();
   }
 
   static History decode(String id, String key, byte[] bytes) throws IOException {
@@ -49,6 +69,10 @@ public record History(String id, long begunMs, long reachMs, FrameMark last) {
                 id,
                 Instant.parse(SealedText.word(lines, "begun")).toEpochMilli(),
                 Instant.parse(SealedText.word(lines, "reach")).toEpochMilli(),
-                FrameMark.parse(SealedText.word(lines, "frame"))));
+                FrameMark.parse(SealedText.word(lines, "frame")),
+                lines.stream()
+                    .filter(line -> line.getFirst().equals("split"))
+                    .map(line -> ArchivedSplit.parse(line.subList(1, line.size())))
+                    .toList()));
   }
 }

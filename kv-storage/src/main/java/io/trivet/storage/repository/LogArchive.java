@@ -10,17 +10,24 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The archived log in a store.
 ///
 /// ```
 ///  log/HISTORY/FROM-TO-CRC    bytes of the log (LogPart)
 ///  histories/HISTORY          how far these reach (History); replaced after the parts are there
+///  maps/HISTORY/MILLISECOND   the cluster map, whenever it changed; in the histories of shard 1
 /// ```
 ///
 /// Threads: any.
 public final class LogArchive {
+  /// The shard whose primary archives the cluster map. Shards are never merged, so it always
+  /// exists.
+  public static final int MAP_SHARD = 1;
+
   private static final String HISTORIES = "histories";
+  private static final Pattern MILLISECOND = Pattern.compile("\\d{1,18}");
   private static final Pattern ID = Pattern.compile("\\d+-\\d{8}T\\d{6}Z-[0-9a-f]{6}");
 
   private final ObjectStore store;
@@ -47,6 +54,28 @@ public final class LogArchive {
   /// Says how far a history reaches.
   public void publish(History history) throws IOException {
     store.put(HISTORIES + "/" + history.id(), history.encode());
+  }
+
+  /// Stores the cluster map that a history's primary knows at a time.
+  public void putMap(String history, ArchivedMap map) throws IOException {
+    store.put(mapKey(history, map.timeMs()), map.encode());
+  }
+
+  /// The newest map of a history from after `afterMs` up to `lastMs`; null if there is none.
+  @Nullable ArchivedMap map(History history, long afterMs, long lastMs) throws IOException {
+    long timeMs =
+        mapTimes(history).stream().filter(each -> each <= lastMs).reduce(afterMs, Math::max);
+    String key = mapKey(history.id(), timeMs);
+    byte[] bytes = timeMs > afterMs ? store.get(key) : null;
+    return bytes == null ? null : ArchivedMap.decode(timeMs, store.place() + "/" + key, bytes);
+  }
+
+  /// Deletes the maps of a history from before a time.
+  void deleteMapsBefore(History history, long timeMs) throws IOException {
+    List<Long> old = mapTimes(history).stream().filter(each -> each < timeMs).toList();
+    for (List<Long> batch : Requests.batches(old)) {
+      Requests.runAll(batch, each -> store.delete(mapKey(history.id(), each)));
+    }
   }
 
   /// What is stored behind the last frame of a history, as when its primary died before it could
@@ -87,6 +116,7 @@ public final class LogArchive {
   /// Deletes a history; returns its bytes.
   long delete(History history) throws IOException {
     long bytes = deleteBefore(history, history.last().sequence());
+    deleteMapsBefore(history, Long.MAX_VALUE);
     store.delete(HISTORIES + "/" + history.id());
     return bytes;
   }
@@ -124,6 +154,17 @@ public final class LogArchive {
         .map(LogPart::parse)
         .filter(Objects::nonNull)
         .toList();
+  }
+
+  private List<Long> mapTimes(History history) throws IOException {
+    return store.list("maps/" + history.id()).stream()
+        .filter(MILLISECOND.asMatchPredicate())
+        .map(Long::valueOf)
+        .toList();
+  }
+
+  private static String mapKey(String history, long timeMs) {
+    return "maps/" + history + "/" + timeMs;
   }
 
   private static String key(String history, LogPart part) {

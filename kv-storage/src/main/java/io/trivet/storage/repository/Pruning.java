@@ -57,16 +57,28 @@ public record Pruning(List<BackupManifest> backups, int chunks, long logBytes) {
   /// origin of a group changes with an address, and its history goes on.
   private static long prune(LogArchive archive, History history, List<BackupManifest> kept)
       throws IOException {
+    if (kept.stream().anyMatch(backup -> isReachedBySplit(history, backup))) {
+      return 0;
+    }
     for (BackupManifest backup : kept) {
       for (BackupManifest.Shard shard : backup.shards()) {
         FrameMark last = shard.last();
         if (last != null
             && History.isOf(history.id(), shard.number())
             && archive.has(history, last)) {
+          archive.deleteMapsBefore(history, backup.timeMs());
           return archive.deleteBefore(history, last.start());
         }
       }
     }
     return history.reachMs() < kept.getFirst().timeMs() ? archive.delete(history) : 0;
+  }
+
+  /// A backup from before a shard existed leads, through its ancestors, to all of its history.
+  private static boolean isReachedBySplit(History history, BackupManifest backup) {
+    ArchivedSplit origin = history.origin();
+    return origin != null
+        && !backup.hasShard(origin.split().child())
+        && backup.timeMs() <= history.reachMs();
   }
 }

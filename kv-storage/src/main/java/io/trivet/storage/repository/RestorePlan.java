@@ -1,23 +1,30 @@
 package io.trivet.storage.repository;
 
-import io.trivet.storage.image.ImageManifest;
+import io.trivet.storage.effect.ShardSplit;
+import io.trivet.storage.effect.SlotSpan;
+import io.trivet.storage.repository.BackupManifest.Shard;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.SequenceInputStream;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// What of a repository makes a moment: a backup, and for each of its shards the history that has
-/// its last frame and was that of the shard at the moment.
+/// What of a repository makes a moment: a backup, and for each shard of that moment the timelines
+/// that lead to it from the backup, through any splits.
 ///
-/// @param histories one for each shard of the backup, in its order; none if it is taken as it is
+/// @param shards each at the moment, by number; together they have each slot once
+/// @param histories the timelines of the shards at the moment; none if the backup is taken as it is
 /// @param moment as it was asked for, but that the latest one may be that of the backup
+/// @param map the newest up to the moment. It may be a little behind or ahead of `shards`
 public record RestorePlan(
-    Repository repository, BackupManifest backup, List<History> histories, Moment moment) {
+    BackupManifest backup,
+    List<ShardCopy> shards,
+    List<History> histories,
+    Moment moment,
+    ArchivedMap map) {
 
   /// Finds the newest backup from which the archive leads to a moment.
   ///
@@ -29,30 +36,30 @@ public record RestorePlan(
       throws IOException {
     List<BackupManifest> backups =
         backupId == null ? repository.someBackups() : List.of(repository.backup(backupId));
-    BackupManifest newest = backups.getLast();
     requireOneOrigin(backups);
     if (moment instanceof Moment.OfBackup) {
-      return new RestorePlan(repository, newest, List.of(), moment);
+      return asItIs(repository, backups.getLast());
     }
-    if (moment instanceof Moment.AtSequence && newest.shards().size() > 1) {
-      throw new RepositoryException("each shard has sequences of its own: name a time");
+    if (moment instanceof Moment.AtSequence && backups.getLast().shards().size() > 1) {
+      throw Timelines.sequenceOfSeveralShards();
     }
-    List<History> histories = new ArrayList<>();
-    for (BackupManifest.Shard shard : newest.shards()) {
-      histories.add(history(repository, shard.number(), moment, historyIds));
+    List<BackupManifest> before = backups.stream().filter(each -> isBefore(each, moment)).toList();
+    if (before.isEmpty()) {
+      throw new RepositoryException(
+          "that time is before the backup %s, and the WAL can only be replayed forward",
+          backups.getFirst().id());
     }
-    int overtaken = 0;
-    for (int i = 0; i < histories.size(); i++) {
-      overtaken +=
-          isOvertaken(
-                  repository.archive(), histories.get(i), newest, newest.shards().get(i), moment)
-              ? 1
-              : 0;
+    Timelines timelines = new Timelines(repository, moment, historyIds);
+    for (BackupManifest backup : before.reversed()) {
+      Route route = new Route(repository, timelines, backup, moment);
+      if (route.leadsOn()) {
+        return route.plan();
+      }
+      if (route.isAheadOfArchive) {
+        break; // an older backup would leave out what only this one has
+      }
     }
-    if (overtaken == histories.size()) {
-      return new RestorePlan(repository, newest, List.of(), new Moment.OfBackup());
-    }
-    return base(repository, overtaken > 0 ? List.of(newest) : backups, histories, moment);
+    throw timelines.gap();
   }
 
   /// Else the newest backup is that of whoever came last.
@@ -71,86 +78,13 @@ public record RestorePlan(
     }
   }
 
-  /// Whether the latest that there is of a shard is in a backup, and not in its archive. The times
-  /// alone do not tell: that of the backup may be another shard's.
-  private static boolean isOvertaken(
-      LogArchive archive,
-      History history,
-      BackupManifest backup,
-      BackupManifest.Shard shard,
-      Moment moment)
-      throws IOException {
-    return moment instanceof Moment.Latest
-        && history.reachMs() < backup.timeMs()
-        && !goesOn(archive, history, shard);
-  }
-
-  private static boolean goesOn(LogArchive archive, History history, BackupManifest.Shard shard)
-      throws IOException {
-    FrameMark last = shard.last();
-    return last != null && archive.has(history, last);
-  }
-
-  /// The shards, each at the moment.
-  public List<ShardCopy> shards() {
-    return IntStream.range(0, backup.shards().size())
-        .<ShardCopy>mapToObj(i ->
-            new Stored(this, backup.shards().get(i), histories.isEmpty() ? null : histories.get(i)))
-        .toList();
-  }
-
-  private static History history(Repository repository, int shard, Moment moment, Set<String> ids)
-      throws IOException {
-    List<History> all = repository.archive().histories(shard);
-    if (all.isEmpty()) {
-      throw new RepositoryException(
-          "%s has no archived log%s: a server writes it with backup-to and archive-log yes",
-          repository.store().place(), shard == 0 ? "" : " of shard " + shard);
-    }
-    if (ids.stream().anyMatch(id -> History.isOf(id, shard))) {
-      all = all.stream().filter(each -> ids.contains(each.id())).toList();
-    }
-    long lastBegunMs = all.stream().mapToLong(History::begunMs).max().orElse(0);
-    List<History> found = all.stream().filter(each -> has(each, moment, lastBegunMs)).toList();
-    if (found.isEmpty()) {
-      throw new RepositoryException(
-          "no timeline contains that time. The newest writes take up to archive-interval-ms to"
-              + " reach the archive; --to-latest restores all that it has. Timelines%s:%s",
-          shard == 0 ? "" : " of shard " + shard, describe(all));
-    }
-    if (found.size() > 1) {
-      throw new RepositoryException(
-          "several timelines contain that time; choose one with --history:%s", describe(found));
-    }
-    return found.getFirst();
-  }
-
-  private static boolean has(History history, Moment moment, long lastBegunMs) {
-    return switch (moment) {
-      case Moment.AtTime(long timeMs) -> history.begunMs() <= timeMs && timeMs <= history.reachMs();
-      case Moment.AtSequence(long sequence) -> sequence <= history.last().sequence();
-      case Moment.Latest _, Moment.OfBackup _ -> history.reachMs() >= lastBegunMs;
-    };
-  }
-
-  private static RestorePlan base(
-      Repository repository, List<BackupManifest> backups, List<History> histories, Moment moment)
-      throws IOException {
-    List<BackupManifest> before = backups.stream().filter(each -> isBefore(each, moment)).toList();
-    if (before.isEmpty()) {
-      throw new RepositoryException(
-          "that time is before the backup %s, and the WAL can only be replayed forward",
-          backups.getFirst().id());
-    }
-    for (BackupManifest backup : before.reversed()) {
-      if (leadsOn(repository.archive(), backup, histories, moment)) {
-        return new RestorePlan(repository, backup, histories, moment);
-      }
-    }
-    throw new RepositoryException(
-        "a gap, a restore or a forced failover lies between the last backup and that"
-            + " time. Restore to a time in an earlier timeline:%s",
-        describe(repository.archive().histories()));
+  private static RestorePlan asItIs(Repository repository, BackupManifest backup) {
+    return new RestorePlan(
+        backup,
+        backup.shards().stream().<ShardCopy>map(each -> StoredShard.of(repository, each)).toList(),
+        List.of(),
+        new Moment.OfBackup(),
+        new ArchivedMap(backup.timeMs(), backup.map()));
   }
 
   private static boolean isBefore(BackupManifest backup, Moment moment) {
@@ -161,50 +95,117 @@ public record RestorePlan(
     };
   }
 
-  private static boolean leadsOn(
-      LogArchive archive, BackupManifest backup, List<History> histories, Moment moment)
-      throws IOException {
-    boolean leadsOn = backup.shards().size() == histories.size();
-    for (int i = 0; leadsOn && i < histories.size(); i++) {
-      BackupManifest.Shard shard = backup.shards().get(i);
-      leadsOn =
-          goesOn(archive, histories.get(i), shard)
-              || isOvertaken(archive, histories.get(i), backup, shard, moment);
-    }
-    return leadsOn;
-  }
+  /// The way from one backup to the moment.
+  private static final class Route {
 
-  private static String describe(List<History> histories) {
-    return histories.stream().map(each -> "\n  " + each.describe()).collect(Collectors.joining());
-  }
+    private final Repository repository;
+    private final Timelines timelines;
+    private final BackupManifest backup;
+    private final Moment moment;
 
-  private record Stored(RestorePlan plan, BackupManifest.Shard shard, @Nullable History history)
-      implements ShardCopy {
-    @Override
-    public int number() {
-      return shard.number();
+    /// By shard; without those whose latest data is in the backup, and not in the archive.
+    private final Map<Integer, History> continuing = new HashMap<>();
+
+    private final List<History> histories = new ArrayList<>();
+    private final List<StoredShard> shards = new ArrayList<>();
+    private boolean isAheadOfArchive;
+
+    Route(Repository repository, Timelines timelines, BackupManifest backup, Moment moment) {
+      this.repository = repository;
+      this.timelines = timelines;
+      this.backup = backup;
+      this.moment = moment;
     }
 
-    @Override
-    public ImageManifest image() {
-      return shard.image();
-    }
-
-    @Override
-    public InputStream file(int index) {
-      return plan.repository.read(shard.files().get(index));
-    }
-
-    @Override
-    public InputStream frames() throws IOException {
-      InputStream own = plan.repository.read(shard.log());
-      if (history == null
-          || isOvertaken(plan.repository.archive(), history, plan.backup, shard, plan.moment)) {
-        return own;
+    /// Whether the timelines of the moment go on from the backup.
+    ///
+    /// @throws RepositoryException if those that there are do, but a shard has none or several.
+    ///   Otherwise the backup may have shards that the moment never had
+    boolean leadsOn() throws IOException {
+      boolean leadsOn = true;
+      RepositoryException missing = null;
+      for (Shard shard : backup.shards()) {
+        History history;
+        try {
+          history = timelines.of(shard.number());
+        } catch (RepositoryException e) {
+          missing = missing == null ? e : missing;
+          continue;
+        }
+        leadsOn &= add(shard, history);
       }
-      InputStream archived = plan.repository.archive().read(history, shard.sequence());
-      return new SequenceInputStream(
-          own, new PieceStream(new FramesUntil(archived, shard.sequence(), plan.moment)));
+      if (leadsOn && missing != null) {
+        throw missing;
+      }
+      return leadsOn;
+    }
+
+    /// The times alone do not tell that the backup is ahead: its own may be another shard's.
+    private boolean add(Shard shard, History history) throws IOException {
+      histories.add(history);
+      FrameMark last = shard.last();
+      if (last != null && repository.archive().has(history, last)) {
+        continuing.put(shard.number(), history);
+        return true;
+      }
+      boolean isAhead = moment instanceof Moment.Latest && history.reachMs() < backup.timeMs();
+      isAheadOfArchive |= isAhead;
+      return isAhead;
+    }
+
+    RestorePlan plan() throws IOException {
+      for (Shard shard : backup.shards()) {
+        StoredShard start = StoredShard.of(repository, shard);
+        follow(start, shard.sequence(), shard.last(), continuing.get(shard.number()));
+      }
+      if (continuing.isEmpty() && shards.size() == backup.shards().size()) {
+        return asItIs(repository, backup);
+      }
+      shards.sort(Comparator.comparingInt(StoredShard::number));
+      return new RestorePlan(backup, List.copyOf(shards), List.copyOf(histories), moment, map());
+    }
+
+    /// Adds a shard at the moment, and all that are split off it on the way.
+    ///
+    /// @param from where the frames of `start` end
+    /// @param last the frame that ends there; null if it is unknown
+    private void follow(
+        StoredShard start, long from, @Nullable FrameMark last, @Nullable History history)
+        throws IOException {
+      FrameMark end = history == null ? last : history.last();
+      StoredShard parent = start;
+      for (ArchivedSplit archived : timelines.splits(start.number(), history, end, backup)) {
+        ShardSplit split = archived.split();
+        requireWholeRange(parent, split);
+        long fork = Math.min(split.sequence(), end == null ? from : end.sequence());
+        History own = timelines.ofChild(archived);
+        if (own != null) {
+          histories.add(own);
+        }
+        StoredShard child = start.then(history, from, new Moment.AtSequence(fork));
+        follow(child.as(split.child(), split.childSlots()), fork, archived.base(), own);
+        parent = parent.as(split.parent(), split.parentSlots());
+      }
+      shards.add(parent.then(history, from, moment));
+    }
+
+    /// E11: the two halves are all that the parent had.
+    private void requireWholeRange(StoredShard parent, ShardSplit split)
+        throws RepositoryException {
+      SlotSpan both = new SlotSpan(split.parentSlots().from(), split.childSlots().to());
+      if (parent.slots() != null && !both.equals(parent.slots())) {
+        throw timelines.gap();
+      }
+    }
+
+    private ArchivedMap map() throws IOException {
+      History first = continuing.get(LogArchive.MAP_SHARD);
+      long lastMs = moment instanceof Moment.AtTime(long timeMs) ? timeMs : Long.MAX_VALUE;
+      ArchivedMap newer =
+          first == null || moment instanceof Moment.AtSequence
+              ? null
+              : repository.archive().map(first, backup.timeMs(), lastMs);
+      return newer == null ? new ArchivedMap(backup.timeMs(), backup.map()) : newer;
     }
   }
 }

@@ -97,7 +97,8 @@ public final class RunningClone implements AutoCloseable {
       throws IOException {
     Path folder = CloneInstall.clonePath(member);
     if (Files.exists(folder)) {
-      throw new IOException(folder + " exists, and must be adopted or discarded before cloning again");
+      throw new IOException(
+          folder + " exists, and must be adopted or discarded before cloning again");
     }
     CloneInstall.recover(member);
     LogPin pin = null;
@@ -111,8 +112,7 @@ public final class RunningClone implements AutoCloseable {
       Failure failure = new Failure();
       int databases = new CheckpointSource(source.keyspace()).databases().spaces().size();
       StorageOptions options = options(source, Math.max(databases, source.options().databases()));
-      Storage storage =
-          Storage.open(folder, options, clock, new SplittableRandom(epoch), failure);
+      Storage storage = Storage.open(folder, options, clock, new SplittableRandom(epoch), failure);
       LogFollower follower = start(storage, threads);
       return new RunningClone(source, epoch, committedSequence, follower, pin, failure);
     } catch (IOException | RuntimeException e) {
@@ -127,7 +127,8 @@ public final class RunningClone implements AutoCloseable {
   private static LogFollower start(Storage storage, ThreadFactory threads) throws IOException {
     if (storage.imageOutcome() != ImageOutcome.INSTALLED) {
       storage.close();
-      throw new IOException("the checkpoint is corrupt and cannot be cloned. Resync this copy first");
+      throw new IOException(
+          "the checkpoint is corrupt and cannot be cloned. Resync this copy first");
     }
     return LogFollower.start(storage, threads);
   }
@@ -192,7 +193,8 @@ public final class RunningClone implements AutoCloseable {
     while (feed(endSequence)) {}
     if (sequence > endSequence) {
       throw new IOException(
-          "the clone is at sequence %d, after the split's sequence %d".formatted(sequence, endSequence));
+          "the clone is at sequence %d, after the split's sequence %d"
+              .formatted(sequence, endSequence));
     }
     if (sequence < endSequence) {
       return false;

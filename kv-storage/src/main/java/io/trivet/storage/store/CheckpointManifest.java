@@ -28,7 +28,12 @@ import org.jspecify.annotations.Nullable;
 /// @param spaces by the number of the database
 /// @param slots rows of other slots are not part of the data, except for the function libraries
 public record CheckpointManifest(
-    long hashSeed, long redoSequence, int redoEpoch, int lastEpoch, List<Integer> spaces, SlotSpan slots) {
+    long hashSeed,
+    long redoSequence,
+    int redoEpoch,
+    int lastEpoch,
+    List<Integer> spaces,
+    SlotSpan slots) {
 
   private static final byte[] ROW = {StoreKey.MANIFEST};
 
@@ -96,7 +101,9 @@ public record CheckpointManifest(
     int redoEpoch = bytes.getInt();
     int lastEpoch = bytes.getInt();
     int databases = bytes.getInt();
-    if (format < FORMAT_OF_ALL_SLOTS || databases < 0 || bytes.remaining() != restBytes(format, databases)) {
+    if (format < FORMAT_OF_ALL_SLOTS
+        || databases < 0
+        || bytes.remaining() != restBytes(format, databases)) {
       return null;
     }
     List<Integer> spaces = new ArrayList<>(databases);
@@ -107,7 +114,8 @@ public record CheckpointManifest(
     if (sum(row, sumAt) != bytes.getInt(sumAt)) {
       return null;
     }
-    SlotSpan slots = format == FORMAT ? new SlotSpan(bytes.getChar(), bytes.getChar()) : SlotSpan.ALL;
+    SlotSpan slots =
+        format == FORMAT ? new SlotSpan(bytes.getChar(), bytes.getChar()) : SlotSpan.ALL;
     return new CheckpointManifest(hashSeed, redoSequence, redoEpoch, lastEpoch, spaces, slots);
   }
 

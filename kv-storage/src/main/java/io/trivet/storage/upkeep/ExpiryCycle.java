@@ -123,8 +123,10 @@ public final class ExpiryCycle {
     List<ColdKey> due = new ArrayList<>();
     for (ExpiryWalk.Due each : coldWalk.step(nowMs, COLD_KEYS_A_STEP * effort)) {
       int space = each.expiry().space();
-      if (!each.isStale() && keyspace.databaseOf(space) >= 0 && !keyspace.droppedSlots().has(space, each.expiry().slot())) {
- due.add(
+      if (!each.isStale()
+          && keyspace.databaseOf(space) >= 0
+          && !keyspace.droppedSlots().has(space, each.expiry().slot())) {
+        due.add(
             residence.coldKey(space, each.expiry().slot(), each.expiry().key(), each.isOfField()));
       }
     }

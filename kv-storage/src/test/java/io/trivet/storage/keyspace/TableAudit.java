@@ -83,7 +83,8 @@ public final class TableAudit {
         .isEqualTo(table.storedKeys() == 0 || resident == table.storedKeys());
     assertThat(table.liveKeys()).as(where + "live").isEqualTo(live + table.storedKeys() - resident);
     boolean isDropped = keyspace.droppedSlots().has(table.space().id(), table.slot());
-    long[] sums = isDropped ? new long[2] : spaces.computeIfAbsent(table.space().id(), id -> new long[2]);
+    long[] sums =
+        isDropped ? new long[2] : spaces.computeIfAbsent(table.space().id(), id -> new long[2]);
     sums[0] += table.liveKeys();
     sums[1] += expiring + table.storedCount().expiring() - residentExpiring;
   }

@@ -158,10 +158,16 @@ final class SplitTest {
   @Test
   void snapshotReplaysTheFrameAndAgreesWithTheDigestsAfterIt() throws IOException {
     write(KEYS / 2, KEYS);
-    try (ImageSource image = ImageSource.make(parent.storage(), new SplittableRandom(1), Long.MAX_VALUE)) {
+    try (ImageSource image =
+        ImageSource.make(parent.storage(), new SplittableRandom(1), Long.MAX_VALUE)) {
       long end = committed.get();
       long trimmed = SlotTrim.append(parent.storage(), LOWER, null, 1);
-      int slot = IntStream.range(0, KEYS).map(i -> Slot.of(key(i).array())).filter(UPPER::contains).min().orElseThrow();
+      int slot =
+          IntStream.range(0, KEYS)
+              .map(i -> Slot.of(key(i).array()))
+              .filter(UPPER::contains)
+              .min()
+              .orElseThrow();
       Verification digests = parent.storage().verify(slot, slot);
       while (digests.isActive()) {
         Thread.yield();
@@ -171,7 +177,8 @@ final class SplitTest {
 
       assertThat(replayed(image, Long.MAX_VALUE, LOWER)).isEqualTo(keysIn(LOWER));
       assertThat(replayed(image, end, UPPER)).as("without the frame").isEqualTo(keysIn(UPPER));
-      assertThatThrownBy(() -> replayed(image, trimmed, UPPER)).hasMessageContaining("lacks a split");
+      assertThatThrownBy(() -> replayed(image, trimmed, UPPER))
+          .hasMessageContaining("lacks a split");
     }
   }
 
@@ -193,7 +200,8 @@ final class SplitTest {
     for (long call = 0; ; call++) {
       SplittableRandom random = new SplittableRandom(call);
       SimFolders folders = new SimFolders(random);
-      for (String name : List.of(CloneInstall.ADOPTED, "clone.adopted/wal", "clone.adopted/checkpoint")) {
+      for (String name :
+          List.of(CloneInstall.ADOPTED, "clone.adopted/wal", "clone.adopted/checkpoint")) {
         folders.with(name, new SimDisk(random.split()));
       }
       folders.crashAt(call);
@@ -211,7 +219,8 @@ final class SplitTest {
 
   /// Its clock stands still, so it neither syncs nor checkpoints on its own.
   private RunningClone beginClone() throws IOException {
-    return RunningClone.begin(parent.storage(), 1, committed::get, child, new SettableClock(), THREADS);
+    return RunningClone.begin(
+        parent.storage(), 1, committed::get, child, new SettableClock(), THREADS);
   }
 
   private Set<Bytes> replayed(ImageSource image, long limit, SlotSpan slots) throws IOException {
@@ -227,7 +236,8 @@ final class SplitTest {
       }
     }
     Set<Bytes> keys = new TreeSet<>();
-    try (SnapshotMaker maker = SnapshotMaker.begin(folder, manifest, new SnapshotSettings(1 << 26, clock, THREADS))) {
+    try (SnapshotMaker maker =
+        SnapshotMaker.begin(folder, manifest, new SnapshotSettings(1 << 26, clock, THREADS))) {
       maker.replay("the log", new ByteArrayInputStream(frames.toByteArray()), (_, _) -> true);
       maker.keepOnly(slots);
       try (Snapshot snapshot = maker.finish()) {

@@ -34,9 +34,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/// A storage on a simulated disk that runs a workload, drops slots, rolls frames back and
-/// restarts, in one thread and in a random order. After each such event it is compared with a
-/// model.
+/// A storage on a simulated disk that runs a workload, drops slots, rolls frames back and restarts,
+/// in one thread and in a random order. After each such event it is compared with a model.
 final class SimTrimNode implements AutoCloseable {
 
   private static final int DATABASES = SimStart.DATABASES;
@@ -120,7 +119,11 @@ final class SimTrimNode implements AutoCloseable {
       txn.unlock();
     }
     for (int database = 0; database < DATABASES; database++) {
-      history.now().database(database).keySet().removeIf(key -> !slots.contains(Slot.of(key.array())));
+      history
+          .now()
+          .database(database)
+          .keySet()
+          .removeIf(key -> !slots.contains(Slot.of(key.array())));
     }
     history.appended(sequence);
     spans.put(sequence, slots);
@@ -190,7 +193,8 @@ final class SimTrimNode implements AutoCloseable {
     Residence residence = new Residence(keyspace());
     return IntStream.range(0, Slot.COUNT)
         .filter(slot -> !kept().contains(slot))
-        .mapToLong(slot -> residence.spacesIn(slot).stream().filter(id -> id != Libraries.SPACE).count())
+        .mapToLong(
+            slot -> residence.spacesIn(slot).stream().filter(id -> id != Libraries.SPACE).count())
         .sum();
   }
 
@@ -202,8 +206,7 @@ final class SimTrimNode implements AutoCloseable {
   }
 
   private void start() throws IOException {
-    recovery =
-SimStart.recover(disk, store, clock);
+    recovery = SimStart.recover(disk, store, clock);
     keyspace().limits(Workload.SMALL);
     committed = recovery.storedSequence();
     cold = new ColdReader(keyspace(), store, clock, 1);

@@ -21,6 +21,7 @@ import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.SessionAccess;
 import io.trivet.server.view.ShardFacts;
+import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.repository.FrameMark;
 import io.trivet.storage.value.Bytes;
@@ -179,14 +180,19 @@ final class Backup {
     };
   }
 
+  /// Sequence, time and last frame; after a split also the slots that are left.
   private static BackupControl.Step cut(Call call, SessionAccess session) {
     return copy -> {
       BackupControl.Cut cut = copy.cut();
       FrameMark last = cut.last();
-      return Reply.array(
-          Reply.integer(cut.sequence()),
-          Reply.integer(cut.timeMs()),
-          Reply.bulk(last == null ? "" : last.text()));
+      List<Reply> words = new ArrayList<>();
+      words.add(Reply.integer(cut.sequence()));
+      words.add(Reply.integer(cut.timeMs()));
+      words.add(Reply.bulk(last == null ? "" : last.text()));
+      if (!cut.slots().equals(SlotSpan.ALL)) {
+        words.add(Reply.bulk(cut.slots().toString()));
+      }
+      return Reply.array(words);
     };
   }
 

@@ -1,0 +1,68 @@
+package io.trivet.storage.repository;
+
+import io.trivet.storage.effect.SlotSpan;
+import io.trivet.storage.image.ImageManifest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A shard at a recovery point: a backup's part, and the archived WAL that leads on from it. After
+/// a split, the part is an ancestor's, and the WAL is that of each ancestor up to its split.
+///
+/// @param source the backup's part
+/// @param legs in the order of replay
+record StoredShard(
+    Repository repository,
+    int number,
+    @Nullable SlotSpan slots,
+    BackupManifest.Shard source,
+    List<StoredShard.Leg> legs)
+    implements ShardCopy {
+
+  /// The frames of a timeline from a sequence up to a point.
+  record Leg(History history, long from, Moment until) {}
+
+  /// A backup's part as it is.
+  static StoredShard of(Repository repository, BackupManifest.Shard source) {
+    return new StoredShard(repository, source.number(), source.slots(), source, List.of());
+  }
+
+  /// The same with more frames, if there is a timeline.
+  StoredShard then(@Nullable History history, long from, Moment until) {
+    List<Leg> more = new ArrayList<>(legs);
+    if (history != null) {
+      more.add(new Leg(history, from, until));
+    }
+    return new StoredShard(repository, number, slots, source, more);
+  }
+
+  /// The same data as that of a shard which a split has left.
+  StoredShard as(int shard, SlotSpan kept) {
+    return new StoredShard(repository, shard, kept, source, legs);
+  }
+
+  @Override
+  public ImageManifest image() {
+    return source.image();
+  }
+
+  @Override
+  public InputStream file(int index) {
+    return repository.read(source.files().get(index));
+  }
+
+  @Override
+  public InputStream frames() throws IOException {
+    InputStream frames = repository.read(source.log());
+    for (Leg leg : legs) {
+      InputStream archived = repository.archive().read(leg.history, leg.from);
+      frames =
+          new SequenceInputStream(
+              frames, new PieceStream(new FramesUntil(archived, leg.from, leg.until)));
+    }
+    return frames;
+  }
+}
