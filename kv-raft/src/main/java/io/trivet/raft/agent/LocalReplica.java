@@ -49,6 +49,11 @@ public interface LocalReplica {
     return false;
   }
 
+  /// On the primary: whether that standby has applied enough of its log to be admitted.
+  default boolean hasApplied(NodeId standby) {
+    return true;
+  }
+
   /// On the primary: asks the standbys to fsync through that sequence. Their acknowledgements show
   /// when they have.
   default void requestStandbySync(long sequence) {}

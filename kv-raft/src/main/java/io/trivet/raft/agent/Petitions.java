@@ -248,7 +248,8 @@ final class Petitions {
           && isCurrentCopy(member)
           && !config.inSync().contains(member.node())
           && standing.lagSequences() <= FAR_BYTES
-          && standing.heldSequence() >= config.floor().sequence()) {
+          && standing.heldSequence() >= config.floor().sequence()
+          && world.replica().hasApplied(member.node())) {
         LogPosition held = floor(standing.heldSequence());
         Proposal admit = new Admit(config.at(), world.self().node(), member, held);
         if (held.sequence() <= standing.heldSequence() && propose(admit, isServing)) {

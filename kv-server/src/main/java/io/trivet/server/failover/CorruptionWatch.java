@@ -86,7 +86,7 @@ final class CorruptionWatch {
 
   /// A newer configuration is committed.
   ///
-  /// @param isAlone whether this is the only copy in its in-sync set
+  /// @param isAlone whether this is the only in-sync copy of a group that has another copy
   void observed(boolean isAlone) {
     if (isAlone && !isLastCopy) {
       health.requestScrub();

@@ -107,8 +107,7 @@ final class DataMember implements LogListener {
             agentSettings(settings, node),
             self,
             quorum,
-            new StoredReplica(
-                storage, files, following, health, group, disk, probe, node.onFailure()),
+            replica(data),
             role,
             group,
             node.random(),
@@ -138,6 +137,13 @@ final class DataMember implements LogListener {
         clockNs,
         node.restart(),
         this::failed);
+  }
+
+  private StoredReplica replica(MemberData data) {
+    StandbyProgress standbys =
+        new StandbyProgress(log, sessions, data.archivedSequence(), () -> agent.status().config());
+    return new StoredReplica(
+        data.storage(), files, following, health, group, disk, probe, standbys, node.onFailure());
   }
 
   private PrimaryRole role(MemberData data) {
@@ -177,7 +183,8 @@ final class DataMember implements LogListener {
             node.restart());
     NodeId self = settings.self().id();
     view.watch(config -> {
-      watch.observed(config.isPrimary(self) && config.inSync().size() == 1);
+      boolean isAlone = config.isPrimary(self) && config.inSync().size() == 1;
+      watch.observed(isAlone && !view.roles().otherCopies().isEmpty());
       group.execute(() -> configChanged(config));
     });
     return watch;

@@ -2,6 +2,7 @@ package io.trivet.server.failover;
 
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.storage.member.Storage;
+import java.util.function.LongSupplier;
 
 /// The data of a member that keeps some.
 ///
@@ -9,10 +10,20 @@ import io.trivet.storage.member.Storage;
 /// @param watermark up to where answers may leave
 /// @param gate whether they may at all; the watermark's permit
 /// @param images for and from other copies
+/// @param archivedSequence up to where the WAL is archived: 0 while that is unknown, or
+///   [#NO_ARCHIVE]; must not block
 public record MemberData(
-    Storage storage, CommitWatermark watermark, RoleGate gate, ImageStore images) {
+    Storage storage,
+    CommitWatermark watermark,
+    RoleGate gate,
+    ImageStore images,
+    LongSupplier archivedSequence) {
+  /// The archived sequence of a member that does not archive its WAL.
+  public static final long NO_ARCHIVE = -1;
+
   /// Of a member whose data is in a directory.
-  public MemberData(Storage storage, CommitWatermark watermark, RoleGate gate) {
-    this(storage, watermark, gate, new StoredImages(storage));
+  public MemberData(
+      Storage storage, CommitWatermark watermark, RoleGate gate, LongSupplier archivedSequence) {
+    this(storage, watermark, gate, new StoredImages(storage), archivedSequence);
   }
 }

@@ -4,6 +4,7 @@ import io.trivet.raft.GroupConfig;
 import io.trivet.raft.InSyncSet;
 import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.Roster;
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.agent.GroupAgent;
 import io.trivet.raft.agent.HandOver;
@@ -289,12 +290,18 @@ final class PlannedFailover implements FailoverControl {
     }
   }
 
-  /// The named standby if it can take over; without a name, the one that has applied the most.
+  /// The named standby if it can take over; without a name, the one that has applied the most,
+  /// preferably with a vote.
   private @Nullable NodeId successor(@Nullable NodeId wanted) {
     InSyncSet inSync = inSync();
+    Roster roster = agent.status().config().roster();
+    Comparator<SessionProgress> suitability =
+        Comparator.<SessionProgress, Boolean>comparing(
+                session -> roster == null || roster.hasVote(session.member().node()))
+            .thenComparingLong(SessionProgress::appliedSequence);
     return sessions.progress().stream()
         .filter(session -> !session.status().isLeaving())
-        .sorted(Comparator.comparingLong(SessionProgress::appliedSequence).reversed())
+        .sorted(suitability.reversed())
         .map(session -> session.member().node())
         .filter(node -> inSync.contains(node) && !isBarred.test(node))
         .filter(node -> wanted == null || wanted.equals(node))

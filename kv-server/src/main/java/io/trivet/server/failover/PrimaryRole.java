@@ -11,6 +11,7 @@ import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.commit.StandbyCopies;
 import io.trivet.server.replication.SessionListener;
 import io.trivet.server.replication.StandbySessions;
+import io.trivet.server.view.FailoverControl;
 import io.trivet.storage.digest.SlotDifference;
 import io.trivet.storage.member.Storage;
 import java.util.Objects;
@@ -36,6 +37,9 @@ import org.slf4j.LoggerFactory;
 final class PrimaryRole implements AgentListener, SessionListener {
 
   private static final Logger LOG = LoggerFactory.getLogger(PrimaryRole.class);
+
+  /// Writes pause for so long at most in a failover that the agent asks for; it asks again.
+  private static final long HANDS_OVER_WITHIN_MS = 500;
 
   private final Storage storage;
   private final CommitWatermark watermark;
@@ -164,6 +168,14 @@ final class PrimaryRole implements AgentListener, SessionListener {
   }
 
   @Override
+  public void handOverWanted(NodeId to) {
+    PlannedFailover planned = failover;
+    if (planned != null) {
+      var _ = planned.begin(new FailoverControl.Request(to, HANDS_OVER_WITHIN_MS, false));
+    }
+  }
+
+  @Override
   public void ended(int epoch) {
     LOG.warn("stepped down epoch={} sequence={}", epoch, storage.log().appendedSequence());
     isServing = false;
@@ -209,7 +221,7 @@ final class PrimaryRole implements AgentListener, SessionListener {
 
   @Override
   public void joined(int epoch, Member member, long session, long copyVersion) {
-    required().joined(epoch, member);
+    required().joined(epoch, member, copyVersion);
     GroupVerification told = verification;
     if (told != null) {
       told.joined(member);

@@ -1,5 +1,6 @@
 package io.trivet.server.failover;
 
+import io.trivet.raft.NodeId;
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.agent.LocalReplica;
 import io.trivet.raft.group.EpochFence;
@@ -28,6 +29,7 @@ final class StoredReplica implements LocalReplica {
   private final AgentScheduler group;
   private final Executor disk;
   private final BootstrapProbe probe;
+  private final StandbyProgress standbys;
   private final Consumer<Throwable> onFailure;
 
   /// @param disk one thread
@@ -40,6 +42,7 @@ final class StoredReplica implements LocalReplica {
       AgentScheduler group,
       Executor disk,
       BootstrapProbe probe,
+      StandbyProgress standbys,
       Consumer<Throwable> onFailure) {
     this.storage = storage;
     this.files = files;
@@ -48,6 +51,7 @@ final class StoredReplica implements LocalReplica {
     this.group = group;
     this.disk = disk;
     this.probe = probe;
+    this.standbys = standbys;
     this.onFailure = onFailure;
   }
 
@@ -84,6 +88,26 @@ final class StoredReplica implements LocalReplica {
   @Override
   public boolean mayFound() {
     return probe.mayBootstrap(storage.log().lastEpoch() > 0);
+  }
+
+  @Override
+  public long copyVersion() {
+    return following.status().copyVersion();
+  }
+
+  @Override
+  public boolean hasApplied(NodeId standby) {
+    return standbys.hasApplied(standby);
+  }
+
+  @Override
+  public boolean isArchiveSource(NodeId copy) {
+    return standbys.isArchiveSource(copy);
+  }
+
+  @Override
+  public void requestStandbySync(long sequence) {
+    standbys.sessions().requestSync(sequence);
   }
 
   @Override

@@ -296,7 +296,10 @@ final class MemberRun {
             config.get(DurabilityOptions.DIR),
             vote,
             surroundings(waiting),
-            stored == null ? null : new MemberData(stored.storage(), stored.watermark(), gate));
+            stored == null
+                ? null
+                : new MemberData(
+                    stored.storage(), stored.watermark(), gate, this::archivedSequence));
     group = joined;
     joined.listen(plan.roleChanged());
     GroupMetrics.bind(metrics, joined, settings);
@@ -306,6 +309,13 @@ final class MemberRun {
           () -> joined.isServing() && !services.pause().holdsWrites(), live, Server.THREADS);
     }
     return joined.access();
+  }
+
+  private long archivedSequence() {
+    BackupControl.Archive archive = backups == null ? BackupControl.Archive.OFF : backups.archive();
+    return archive.status() == BackupControl.ArchiveStatus.OFF
+        ? MemberData.NO_ARCHIVE
+        : archive.sequence();
   }
 
   private NodeSurroundings surroundings(Waiting waiting) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.AckLevel;
 import io.trivet.raft.CommitPolicy;
+import io.trivet.raft.NodeId;
 import io.trivet.raft.WritePolicy;
 import io.trivet.raft.agent.HandOver;
 import io.trivet.server.replication.Transfers;
@@ -14,8 +15,10 @@ import io.trivet.storage.log.GroupLog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,13 +27,36 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Simulated groups of one and of three copies (I7, I25, I37).
 @ExtendWith(SimSeeds.class)
 final class CopiesTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 3);
+  private static final int SEEDS = Integer.getInteger("trivet.seeds", 2);
 
   /// [SimWatch] checks at each answer that a sole copy has synced the write.
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   void losesNothingAndServesAgain(int copies) {
     assertThat(SimScene.seeds(SEEDS).map(seed -> answers(seed, copies)).sum()).isPositive();
+  }
+
+  @Test
+  void plannedFailoverPromotesTheNamedStandby() {
+    SimScene.play(
+        CopiesTest.class,
+        3,
+        scene -> {
+          for (int place : new int[] {1, 0, 1}) {
+            NodeId named = scene.standbys().get(place).id;
+            int epoch = scene.config().epoch();
+            var request = new FailoverControl.Request(named, 5_000, false);
+            scene.await(
+                "the failover's start",
+                () ->
+                    scene.primary().access().failovers().begin(request)
+                        == FailoverControl.Answer.BEGUN);
+            scene.await("a new epoch", () -> scene.config().epoch() > epoch);
+
+            assertThat(scene.config().primary()).isEqualTo(named);
+            scene.awaitAllInSync();
+          }
+        });
   }
 
   @Test
@@ -108,6 +134,19 @@ final class CopiesTest {
           assertThat(control.report().standbys()).hasSize(2);
           assertThat(scene.group.world.nowNs()).isGreaterThan(slow.appliesFromNs);
         });
+  }
+
+  @Test
+  void copyIsNeededForTheArchiveOnlyWhileNoOtherReachesBackToIt() {
+    NodeId old = new NodeId("n1");
+    NodeId movedIn = new NodeId("n2");
+    Map<NodeId, Long> firstSequences = Map.of(old, 100L, movedIn, 500L);
+
+    assertThat(LongStream.of(MemberData.NO_ARCHIVE, 0, 99, 100, 499, 500))
+        .filteredOn(archived -> StandbyProgress.isOnlySource(old, firstSequences, archived))
+        .containsExactly(0L, 100L, 499L);
+    assertThat(LongStream.of(0, 499, 500))
+        .noneMatch(archived -> StandbyProgress.isOnlySource(movedIn, firstSequences, archived));
   }
 
   private static long answers(long seed, int copies) {

@@ -15,18 +15,22 @@ import io.trivet.server.replication.ImageFeed;
 import io.trivet.server.replication.ImageTarget;
 import io.trivet.server.replication.StandbyCopy;
 import io.trivet.storage.disk.SimDisk;
+import io.trivet.storage.log.LogReader;
 import io.trivet.storage.member.ImageOutcome;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.member.StorageListener;
 import io.trivet.storage.member.StorageOptions;
+import io.trivet.storage.memory.Native;
 import io.trivet.storage.time.SettableClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -103,13 +107,53 @@ final class FollowingTest {
     }
   }
 
+  /// With the real RocksDB, whose directory holds the spool in between.
+  @Test
+  void spoolIsInstalledWithItsImageAndAppendedToTheLog(@TempDir Path folder) throws Exception {
+    long end;
+    try (Storage primary = open(folder.resolve("primary"));
+        Storage standby = open(folder.resolve("standby"))) {
+      SomeFrames.fill(primary.log(), 1);
+      SomeFrames.fill(primary.log(), 20_000);
+      end = primary.log().appendedSequence();
+      primary.start(() -> end, () -> false, Thread.ofPlatform().daemon().factory());
+      Images images = ImagesTest.images(primary, random, Long.MAX_VALUE);
+      ImageFeed image = images.open(ImagesTest.STANDBY, Images.idOf(0));
+      var target = new ReceivedImage(new StoredImages(standby), image.manifest(), () -> true);
+      try (LogReader reader = primary.log().reader(0, 1 << 16)) {
+        int bytes = reader.read(end);
+        target.spool().append(0, Native.view(reader.address(), bytes), true);
+      }
+      send(image, target);
+      images.release(ImagesTest.STANDBY);
+    }
+
+    try (Storage standby = open(folder.resolve("standby"));
+        GroupThread group = new GroupThread("main", Thread::new, () -> 0, told::add)) {
+      CompletableFuture<Void> done = new CompletableFuture<>();
+      MemberThreads threads = new MemberThreads(group, Runnable::run, null);
+      new SpoolReplay(data(standby), following(standby), threads, done::completeExceptionally)
+          .start(() -> done.complete(null));
+
+      assertThat(done).succeedsWithin(Duration.ofMinutes(1));
+      assertThat(standby.imageOutcome()).isEqualTo(ImageOutcome.INSTALLED);
+      assertThat(standby.log().durableSequence()).isEqualTo(end);
+      assertThat(standby.log().lastEpoch()).isEqualTo(2);
+      assertThat(folder.resolve("standby/checkpoint")).isDirectoryNotContaining("glob:**/spool-*");
+    }
+  }
+
   private static Lineage withNextEpoch(long startSequence, long endSequence) {
     return new Lineage(
         List.of(new EpochStart(1, 0), new EpochStart(2, startSequence)), endSequence);
   }
 
   private static void send(ImageFeed image, Following following) throws IOException {
-    try (ImageTarget target = following.image(image.manifest())) {
+    send(image, following.image(image.manifest()));
+  }
+
+  private static void send(ImageFeed image, ImageTarget target) throws IOException {
+    try (target) {
       for (ImageTarget.Missing next : target.missing()) {
         ByteBuffer bytes = ByteBuffer.allocate((int) next.bytes());
         image.read(next.file(), next.offset(), bytes);
@@ -128,6 +172,11 @@ final class FollowingTest {
     return MemberFiles.open(disk, random, storage.log().lineage(), new UUID(1, 1));
   }
 
+  private static MemberData data(Storage storage) {
+    RoleGate gate = new RoleGate(() -> 0, () -> false);
+    return new MemberData(storage, new CommitWatermark(0, gate), gate, () -> MemberData.NO_ARCHIVE);
+  }
+
   private Following following(Storage storage) throws IOException {
     GroupMember self =
         new GroupMember(
@@ -137,8 +186,7 @@ final class FollowingTest {
             new NodeAddress("n1", 2));
     var settings =
         new GroupSettings("main", self, List.of(self), CommitPolicy.DEFAULT, 250, 500, 300);
-    RoleGate gate = new RoleGate(() -> 0, () -> false);
-    MemberData data = new MemberData(storage, new CommitWatermark(0, gate), gate);
+    MemberData data = data(storage);
     MemberFiles files = files(storage, new SimDisk(random));
     return new Following(
         data,

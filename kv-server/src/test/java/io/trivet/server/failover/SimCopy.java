@@ -57,6 +57,9 @@ final class SimCopy implements SimPart {
   /// Where its log ended before a rollback across a reboot that it may not detect; null if none.
   @Nullable LogPosition endBeforeRollback;
 
+  /// The version of the roster for which it was created.
+  long copyVersion;
+
   /// How often its data was set aside.
   int setAside;
 

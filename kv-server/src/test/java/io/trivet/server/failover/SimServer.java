@@ -111,7 +111,7 @@ final class SimServer implements StorageListener, AgentScheduler {
     member =
         new DataMember(
             settings,
-            new MemberData(storage, watermark, gate, copy.images),
+            new MemberData(storage, watermark, gate, copy.images, () -> MemberData.NO_ARCHIVE),
             files,
             group.quorum.port(run::later, copy.index),
             machine.pulse,

@@ -32,7 +32,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// One to three copies of a group with the real data path of a member, their quorum, and clients.
+/// One to four copies of a group with the real data path of a member, their quorum, and clients.
 final class SimulatedGroup {
   static final int KEYS = 5;
 
@@ -218,7 +218,10 @@ final class SimulatedGroup {
 
   /// As the member at that place has them.
   GroupSettings settings(int place) {
-    return new GroupSettings(name, members.get(place), members, policy, 250, 500, 300);
+    long copyVersion = place < copies.size() ? copies.get(place).copyVersion : 0;
+    GroupSettings.Bootstrap bootstrap = GroupSettings.Bootstrap.GROUP;
+    return new GroupSettings(
+        name, members.get(place), members, policy, 250, 500, 300, bootstrap, copyVersion);
   }
 
   CommitPolicy policy() {

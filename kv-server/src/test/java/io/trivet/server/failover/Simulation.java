@@ -47,7 +47,7 @@ final class Simulation {
     return ofGroup(seed, plant, 2);
   }
 
-  /// The same with one to three copies.
+  /// The same with one to four copies.
   static Simulation ofGroup(long seed, SimPlant plant, int copies) {
     SimMachines machines = new SimMachines(new SimWorld(seed), copies);
     List<GroupMember> members = members(copies);
@@ -58,10 +58,10 @@ final class Simulation {
     return new Simulation(machines, List.of(group), SimWay::straight, () -> {});
   }
 
-  /// Three members, of which the first have copies.
+  /// Three members, or as many as there are copies; the first have the copies.
   static List<GroupMember> members(int copies) {
     List<GroupMember> members = new ArrayList<>();
-    for (int i = 0; i < 3; i++) {
+    for (int i = 0; i < Math.max(3, copies); i++) {
       NodeAddress address = new NodeAddress("127.0.0.1", PORT + i);
       GroupMember.Kind kind = i < copies ? GroupMember.Kind.DATA : GroupMember.Kind.VOTER;
       members.add(new GroupMember(new NodeId("n" + (i + 1)), kind, address, address));

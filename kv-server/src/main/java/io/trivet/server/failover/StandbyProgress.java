@@ -1,0 +1,71 @@
+package io.trivet.server.failover;
+
+import io.trivet.raft.GroupConfig;
+import io.trivet.raft.NodeId;
+import io.trivet.server.replication.SessionProgress;
+import io.trivet.server.replication.StandbySessions;
+import io.trivet.storage.log.GroupLog;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/// What a primary's agent needs to know of the copies beyond their acknowledgements, to admit and
+/// to drop them (E6).
+///
+/// Threads: any; nothing blocks.
+///
+/// @param archivedSequence as in [MemberData]
+/// @param config the newest configuration known
+record StandbyProgress(
+    GroupLog log,
+    StandbySessions sessions,
+    LongSupplier archivedSequence,
+    Supplier<GroupConfig> config) {
+  /// A copy that is moved in may soon take over, and writes pause while it applies the rest.
+  private static final long MAX_UNAPPLIED_BYTES = 8 << 20;
+
+  /// Whether a standby of a shard is whole (I14). In a move it must have applied nearly all of its
+  /// WAL too; a repair does not wait for that.
+  boolean hasApplied(NodeId standby) {
+    GroupConfig now = config.get();
+    if (now.roster() == null) {
+      return true;
+    }
+    SessionProgress session = sessions.progress(standby);
+    return session != null
+        && session.status().isWhole()
+        && (ResyncRule.isRepair(now, standby)
+            || session.writtenSequence() - session.appliedSequence() <= MAX_UNAPPLIED_BYTES);
+  }
+
+  /// Whether no other in-sync copy could continue the WAL archive.
+  boolean isArchiveSource(NodeId copy) {
+    GroupConfig now = config.get();
+    Map<NodeId, Long> firstSequences = new HashMap<>();
+    for (NodeId node : now.inSync().nodes()) {
+      SessionProgress session = sessions.progress(node);
+      if (now.isPrimary(node)) {
+        firstSequences.put(node, log.firstSequence());
+      } else if (session != null && session.follows()) {
+        firstSequences.put(node, session.status().firstSequence());
+      }
+    }
+    return isOnlySource(copy, firstSequences, archivedSequence.getAsLong());
+  }
+
+  /// Whether only that copy's WAL reaches back to the end of the archive. While that end is
+  /// unknown, the oldest WAL counts as needed.
+  ///
+  /// @param firstSequences where the WAL of each copy begins
+  static boolean isOnlySource(
+      NodeId copy, Map<NodeId, Long> firstSequences, long archivedSequence) {
+    Long own = firstSequences.get(copy);
+    if (own == null || archivedSequence == MemberData.NO_ARCHIVE) {
+      return false;
+    }
+    long needed = archivedSequence == 0 ? own : archivedSequence;
+    return own <= needed
+        && firstSequences.values().stream().filter(at -> at <= needed).count() == 1;
+  }
+}
