@@ -8,8 +8,8 @@ import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks the group to take this member in, again and again until a committed membership names it. A
-/// member that was taken in before finds that in its log.
+/// Asks the group to take this member in, again and again until a committed membership names it as a
+/// voter or a learner. A member that was taken in before finds that in its log.
 ///
 /// To ask twice does no harm: the leader knows whom it has, and can take in only who runs.
 ///
@@ -20,25 +20,26 @@ final class Admission {
   private static final int TRIES_PER_LINE = 20;
 
   private final QuorumSettings settings;
-  private final QuorumStateMachine<?, ?> machine;
+  private final RaftMember member;
   private final NettyRpcClient peers;
   private final CallbackThread callbacks;
-  private final List<PeerAddress> others;
+  private final KnownMembers known;
   private volatile String lastAnswer = "none";
   private final CountDownLatch done = new CountDownLatch(1);
+  private volatile boolean hasJoined;
   private int tries;
 
   Admission(
       QuorumSettings settings,
-      QuorumStateMachine<?, ?> machine,
+      RaftMember member,
+      KnownMembers known,
       NettyRpcClient peers,
       CallbackThread callbacks) {
     this.settings = settings;
-    this.machine = machine;
+    this.member = member;
     this.peers = peers;
     this.callbacks = callbacks;
-    PeerAddress self = settings.self();
-    this.others = settings.members().stream().filter(other -> !other.isAt(self)).toList();
+    this.known = known;
   }
 
   /// Asks until it is done; ends with the callback thread.
@@ -47,11 +48,14 @@ final class Admission {
       return;
     }
     PeerAddress self = settings.self();
-    if (machine.membership().contains(self.peerId())) {
+    MemberSet committed = member.committed().members();
+    if (committed.contains(self)) {
       LOG.info("joined the Raft group as {}", self.peerId());
+      hasJoined = true;
       done.countDown();
       return;
     }
+    List<PeerAddress> others = known.candidates(committed, false);
     if (tries++ % TRIES_PER_LINE == 0) {
       LOG.info(
           "waiting for the Raft leader to admit this member; start a majority of the"
@@ -64,6 +68,11 @@ final class Admission {
       send(other, new JoinRequest.Admit(settings.groupId(), self));
     }
     var _ = callbacks.after(settings.electionTimeoutMs(), this::ask);
+  }
+
+  /// Whether a committed membership has named it. That stays so while a learner is between two.
+  boolean hasJoined() {
+    return hasJoined;
   }
 
   /// This generation is given up: asks no more, and lets go who waits.

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/// The configured members of a group that have lately asked this one to admit them. A majority of
+/// The members of a group that have lately asked this one to admit them. A majority of
 /// them proves that the quorum is lost, and not only out of reach.
 ///
 /// Threads: any.
@@ -32,9 +32,7 @@ final class AdmissionRequests {
 
   /// A member has asked.
   void note(PeerAddress member, long nowNs) {
-    if (isConfigured(member)) {
-      newest.put(member.node(), new Request(member, nowNs));
-    }
+    newest.put(member.node(), new Request(member, nowNs));
   }
 
   /// Those who still ask, each under its newest generation.

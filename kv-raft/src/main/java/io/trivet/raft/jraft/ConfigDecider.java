@@ -5,8 +5,10 @@ import io.trivet.raft.GroupConfigCodec;
 import io.trivet.raft.MalformedConfigException;
 import io.trivet.raft.Outcome;
 import io.trivet.raft.ProposalCodec;
+import io.trivet.raft.Roster;
 import io.trivet.raft.group.GroupConfigMachine;
 import io.trivet.raft.group.RebuildRule;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The quorum of a shard's group decides on its configuration. Persistent: never change, never
@@ -45,6 +47,22 @@ record ConfigDecider() implements Decider<GroupConfig, Outcome> {
   @Override
   public GroupConfig rebuilt(GroupConfig last) {
     return RebuildRule.rebuilt(last);
+  }
+
+  @Override
+  public @Nullable TargetMembers target(GroupConfig config) {
+    Roster roster = config.roster();
+    return roster == null
+        ? null
+        : new TargetMembers(
+            roster.version(), new MemberSet(members(roster, true), members(roster, false)));
+  }
+
+  private static List<PeerAddress> members(Roster roster, boolean hasVote) {
+    return roster.entries().stream()
+        .filter(entry -> entry.hasVote() == hasVote)
+        .map(entry -> PeerAddress.of(entry.peer(), entry.hasCopy()))
+        .toList();
   }
 
   @Override

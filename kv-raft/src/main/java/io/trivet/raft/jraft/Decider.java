@@ -34,6 +34,9 @@ interface Decider<S, O> {
     return last;
   }
 
+  /// The members that a state asks for; null if the group keeps those that it was configured with.
+  @Nullable TargetMembers target(S state);
+
   /// The number of the state's format in a [SealedFile].
   int fileKind();
 

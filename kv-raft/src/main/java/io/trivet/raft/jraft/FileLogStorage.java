@@ -30,11 +30,14 @@ final class FileLogStorage implements LogStorage {
   private static final Logger LOG = LoggerFactory.getLogger(FileLogStorage.class);
 
   private final RaftLogFile file;
+  private final MembershipHistory history;
   private final LogEntryEncoder encoder = V2Encoder.INSTANCE;
   private final LogEntryDecoder decoder = V2Decoder.INSTANCE;
 
-  FileLogStorage(RaftLogFile file) {
+  /// @param history is kept in step with the file
+  FileLogStorage(RaftLogFile file, MembershipHistory history) {
     this.file = file;
+    this.history = history;
   }
 
   @Override
@@ -91,21 +94,29 @@ final class FileLogStorage implements LogStorage {
       encoded.add(encoder.encode(entry));
     }
     long first = entries.getFirst().getId().getIndex();
-    return change(() -> file.append(first, encoded)) ? entries.size() : 0;
+    if (!change(() -> file.append(first, encoded))) {
+      return 0;
+    }
+    entries.forEach(history::appended);
+    return entries.size();
   }
 
   @Override
   public boolean truncatePrefix(long firstIndexKept) {
+    history.pruneBefore(firstIndexKept);
     return change(() -> file.pruneBefore(firstIndexKept));
   }
 
   @Override
   public boolean truncateSuffix(long lastIndexKept) {
+    history.truncateAfter(lastIndexKept);
     return change(() -> file.truncateAfter(lastIndexKept));
   }
 
   @Override
   public boolean reset(long nextLogIndex) {
+    history.truncateAfter(nextLogIndex - 1);
+    history.pruneBefore(nextLogIndex);
     return change(() -> file.reset(nextLogIndex));
   }
 

@@ -19,7 +19,7 @@ import java.util.UUID;
 /// @param attempts by "HOST:PORT"
 record Founders(Map<String, UUID> attempts) {
 
-  /// Of a directory that was made by hand.
+  /// Of a member that was enlisted in a running group, and of a directory that was made by hand.
   static final Founders NONE = new Founders(Map.of());
 
   private static final int KIND = 4;

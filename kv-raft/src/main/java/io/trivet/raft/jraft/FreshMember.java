@@ -65,7 +65,25 @@ public final class FreshMember implements JoinProcessor.Door {
     return !Files.exists(directory);
   }
 
-  /// The identity of this member, with its directory: the one that is there, or a new one.
+  /// The identity of a member that was enlisted in a running group, with its directory: the one that
+  /// is there, or one of a new generation. It never waits and never bootstraps the group (E8).
+  ///
+  /// @param self this member, generation 0
+  /// @throws CorruptRaftFileException if there is a directory and it is of another member
+  /// @throws IOException if the directory cannot be made
+  public static PeerAddress join(
+      String groupId, PeerAddress self, Path directory, RandomGenerator random) throws IOException {
+    if (!asksOthers(directory)) {
+      return identity(directory, groupId, self);
+    }
+    PeerAddress identity = self.withNewGeneration(random);
+    UnfinishedDirectory.open(directory, random).finish(groupId, identity, Founders.NONE);
+    LOG.info("joining the Raft group as={} bootstrap=false", identity.peerId());
+    return identity;
+  }
+
+  /// The identity of a founder, with its directory: the one that is there, or a new one. A node
+  /// that has retired a member of the group is no founder any more.
   ///
   /// @param self this member, generation 0
   /// @param members all members, generation 0, this one among them
@@ -81,8 +99,8 @@ public final class FreshMember implements JoinProcessor.Door {
       RaftPort port,
       RandomGenerator random)
       throws IOException {
-    if (!asksOthers(directory)) {
-      return identity(directory, groupId, self);
+    if (!asksOthers(directory) || port.tombstones().contains(groupId)) {
+      return join(groupId, self, directory, random);
     }
     port.votes().watch(groupId, () -> false);
     UnfinishedDirectory unfinished = UnfinishedDirectory.open(directory, random);

@@ -8,8 +8,13 @@ import io.trivet.raft.Outcome;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.Proposal;
 import io.trivet.raft.ProposalCodec;
+import io.trivet.raft.RaftMembership;
+import io.trivet.raft.Roster;
+import io.trivet.raft.RosterEntry;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /// The quorum that decides on a group's configuration: this member's part of it.
 ///
@@ -27,7 +32,7 @@ public final class JRaftConfigQuorum implements ConfigQuorum {
       PeerVersions own,
       RaftQuorum<GroupConfig, Outcome> raft) {
     this.raft = raft;
-    this.versions = new MemberVersions(settings, own, raft.peers(), raft.callbacks());
+    this.versions = new MemberVersions(raft.known(), own, raft.peers(), raft.callbacks());
     this.settings = settings;
     this.port = port;
   }
@@ -82,12 +87,33 @@ public final class JRaftConfigQuorum implements ConfigQuorum {
     return versions.shared(agreed);
   }
 
+  @Override
+  public RaftMembership membership() {
+    MembershipReport report = raft.membershipReport();
+    Roster roster = raft.state().roster();
+    if (report == null || roster == null) {
+      return RaftMembership.UNKNOWN;
+    }
+    return new RaftMembership(
+        report.rosterVersion(),
+        report.isStable(),
+        roster.entries().stream()
+            .filter(entry -> report.caughtUp().contains(entry.peer()))
+            .map(RosterEntry::node)
+            .collect(Collectors.toSet()));
+  }
+
+  /// The node's map now names these members. This one contacts them until the group has accepted it.
+  public void contact(List<PeerAddress> members) {
+    raft.known().configure(members);
+  }
+
   /// Answers the heartbeats of the other members from now on; the caller closes the result before
   /// this quorum.
   ///
   /// @param promiseMs the silence after which the group gives a member up
   public MemberHeartbeats heartbeats(MemberHeartbeats.Local local, int promiseMs) {
-    return new MemberHeartbeats(settings, raft.peers(), raft.callbacks(), port, local, promiseMs);
+    return new MemberHeartbeats(settings, raft.known(), raft.peers(), raft.callbacks(), port, local, promiseMs);
   }
 
   /// Whether another member is known to lead the Raft group.

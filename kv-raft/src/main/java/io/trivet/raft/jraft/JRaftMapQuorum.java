@@ -1,6 +1,7 @@
 package io.trivet.raft.jraft;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MalformedMapException;
@@ -11,6 +12,7 @@ import io.trivet.raft.map.MapText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -25,7 +27,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A keeper without a directory first has to hear from the others ([FreshMember]), however long
 /// that takes. It waits in the background, since no shard needs this quorum to serve, and refuses
-/// proposals until then.
+/// proposals until then. One that is only wanted joins as a learner, and never bootstraps.
 ///
 /// A keeper that finds the quorum without a map proposes the one that it was given. All were given
 /// the same first one, so it does not matter whose is committed; the others are refused. Keepers
@@ -68,7 +70,7 @@ public final class JRaftMapQuorum implements MapQuorum {
   /// Takes part as one of the keepers; does not wait for the others.
   ///
   /// @param adopted the newest map that this node has; it names the keepers
-  /// @param self one of them
+  /// @param self one of them, or one of the wanted ones
   /// @param directory of the quorum's files; it is made if it is not there
   /// @param port stays the caller's, who closes it after the quorum
   /// @param random names this node's identity in the quorum
@@ -110,12 +112,35 @@ public final class JRaftMapQuorum implements MapQuorum {
   static QuorumSettings settings(
       ClusterMap map, NodeId self, Path directory, int electionTimeoutMs) {
     return new QuorumSettings(
-        "map-" + map.clusterId(),
+        groupId(map),
         address(map, self),
-        map.keepers().stream().map(keeper -> address(map, keeper)).toList(),
+        MapDecider.members(map, map.keepers()),
         directory,
         electionTimeoutMs,
         ANSWER_ELECTIONS * electionTimeoutMs);
+  }
+
+  private static String groupId(ClusterMap map) {
+    return "map-" + map.clusterId();
+  }
+
+  /// Deletes the directory of a keeper that is closed and that the map no longer has, after its
+  /// tombstone is durable (E8).
+  public static void retire(ClusterMap map, Path directory, RaftPort port) throws IOException {
+    port.tombstones().add(groupId(map), map.version());
+    RaftDirectory.delete(directory);
+  }
+
+  /// The node has a newer map, whose keepers this one contacts until they have accepted it.
+  ///
+  /// @return false if it still waits for other keepers than those, and must be started again
+  public boolean follow(ClusterMap map) {
+    RaftQuorum<ClusterMap, MapOutcome> raft = raft();
+    if (raft == null) {
+      return map.keepers().equals(adopted.keepers());
+    }
+    raft.known().configure(MapDecider.members(map, map.keepers()));
+    return true;
   }
 
   /// Says where this node has its newest map. A quorum that is rebuilt here continues with that
@@ -176,6 +201,38 @@ public final class JRaftMapQuorum implements MapQuorum {
   }
 
   @Override
+  public boolean isLeader() {
+    RaftQuorum<ClusterMap, MapOutcome> raft = raft();
+    return raft != null && raft.isLeader();
+  }
+
+  @Override
+  public @Nullable NodeId leader() {
+    RaftQuorum<ClusterMap, MapOutcome> raft = raft();
+    NodeAddress leader = raft == null ? null : raft.leader();
+    return newest.get().nodes().stream()
+        .filter(node -> node.peer().equals(leader))
+        .map(MapNode::id)
+        .findFirst()
+        .orElse(null);
+  }
+
+  @Override
+  public @Nullable List<NodeId> actualKeepers() {
+    RaftQuorum<ClusterMap, MapOutcome> raft = raft();
+    MemberSet members = raft == null ? null : raft.member().settled();
+    if (raft == null || members == null) {
+      return null;
+    }
+    List<NodeId> keepers =
+        raft.state().nodes().stream()
+            .filter(node -> members.hasVoterAt(PeerAddress.of(node.peer(), true)))
+            .map(MapNode::id)
+            .toList();
+    return keepers.size() == members.voters().size() ? keepers : null;
+  }
+
+  @Override
   public void close() {
     entering.shutdownNow();
     entering.close();
@@ -198,14 +255,13 @@ public final class JRaftMapQuorum implements MapQuorum {
   }
 
   private void enter(RandomGenerator random) throws IOException {
+    String groupId = settings.groupId();
+    PeerAddress self = settings.self();
+    Path directory = settings.directory();
     PeerAddress identity =
-        FreshMember.enter(
-            settings.groupId(),
-            settings.self(),
-            settings.members(),
-            settings.directory(),
-            port,
-            random);
+        settings.members().contains(self)
+            ? FreshMember.enter(groupId, self, settings.members(), directory, port, random)
+            : FreshMember.join(groupId, self, directory, random);
     MapDecider decider = new MapDecider(() -> newest.get());
     RaftQuorum<ClusterMap, MapOutcome> raft =
         RaftQuorum.start(settings.as(identity), port, decider, _ -> false, onFailure);
@@ -265,10 +321,9 @@ public final class JRaftMapQuorum implements MapQuorum {
   }
 
   private static PeerAddress address(ClusterMap map, NodeId keeper) {
-    MapNode node = map.node(keeper);
-    if (node == null || !map.keepers().contains(keeper)) {
+    if (!map.runsKeeper(keeper)) {
       throw new IllegalArgumentException(keeper + " is not a metadata voter");
     }
-    return new PeerAddress(node.peer().host(), node.peer().port(), 0, PeerAddress.DATA_PRIORITY);
+    return MapDecider.members(map, List.of(keeper)).getFirst();
   }
 }

@@ -18,6 +18,22 @@ final class JoinProcessor implements RpcProcessor<StringValue> {
   private final Map<String, Door> doors = new ConcurrentHashMap<>();
   private final Map<String, MemberHeartbeats> heartbeats = new ConcurrentHashMap<>();
   private final Map<String, ProgressExchange> exchanges = new ConcurrentHashMap<>();
+  private final Map<String, Reconciler> reconcilers = new ConcurrentHashMap<>();
+  private final Tombstones tombstones;
+
+  JoinProcessor(Tombstones tombstones) {
+    this.tombstones = tombstones;
+  }
+
+  /// From now on `reconciler` answers questions about the membership of its group.
+  void openReconciler(String groupId, Reconciler reconciler) {
+    reconcilers.put(groupId, reconciler);
+  }
+
+  /// Nobody answers such questions any more.
+  void closeReconciler(String groupId, Reconciler reconciler) {
+    reconcilers.remove(groupId, reconciler);
+  }
 
   /// From now on `exchange` answers reports of progress for its group; it does so before the member
   /// has a door.
@@ -63,13 +79,44 @@ final class JoinProcessor implements RpcProcessor<StringValue> {
       call.sendResponse(member.respond(heartbeat));
       return;
     }
+    if (request != null && isForReconciler(call, request)) {
+      return;
+    }
     boolean isAnswered =
         request != null
             && doors.computeIfPresent(request.groupId(), (_, door) -> answer(call, request, door))
                 != null;
-    if (!isAnswered) {
+    if (isAnswered) {
+      return;
+    }
+    if (request instanceof JoinRequest.Ask ask && tombstones.contains(ask.groupId())) {
+      call.sendResponse(new Standing.FoundedWithoutYou().encode());
+    } else {
       answer(call, new Status(RaftError.EPERM, "no question for a group that has a member here"));
     }
+  }
+
+  /// Returns whether the group's reconciler answers the request.
+  private boolean isForReconciler(RpcContext call, JoinRequest request) {
+    Reconciler reconciler = reconcilers.get(request.groupId());
+    if (reconciler != null && request instanceof JoinRequest.Poll) {
+      reconciler.answerPoll(call::sendResponse);
+      return true;
+    }
+    if (reconciler != null && request instanceof JoinRequest.Membership) {
+      reconciler.answerReport(report -> {
+        if (report == null) {
+          answer(call, new Status(RaftError.EPERM, "not the leader"));
+        } else {
+          call.sendResponse(report.encode());
+        }
+      });
+      return true;
+    }
+    if (reconciler != null && request instanceof JoinRequest.Admit) {
+      reconciler.pollMembers();
+    }
+    return false;
   }
 
   private static Door answer(RpcContext call, JoinRequest request, Door door) {
@@ -77,7 +124,7 @@ final class JoinProcessor implements RpcProcessor<StringValue> {
       case JoinRequest.Ask ask -> call.sendResponse(door.standing(ask).encode());
       case JoinRequest.Reaches _ -> door.tryLeader(status -> answer(call, status));
       case JoinRequest.Admit admit -> door.admit(admit.member(), status -> answer(call, status));
-      case JoinRequest.Progress _, JoinRequest.Heartbeat _ ->
+      case JoinRequest.Progress _, JoinRequest.Heartbeat _, JoinRequest.Poll _, JoinRequest.Membership _ ->
           answer(call, new Status(RaftError.EPERM, "no member yet"));
     }
     return door;

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// REACHES GROUP
 /// HEARTBEAT GROUP HOST PORT STATUS
 /// PROGRESS GROUP HOST PORT GENERATION OWN YOURS
+/// POLL GROUP
+/// MEMBERSHIP GROUP
 /// ```
 ///
 /// On the wire: never change, never reuse a word. READS was one, and VERSIONS is the [RpcGreeting].
@@ -46,6 +48,12 @@ sealed interface JoinRequest {
   record Heartbeat(String groupId, NodeAddress member, MemberStatus status)
       implements JoinRequest {}
 
+  /// Which generation are you, and how far have you come? Only in a group with a roster.
+  record Poll(String groupId) implements JoinRequest {}
+
+  /// Leader, does the membership match the roster? Only in a group with a roster.
+  record Membership(String groupId) implements JoinRequest {}
+
   /// As it is on the wire.
   default StringValue encode() {
     return StringValue.of(
@@ -55,6 +63,8 @@ sealed interface JoinRequest {
               "ADMIT %s %s %d %d %d"
                   .formatted(groupId, it.host(), it.port(), it.generation(), it.priority());
           case Reaches reaches -> "REACHES " + reaches.groupId;
+          case Poll poll -> "POLL " + poll.groupId;
+          case Membership membership -> "MEMBERSHIP " + membership.groupId;
           case Heartbeat(String groupId, NodeAddress it, MemberStatus status) ->
               "HEARTBEAT " + groupId + " " + it.host() + " " + it.port() + " " + status.encode();
           case Progress(String groupId, PeerAddress it, RaftProgress own, RaftProgress yours) ->
@@ -92,7 +102,12 @@ sealed interface JoinRequest {
             new NodeAddress(words[2], Integer.parseInt(words[3])),
             MemberStatus.decode(words[4]));
       }
-      return words.length == 2 && words[0].equals("REACHES") ? new Reaches(words[1]) : null;
+      return switch (words.length == 2 ? words[0] : "") {
+        case "REACHES" -> new Reaches(words[1]);
+        case "POLL" -> new Poll(words[1]);
+        case "MEMBERSHIP" -> new Membership(words[1]);
+        default -> null;
+      };
     } catch (IllegalArgumentException e) {
       return null;
     }

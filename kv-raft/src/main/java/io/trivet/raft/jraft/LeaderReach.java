@@ -19,22 +19,21 @@ final class LeaderReach {
   /// Looks at which it was out of reach: one may fall on the moment in which others connect.
   private static final int PATIENCE_LOOKS = 2;
 
-  private final List<PeerAddress> others;
+
   private final Function<PeerAddress, Contact> contacts;
   private int patienceLooks = PATIENCE_LOOKS;
   private int missed;
 
   /// @param contacts tells how it stands with another member; asked once a look at most
-  LeaderReach(QuorumSettings settings, Function<PeerAddress, Contact> contacts) {
+  LeaderReach(Function<PeerAddress, Contact> contacts) {
     this.contacts = contacts;
-    this.others =
-        settings.members().stream().filter(member -> !member.isAt(settings.self())).toList();
   }
 
   /// Whether it has to go now; asked again and again while it leads.
   ///
+  /// @param others the other voters
   /// @param isNeeded whether it must stay all the same
-  boolean isOver(boolean isNeeded) {
+  boolean isOver(List<PeerAddress> others, boolean isNeeded) {
     int majority = (others.size() + 1) / 2 + 1;
     List<Contact> now = isNeeded ? List.of() : others.stream().map(contacts).toList();
     if (isNeeded || 1 + Collections.frequency(now, Contact.MUTUAL) >= majority) {

@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
 
 /// Finds and rebuilds lost quorums among the Raft members on one node (ADR 0042).
 ///
-/// A quorum is rebuilt only if no majority answers and a majority of its members ask for admission
-/// under generations that it has not admitted. Their addresses are then known not to run the old
-/// quorum.
+/// A quorum is rebuilt only if no majority answers, and so many of its voters ask for admission
+/// under generations that it has not admitted that the rest are no majority. Their addresses are
+/// then known not to run the old quorum. The voters are those in this member's log.
 ///
 /// Threads: any that may wait; one rebuild at a time.
 final class LostQuorums implements QuorumRecovery {
@@ -56,19 +56,35 @@ final class LostQuorums implements QuorumRecovery {
           settings.groupId(), false, rejoining(), decider.version(salvage.state()), inSync);
     }
 
-    private int rejoining() {
+    /// The sets of voters that must each have a majority: two during a change.
+    private List<List<PeerAddress>> electorates() {
+      MembershipHistory.Entry newest = lifecycle.storage().memberships().newest();
+      if (newest.isJoint()) {
+        return List.of(newest.oldVoters(), newest.members().voters());
+      }
+      return List.of(newest.index() == 0 ? settings.members() : newest.members().voters());
+    }
+
+    /// How many of these voters have lost their state. A newly enlisted member asks too, but takes
+    /// nobody's place.
+    private int lostOf(List<PeerAddress> voters) {
+      MemberSet committed = running().member().committed().members();
       return (int)
           running().member().applicants().stream()
-              .filter(each -> !running().machine().membership().contains(each.peerId()))
-              .filter(each -> !lifecycle.storage().hasAdmitted(each))
+              .filter(each -> voters.stream().anyMatch(it -> it.isAt(each) && !it.isSame(each)))
+              .filter(each -> !committed.contains(each))
+              .filter(each -> !lifecycle.storage().memberships().hasAdmitted(each))
               .count();
     }
 
+    private int rejoining() {
+      return electorates().stream().mapToInt(this::lostOf).max().orElseThrow();
+    }
+
     /// A survivor that still leads begins to admit a returning member, whose heartbeats confirm its
-    /// reads until it steps down. A rebuilt quorum has fewer members until it has admitted all.
+    /// reads until it steps down.
     private boolean isMajorityInDoubt() {
-      int voters = running().machine().membership().size(); // 0 while the founders are unchanged
-      return rejoining() > 0 && (voters == 0 || voters == settings.members().size());
+      return rejoining() > 0;
     }
 
     private @Nullable String rebuild() throws IOException {
@@ -83,11 +99,11 @@ final class LostQuorums implements QuorumRecovery {
       if (status.version() == 0 && !(running().machine().decider() instanceof MapDecider)) {
         return "this member has no state to rebuild it from";
       }
-      int size = settings.members().size();
-      if (2 * status.rejoining() <= size) {
+      List<List<PeerAddress>> electorates = electorates();
+      if (electorates.stream().allMatch(voters -> 2 * lostOf(voters) < voters.size())) {
         return ("only %d of its %d members are known to have lost their state, and the others may"
                 + " still serve; start them, with an empty dir if the disk is lost")
-            .formatted(status.rejoining(), size);
+            .formatted(status.rejoining(), electorates.getFirst().size());
       }
       lifecycle.rebuild();
       return null;

@@ -1,5 +1,6 @@
 package io.trivet.raft.jraft;
 
+import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MalformedMapException;
 import io.trivet.raft.map.MapMachine;
@@ -7,6 +8,7 @@ import io.trivet.raft.map.MapOutcome;
 import io.trivet.raft.map.MapText;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +59,20 @@ record MapDecider(Supplier<ClusterMap> known) implements Decider<ClusterMap, Map
   public ClusterMap rebuilt(ClusterMap last) {
     ClusterMap heard = known.get();
     return (heard.version() > last.version() ? heard : last).recovered();
+  }
+
+  @Override
+  public @Nullable TargetMembers target(ClusterMap map) {
+    return map.isElastic()
+        ? new TargetMembers(0, new MemberSet(members(map, map.wantedKeepers()), List.of()))
+        : null;
+  }
+
+  /// Nodes of a map as members of its quorum, with generation 0.
+  static List<PeerAddress> members(ClusterMap map, List<NodeId> keepers) {
+    return keepers.stream()
+        .map(keeper -> PeerAddress.of(Objects.requireNonNull(map.node(keeper)).peer(), true))
+        .toList();
   }
 
   @Override

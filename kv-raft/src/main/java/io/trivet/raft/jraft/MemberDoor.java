@@ -1,12 +1,7 @@
 package io.trivet.raft.jraft;
 
-import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.conf.Configuration;
-import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A member that has votes answers those that have none, and its leader.
+///
+/// As leader it replaces a voter by another generation at the same address. That is the only change
+/// that exchanges a vote in one step (E3). With a roster, all others are the [Reconciler]'s.
 ///
 /// Invariants: one change of the membership at a time, and each is made from the newest one. What
 /// the leader takes in catches up first, so a request that is late, of an identity that is gone,
@@ -25,14 +23,14 @@ final class MemberDoor implements JoinProcessor.Door {
   private static final Logger LOG = LoggerFactory.getLogger(MemberDoor.class);
 
   private final RaftStorage storage;
-  private final Node node;
+  private final QuorumStateMachine<?, ?> machine;
   private final RaftMember local;
   private final AdmissionRequests requests;
   private final AtomicBoolean isAdmitting = new AtomicBoolean();
 
-  MemberDoor(RaftStorage storage, Node node, RaftMember local, AdmissionRequests requests) {
+  MemberDoor(RaftStorage storage, QuorumStateMachine<?, ?> machine, RaftMember local, AdmissionRequests requests) {
     this.storage = storage;
-    this.node = node;
+    this.machine = machine;
     this.local = local;
     this.requests = requests;
   }
@@ -57,7 +55,9 @@ final class MemberDoor implements JoinProcessor.Door {
 
   @Override
   public void admit(PeerAddress member, Consumer<Status> done) {
-    requests.note(member, System.nanoTime());
+    if (requests.isConfigured(member) || storage.memberships().newest().members().hasVoterAt(member)) {
+      requests.note(member, System.nanoTime());
+    }
     if (member.generation() == 0) {
       done.accept(new Status(RaftError.EPERM, "generation 0 is for founders"));
     } else if (!isAdmitting.compareAndSet(false, true)) {
@@ -72,26 +72,22 @@ final class MemberDoor implements JoinProcessor.Door {
     }
   }
 
-  private void change(PeerAddress asking, Consumer<Status> done) {
-    PeerId member = asking.peerId();
-    List<PeerId> members = members();
-    if (members == null) {
+  private void change(PeerAddress member, Consumer<Status> done) {
+    if (!machine.isLeader()) {
       done.accept(new Status(RaftError.EPERM, "not the leader"));
       return;
     }
-    List<PeerId> changed = new ArrayList<>(members);
-    changed.replaceAll(each -> each.getEndpoint().equals(member.getEndpoint()) ? member : each);
-    if (!changed.contains(member) && requests.isConfigured(asking)) {
-      changed.add(member); // a rebuilt quorum begins with one member
-    }
-    if (!changed.contains(member)) {
-      done.accept(new Status(RaftError.EPERM, "%s is no address of a member", member));
-    } else if (changed.equals(members)) {
+    MemberSet members = local.members();
+    Status refusal = refusal(member, members, machine.target());
+    if (members.contains(member)) {
       done.accept(Status.OK());
+    } else if (refusal != null) {
+      done.accept(refusal);
     } else {
-      LOG.info("admitting member={} from={}", member, members);
-      node.changePeers(
-          new Configuration(changed),
+      LOG.info("admitting member={} from={}", member, members.voters());
+      local.change(
+          members,
+          members.withVoter(member),
           status -> {
             LOG.info(
                 "admission finished member={} result={}",
@@ -102,12 +98,20 @@ final class MemberDoor implements JoinProcessor.Door {
     }
   }
 
-  /// All members, by the newest entry of the leader's log; null if this one does not lead.
-  private @Nullable List<PeerId> members() {
-    try {
-      return node.listPeers();
-    } catch (IllegalStateException e) {
-      return null;
+  /// Why a member does not get a vote here and now; null if it does.
+  private @Nullable Status refusal(
+      PeerAddress member, MemberSet members, @Nullable TargetMembers target) {
+    if (target == null) {
+      // A rebuilt quorum begins with one member.
+      return members.hasVoterAt(member) || requests.isConfigured(member)
+          ? null
+          : new Status(RaftError.EPERM, "%s is no address of a member", member);
     }
+    if (target.members().at(member) == null) {
+      return new Status(RaftError.EPERM, "the roster does not name %s", member.node());
+    }
+    return members.hasVoterAt(member) && target.members().hasVoterAt(member)
+        ? null
+        : new Status(RaftError.EBUSY, "the leader is adding it as a learner");
   }
 }

@@ -9,9 +9,10 @@ import io.trivet.raft.NodeAddress;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.Presence;
 import io.trivet.raft.peer.PeerPulse;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Heartbeats between the members of one group. Request and response each carry a [MemberStatus].
@@ -57,7 +58,8 @@ public final class MemberHeartbeats implements AutoCloseable {
   private final Local local;
   private final int tickMs;
   private final int timeoutMs;
-  private final Map<NodeAddress, Other> others;
+  private final KnownMembers known;
+  private final Map<NodeAddress, Other> others = new ConcurrentHashMap<>();
   private volatile boolean isMonitoring;
   private volatile boolean isClosed;
 
@@ -66,6 +68,7 @@ public final class MemberHeartbeats implements AutoCloseable {
   /// @param promiseMs the silence after which the group gives a member up
   MemberHeartbeats(
       QuorumSettings settings,
+      KnownMembers known,
       NettyRpcClient peers,
       CallbackThread callbacks,
       RaftPort port,
@@ -78,10 +81,7 @@ public final class MemberHeartbeats implements AutoCloseable {
     this.local = local;
     this.tickMs = Math.min(MOST_TICK_MS, promiseMs / SILENT_TICKS);
     this.timeoutMs = Math.max(LEAST_TIMEOUT_MS, SILENT_TICKS * promiseMs);
-    this.others =
-        settings.members().stream()
-            .filter(member -> !member.isAt(settings.self()))
-            .collect(Collectors.toUnmodifiableMap(PeerAddress::node, Other::new));
+    this.known = known;
     port.joins().openHeartbeats(settings.groupId(), this);
   }
 
@@ -95,25 +95,25 @@ public final class MemberHeartbeats implements AutoCloseable {
   /// Sends heartbeats in quick succession from now on. Every other member is [Presence#UNKNOWN]
   /// until it has answered again. Called once at most.
   public void announceStop() {
-    others.values().forEach(other -> other.presence = Presence.UNKNOWN);
+    others().values().forEach(other -> other.presence = Presence.UNKNOWN);
     callbacks.execute(this::repeatStop);
   }
 
   /// Whether the node with this peer port answered the last request that has ended.
   public boolean answers(NodeAddress member) {
-    Other other = others.get(member);
+    Other other = others().get(member);
     return other != null && other.isAnswering;
   }
 
   /// Whether the member with this peer port is running.
   public Presence presence(NodeAddress member) {
-    Other other = others.get(member);
+    Other other = others().get(member);
     return other == null ? Presence.DOWN : other.presence;
   }
 
   /// Whether the member with this peer port last said that it serves, and still answers.
   public boolean isServing(NodeAddress member) {
-    Other other = others.get(member);
+    Other other = others().get(member);
     return other != null && other.isServing;
   }
 
@@ -125,23 +125,33 @@ public final class MemberHeartbeats implements AutoCloseable {
 
   /// Takes the heartbeat of another member, and returns the response.
   ErrorResponse respond(JoinRequest.Heartbeat heartbeat) {
-    Other other = others.get(heartbeat.member());
+    Other other = others().get(heartbeat.member());
     if (other != null) {
       callbacks.execute(() -> other.requested(heartbeat.status()));
     }
     return ErrorResponse.newBuilder().setErrorCode(0).setErrorMsg(local.status().encode()).build();
   }
 
+  /// The other members; those of a group with a roster come and go.
+  private Map<NodeAddress, Other> others() {
+    List<PeerAddress> members = known.others();
+    members.forEach(member -> others.computeIfAbsent(member.node(), _ -> new Other(member)));
+    if (others.size() > members.size()) {
+      others.keySet().retainAll(members.stream().map(PeerAddress::node).toList());
+    }
+    return others;
+  }
+
   private void tick() {
     if (!isClosed) {
-      others.values().forEach(Other::tick);
+      others().values().forEach(Other::tick);
       var _ = callbacks.after(tickMs, this::tick);
     }
   }
 
   private void repeatStop() {
     if (!isClosed) {
-      others.values().forEach(Other::send);
+      others().values().forEach(Other::send);
       var _ = callbacks.after(STOPPING_INTERVAL_MS, this::repeatStop);
     }
   }

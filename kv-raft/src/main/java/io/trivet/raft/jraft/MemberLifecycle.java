@@ -23,6 +23,7 @@ final class MemberLifecycle<S, O> implements ProgressExchange.Local, AutoCloseab
   private static final Logger LOG = LoggerFactory.getLogger(MemberLifecycle.class);
 
   private final QuorumSettings settings;
+  private final KnownMembers known;
   private final RaftPort port;
   private final int stateKind;
   private final Starter<S, O> starter;
@@ -46,9 +47,14 @@ final class MemberLifecycle<S, O> implements ProgressExchange.Local, AutoCloseab
       Admission admission,
       ElectionPace pace) {
 
-    /// Whether a committed change of members names it, as far as it has seen.
+    /// Whether the committed membership has it as a voter, as far as it has seen.
     boolean isMember() {
-      return machine.membership().contains(self.peerId());
+      return member.committed().members().isVoter(self);
+    }
+
+    /// Whether the committed membership has it as a voter or a learner, as far as it has seen.
+    boolean isListed() {
+      return member.committed().members().contains(self);
     }
   }
 
@@ -65,12 +71,14 @@ final class MemberLifecycle<S, O> implements ProgressExchange.Local, AutoCloseab
   /// @throws IOException if the directory is in use
   MemberLifecycle(
       QuorumSettings settings,
+      KnownMembers known,
       RaftPort port,
       int stateKind,
       Starter<S, O> starter,
       Consumer<Throwable> onFailure)
       throws IOException {
     this.settings = settings;
+    this.known = known;
     this.port = port;
     this.stateKind = stateKind;
     this.starter = starter;
@@ -117,7 +125,8 @@ final class MemberLifecycle<S, O> implements ProgressExchange.Local, AutoCloseab
   }
 
   /// {@inheritDoc} Either a majority lists it, or a leader has sent it entries: a leader does that
-  /// only for members, and for a new generation that catches up.
+  /// only for members, and for a new generation that catches up. A learner counts while the roster
+  /// gives it no vote.
   @Override
   public boolean hasVote() {
     Running<S, O> present = isStopped ? null : running;
@@ -126,7 +135,7 @@ final class MemberLifecycle<S, O> implements ProgressExchange.Local, AutoCloseab
     }
     return storage.equals(confirmed)
         || (present.machine().hasHadLeader()
-            && (present.self().generation() == 0 || present.isMember()));
+            && (present.self().generation() == 0 || present.isMember() || (known.isWantedAsLearner() && present.isListed())));
   }
 
   @Override
@@ -175,6 +184,23 @@ final class MemberLifecycle<S, O> implements ProgressExchange.Local, AutoCloseab
           aside);
     } finally {
       restart(former);
+    }
+  }
+
+  /// Restarts the Raft node on the same directory if it needs that to become a candidate
+  /// ([RaftMember#lacksElectionTimer]).
+  synchronized void restartIfPromoted() {
+    Running<S, O> former = running;
+    if (isClosed || former == null || !former.member().lacksElectionTimer()) {
+      return;
+    }
+    LOG.info("restarting the Raft node after its promotion group={}", settings.groupId());
+    try {
+      stop();
+      restart(former);
+    } catch (IOException e) {
+      isClosed = true;
+      onFailure.accept(e);
     }
   }
 

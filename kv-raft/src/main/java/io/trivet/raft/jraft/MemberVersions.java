@@ -15,16 +15,15 @@ final class MemberVersions {
   private final PeerVersions own;
   private final NettyRpcClient peers;
   private final CallbackThread callbacks;
-  private final List<PeerAddress> others;
+  private final KnownMembers known;
   private final AtomicBoolean isConnecting = new AtomicBoolean();
 
   MemberVersions(
-      QuorumSettings settings, PeerVersions own, NettyRpcClient peers, CallbackThread callbacks) {
+      KnownMembers known, PeerVersions own, NettyRpcClient peers, CallbackThread callbacks) {
     this.own = own;
     this.peers = peers;
     this.callbacks = callbacks;
-    this.others =
-        settings.members().stream().filter(other -> !other.isAt(settings.self())).toList();
+    this.known = known;
   }
 
   /// The highest that all know, and at least `agreed`. While there could be a higher one, the
@@ -34,6 +33,7 @@ final class MemberVersions {
     if (shared <= agreed) {
       return agreed;
     }
+    List<PeerAddress> others = known.others();
     if (isConnecting.compareAndSet(false, true)) {
       others.forEach(other -> peers.checkConnection(other.endpoint(), true));
       var _ = callbacks.after(CONNECT_AGAIN_MS, () -> isConnecting.set(false));

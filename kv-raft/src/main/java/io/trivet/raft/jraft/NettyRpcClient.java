@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.option.RpcOptions;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcClient;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
@@ -25,8 +26,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +52,7 @@ final class NettyRpcClient implements RpcClient {
   private final PeerTransport transport;
   private final Map<Endpoint, PeerLink> links = new ConcurrentHashMap<>();
   private final List<ReplicatorGroup> replicators = new CopyOnWriteArrayList<>();
+  private volatile Object answerLock = new Object();
   private volatile int connectTimeoutMs;
   private volatile LongSupplier slowness = () -> 1;
 
@@ -61,6 +65,7 @@ final class NettyRpcClient implements RpcClient {
     connectTimeoutMs = options.getRpcConnectTimeoutMs();
     if (options instanceof PeerNodeOptions node) {
       slowness = node::slowness;
+      answerLock = node.answerLock();
     }
     return true;
   }
@@ -123,9 +128,13 @@ final class NettyRpcClient implements RpcClient {
       Endpoint endpoint,
       Object request,
       @Nullable InvokeContext context,
-      InvokeCallback callback,
+      InvokeCallback given,
       long timeoutMs)
       throws RemotingException {
+    InvokeCallback callback =
+        request instanceof AppendEntriesRequest append && append.getEntriesCount() == 0
+            ? new SerializedCallback(given, answerLock)
+            : given;
     long limitMs = timeoutMs * slowness.getAsLong();
     Channel channel = link(endpoint).channel();
     if (channel != null) {
@@ -138,6 +147,23 @@ final class NettyRpcClient implements RpcClient {
             .copy() // a hung peer accepts the connection, and never answers the handshake
             .orTimeout(connectTimeoutMs + limitMs, TimeUnit.MILLISECONDS)
             .whenComplete((made, cause) -> callLater(made, cause, request, callback, limitMs));
+  }
+
+  /// Sends a request of Trivet's own.
+  ///
+  /// @param done told once, on `thread`; with null if there was no answer
+  void ask(
+      Endpoint endpoint,
+      Message request,
+      int timeoutMs,
+      Executor thread,
+      Consumer<@Nullable Object> done) {
+    try {
+      invokeAsync(
+          endpoint, request, null, (answer, _) -> thread.execute(() -> done.accept(answer)), timeoutMs);
+    } catch (RemotingException e) {
+      thread.execute(() -> done.accept(null));
+    }
   }
 
   private void callLater(

@@ -6,10 +6,11 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.trivet.raft.NodeAddress;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
-/// One voting member of a Raft group.
+/// One member of a Raft group.
 ///
-/// @param host the address its peer port is bound to
+/// @param host of its peer address, which stays its id when the node moves (ADR 0061)
 /// @param port of the peer port
 /// @param generation 0 of a member that formed the group; drawn at random each time a member comes
 ///   back without its directory, so that the group takes it for somebody new (I6)
@@ -45,6 +46,26 @@ public record PeerAddress(String host, int port, int generation, int priority) {
   /// Whether both are bound to the same port.
   boolean isAt(PeerAddress other) {
     return host.equals(other.host) && port == other.port;
+  }
+
+  /// Whether both are the same generation of one member, whatever their priorities.
+  boolean isSame(PeerAddress other) {
+    return isAt(other) && generation == other.generation;
+  }
+
+  /// A member of generation 0 at a node's peer address.
+  public static PeerAddress of(NodeAddress node, boolean hasCopy) {
+    return new PeerAddress(node.host(), node.port(), 0, hasCopy ? DATA_PRIORITY : VOTER_PRIORITY);
+  }
+
+  /// The library's members; it has null for none.
+  static List<PeerAddress> of(@Nullable List<PeerId> peers) {
+    return peers == null ? List.of() : peers.stream().map(PeerAddress::of).toList();
+  }
+
+  private static PeerAddress of(PeerId peer) {
+    NodeAddress node = node(peer);
+    return new PeerAddress(node.host(), node.port(), peer.getIdx(), Math.max(1, peer.getPriority()));
   }
 
   /// Where its peer port is.

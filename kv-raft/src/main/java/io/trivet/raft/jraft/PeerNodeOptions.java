@@ -27,6 +27,7 @@ final class PeerNodeOptions extends NodeOptions {
   private final PeerTransport transport;
   private final ElectionDelay delay;
   private final LeaderPatience patience;
+  private final Object answerLock = new Object();
   private volatile boolean isStarted;
 
   /// @param electionTimeoutMs silence of the leader after which another one is wanted
@@ -90,6 +91,12 @@ final class PeerNodeOptions extends NodeOptions {
   /// How many times as long as usual everything between the members may take now.
   int slowness() {
     return patience.slowness(System.nanoTime());
+  }
+
+  /// Held while the node takes the answer to a heartbeat or a probe; taken before the library's own
+  /// locks.
+  Object answerLock() {
+    return answerLock;
   }
 
   PeerTransport transport() {

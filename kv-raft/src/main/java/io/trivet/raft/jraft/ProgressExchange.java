@@ -1,13 +1,11 @@
 package io.trivet.raft.jraft;
 
-import com.alipay.sofa.jraft.error.RemotingException;
-import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.google.protobuf.Message;
+import io.trivet.raft.NodeAddress;
 import io.trivet.raft.PeerVersions;
 import java.io.InterruptedIOException;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -41,10 +39,10 @@ final class ProgressExchange implements AutoCloseable {
   /// The answering member cannot say whether the asker is a member.
   private static final int UNLISTED = 20_004;
 
-  /// The answering member leads a majority, and the asker is no member.
+  /// The answering member leads a majority, and the asker's generation can never be a member again.
   private static final int NO_MEMBER = 20_005;
 
-  /// The answering member's log names the asker as a member.
+  /// The answering member's log names the asker as a voter.
   private static final int LISTED = 20_006;
 
   private static final int ANSWER_MS = 3_000;
@@ -56,21 +54,22 @@ final class ProgressExchange implements AutoCloseable {
   private static final int DELAY_MS = 250;
 
   private final String groupId;
-  private final List<PeerAddress> others;
+  private final KnownMembers known;
   private final RaftPort port;
   private final NettyRpcClient peers;
   private final Local local;
   private final CallbackThread thread = new CallbackThread();
   private final AtomicBoolean isRoundDue = new AtomicBoolean();
+  private final List<PeerAddress> firstAsked;
   private final CountDownLatch firstRound;
-  private final Set<PeerAddress> asking = new HashSet<>();
-  private final Set<PeerAddress> askedOnce = new HashSet<>();
+  private final Set<NodeAddress> asking = new HashSet<>();
+  private final Set<NodeAddress> askedOnce = new HashSet<>();
 
   /// The progress of this member that each other one has confirmed.
-  private final Map<PeerAddress, RaftProgress> told = new HashMap<>();
+  private final Map<NodeAddress, RaftProgress> told = new HashMap<>();
 
   /// The directory of this member whose generation each other one has listed.
-  private final Map<PeerAddress, String> listedIn = new HashMap<>();
+  private final Map<NodeAddress, String> listedIn = new HashMap<>();
 
   private volatile boolean isClosed;
 
@@ -96,14 +95,15 @@ final class ProgressExchange implements AutoCloseable {
   private record Question(
       PeerAddress other, RaftStorage storage, RaftProgress own, boolean wasMember) {}
 
-  ProgressExchange(QuorumSettings settings, RaftPort port, NettyRpcClient peers, Local local) {
-    this.groupId = settings.groupId();
-    this.others =
-        settings.members().stream().filter(other -> !other.isAt(settings.self())).toList();
+  ProgressExchange(
+      String groupId, KnownMembers known, RaftPort port, NettyRpcClient peers, Local local) {
+    this.groupId = groupId;
+    this.known = known;
     this.port = port;
     this.peers = peers;
     this.local = local;
-    this.firstRound = new CountDownLatch(others.size());
+    this.firstAsked = known.candidates(local.storage().memberships().newest().members(), false);
+    this.firstRound = new CountDownLatch(firstAsked.size());
   }
 
   /// Begins to answer, asks the others, and waits briefly for those that can be reached.
@@ -127,10 +127,11 @@ final class ProgressExchange implements AutoCloseable {
 
   /// Another member reports; does not block.
   void reported(JoinRequest.Progress report, Consumer<ErrorResponse> answer) {
-    thread.execute(() ->
-        others.stream()
-            .filter(other -> !isClosed && other.isAt(report.member()))
-            .forEach(other -> answer(other, report, answer)));
+    thread.execute(() -> {
+      if (!isClosed) {
+        answer(report.member(), report, answer);
+      }
+    });
   }
 
   /// Returns when nothing is written any more.
@@ -148,8 +149,9 @@ final class ProgressExchange implements AutoCloseable {
     RaftStorage storage = local.storage();
     RaftProgress own = storage.progress();
     boolean hasVote = local.hasVote();
-    for (PeerAddress other : others) {
-      if (!isClosed && !(hasVote && own.equals(told.get(other))) && asking.add(other)) {
+    for (PeerAddress other : known.candidates(storage.memberships().newest().members(), hasVote)) {
+      NodeAddress node = other.node();
+      if (!isClosed && !(hasVote && own.equals(told.get(node))) && asking.add(node)) {
         Question question = new Question(other, storage, own, hasVote || !storage.isNew());
         if (peers.settled(other.endpoint()) == PeerVersions.NONE) {
           call(other, PING, _ -> ask(question)); // the handshake tells its version
@@ -172,7 +174,7 @@ final class ProgressExchange implements AutoCloseable {
       return;
     }
     if (version != PeerVersions.NONE) {
-      told.put(other, question.own()); // it asks when it has been upgraded
+      told.put(other.node(), question.own()); // it asks when it has been upgraded
     }
     ended(other);
   }
@@ -200,7 +202,7 @@ final class ProgressExchange implements AutoCloseable {
         if (response.getErrorCode() == LISTED && question.wasMember()) {
           listed(question);
         }
-        told.put(question.other(), question.own());
+        told.put(question.other().node(), question.own());
         var _ = note(question.other(), theirs);
       } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
         LOG.debug("no progress in the answer of {}", question.other(), e);
@@ -210,16 +212,21 @@ final class ProgressExchange implements AutoCloseable {
   }
 
   private void listed(Question question) {
-    listedIn.put(question.other(), question.own().directory());
-    int votes = 1 + Collections.frequency(listedIn.values(), question.own().directory());
+    String directory = question.own().directory();
+    listedIn.put(question.other().node(), directory);
+    List<PeerAddress> logged = question.storage().memberships().newest().members().voters();
+    PeerAddress self = question.storage().self();
+    List<PeerAddress> others =
+        logged.isEmpty() ? known.others() : logged.stream().filter(it -> !it.isAt(self)).toList();
+    long votes = 1 + others.stream().filter(it -> directory.equals(listedIn.get(it.node()))).count();
     if (2 * votes > others.size() + 1) {
       local.confirm(question.storage());
     }
   }
 
   private void ended(PeerAddress other) {
-    asking.remove(other);
-    if (askedOnce.add(other)) {
+    asking.remove(other.node());
+    if (firstAsked.stream().anyMatch(other::isAt) && askedOnce.add(other.node())) {
       firstRound.countDown();
     }
     changed(); // a round that finds nothing to ask is the last
@@ -229,17 +236,17 @@ final class ProgressExchange implements AutoCloseable {
       PeerAddress other, JoinRequest.Progress report, Consumer<ErrorResponse> answer) {
     requireNotBehind(other, report.yours());
     RaftMember member = local.member();
-    if (member != null && member.leadsWithout(report.member())) {
+    if (member != null && member.hasReplaced(other, report.own().term())) {
       member.readIndex(status ->
           thread.execute(() -> {
-            boolean isSure = status.isOk() && member.leadsWithout(report.member());
+            boolean isSure = status.isOk() && member.hasReplaced(other, report.own().term());
             reply(other, isSure ? NO_MEMBER : UNLISTED, answer);
           }));
     } else {
-      reply(other, member != null && member.lists(report.member()) ? LISTED : UNLISTED, answer);
+      reply(other, member != null && member.members().isVoter(other) ? LISTED : UNLISTED, answer);
     }
     if (note(other, report.own())) {
-      told.remove(other); // it may lead now, and know that this member was replaced
+      told.remove(other.node()); // it may lead now, and know that this member was replaced
       changed();
     }
   }
@@ -267,17 +274,15 @@ final class ProgressExchange implements AutoCloseable {
 
   /// @param done told on this object's thread; null if there was no answer
   private void call(PeerAddress other, Message request, Consumer<@Nullable Object> done) {
-    InvokeCallback heard =
-        (answer, _) ->
-            thread.execute(() -> {
-              if (!isClosed) {
-                done.accept(answer);
-              }
-            });
-    try {
-      peers.invokeAsync(other.endpoint(), request, null, heard, ANSWER_MS);
-    } catch (RemotingException e) {
-      heard.complete(null, e);
+    peers.ask(
+        other.endpoint(),
+        request,
+        ANSWER_MS,
+        thread,
+        answer -> {
+          if (!isClosed) {
+            done.accept(answer);
+          }
+        });
     }
-  }
 }

@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.LeaderChangeContext;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
@@ -35,15 +36,19 @@ final class QuorumStateMachine<S, O> implements StateMachine {
   private final Decider<S, O> decider;
   private final Listener<S, O> listener;
   private final Executor writers;
+  private final MembershipHistory memberships;
   private volatile S state;
+  private volatile long stateIndex;
   private volatile boolean isLeader;
   private volatile boolean hasHadLeader;
   private volatile @Nullable PeerId followed;
-  private volatile Configuration membership = new Configuration();
+
 
   /// @param listener told on the apply thread; neither throws nor blocks
   /// @param writers run the writing of snapshots
-  QuorumStateMachine(Decider<S, O> decider, Listener<S, O> listener, Executor writers) {
+  /// @param memberships is told the members of each snapshot that is loaded
+  QuorumStateMachine(Decider<S, O> decider, Listener<S, O> listener, Executor writers, MembershipHistory memberships) {
+    this.memberships = memberships;
     this.decider = decider;
     this.state = decider.first();
     this.listener = listener;
@@ -85,15 +90,21 @@ final class QuorumStateMachine<S, O> implements StateMachine {
     return followed;
   }
 
-  /// Who votes, as of the last change of members or loaded snapshot; nobody before either.
-  Configuration membership() {
-    return membership;
+  /// The members that the newest applied state asks for; null if they are fixed.
+  @Nullable TargetMembers target() {
+    return decider.target(state);
+  }
+
+  /// A log index at which all that [#state] has returned so far is applied.
+  long stateIndex() {
+    return stateIndex;
   }
 
   @Override
   public void onApply(Iterator entries) {
     while (entries.hasNext()) {
       try {
+        stateIndex = entries.getIndex();
         apply(entries.getData());
       } catch (MalformedConfigException | RuntimeException e) {
         entries.setErrorAndRollback(1, new Status(RaftError.ESTATEMACHINE, "%s", e.toString()));
@@ -120,6 +131,9 @@ final class QuorumStateMachine<S, O> implements StateMachine {
       ByteBuffer payload = file(reader.getPath()).read();
       byte[] bytes = new byte[payload.remaining()];
       payload.get(bytes);
+      SnapshotMeta meta = reader.load();
+      memberships.restored(meta);
+      stateIndex = meta.getLastIncludedIndex();
       restore(decider.decode(bytes));
       return true;
     } catch (MalformedConfigException | IOException | RuntimeException e) {
@@ -150,7 +164,7 @@ final class QuorumStateMachine<S, O> implements StateMachine {
 
   @Override
   public void onConfigurationCommitted(Configuration committed) {
-    membership = new Configuration(committed);
+
     LOG.info("membership={}", committed);
   }
 

@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -156,6 +158,21 @@ public final class RaftDirectory implements AutoCloseable {
     }
     unfinished.finish(groupId, next, Founders.alone(next, unfinished.attempt()));
     return aside;
+  }
+
+  /// Deletes the closed directory of a retired member, after its tombstone is written. Directories
+  /// that were set aside stay.
+  public static void delete(Path path) throws IOException {
+    for (Path root : List.of(path, UnfinishedDirectory.pathOf(path))) {
+      if (Files.exists(root)) {
+        try (Stream<Path> walk = Files.walk(root)) {
+          for (Path each : walk.sorted(Comparator.reverseOrder()).toList()) {
+            Files.delete(each);
+          }
+        }
+        SealedFile.syncName(root);
+      }
+    }
   }
 
   /// Copies the files to `NAME.set-aside-N`, for whoever investigates; returns that path.

@@ -2,12 +2,8 @@ package io.trivet.raft.jraft;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.JRaftUtils;
-import com.alipay.sofa.jraft.Node;
-import com.alipay.sofa.jraft.RaftServiceFactory;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
-import com.alipay.sofa.jraft.conf.Configuration;
-import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
@@ -20,6 +16,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +32,9 @@ final class RaftMember implements ProposeProcessor.LocalLog, AutoCloseable {
   private final RaftPort port;
   private final String groupId;
   private final QuorumStateMachine<?, ?> machine;
-  private final Node node;
+  private final GuardedNode node;
+  private final RaftStorage storage;
+  private final boolean startedAsLearner;
   private final AdmissionRequests requests;
   private final Timer elections = JRaftUtils.raftTimerFactory().getElectionTimer(true, "");
 
@@ -43,8 +42,9 @@ final class RaftMember implements ProposeProcessor.LocalLog, AutoCloseable {
       RaftPort port,
       String groupId,
       QuorumStateMachine<?, ?> machine,
-      Node node,
-      AdmissionRequests requests) {
+      GuardedNode node, RaftStorage storage, boolean startedAsLearner, AdmissionRequests requests) {
+    this.storage = storage;
+    this.startedAsLearner = startedAsLearner;
     this.port = port;
     this.groupId = groupId;
     this.machine = machine;
@@ -59,18 +59,56 @@ final class RaftMember implements ProposeProcessor.LocalLog, AutoCloseable {
       QuorumSettings settings, RaftPort port, QuorumStateMachine<?, ?> machine, RaftStorage storage)
       throws IOException {
     PeerNodeOptions options = options(settings, port, machine, storage);
-    Node node = node(settings.groupId(), settings.self().peerId(), options);
+    MemberSet stored = storage.memberships().newest().members();
+    boolean isLearner = stored.contains(settings.self()) && !stored.isVoter(settings.self());
+    GuardedNode node = node(settings.groupId(), storage, options);
     AdmissionRequests requests = new AdmissionRequests(settings);
-    RaftMember member = new RaftMember(port, settings.groupId(), machine, node, requests);
+    RaftMember member = new RaftMember(port, settings.groupId(), machine, node, storage, isLearner, requests);
     port.take(settings.groupId(), member);
-    port.enter(settings.groupId(), new MemberDoor(storage, node, member, requests));
+    port.enter(settings.groupId(), new MemberDoor(storage, machine, member, requests));
     return member;
   }
 
-  /// Whether the newest membership in this member's log, committed or not, names `other`.
-  boolean lists(PeerAddress other) {
-    Configuration newest = ((NodeImpl) node).getCurrentConf();
-    return newest != null && newest.contains(other.peerId());
+  /// The newest membership in this member's log, committed or not. May wait for the node's lock.
+  MemberSet members() {
+    return node.members();
+  }
+
+  /// The newest membership that this member knows to be committed. Does not block.
+  MembershipHistory.Entry committed() {
+    return storage.memberships().at(node.appliedIndex());
+  }
+
+  /// The committed membership if it is the newest one and not joint; otherwise null. Does not block.
+  @Nullable MemberSet settled() {
+    MembershipHistory.Entry committed = committed();
+    boolean isNewest = committed.index() == storage.memberships().newest().index();
+    return committed.index() > 0 && isNewest && !committed.isJoint() ? committed.members() : null;
+  }
+
+  /// How far this member has come. Does not block.
+  MemberProgress progress() {
+    return new MemberProgress(
+        storage.self().generation(),
+        storage.progress().term(),
+        node.appliedIndex(),
+        storage.lastIndex());
+  }
+
+  /// Whether it was a learner at its start and votes now. The library starts no election timer for
+  /// a learner and none at its promotion, so such a member could not become a candidate.
+  boolean lacksElectionTimer() {
+    return startedAsLearner && storage.memberships().newest().members().isVoter(storage.self());
+  }
+
+  /// See [GuardedNode#setPriority].
+  void setPriority(int priority) {
+    node.setPriority(priority);
+  }
+
+  /// The priority with which it stands in elections.
+  int priority() {
+    return node.getServerId().getPriority();
   }
 
   /// The members that ask this one for admission now.
@@ -78,9 +116,17 @@ final class RaftMember implements ProposeProcessor.LocalLog, AutoCloseable {
     return requests.fresh(System.nanoTime());
   }
 
-  /// Whether this member leads, as far as it knows, and `other` is not among the members.
-  boolean leadsWithout(PeerAddress other) {
-    return machine.isLeader() && !lists(other);
+  /// Whether this member leads, as far as it knows, and the directory of `other` can never count
+  /// again. With a roster, one that is merely absent may be a learner on its way to a vote.
+  ///
+  /// @param term the newest that `other` has seen
+  boolean hasReplaced(PeerAddress other, long term) {
+    MemberSet members = members();
+    return machine.isLeader()
+        && !members.contains(other)
+        && (machine.target() == null
+            || members.at(other) != null
+            || Salvage.isRebuiltBetween(term, storage.progress().term()));
   }
 
   @Override
@@ -129,9 +175,14 @@ final class RaftMember implements ProposeProcessor.LocalLog, AutoCloseable {
     }
   }
 
-  /// Changes who votes; only the leader can.
-  void changeMembers(List<PeerAddress> members, Consumer<Status> done) {
-    node.changePeers(PeerAddress.configuration(members), done::accept);
+  /// See [GuardedNode#change].
+  void change(MemberSet expected, MemberSet next, Consumer<Status> done) {
+    node.change(expected, next, done);
+  }
+
+  /// Begins to let a voter lead; refused during a change. May wait for the library's node lock.
+  Status handOver(PeerAddress to) {
+    return node.transferLeadershipTo(to.peerId());
   }
 
   /// Lets the most advanced other member lead. May wait for the library's node lock.
@@ -168,15 +219,19 @@ final class RaftMember implements ProposeProcessor.LocalLog, AutoCloseable {
     elections.stop();
   }
 
-  private static Node node(String groupId, PeerId self, PeerNodeOptions options)
+  private static GuardedNode node(String groupId, RaftStorage storage, PeerNodeOptions options)
       throws IOException {
+    String failure = "the Raft node does not start: " + storage.self();
+    GuardedNode node = new GuardedNode(groupId, storage, options.answerLock());
     try {
-      Node node = RaftServiceFactory.createAndInitRaftNode(groupId, self, options);
-      options.nodeStarted();
-      return node;
+      if (!node.init(options)) {
+        throw new IOException(failure);
+      }
     } catch (IllegalStateException e) {
-      throw new IOException("the Raft node does not start: " + self, e);
+      throw new IOException(failure, e);
     }
+    options.nodeStarted();
+    return node;
   }
 
   private static PeerNodeOptions options(

@@ -40,7 +40,8 @@ public final class RaftPort implements AutoCloseable {
   private final PeerPulse pulse = new PeerPulse();
   private final VoteHealth votes = new VoteHealth();
   private final LostQuorums lostQuorums = new LostQuorums();
-  private final JoinProcessor joins = new JoinProcessor();
+  private final Tombstones tombstones;
+  private final JoinProcessor joins;
   private final ProposeProcessor proposals = new ProposeProcessor();
   private final List<ConnectionClosedEventListener> closedListeners;
   private final Map<RpcMessageType, RpcProcessor<?>> processors =
@@ -49,6 +50,13 @@ public final class RaftPort implements AutoCloseable {
   /// @param host by which the members of the groups know this node
   /// @param port that the peer port will have
   public RaftPort(PeerTransport transport, String host, int port) {
+    this(transport, host, port, Tombstones.inMemory());
+  }
+
+  /// A port whose members can retire.
+  public RaftPort(PeerTransport transport, String host, int port, Tombstones tombstones) {
+    this.tombstones = tombstones;
+    this.joins = new JoinProcessor(tombstones);
     this.transport = transport;
     this.endpoint = new PeerAddress(host, port, 0, 1).endpoint();
     Executor requests = transport.requests();
@@ -93,6 +101,11 @@ public final class RaftPort implements AutoCloseable {
   /// What an operator can ask of the members on this port when a quorum may be lost.
   public QuorumRecovery recovery() {
     return lostQuorums;
+  }
+
+  /// The groups from which this node has retired a member.
+  public Tombstones tombstones() {
+    return tombstones;
   }
 
   LostQuorums lostQuorums() {

@@ -2,6 +2,7 @@ package io.trivet.raft.jraft;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.google.protobuf.ByteString;
+import io.trivet.raft.NodeAddress;
 import io.trivet.raft.jraft.MemberLifecycle.Running;
 import io.trivet.raft.peer.PeerPulse;
 import io.trivet.raft.peer.PeerTransport;
@@ -48,7 +49,9 @@ final class RaftQuorum<S, O> implements AutoCloseable {
   private S shown;
   private final int answerTimeoutMs;
   private final MemberLifecycle<S, O> lifecycle;
+  private final KnownMembers known;
   private final ProgressExchange exchange;
+  private final Reconciler reconciler;
   private final NettyRpcClient peers;
   private final LeaderWatchdog watchdog;
   private final LeaderReach reach;
@@ -78,14 +81,15 @@ final class RaftQuorum<S, O> implements AutoCloseable {
     pulse = port.pulse();
     peers = new NettyRpcClient(transport);
     peers.init(new PeerNodeOptions(transport, settings.electionTimeoutMs(), 1));
-    lifecycle = new MemberLifecycle<>(settings, port, decider.fileKind(), this::run, onFailure);
-    exchange = new ProgressExchange(settings, port, peers, lifecycle);
+    known = new KnownMembers(settings);
+    lifecycle = new MemberLifecycle<>(settings, known, port, decider.fileKind(), this::run, onFailure);
+    exchange = new ProgressExchange(settings.groupId(), known, port, peers, lifecycle);
+    reconciler = new Reconciler(settings.groupId(), port, peers, lifecycle, this::announceCommit);
     watchdog = new LeaderWatchdog(settings.electionTimeoutMs());
     watchEveryMs = settings.electionTimeoutMs() * LeaderWatchdog.CONTENT_TIMEOUTS;
     AskedContacts asked = new AskedContacts(settings.groupId(), peers);
     reach =
-        new LeaderReach(
-            settings, other -> pulse.isKept() ? pulse.contact(other.node()) : asked.ask(other));
+        new LeaderReach(other -> pulse.isKept() ? pulse.contact(other.node()) : asked.ask(other));
   }
 
   /// Takes part in a group.
@@ -117,6 +121,8 @@ final class RaftQuorum<S, O> implements AutoCloseable {
   private void begin() throws IOException {
     exchange.start();
     lifecycle.start();
+    reconciler.start();
+    callbacks.execute(this::reconcile);
     var _ = callbacks.after(watchEveryMs, this::watchLeader);
     pulse.watch(pulseWatcher);
     keepPace();
@@ -124,11 +130,11 @@ final class RaftQuorum<S, O> implements AutoCloseable {
 
   private Running<S, O> run(QuorumSettings settings, RaftStorage storage) throws IOException {
     QuorumStateMachine<S, O> machine =
-        new QuorumStateMachine<>(decider, new Decisions(), port.transport().events());
+        new QuorumStateMachine<>(decider, new Decisions(), port.transport().events(), storage.memberships());
     RaftMember member = RaftMember.start(settings, port, machine, storage);
-    Admission admission = new Admission(settings, machine, peers, callbacks);
+    Admission admission = new Admission(settings, member, known, peers, callbacks);
     // A request for admission says that this member has lost its state (LostQuorums).
-    if (settings.self().generation() > 0 && !storage.hasAdmitted(settings.self())) {
+    if (settings.self().generation() > 0 && !storage.memberships().hasAdmitted(settings.self())) {
       callbacks.execute(admission::ask);
     }
     return new Running<>(
@@ -158,6 +164,35 @@ final class RaftQuorum<S, O> implements AutoCloseable {
   /// The connections to the other members.
   NettyRpcClient peers() {
     return peers;
+  }
+
+  /// The other members.
+  KnownMembers known() {
+    return known;
+  }
+
+  /// See [Reconciler#report].
+  @Nullable MembershipReport membershipReport() {
+    return known.hasRoster() ? reconciler.report() : null;
+  }
+
+  /// The newest state that is applied here.
+  S state() {
+    return running().machine().state();
+  }
+
+  /// This member's Raft node.
+  RaftMember member() {
+    return running().member();
+  }
+
+  /// The peer address of the leader, which may be this member; null if none is known.
+  @Nullable NodeAddress leader() {
+    PeerId followed = running().machine().followed();
+    if (followed != null) {
+      return PeerAddress.node(followed);
+    }
+    return isLeader() ? self().node() : null;
   }
 
   /// Where it calls back.
@@ -228,7 +263,7 @@ final class RaftQuorum<S, O> implements AutoCloseable {
     }
   }
 
-  /// Whether a committed membership has this member in it, as far as this member has seen.
+  /// Whether the committed membership has this member as a voter, as far as this member has seen.
   boolean isMember() {
     return running().isMember();
   }
@@ -242,7 +277,7 @@ final class RaftQuorum<S, O> implements AutoCloseable {
   /// Whether [#awaitAdmission] would return at once.
   boolean isAdmitted() {
     Running<S, O> running = running();
-    return !running.wasNew() || running.isMember();
+    return !running.wasNew() || running.admission().hasJoined() || running.isListed();
   }
 
   /// Waits, as long as it takes, until a member that was never in a membership is taken in. So what
@@ -251,19 +286,6 @@ final class RaftQuorum<S, O> implements AutoCloseable {
     while (!isAdmitted()) {
       running().admission().await();
     }
-  }
-
-  /// Changes who votes, as when a member comes back under another generation. Only the leader can,
-  /// and a member that was just started may have to be tried again.
-  ///
-  /// @param changed told once: null when it is done, else why not, or why nobody knows
-  void changeMembers(List<PeerAddress> members, Consumer<@Nullable String> changed) {
-    running()
-        .member()
-        .changeMembers(
-            members,
-            status ->
-                callbacks.execute(() -> changed.accept(status.isOk() ? null : status.toString())));
   }
 
   /// Writes a snapshot now; one is written every ten minutes anyway. The one after it prunes the
@@ -279,6 +301,7 @@ final class RaftQuorum<S, O> implements AutoCloseable {
     isClosed = true;
     pulse.unwatch(pulseWatcher);
     exchange.close();
+    reconciler.close();
     try {
       peers.shutdown();
       lifecycle.close();
@@ -306,14 +329,24 @@ final class RaftQuorum<S, O> implements AutoCloseable {
       case FAIL -> onFailure.accept(new IllegalStateException("the Raft leader is stuck"));
       case NOTHING -> {}
     }
-    if (machine.isLeader() && reach.isOver(isNeeded.test(machine.state()))) {
+    List<PeerAddress> others = member.committed().members().without(self()).voters();
+    if (machine.isLeader() && reach.isOver(others, isNeeded.test(machine.state()))) {
       LOG.warn(
           "transferring Raft leadership because the other members cannot reach this peer"
               + " port. Check the firewall and the configured port self={}",
           self().peerId());
       whenUnlocked(member::handOver);
     }
+    reconcile();
     var _ = callbacks.after(watchEveryMs, this::watchLeader);
+  }
+
+  /// A member that has applied nothing since its start may have been promoted all the same.
+  private void reconcile() {
+    RaftMember member = lifecycle.member();
+    if (known.hasRoster() || (member != null && member.lacksElectionTimer())) {
+      reconciler.wake();
+    }
   }
 
   /// Waits for the leader as the beats of the nodes allow it.
@@ -388,6 +421,9 @@ final class RaftQuorum<S, O> implements AutoCloseable {
   private void show(S state) {
     if (decider.version(state) >= decider.version(shown)) {
       shown = state;
+      if (known.follow(decider.target(state))) {
+        reconcile();
+      }
       watchers.forEach(watcher -> watcher.accept(state));
     }
   }
@@ -422,6 +458,7 @@ final class RaftQuorum<S, O> implements AutoCloseable {
       callbacks.execute(proposals::leaderFound);
       // A new leader commits an entry of its own; a follower's reads and proposals wait for it.
       callbacks.execute(RaftQuorum.this::announceCommit);
+      callbacks.execute(RaftQuorum.this::reconcile);
       keepPace();
     }
 

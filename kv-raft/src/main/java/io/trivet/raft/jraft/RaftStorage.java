@@ -1,7 +1,7 @@
 package io.trivet.raft.jraft;
 
-import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.entity.codec.v2.V2Decoder;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,6 +17,7 @@ final class RaftStorage implements AutoCloseable {
   private final SnapshotFiles snapshot;
   private final PeerProgress peers;
   private final RaftLogFile log;
+  private final MembershipHistory memberships = new MembershipHistory();
   private final boolean isNew;
   private volatile long term;
 
@@ -28,8 +29,18 @@ final class RaftStorage implements AutoCloseable {
     term = directory.openVotes((_, _) -> {}).getTerm();
     snapshot = SnapshotFiles.checkNewest(directory.snapshots(), stateKind);
     peers = PeerProgress.read(settings.directory());
+    SnapshotMeta meta = snapshot.meta();
     log = directory.openLog();
     isNew = self.generation() > 0 && log.last() == 0;
+    for (long index = log.first(); index <= log.last(); index++) {
+      LogEntry entry = entry(index);
+      if (entry != null) {
+        memberships.appended(entry);
+      }
+    }
+    if (meta != null) {
+      memberships.restored(meta);
+    }
   }
 
   /// Opens and checks the directory.
@@ -76,19 +87,9 @@ final class RaftStorage implements AutoCloseable {
     return isNew;
   }
 
-  /// Whether the log has a completed change of the membership that names that member. A leader
-  /// appends that entry only after the joint membership is committed, so no later leader undoes it.
-  boolean hasAdmitted(PeerAddress member) {
-    for (long index = log.last(); index >= log.first(); index--) {
-      LogEntry entry = entry(index);
-      if (entry != null
-          && entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION
-          && (entry.getOldPeers() == null || entry.getOldPeers().isEmpty())
-          && entry.getPeers().contains(member.peerId())) {
-        return true;
-      }
-    }
-    return false;
+  /// The memberships in its snapshot and log.
+  MembershipHistory memberships() {
+    return memberships;
   }
 
   /// With whom it formed its group.
@@ -96,9 +97,10 @@ final class RaftStorage implements AutoCloseable {
     return founders;
   }
 
-  /// Whether this member knows that its group has been formed.
+  /// Whether this member knows that its group has been formed. One that was enlisted in a running
+  /// group has no founders.
   boolean knowsOfVotes() {
-    return self.generation() == 0 || log.last() > 0 || directory.hasPredecessor();
+    return self.generation() == 0 || log.last() > 0 || directory.hasPredecessor() || founders.equals(Founders.NONE);
   }
 
   /// What it has seen of the other members.
@@ -118,7 +120,7 @@ final class RaftStorage implements AutoCloseable {
           term = newTerm;
           written.written(newTerm, tookNs);
         });
-    return new FileServiceFactory(new FileLogStorage(log), votes, snapshot);
+    return new FileServiceFactory(new FileLogStorage(log, memberships), votes, snapshot);
   }
 
   /// An entry of the log; null if the log does not have it.
@@ -139,6 +141,11 @@ final class RaftStorage implements AutoCloseable {
   boolean isBehind(RaftProgress reported) {
     long last = log.last();
     return new RaftProgress(id(), term, last).isBefore(reported);
+  }
+
+  /// The index of the last entry on its disk, in the log or in the snapshot.
+  long lastIndex() {
+    return log.last();
   }
 
   /// The term of the last log entry; without one, the newest term that it has seen.

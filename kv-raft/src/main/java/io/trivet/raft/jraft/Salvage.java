@@ -23,6 +23,11 @@ record Salvage<S>(S state, long lastIndex, long term) {
   /// More elections than the lost members can have held without this one.
   private static final long SKIPPED_TERMS = 1L << 32;
 
+  /// Whether a quorum was rebuilt after a member last saw one term and before the leader's.
+  static boolean isRebuiltBetween(long memberTerm, long leaderTerm) {
+    return memberTerm > 0 && leaderTerm - memberTerm >= SKIPPED_TERMS / 2;
+  }
+
   /// Reads the files of a member, which may be running.
   static <S, O> Salvage<S> read(RaftStorage storage, Decider<S, O> decider) throws IOException {
     long index = SnapshotFiles.checkNewest(storage.snapshots(), decider.fileKind()).index();

@@ -43,7 +43,7 @@ final class SealedFile {
 
   /// All that this version writes. One of them in the wrong file is a misdirected write; any other
   /// is a newer format.
-  private static final Set<Integer> KINDS = Set.of(1, 2, 3, 4, 5, 6, 16, 20, 21);
+  private static final Set<Integer> KINDS = Set.of(1, 2, 3, 4, 5, 6, 16, 20, 21, 22);
 
   private final Path path;
   private final int kind;

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,6 +66,16 @@ record SnapshotFiles(long index, Map<String, ByteBuffer> files) {
   static SnapshotFiles seal(Path directory, long index) throws IOException {
     metaCopy(directory).replace(read(directory.resolve(META)));
     return of(directory, index);
+  }
+
+  /// The index, term and members of a snapshot that was checked; null if there is no snapshot.
+  @Nullable SnapshotMeta meta() throws IOException {
+    ByteBuffer file = files.get(META);
+    if (file == null) {
+      return null;
+    }
+    int messageAt = file.getInt(0) + 2 * Integer.BYTES;
+    return LocalSnapshotPbMeta.parseFrom(file.duplicate().position(messageAt)).getMeta();
   }
 
   /// Writes again each file that is no longer what it was.

@@ -43,7 +43,7 @@ final class UnfinishedDirectory {
   ///
   /// @param finished the directory that is to be made
   static UnfinishedDirectory open(Path finished, RandomGenerator random) throws IOException {
-    Path path = finished.resolveSibling(finished.getFileName() + ".new");
+    Path path = pathOf(finished);
     Path file = path.resolve(ATTEMPT);
     UUID begun = read(file);
     if (begun != null) {
@@ -56,6 +56,11 @@ final class UnfinishedDirectory {
     bytes.putLong(attempt.getMostSignificantBits()).putLong(attempt.getLeastSignificantBits());
     new SealedFile(file, KIND).replace(bytes.flip());
     return new UnfinishedDirectory(finished, path, attempt);
+  }
+
+  /// Where the attempt to make a directory is kept.
+  static Path pathOf(Path finished) {
+    return finished.resolveSibling(finished.getFileName() + ".new");
   }
 
   UUID attempt() {

@@ -8,7 +8,7 @@
 /// Main types: `RaftQuorum` is this node's part of any quorum, and its `Decider` says what that
 /// decides about; `JRaftConfigQuorum` is the quorum of a group, `JRaftMapQuorum` that of the
 /// cluster's map; `RaftDirectory` is what one member keeps on disk (`RaftLogFile`, `SealedFile`);
-/// `RaftPort` and `NettyRpcClient` speak on the peer port.
+/// `Reconciler` changes the membership; `RaftPort` and `NettyRpcClient` speak on the peer port.
 ///
 /// Threads: the library's own, one event loop of the peer port, and the threads named in
 /// `PeerTransport`. No callback of this package blocks the loop or the library's apply thread.

@@ -1,6 +1,9 @@
 package io.trivet.raft.map;
 
+import io.trivet.raft.NodeId;
+import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The keepers of the cluster's map, as one of them sees them: the one place where the map changes.
 ///
@@ -23,6 +26,17 @@ public interface MapQuorum extends AutoCloseable {
 
   /// Whether this keeper's vote counts: the others have accepted its generation since it started.
   boolean isMember();
+
+  /// Whether this keeper leads the quorum, as far as it knows. A deposed leader may still think so,
+  /// but what it proposes is checked like any other proposal.
+  boolean isLeader();
+
+  /// The keeper that leads, which may be this one; null if none is known.
+  @Nullable NodeId leader();
+
+  /// The keepers that vote, by the newest committed Raft membership known here. Null while that is
+  /// joint or a later one is not committed yet, and until this keeper has caught up.
+  @Nullable List<NodeId> actualKeepers();
 
   /// Stops taking part. Proposals without an outcome answer [MapOutcome.Unknown].
   @Override

@@ -228,9 +228,11 @@ class JRaftConfigQuorumTest {
   }
 
   private static boolean change(QuorumPeer leader, List<PeerAddress> members) {
-    CompletableFuture<String> changed = new CompletableFuture<>();
-    leader.quorum.raft().changeMembers(members, why -> changed.complete(why == null ? "" : why));
-    return changed.orTimeout(20, TimeUnit.SECONDS).join().isEmpty();
+    CompletableFuture<Boolean> changed = new CompletableFuture<>();
+    RaftMember member = leader.quorum.raft().member();
+    member.change(
+        member.members(), new MemberSet(members, List.of()), done -> changed.complete(done.isOk()));
+    return changed.orTimeout(20, TimeUnit.SECONDS).join();
   }
 
   private static void snapshot(QuorumPeer peer) {

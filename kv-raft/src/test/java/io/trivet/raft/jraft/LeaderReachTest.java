@@ -19,20 +19,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("servers")
 final class LeaderReachTest {
   private static final int ELECTION_TIMEOUT_MS = 300;
+  private static final List<PeerAddress> OTHERS =
+      List.of(new PeerAddress("n2", 1, 0, 1), new PeerAddress("n3", 1, 0, 1));
 
   @TempDir private Path parent;
   private final PeerPulse pulse = new PeerPulse();
   private final LeaderReach reach =
-      new LeaderReach(settings(), other -> pulse.contact(other.node()));
-
-  private static QuorumSettings settings() {
-    List<PeerAddress> members =
-        List.of(
-            new PeerAddress("n1", 1, 0, 1),
-            new PeerAddress("n2", 1, 0, 1),
-            new PeerAddress("n3", 1, 0, 1));
-    return new QuorumSettings("g", members.getFirst(), members, Path.of("none"), 300, 1_000);
-  }
+      new LeaderReach(other -> pulse.contact(other.node()));
 
   /// Its own connections work and those to it do not, as behind a firewall.
   @Test
@@ -115,7 +108,7 @@ final class LeaderReachTest {
     pulse.contacts(node -> node.host().equals("n2") ? second : third);
     List<Integer> over = new ArrayList<>();
     for (int look = 1; look <= looks; look++) {
-      if (reach.isOver(false)) {
+      if (reach.isOver(OTHERS, false)) {
         over.add(look);
       }
     }

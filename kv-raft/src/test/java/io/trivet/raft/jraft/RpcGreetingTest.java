@@ -70,7 +70,7 @@ final class RpcGreetingTest {
 
   private static EmbeddedChannel server(PeerTransport transport) {
     EmbeddedChannel channel = new EmbeddedChannel();
-    JoinProcessor joins = new JoinProcessor();
+    JoinProcessor joins = new JoinProcessor(Tombstones.inMemory());
     channel
         .pipeline()
         .addLast(

@@ -76,6 +76,21 @@ final class AddressWatchTest {
     }
 
     @Override
+    public boolean isLeader() {
+      return false;
+    }
+
+    @Override
+    public @Nullable NodeId leader() {
+      return null;
+    }
+
+    @Override
+    public @Nullable List<NodeId> actualKeepers() {
+      return null;
+    }
+
+    @Override
     public boolean isMember() {
       return true;
     }

@@ -1,0 +1,119 @@
+package io.trivet.raft.jraft;
+
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.State;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
+import com.google.protobuf.Message;
+import java.util.function.Consumer;
+
+/// The library's Raft node, with the guards that a changing membership needs (ADR 0060).
+///
+/// Threads: any; all methods but [#appliedIndex] may wait for the node's lock.
+final class GuardedNode extends NodeImpl {
+  private final RaftStorage storage;
+  private final Object answerLock;
+  private volatile long appliedIndex;
+
+  /// @param answerLock see [PeerNodeOptions#answerLock]
+  GuardedNode(String groupId, RaftStorage storage, Object answerLock) {
+    super(groupId, storage.self().peerId());
+    this.storage = storage;
+    this.answerLock = answerLock;
+  }
+
+  /// Takes local and forwarded reads. The library counts the leader towards the majority even if
+  /// its newest membership has dropped it, so such a leader confirms nothing (E4).
+  @Override
+  public void handleReadIndexRequest(
+      ReadIndexRequest request, RpcResponseClosure<ReadIndexResponse> done) {
+    readLock.lock();
+    try {
+      if (isLeader(false) && !getCurrentConf().contains(getServerId())) {
+        done.run(new Status(RaftError.EPERM, "the leader is leaving the group"));
+      } else {
+        super.handleReadIndexRequest(request, done);
+      }
+    } finally {
+      readLock.unlock();
+    }
+  }
+
+  /// The library refuses the pre-vote of a candidate that it does not know, so a member that missed
+  /// an addition and the added member could never elect a leader together. A candidate with a
+  /// longer log may know better. A pre-vote promises nothing, and the vote itself has no such check.
+  @Override
+  public Message handlePreVoteRequest(RequestVoteRequest request) {
+    Message answer = super.handlePreVoteRequest(request);
+    LogId theirs = new LogId(request.getLastLogIndex(), request.getLastLogTerm());
+    if (answer instanceof RequestVoteResponse refusal
+        && !refusal.hasErrorResponse()
+        && request.getTerm() > refusal.getTerm()
+        && getLeaderId() == null
+        && !getCurrentConf().contains(PeerId.parsePeer(request.getServerId()))
+        && theirs.compareTo(new LogId(storage.lastIndex(), storage.lastTerm())) > 0) {
+      return refusal.toBuilder().setGranted(true).build();
+    }
+    return answer;
+  }
+
+  /// The newest membership in the log, committed or not; of a joint one, its new side.
+  MemberSet members() {
+    return MemberSet.of(getCurrentConf());
+  }
+
+  /// Changes the membership if this node leads and the newest one is still `expected`.
+  ///
+  /// The library starts to replicate to a new voter before it listens for its catching up, and
+  /// would miss an answer that comes between the two. So the answers wait meanwhile.
+  ///
+  /// @param done told once; success means that the final entry is committed
+  void change(MemberSet expected, MemberSet next, Consumer<Status> done) {
+    synchronized (answerLock) {
+      writeLock.lock();
+      try {
+        if (getCurrentConf().equals(expected.configuration())) {
+          changePeers(next.configuration(), done::accept);
+          return;
+        }
+      } finally {
+        writeLock.unlock();
+      }
+    }
+    done.accept(new Status(RaftError.EBUSY, "the membership has changed meanwhile"));
+  }
+
+  /// Sets this member's own election priority, unless it leads: a leader's replicators read its id
+  /// without the lock.
+  void setPriority(int priority) {
+    writeLock.lock();
+    try {
+      if (getNodeState() == State.STATE_FOLLOWER && getServerId().getPriority() != priority) {
+        getServerId().setPriority(priority);
+      }
+    } finally {
+      writeLock.unlock();
+    }
+  }
+
+  /// The index of the last applied entry; an earlier one while the node is locked or stopped.
+  long appliedIndex() {
+    if (readLock.tryLock()) {
+      try {
+        if (getNodeState().isActive()) {
+          appliedIndex = getLastAppliedLogIndex();
+        }
+      } finally {
+        readLock.unlock();
+      }
+    }
+    return appliedIndex;
+  }
+}
