@@ -181,7 +181,7 @@ final class FileExam {
     for (MapShard shard : map.shards()) {
       List<String> hosts =
           shard.members().stream()
-              .map(member -> Objects.requireNonNull(map.node(member)).peer().host())
+              .map(member -> Objects.requireNonNull(map.node(member)).peerAddress().host())
               .toList();
       found.addAll(GroupChecks.ofHosts("shard " + shard.number(), hosts));
     }

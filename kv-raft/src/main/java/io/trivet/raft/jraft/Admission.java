@@ -8,8 +8,8 @@ import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks the group to take this member in, again and again until a committed membership names it as a
-/// voter or a learner. A member that was taken in before finds that in its log.
+/// Asks the group to take this member in, again and again until a committed membership names it as
+/// a voter or a learner. A member that was taken in before finds that in its log.
 ///
 /// To ask twice does no harm: the leader knows whom it has, and can take in only who runs.
 ///

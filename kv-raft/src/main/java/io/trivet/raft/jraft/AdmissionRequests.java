@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/// The members of a group that have lately asked this one to admit them. A majority of
-/// them proves that the quorum is lost, and not only out of reach.
+/// The members of a group that have lately asked this one to admit them. A majority of them proves
+/// that the quorum is lost, and not only out of reach.
 ///
 /// Threads: any.
 final class AdmissionRequests {

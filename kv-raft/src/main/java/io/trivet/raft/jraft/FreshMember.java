@@ -65,8 +65,8 @@ public final class FreshMember implements JoinProcessor.Door {
     return !Files.exists(directory);
   }
 
-  /// The identity of a member that was enlisted in a running group, with its directory: the one that
-  /// is there, or one of a new generation. It never waits and never bootstraps the group (E8).
+  /// The identity of a member that was enlisted in a running group, with its directory: the one
+  /// that is there, or one of a new generation. It never waits and never bootstraps the group (E8).
   ///
   /// @param self this member, generation 0
   /// @throws CorruptRaftFileException if there is a directory and it is of another member

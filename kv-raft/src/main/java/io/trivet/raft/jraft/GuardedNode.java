@@ -48,7 +48,8 @@ final class GuardedNode extends NodeImpl {
 
   /// The library refuses the pre-vote of a candidate that it does not know, so a member that missed
   /// an addition and the added member could never elect a leader together. A candidate with a
-  /// longer log may know better. A pre-vote promises nothing, and the vote itself has no such check.
+  /// longer log may know better. A pre-vote promises nothing, and the vote itself has no such
+  /// check.
   @Override
   public Message handlePreVoteRequest(RequestVoteRequest request) {
     Message answer = super.handlePreVoteRequest(request);

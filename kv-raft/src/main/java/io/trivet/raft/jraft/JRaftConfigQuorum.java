@@ -103,7 +103,8 @@ public final class JRaftConfigQuorum implements ConfigQuorum {
             .collect(Collectors.toSet()));
   }
 
-  /// The node's map now names these members. This one contacts them until the group has accepted it.
+  /// The node's map now names these members. This one contacts them until the group has accepted
+  /// it.
   public void contact(List<PeerAddress> members) {
     raft.known().configure(members);
   }
@@ -113,7 +114,8 @@ public final class JRaftConfigQuorum implements ConfigQuorum {
   ///
   /// @param promiseMs the silence after which the group gives a member up
   public MemberHeartbeats heartbeats(MemberHeartbeats.Local local, int promiseMs) {
-    return new MemberHeartbeats(settings, raft.known(), raft.peers(), raft.callbacks(), port, local, promiseMs);
+    return new MemberHeartbeats(
+        settings, raft.known(), raft.peers(), raft.callbacks(), port, local, promiseMs);
   }
 
   /// Whether another member is known to lead the Raft group.

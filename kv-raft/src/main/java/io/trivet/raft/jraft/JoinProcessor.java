@@ -124,7 +124,10 @@ final class JoinProcessor implements RpcProcessor<StringValue> {
       case JoinRequest.Ask ask -> call.sendResponse(door.standing(ask).encode());
       case JoinRequest.Reaches _ -> door.tryLeader(status -> answer(call, status));
       case JoinRequest.Admit admit -> door.admit(admit.member(), status -> answer(call, status));
-      case JoinRequest.Progress _, JoinRequest.Heartbeat _, JoinRequest.Poll _, JoinRequest.Membership _ ->
+      case JoinRequest.Progress _,
+          JoinRequest.Heartbeat _,
+          JoinRequest.Poll _,
+          JoinRequest.Membership _ ->
           answer(call, new Status(RaftError.EPERM, "no member yet"));
     }
     return door;

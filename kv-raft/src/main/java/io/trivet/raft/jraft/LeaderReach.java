@@ -19,7 +19,6 @@ final class LeaderReach {
   /// Looks at which it was out of reach: one may fall on the moment in which others connect.
   private static final int PATIENCE_LOOKS = 2;
 
-
   private final Function<PeerAddress, Contact> contacts;
   private int patienceLooks = PATIENCE_LOOKS;
   private int missed;

@@ -28,7 +28,11 @@ final class MemberDoor implements JoinProcessor.Door {
   private final AdmissionRequests requests;
   private final AtomicBoolean isAdmitting = new AtomicBoolean();
 
-  MemberDoor(RaftStorage storage, QuorumStateMachine<?, ?> machine, RaftMember local, AdmissionRequests requests) {
+  MemberDoor(
+      RaftStorage storage,
+      QuorumStateMachine<?, ?> machine,
+      RaftMember local,
+      AdmissionRequests requests) {
     this.storage = storage;
     this.machine = machine;
     this.local = local;
@@ -55,7 +59,8 @@ final class MemberDoor implements JoinProcessor.Door {
 
   @Override
   public void admit(PeerAddress member, Consumer<Status> done) {
-    if (requests.isConfigured(member) || storage.memberships().newest().members().hasVoterAt(member)) {
+    if (requests.isConfigured(member)
+        || storage.memberships().newest().members().hasVoterAt(member)) {
       requests.note(member, System.nanoTime());
     }
     if (member.generation() == 0) {

@@ -135,7 +135,9 @@ final class MemberLifecycle<S, O> implements ProgressExchange.Local, AutoCloseab
     }
     return storage.equals(confirmed)
         || (present.machine().hasHadLeader()
-            && (present.self().generation() == 0 || present.isMember() || (known.isWantedAsLearner() && present.isListed())));
+            && (present.self().generation() == 0
+                || present.isMember()
+                || (known.isWantedAsLearner() && present.isListed())));
   }
 
   @Override

@@ -160,7 +160,11 @@ final class NettyRpcClient implements RpcClient {
       Consumer<@Nullable Object> done) {
     try {
       invokeAsync(
-          endpoint, request, null, (answer, _) -> thread.execute(() -> done.accept(answer)), timeoutMs);
+          endpoint,
+          request,
+          null,
+          (answer, _) -> thread.execute(() -> done.accept(answer)),
+          timeoutMs);
     } catch (RemotingException e) {
       thread.execute(() -> done.accept(null));
     }

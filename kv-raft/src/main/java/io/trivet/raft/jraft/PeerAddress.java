@@ -65,7 +65,8 @@ public record PeerAddress(String host, int port, int generation, int priority) {
 
   private static PeerAddress of(PeerId peer) {
     NodeAddress node = node(peer);
-    return new PeerAddress(node.host(), node.port(), peer.getIdx(), Math.max(1, peer.getPriority()));
+    return new PeerAddress(
+        node.host(), node.port(), peer.getIdx(), Math.max(1, peer.getPriority()));
   }
 
   /// Where its peer port is.

@@ -218,7 +218,8 @@ final class ProgressExchange implements AutoCloseable {
     PeerAddress self = question.storage().self();
     List<PeerAddress> others =
         logged.isEmpty() ? known.others() : logged.stream().filter(it -> !it.isAt(self)).toList();
-    long votes = 1 + others.stream().filter(it -> directory.equals(listedIn.get(it.node()))).count();
+    long votes =
+        1 + others.stream().filter(it -> directory.equals(listedIn.get(it.node()))).count();
     if (2 * votes > others.size() + 1) {
       local.confirm(question.storage());
     }
@@ -284,5 +285,5 @@ final class ProgressExchange implements AutoCloseable {
             done.accept(answer);
           }
         });
-    }
+  }
 }

@@ -43,11 +43,14 @@ final class QuorumStateMachine<S, O> implements StateMachine {
   private volatile boolean hasHadLeader;
   private volatile @Nullable PeerId followed;
 
-
   /// @param listener told on the apply thread; neither throws nor blocks
   /// @param writers run the writing of snapshots
   /// @param memberships is told the members of each snapshot that is loaded
-  QuorumStateMachine(Decider<S, O> decider, Listener<S, O> listener, Executor writers, MembershipHistory memberships) {
+  QuorumStateMachine(
+      Decider<S, O> decider,
+      Listener<S, O> listener,
+      Executor writers,
+      MembershipHistory memberships) {
     this.memberships = memberships;
     this.decider = decider;
     this.state = decider.first();

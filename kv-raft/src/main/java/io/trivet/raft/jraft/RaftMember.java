@@ -42,7 +42,10 @@ final class RaftMember implements ProposeProcessor.LocalLog, AutoCloseable {
       RaftPort port,
       String groupId,
       QuorumStateMachine<?, ?> machine,
-      GuardedNode node, RaftStorage storage, boolean startedAsLearner, AdmissionRequests requests) {
+      GuardedNode node,
+      RaftStorage storage,
+      boolean startedAsLearner,
+      AdmissionRequests requests) {
     this.storage = storage;
     this.startedAsLearner = startedAsLearner;
     this.port = port;
@@ -63,7 +66,8 @@ final class RaftMember implements ProposeProcessor.LocalLog, AutoCloseable {
     boolean isLearner = stored.contains(settings.self()) && !stored.isVoter(settings.self());
     GuardedNode node = node(settings.groupId(), storage, options);
     AdmissionRequests requests = new AdmissionRequests(settings);
-    RaftMember member = new RaftMember(port, settings.groupId(), machine, node, storage, isLearner, requests);
+    RaftMember member =
+        new RaftMember(port, settings.groupId(), machine, node, storage, isLearner, requests);
     port.take(settings.groupId(), member);
     port.enter(settings.groupId(), new MemberDoor(storage, machine, member, requests));
     return member;
@@ -79,7 +83,8 @@ final class RaftMember implements ProposeProcessor.LocalLog, AutoCloseable {
     return storage.memberships().at(node.appliedIndex());
   }
 
-  /// The committed membership if it is the newest one and not joint; otherwise null. Does not block.
+  /// The committed membership if it is the newest one and not joint; otherwise null. Does not
+  /// block.
   @Nullable MemberSet settled() {
     MembershipHistory.Entry committed = committed();
     boolean isNewest = committed.index() == storage.memberships().newest().index();

@@ -82,7 +82,8 @@ final class RaftQuorum<S, O> implements AutoCloseable {
     peers = new NettyRpcClient(transport);
     peers.init(new PeerNodeOptions(transport, settings.electionTimeoutMs(), 1));
     known = new KnownMembers(settings);
-    lifecycle = new MemberLifecycle<>(settings, known, port, decider.fileKind(), this::run, onFailure);
+    lifecycle =
+        new MemberLifecycle<>(settings, known, port, decider.fileKind(), this::run, onFailure);
     exchange = new ProgressExchange(settings.groupId(), known, port, peers, lifecycle);
     reconciler = new Reconciler(settings.groupId(), port, peers, lifecycle, this::announceCommit);
     watchdog = new LeaderWatchdog(settings.electionTimeoutMs());
@@ -130,7 +131,8 @@ final class RaftQuorum<S, O> implements AutoCloseable {
 
   private Running<S, O> run(QuorumSettings settings, RaftStorage storage) throws IOException {
     QuorumStateMachine<S, O> machine =
-        new QuorumStateMachine<>(decider, new Decisions(), port.transport().events(), storage.memberships());
+        new QuorumStateMachine<>(
+            decider, new Decisions(), port.transport().events(), storage.memberships());
     RaftMember member = RaftMember.start(settings, port, machine, storage);
     Admission admission = new Admission(settings, member, known, peers, callbacks);
     // A request for admission says that this member has lost its state (LostQuorums).

@@ -100,7 +100,10 @@ final class RaftStorage implements AutoCloseable {
   /// Whether this member knows that its group has been formed. One that was enlisted in a running
   /// group has no founders.
   boolean knowsOfVotes() {
-    return self.generation() == 0 || log.last() > 0 || directory.hasPredecessor() || founders.equals(Founders.NONE);
+    return self.generation() == 0
+        || log.last() > 0
+        || directory.hasPredecessor()
+        || founders.equals(Founders.NONE);
   }
 
   /// What it has seen of the other members.

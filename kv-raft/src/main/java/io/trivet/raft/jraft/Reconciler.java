@@ -248,7 +248,8 @@ final class Reconciler implements AutoCloseable {
           member.change(actual, updated.withLearner(learner), done);
       case MembershipRule.Remove(PeerAddress leaving) ->
           member.change(actual, updated.without(leaving), done);
-      case MembershipRule.Promote(PeerAddress learner) -> promote(member, actual, updated, learner, done);
+      case MembershipRule.Promote(PeerAddress learner) ->
+          promote(member, actual, updated, learner, done);
       case MembershipRule.TransferLeadership(PeerAddress to) -> done.accept(member.handOver(to));
     }
   }

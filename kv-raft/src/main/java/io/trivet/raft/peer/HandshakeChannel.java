@@ -82,17 +82,24 @@ final class HandshakeChannel extends ByteToMessageDecoder {
 
   /// Tells the other end why, if it may still listen, and closes the connection.
   void fail(PeerRefusal refusal) {
+    boolean isListening = refusal != PeerRefusal.CLOSED && refusal != PeerRefusal.TIMEOUT;
+    finish(isListening ? new HandshakeMessage.Refused(refusal).text() : null, refusal);
+  }
+
+  /// Fails, and closes the connection after a last message, if there is one.
+  void finish(@Nullable String text, PeerRefusal refusal) {
     if (isOver) {
       return;
     }
     end();
     onFailure.accept(refusal);
-    if (refusal == PeerRefusal.CLOSED || refusal == PeerRefusal.TIMEOUT) {
+    if (text == null) {
       var _ = channel.close();
-      return;
+    } else {
+      channel
+          .writeAndFlush(Unpooled.wrappedBuffer(HandshakeMessage.frame(text)))
+          .addListener(ChannelFutureListener.CLOSE);
     }
-    byte[] frame = HandshakeMessage.frame(new HandshakeMessage.Refused(refusal).text());
-    channel.writeAndFlush(Unpooled.wrappedBuffer(frame)).addListener(ChannelFutureListener.CLOSE);
   }
 
   private void end() {

@@ -2,13 +2,18 @@ package io.trivet.raft.peer;
 
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -30,6 +35,9 @@ import org.slf4j.LoggerFactory;
 /// stage STAGE
 /// peer NODE PUBLIC        one line for each
 /// address HOST IP         one line for each name
+/// at NODE HOST:PORT       one line for each node that has moved, this one included
+/// removed NODE PUBLIC VERSION   the key of a node that this version of the map no longer had
+/// duplicate               only if a peer found another process running as this node
 /// ```
 ///
 /// Changes take effect at once and are saved in the background. Losing them loses no data: the node
@@ -65,11 +73,16 @@ public final class KnownPeers implements PeerNames.Memory, AutoCloseable {
 
   private record Peer(String key, SecretKey shared) {}
 
+  private record Removed(String key, long mapVersion) {}
+
   private final Store store;
   private final String cluster;
   private final NodeKey own;
   private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>();
   private final Map<String, InetAddress> addresses = new ConcurrentHashMap<>();
+  private final Map<NodeId, NodeAddress> locations = new ConcurrentHashMap<>();
+  private final Map<NodeId, Removed> removed = new ConcurrentHashMap<>();
+  private final AtomicBoolean isDuplicate = new AtomicBoolean();
   private final AtomicBoolean isUnsaved = new AtomicBoolean();
   private final ThreadPoolExecutor saver = saver();
   private volatile Stage stage;
@@ -114,6 +127,12 @@ public final class KnownPeers implements PeerNames.Memory, AutoCloseable {
       } else if (words.length == 3 && words[0].equals("address")) {
         byte[] address = NetUtil.createByteArrayFromIpAddressString(words[2]);
         known.addresses.put(words[1], InetAddress.getByAddress(words[1], address));
+      } else if (words.length == 3 && words[0].equals("at")) {
+        known.locations.compute(new NodeId(words[1]), (_, _) -> NodeAddress.parse(words[2]));
+      } else if (words.length == 4 && words[0].equals("removed")) {
+        known.removed.put(new NodeId(words[1]), new Removed(words[2], Long.parseLong(words[3])));
+      } else if (words[0].equals("duplicate")) {
+        known.isDuplicate.set(true);
       }
     }
     return known;
@@ -166,6 +185,65 @@ public final class KnownPeers implements PeerNames.Memory, AutoCloseable {
     saveSoon(); // also after a save that failed
   }
 
+  /// Whether this directory has ever been accepted by another node. A restored one has not.
+  boolean hasPeers() {
+    return !peers.isEmpty() || !removed.isEmpty();
+  }
+
+  /// The nodes whose keys are known, removed ones included.
+  public Set<NodeId> acquaintances() {
+    Set<NodeId> nodes = new HashSet<>(peers.keySet());
+    nodes.addAll(removed.keySet());
+    return nodes;
+  }
+
+  /// Forgets where the nodes outside a map were. Their keys then serve only to tell them that they
+  /// were removed.
+  void retainOnly(Set<NodeId> members, long mapVersion) {
+    peers.forEach((node, peer) -> {
+      if (!members.contains(node)) {
+        removed.put(node, new Removed(peer.key(), mapVersion));
+      }
+    });
+    boolean hadKeys = peers.keySet().retainAll(members);
+    saveIf(locations.keySet().retainAll(members) || hadKeys);
+  }
+
+  /// Whether the owner of a key was removed after the version of the map that it has.
+  boolean wasRemoved(NodeId node, String key, long itsMapVersion) {
+    Removed former = removed.get(node);
+    return former != null && former.key().equals(key) && itsMapVersion < former.mapVersion();
+  }
+
+  /// The address of each node that has moved, as it is now.
+  public Map<NodeId, NodeAddress> locations() {
+    return Collections.unmodifiableMap(locations);
+  }
+
+  /// Records where a node is; null if it is where it was added.
+  void locate(NodeId node, @Nullable NodeAddress address) {
+    NodeAddress before = address == null ? locations.remove(node) : locations.put(node, address);
+    saveIf(!Objects.equals(before, address));
+  }
+
+  /// Whether a peer found another process running as this node, and none has reached this one
+  /// since.
+  boolean isDuplicate() {
+    return isDuplicate.get();
+  }
+
+  /// See [#isDuplicate].
+  void setDuplicate(boolean isSo) {
+    saveIf(isDuplicate.getAndSet(isSo) != isSo);
+  }
+
+  private void saveIf(boolean isChanged) {
+    if (isChanged) {
+      isUnsaved.set(true);
+      saveSoon();
+    }
+  }
+
   @Override
   public @Nullable InetAddress recall(String host) {
     return addresses.get(host);
@@ -173,14 +251,16 @@ public final class KnownPeers implements PeerNames.Memory, AutoCloseable {
 
   @Override
   public void remember(String host, InetAddress address) {
-    if (!address.equals(addresses.put(host, address))) {
-      isUnsaved.set(true);
-      saveSoon();
-    }
+    saveIf(!address.equals(addresses.put(host, address)));
   }
 
   Stage stage() {
     return stage;
+  }
+
+  /// Whether every connection must begin with the handshake.
+  public boolean isUpgraded() {
+    return stage == Stage.UPGRADED;
   }
 
   /// Moves on to [Stage#UPGRADED].
@@ -235,7 +315,11 @@ public final class KnownPeers implements PeerNames.Memory, AutoCloseable {
     new TreeMap<>(addresses)
         .forEach((host, ip) ->
             text.append("address %s %s\n".formatted(host, NetUtil.toAddressString(ip))));
-    return text.toString();
+    new TreeMap<>(locations).forEach((id, at) -> text.append("at %s %s\n".formatted(id, at)));
+    new TreeMap<>(removed)
+        .forEach(
+            (id, it) -> text.append("removed " + id + " " + it.key + " " + it.mapVersion + "\n"));
+    return text.append(isDuplicate.get() ? "duplicate\n" : "").toString();
   }
 
   /// Waits, for a bounded time, until what has changed is saved.

@@ -2,6 +2,7 @@ package io.trivet.raft.peer;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.peer.HandshakeMessage.Challenge;
 import io.trivet.raft.peer.HandshakeMessage.Hello;
@@ -10,6 +11,7 @@ import io.trivet.raft.peer.Transcript.Role;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import javax.crypto.SecretKey;
+import org.jspecify.annotations.Nullable;
 
 /// The handshake of a connection that this node has made to a member.
 ///
@@ -36,31 +38,40 @@ final class OutboundHandshake {
   record Failed(PeerRefusal refusal) implements Outcome {}
 
   private final PeerGuard guard;
-  private final NodeId node;
+  private final @Nullable NodeId wanted;
+  private final Channel channel;
   private final String hello;
   private final HandshakeChannel messages;
   private final CompletableFuture<Outcome> outcome;
 
   private OutboundHandshake(
       PeerGuard guard,
-      NodeId node,
+      @Nullable NodeId wanted,
+      NodeAddress dialed,
       Channel channel,
       int timeoutMs,
       CompletableFuture<Outcome> outcome) {
     this.guard = guard;
-    this.node = node;
+    this.wanted = wanted;
+    this.channel = channel;
     this.outcome = outcome;
-    this.hello = new Hello(guard.ownKey(), guard.nonce(), guard.claimTo(node)).text();
+    this.hello = new Hello(guard.ownKey(), guard.nonce(), guard.claimTo(wanted, dialed)).text();
     this.messages = new HandshakeChannel(channel, 0, timeoutMs, this::failed);
     var _ = channel.write(Unpooled.copyInt(HandshakeMessage.MAGIC));
   }
 
   /// Runs the whole handshake.
   ///
+  /// @param node null for whichever member answers. That one learns where this node is; it is not
+  ///   accepted as the member, since nothing shows that it is at the member's address
   /// @param outcome completed on the event loop; unless it is [Accepted] the channel gets closed
   static void begin(
-      PeerGuard guard, NodeId node, Channel channel, CompletableFuture<Outcome> outcome) {
-    var handshake = new OutboundHandshake(guard, node, channel, TIMEOUT_MS, outcome);
+      PeerGuard guard,
+      @Nullable NodeId node,
+      NodeAddress dialed,
+      Channel channel,
+      CompletableFuture<Outcome> outcome) {
+    var handshake = new OutboundHandshake(guard, node, dialed, channel, TIMEOUT_MS, outcome);
     handshake.messages.expect(handshake::challenged);
     handshake.messages.send(handshake.hello);
   }
@@ -68,13 +79,14 @@ final class OutboundHandshake {
   /// Only asks which process answers as the node, and closes the channel.
   ///
   /// @return fails if none does
-  static CompletableFuture<Challenge> probe(PeerGuard guard, NodeId node, Channel channel) {
+  static CompletableFuture<Challenge> probe(
+      PeerGuard guard, NodeId node, NodeAddress dialed, Channel channel) {
     CompletableFuture<Challenge> answer = new CompletableFuture<>();
     CompletableFuture<Outcome> failure = new CompletableFuture<>();
     var _ =
         failure.thenRun(
             () -> answer.completeExceptionally(new PeerRefusedException(PeerRefusal.UNREACHABLE)));
-    var handshake = new OutboundHandshake(guard, node, channel, PROBE_MS, failure);
+    var handshake = new OutboundHandshake(guard, node, dialed, channel, PROBE_MS, failure);
     handshake.messages.expect(text -> {
       answer.complete(HandshakeMessage.read(text, Challenge.class));
       handshake.messages.abandon();
@@ -85,6 +97,10 @@ final class OutboundHandshake {
 
   private void challenged(String text) throws PeerRefusedException {
     Challenge challenge = HandshakeMessage.read(text, Challenge.class);
+    NodeId node = wanted == null ? challenge.node() : wanted;
+    if (node == null || guard.addressOf(node) == null) {
+      throw new PeerRefusedException(PeerRefusal.OTHER_NODE);
+    }
     PeerSecrets secrets = guard.secrets();
     String knownKey = guard.keyOf(node);
     boolean isKnown = challenge.key().equals(knownKey);
@@ -101,7 +117,13 @@ final class OutboundHandshake {
       if (!isKnown && secrets.areRequired() && proved.isEmpty()) {
         throw new PeerRefusedException(PeerRefusal.PASSWORD);
       }
-      guard.accept(node, challenge.process(), challenge.key(), shared);
+      if (challenge.isRemoved() && (isKnown || wanted != null)) {
+        guard.removed();
+        throw new PeerRefusedException(PeerRefusal.REMOVED);
+      }
+      if (wanted != null) {
+        guard.accept(node, challenge.process(), challenge.key(), shared, channel, true);
+      }
       messages.succeed();
       outcome.complete(new Accepted());
     });
@@ -109,6 +131,9 @@ final class OutboundHandshake {
   }
 
   private void failed(PeerRefusal refusal) {
+    if (refusal == PeerRefusal.DUPLICATE) {
+      guard.duplicated();
+    }
     boolean isUnanswered = refusal == PeerRefusal.CLOSED && !messages.hasReceived();
     outcome.complete(isUnanswered ? new Unanswered() : new Failed(refusal));
   }

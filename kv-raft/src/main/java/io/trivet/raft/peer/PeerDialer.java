@@ -65,23 +65,25 @@ public final class PeerDialer {
 
   /// Connects to the member with a peer address.
   ///
-  /// @param peer with the host as it is configured
+  /// @param peer with the host as it is configured; the connection goes to where that member is now
   /// @param connectMs for TCP; TLS and the handshake have their own limits
   /// @param result completed on the event loop, before the channel reads anything, so that a
   ///   dependent that is already attached can add the handlers of its protocol. It fails with a
   ///   [PeerRefusedException] if the handshake does. To cancel it gives up the attempt
   public void dial(
       EventLoop loop, InetSocketAddress peer, int connectMs, CompletableFuture<Channel> result) {
+    NodeAddress configured = new NodeAddress(peer.getHostString(), peer.getPort());
     if (guard == null) {
-      open(loop, peer, connectMs, result);
+      open(loop, peer, channel -> secureTo(peer, channel), connectMs, result);
       return;
     }
-    NodeId node = guard.memberAt(new NodeAddress(peer.getHostString(), peer.getPort()));
-    if (node == null) {
+    NodeId node = guard.memberAt(configured);
+    NodeAddress at = node == null ? null : guard.locations().routeTo(node);
+    if (node == null || at == null) {
       result.completeExceptionally(new PeerRefusedException(PeerRefusal.NOT_A_MEMBER));
       return;
     }
-    Attempt attempt = new Attempt(guard, node, loop, peer, connectMs, result);
+    Attempt attempt = new Attempt(guard, node, loop, configured, at, connectMs, result);
     Channel older = olderNodes.get(node);
     attempt.connect(older != null && older.isActive() ? attempt::useAsIs : attempt::shakeHands);
   }
@@ -91,7 +93,8 @@ public final class PeerDialer {
     private final PeerGuard guard;
     private final NodeId node;
     private final EventLoop loop;
-    private final InetSocketAddress peer;
+    private final NodeAddress peer;
+    private final NodeAddress at;
     private final int connectMs;
     private final CompletableFuture<Channel> result;
 
@@ -99,13 +102,15 @@ public final class PeerDialer {
         PeerGuard guard,
         NodeId node,
         EventLoop loop,
-        InetSocketAddress peer,
+        NodeAddress peer,
+        NodeAddress at,
         int connectMs,
         CompletableFuture<Channel> result) {
       this.guard = guard;
       this.node = node;
       this.loop = loop;
       this.peer = peer;
+      this.at = at;
       this.connectMs = connectMs;
       this.result = result;
     }
@@ -121,13 +126,13 @@ public final class PeerDialer {
               next.accept(channel);
             }
           });
-      open(loop, peer, connectMs, opened);
+      open(loop, peer, at, connectMs, opened);
     }
 
     void shakeHands(Channel channel) {
       CompletableFuture<Outcome> outcome = new CompletableFuture<>();
       var _ = outcome.thenAccept(ended -> ended(channel, ended));
-      OutboundHandshake.begin(guard, node, channel, outcome);
+      OutboundHandshake.begin(guard, node, at, channel, outcome);
     }
 
     /// An older node cannot tell a clone from the member. So this process talks to one only after
@@ -155,20 +160,54 @@ public final class PeerDialer {
     }
 
     private void fail(PeerRefusal refusal) {
-      guard.refusals().failed("to=" + node, peer, refusal);
+      guard.refusals().failed("to=" + node, unresolved(at), refusal);
       result.completeExceptionally(new PeerRefusedException(refusal));
     }
   }
 
   /// As [#dial], without the handshake.
+  ///
+  /// @param peer the configured address of the member that is wanted; null if any will do
+  /// @param at where to connect
   void open(
-      EventLoop loop, InetSocketAddress peer, int connectMs, CompletableFuture<Channel> result) {
+      EventLoop loop,
+      @Nullable NodeAddress peer,
+      NodeAddress at,
+      int connectMs,
+      CompletableFuture<Channel> result) {
+    Consumer<Channel> securing =
+        channel -> {
+          if (peer != null) {
+            secureTo(unresolved(peer), channel);
+          } else if (tls != null) {
+            tls.connectingToAny(channel, unresolved(at));
+          }
+        };
+    open(loop, unresolved(at), securing, connectMs, result);
+  }
+
+  private void secureTo(InetSocketAddress peer, Channel channel) {
+    if (tls != null) {
+      tls.connecting(channel, peer);
+    }
+  }
+
+  private static InetSocketAddress unresolved(NodeAddress address) {
+    return InetSocketAddress.createUnresolved(address.host(), address.port());
+  }
+
+  private void open(
+      EventLoop loop,
+      InetSocketAddress peer,
+      Consumer<Channel> securing,
+      int connectMs,
+      CompletableFuture<Channel> result) {
     try {
       var _ =
           names
               .resolve(peer)
               .thenAccept(
-                  found -> onLoop(loop, () -> connect(loop, peer, found, connectMs, result)))
+                  found -> onLoop(loop, () -> connect(loop, securing, found, connectMs, result)))
               .exceptionally(failure -> {
                 result.completeExceptionally(failure);
                 return null;
@@ -188,17 +227,17 @@ public final class PeerDialer {
 
   private void connect(
       EventLoop loop,
-      InetSocketAddress peer,
+      Consumer<Channel> securing,
       InetSocketAddress found,
       int connectMs,
       CompletableFuture<Channel> result) {
     if (found.isUnresolved()) {
-      result.completeExceptionally(new UnknownHostException(peer.getHostString()));
+      result.completeExceptionally(new UnknownHostException(found.getHostString()));
     }
     if (result.isDone()) {
       return;
     }
-    bootstrap(loop, peer, connectMs)
+    bootstrap(loop, securing, connectMs)
         .connect(found)
         .addListener((ChannelFuture connected) -> {
           if (connected.isSuccess()) {
@@ -210,7 +249,7 @@ public final class PeerDialer {
         });
   }
 
-  private Bootstrap bootstrap(EventLoop loop, InetSocketAddress peer, int connectMs) {
+  private Bootstrap bootstrap(EventLoop loop, Consumer<Channel> securing, int connectMs) {
     return new Bootstrap()
         .group(loop)
         .channel(channelType)
@@ -221,9 +260,7 @@ public final class PeerDialer {
               @Override
               protected void initChannel(Channel channel) {
                 registry.accept(channel);
-                if (tls != null) {
-                  tls.connecting(channel, peer);
-                }
+                securing.accept(channel);
               }
             });
   }

@@ -13,7 +13,9 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import javax.crypto.SecretKey;
@@ -22,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Who this node is and whom it accepts as a peer: the state that all its handshakes share
-/// (ADR-0043, ADR-0044).
+/// (ADR-0043, ADR-0044, ADR 0061).
 ///
 /// Threads: any.
 public final class PeerGuard {
@@ -32,6 +34,10 @@ public final class PeerGuard {
   private final Supplier<Map<NodeId, NodeAddress>> members;
   private final Supplier<PeerSecrets> secrets;
   private final KnownPeers known;
+  private final @Nullable Discovery discovery;
+  private final PeerLocations locations;
+  private final AcceptedConnections connections = new AcceptedConnections();
+  private final AtomicBoolean isRemoved = new AtomicBoolean();
   private final SecureRandom random;
   private final RefusalLog refusals;
   private final PasswordAttempts attempts;
@@ -46,20 +52,24 @@ public final class PeerGuard {
 
   /// The guard of one start of a node.
   ///
-  /// @param members the peer address of each node, as it is now; must not block
+  /// @param members the configured peer address of each node that is a member now; must not block
   /// @param secrets as they are now; must not block
   /// @param known stays the caller's to close
+  /// @param discovery null if no node ever moves or leaves
   public PeerGuard(
       NodeId self,
       Supplier<Map<NodeId, NodeAddress>> members,
       Supplier<PeerSecrets> secrets,
       KnownPeers known,
+      @Nullable Discovery discovery,
       SecureRandom random,
       LongSupplier clockNs) {
     this.self = self;
     this.members = members;
     this.secrets = secrets;
     this.known = known;
+    this.discovery = discovery;
+    this.locations = new PeerLocations(self, members, known, discovery);
     this.random = random;
     this.refusals = new RefusalLog(clockNs);
     this.attempts = new PasswordAttempts(clockNs);
@@ -88,6 +98,21 @@ public final class PeerGuard {
       LOG.info("the old peer handshake is refused from now on peerVersion={}", peerVersion);
       var _ = oldConnections.close();
     }
+  }
+
+  /// The map has changed: cuts off the nodes that it no longer has.
+  public void followMembers() {
+    if (discovery != null) {
+      Set<NodeId> nodes = members.get().keySet();
+      known.retainOnly(nodes, discovery.mapVersion().getAsLong());
+      processes.keySet().removeIf(node -> !nodes.contains(node) && !node.equals(self));
+      connections.retainOnly(nodes);
+    }
+  }
+
+  /// Where the nodes are now.
+  public PeerLocations locations() {
+    return locations;
   }
 
   /// How many handshakes have failed for this reason, in either direction.
@@ -130,24 +155,63 @@ public final class PeerGuard {
   }
 
   /// What this node says of itself to another.
-  Claim claimTo(NodeId other) {
-    return new Claim(known.cluster(), self, other, process, wasReached);
+  ///
+  /// @param other null for whichever node answers
+  /// @param dialed where it looks for that node
+  Claim claimTo(@Nullable NodeId other, @Nullable NodeAddress dialed) {
+    return new Claim(
+        known.cluster(),
+        self,
+        other,
+        process,
+        wasReached && !known.isDuplicate(),
+        locations.announcement(other == null ? null : dialed));
   }
 
-  /// Checks that a connector wants this node, and is a member of the same cluster. That may be this
-  /// node itself: it forwards to its other shards over the peer port.
-  void check(Claim claim) throws PeerRefusedException {
+  /// Checks that a connector wants this node, and is or was a member of the same cluster. That may
+  /// be this node itself: it forwards to its other shards over the peer port.
+  ///
+  /// @return whether it was removed, and is to be told so once it has authenticated
+  boolean check(Claim claim, String key) throws PeerRefusedException {
     if (!claim.cluster().equals(known.cluster())) {
       throw new PeerRefusedException(PeerRefusal.OTHER_CLUSTER);
     }
-    if (!claim.to().equals(self)) {
+    if (claim.to() != null && !self.equals(claim.to())) {
       throw new PeerRefusedException(PeerRefusal.OTHER_NODE);
     }
+    long itsVersion = claim.announcement().mapVersion();
+    boolean isBehind = discovery != null && itsVersion < discovery.mapVersion().getAsLong();
     if (addressOf(claim.from()) == null) {
-      throw new PeerRefusedException(PeerRefusal.NOT_A_MEMBER);
+      if (!isBehind) {
+        throw new PeerRefusedException(PeerRefusal.NOT_A_MEMBER);
+      }
+      return true;
     }
-    if (!claim.from().equals(self)) {
+    if (self.equals(claim.to())
+        && !claim.from().equals(self)
+        && locations.isOwn(claim.announcement().dialed())) {
       reached();
+    }
+    return known.wasRemoved(claim.from(), key, itsVersion); // and its name was given to a new node
+  }
+
+  /// Whether a connector's key is the one recorded for it, as a member or before its removal.
+  boolean knowsKey(Claim claim, String key) {
+    return key.equals(keyOf(claim.from()))
+        || known.wasRemoved(claim.from(), key, claim.announcement().mapVersion());
+  }
+
+  /// An authenticated peer says that this node was removed from the cluster.
+  void removed() {
+    if (discovery != null && isRemoved.compareAndSet(false, true)) {
+      discovery.onRemoved().run();
+    }
+  }
+
+  /// A peer has found another process running as this node.
+  void duplicated() {
+    if (locations.allowsMoves()) {
+      known.setDuplicate(true);
     }
   }
 
@@ -170,12 +234,49 @@ public final class PeerGuard {
     return itsProcess.equals(processes.get(node));
   }
 
+  /// The process that was last accepted as a node; null if none was since this one started.
+  @Nullable String processOf(NodeId node) {
+    return processes.get(node);
+  }
+
   /// This process, with this key, is the node from now on.
-  void accept(NodeId node, String itsProcess, String key, SecretKey shared) {
-    if (!node.equals(self)) {
-      known.trust(node, key, shared);
-      processes.put(node, itsProcess);
+  void accept(
+      NodeId node,
+      String itsProcess,
+      String key,
+      SecretKey shared,
+      Channel channel,
+      boolean isOutbound) {
+    if (node.equals(self)) {
+      return;
     }
+    known.trust(node, key, shared);
+    connections.add(channel, node, itsProcess, isOutbound);
+    if (!itsProcess.equals(processes.put(node, itsProcess))) {
+      connections.closeOtherProcesses(node, itsProcess);
+    }
+    if (addressOf(node) == null) {
+      followMembers(); // it was removed during the handshake
+    }
+  }
+
+  /// The other members to which this node has no connection of its own, by name.
+  List<NodeId> unreached() {
+    Set<NodeId> reached = connections.reached();
+    return others().stream().filter(node -> !reached.contains(node)).toList();
+  }
+
+  /// The other members, by name.
+  List<NodeId> others() {
+    return members.get().keySet().stream().filter(node -> !node.equals(self)).sorted().toList();
+  }
+
+  NodeId self() {
+    return self;
+  }
+
+  @Nullable Discovery discovery() {
+    return discovery;
   }
 
   @Nullable NodeAddress addressOf(NodeId node) {

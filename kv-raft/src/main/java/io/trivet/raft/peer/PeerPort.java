@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.timeout.ReadTimeoutHandler;
@@ -15,7 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +45,8 @@ public final class PeerPort implements AutoCloseable {
   private final List<PeerProtocol> ofMembers;
   private final List<PeerProtocol> ofSeekers;
   private final List<PeerProtocol> first;
-  private final int mostConnections;
+  private volatile int mostConnections;
+  private @Nullable Future<?> searching;
   private final ChannelGroup peers = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
   private final Set<Channel> counted = ConcurrentHashMap.newKeySet();
   private final PendingConnections pending = new PendingConnections();
@@ -49,10 +54,14 @@ public final class PeerPort implements AutoCloseable {
 
   private PeerPort(PeerTransport transport, List<PeerProtocol> protocols, int mostConnections) {
     this.transport = transport;
-    this.ofMembers = protocols.stream().filter(each -> !each.isForSeeking()).toList();
-    this.ofSeekers = protocols.stream().filter(PeerProtocol::isForSeeking).toList();
-    this.mostConnections = mostConnections;
     PeerGuard guard = transport.guard();
+    List<PeerProtocol> all = new ArrayList<>(protocols);
+    if (guard != null && guard.discovery() != null) {
+      all.addAll(AddressBook.protocols(guard.locations()));
+    }
+    this.ofMembers = all.stream().filter(each -> !each.isForSeeking()).toList();
+    this.ofSeekers = all.stream().filter(PeerProtocol::isForSeeking).toList();
+    this.mostConnections = mostConnections;
     this.first = guard == null ? ofMembers : guarded(guard);
   }
 
@@ -64,6 +73,7 @@ public final class PeerPort implements AutoCloseable {
             InboundHandshake.begin(
                 guard,
                 probes,
+                transport.tls(),
                 channel,
                 isMember -> admit(channel, isMember ? ofMembers : ofSeekers));
     return List.of(
@@ -100,7 +110,25 @@ public final class PeerPort implements AutoCloseable {
       throws IOException {
     PeerPort port = new PeerPort(transport, protocols, parties * CONNECTIONS);
     port.listen(address);
+    port.search();
     return port;
+  }
+
+  /// A cluster node looks for the nodes that it cannot reach for as long as its port is open.
+  private void search() {
+    PeerGuard guard = transport.guard();
+    Discovery discovery = guard == null ? null : guard.discovery();
+    if (guard != null && discovery != null) {
+      EventLoop loop = transport.eventLoop().next();
+      PeerSearch search = new PeerSearch(guard, discovery, transport.dialer(), loop);
+      searching =
+          loop.scheduleWithFixedDelay(search::round, 0, PeerSearch.ROUND_MS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /// There are now so many groups and other nodes to speak with. Open connections stay.
+  public void expect(int parties) {
+    mostConnections = parties * CONNECTIONS;
   }
 
   /// Binds one more address.
@@ -133,6 +161,9 @@ public final class PeerPort implements AutoCloseable {
   /// Waits until the port is free, but not for ever: an event loop that has ended tells nothing.
   @Override
   public void close() {
+    if (searching != null) {
+      searching.cancel(false);
+    }
     listening.forEach(open -> open.close().awaitUninterruptibly(CLOSE_MS));
     peers.close().awaitUninterruptibly(CLOSE_MS);
   }

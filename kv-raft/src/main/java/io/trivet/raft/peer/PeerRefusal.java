@@ -16,6 +16,9 @@ public enum PeerRefusal {
   NOT_A_MEMBER(
       "the connecting node is not a member of this cluster or group. Correct its node-id, or stop"
           + " it"),
+  REMOVED(
+      "the connecting node was removed from the cluster, and stops. To add it again, start it with"
+          + " an empty dir"),
   PASSWORD(
       "the nodes do not know each other's keys and have no password in common. Give the new node"
           + " the current requirepass or the current ACL users; if it is not yours, firewall the"
@@ -26,10 +29,12 @@ public enum PeerRefusal {
           + " file 'peers' in the dir of one of them and restart that node"),
   DUPLICATE(
       "another process with the same node-id runs at that node's address, so the connecting one is"
-          + " a restored or cloned copy. Stop it, or run it in a network of its own"),
+          + " a restored or cloned copy. Stop it, or run it in a network of its own. To move a node,"
+          + " stop it before you copy its dir"),
   UNREACHABLE(
       "the connecting node cannot be reached at its own peer address. If it has moved, update its"
-          + " DNS record and firewall; if it is a restored or cloned copy, stop it, or run it in a"
+          + " DNS record or cluster-announce-ip, and its firewall;"
+          + " if it is a restored or cloned copy, stop it, or run it in a"
           + " network of its own"),
   OLD_HANDSHAKE(
       "the connection began without authentication, as peer versions 1 and 2 do. Upgrade that"

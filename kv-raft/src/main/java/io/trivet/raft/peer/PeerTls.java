@@ -6,9 +6,9 @@ import java.net.InetSocketAddress;
 
 /// TLS on the peer port, with a certificate on each side.
 ///
-/// Both methods add handlers to the end of a new connection's pipeline, a SslHandler first. Whoever
-/// does not show the certificate of a member is cut off in the handshake: the handlers behind see
-/// nothing of it but the end of the connection.
+/// The methods that secure a connection add handlers to the end of a new connection's pipeline, a
+/// SslHandler first. Whoever does not show the certificate of a member is cut off in the handshake:
+/// the handlers behind see nothing of it but the end of the connection.
 ///
 /// Threads: any.
 public interface PeerTls {
@@ -18,8 +18,13 @@ public interface PeerTls {
 
   /// Secures a connection to a member: nobody else may be at the other end.
   ///
-  /// @param peer the member's address, with the host as it is configured
+  /// @param peer the member's peer address as it is configured, also if the member has moved
   void connecting(Channel channel, InetSocketAddress peer);
+
+  /// Secures a connection to an address at which any member may be.
+  default void connectingToAny(Channel channel, InetSocketAddress address) {
+    connecting(channel, address);
+  }
 
   /// Whether the other end of a connection whose handshake is over may speak as this member.
   boolean isOf(Channel channel, NodeId member);

@@ -2,6 +2,7 @@
 ///
 /// `PeerPort` listens, and gives each connection to the protocol that its first bytes name;
 /// `PeerLink` connects; both on a `PeerTransport`. What is said is the protocols' affair.
+/// `PeerGuard` says who is a peer, and `PeerLocations` where each one is now.
 @NullMarked
 package io.trivet.raft.peer;
 

@@ -51,7 +51,8 @@ final class KeeperChangeTest {
     }
     List<NodeId> ids = nodes.stream().map(MapNode::id).toList();
     List<NodeId> wanted = ids.subList(3, 6);
-    ClusterMap first = new ClusterMap(
+    ClusterMap first =
+        new ClusterMap(
                 "5b1f0c2d".repeat(5),
                 1,
                 ids.subList(0, 3),

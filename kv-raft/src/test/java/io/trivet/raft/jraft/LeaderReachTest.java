@@ -24,8 +24,7 @@ final class LeaderReachTest {
 
   @TempDir private Path parent;
   private final PeerPulse pulse = new PeerPulse();
-  private final LeaderReach reach =
-      new LeaderReach(other -> pulse.contact(other.node()));
+  private final LeaderReach reach = new LeaderReach(other -> pulse.contact(other.node()));
 
   /// Its own connections work and those to it do not, as behind a firewall.
   @Test

@@ -95,7 +95,8 @@ final class MembershipRuleTest {
           case Promote(PeerAddress member) -> actual = actual.withVoter(member);
           case Remove(PeerAddress member) -> actual = actual.without(member);
           case TransferLeadership(PeerAddress to) -> leader = to;
-          case Wait _, Done _ -> throw new AssertionError("seed " + seed + " is stuck at " + actual);
+          case Wait _, Done _ ->
+              throw new AssertionError("seed " + seed + " is stuck at " + actual);
         }
         long kept = actual.voters().stream().filter(before::isVoter).count();
         assertThat(actual.voters().size() + before.voters().size() - 2 * kept).isLessThan(2);

@@ -37,7 +37,9 @@ class RaftMemberTest {
     PeerNodeOptions.setThreads();
     self = address();
     port = TestPort.open(self);
-    machine = new QuorumStateMachine<>(new ConfigDecider(), new Deaf(), Runnable::run, new MembershipHistory());
+    machine =
+        new QuorumStateMachine<>(
+            new ConfigDecider(), new Deaf(), Runnable::run, new MembershipHistory());
   }
 
   @AfterEach

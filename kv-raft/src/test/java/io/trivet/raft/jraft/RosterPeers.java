@@ -112,7 +112,8 @@ final class RosterPeers implements AutoCloseable {
 
   /// Commits a change of the roster.
   Roster change(RosterChange change) throws Exception {
-    return commit(config -> new Proposal.ChangeRoster(config.at(), node(0), 1, change, config.floor()))
+    return commit(
+            config -> new Proposal.ChangeRoster(config.at(), node(0), 1, change, config.floor()))
         .roster();
   }
 

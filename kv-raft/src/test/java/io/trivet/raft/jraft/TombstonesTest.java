@@ -24,7 +24,8 @@ final class TombstonesTest {
 
     Tombstones reopened = Tombstones.open(file);
     assertThat(reopened.retiredAt("shard-1")).isEqualTo(9);
-    assertThat(Stream.of("shard-2", "shard-3").map(reopened::contains)).containsExactly(true, false);
+    assertThat(Stream.of("shard-2", "shard-3").map(reopened::contains))
+        .containsExactly(true, false);
 
     Files.writeString(file, "garbage");
     assertThat(Tombstones.open(file).contains("shard-1")).isFalse();

@@ -66,6 +66,20 @@ final class GuardedPeer implements AutoCloseable {
       Disk disk,
       KnownPeers.@Nullable Stage stage)
       throws IOException {
+    this(cluster, id, members, bound, password, disk, stage, null);
+  }
+
+  /// @param discovery null for a member of a standalone group
+  GuardedPeer(
+      String cluster,
+      String id,
+      Map<NodeId, NodeAddress> members,
+      NodeAddress bound,
+      String password,
+      Disk disk,
+      KnownPeers.@Nullable Stage stage,
+      @Nullable Discovery discovery)
+      throws IOException {
     SecureRandom random = new SecureRandom();
     this.members = members;
     this.disk = disk;
@@ -73,7 +87,8 @@ final class GuardedPeer implements AutoCloseable {
     this.known =
         KnownPeers.open(disk, cluster, stage == null ? KnownPeers.Stage.UPGRADING : stage, random);
     this.guard =
-        new PeerGuard(new NodeId(id), () -> members, () -> secrets, known, random, () -> nowNs);
+        new PeerGuard(
+            new NodeId(id), () -> members, () -> secrets, known, discovery, random, () -> nowNs);
     this.transport =
         new PeerTransport(PeerIo.nio(), null, stage == null ? null : guard, PeerVersions.KNOWN);
     this.port =
@@ -145,6 +160,11 @@ final class GuardedPeer implements AutoCloseable {
                       }
                     }),
         () -> {});
+  }
+
+  /// Nobody can connect any more; the connections that it made stay open.
+  void stopListening() {
+    port.close();
   }
 
   @Override

@@ -172,7 +172,7 @@ final class PeerHandshakeTest {
     GuardedPeer second = start("n2", PASSWORD);
     assertThat(first.ask("n2")).isEqualTo("n2");
     String hello =
-        new Hello(second.guard.ownKey(), "n", second.guard.claimTo(new NodeId("n1"))).text();
+        new Hello(second.guard.ownKey(), "n", second.guard.claimTo(new NodeId("n1"), null)).text();
     try (Socket socket = begin("n1")) {
       String proof =
           proof(NodeKey.generate(RANDOM), hello, exchange(socket, hello), Role.CONNECTOR);
@@ -212,7 +212,8 @@ final class PeerHandshakeTest {
     GuardedPeer first = start("n1", PASSWORD);
     GuardedPeer second = start("n2", PASSWORD);
     assertThat(second.ask("n1")).isEqualTo("n1");
-    Hello known = new Hello(second.guard.ownKey(), "n", second.guard.claimTo(new NodeId("n1")));
+    Hello known =
+        new Hello(second.guard.ownKey(), "n", second.guard.claimTo(new NodeId("n1"), null));
     for (Hello hello :
         List.of(new Hello(NodeKey.generate(RANDOM).publicText(), "n", null), known)) {
       for (int i = 0; i < PasswordAttempts.FAILURES_PER_ADDRESS; i++) {

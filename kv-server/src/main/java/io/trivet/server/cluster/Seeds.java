@@ -8,6 +8,7 @@ import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MalformedMapException;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapText;
+import io.trivet.raft.peer.AddressBook;
 import io.trivet.raft.peer.PeerRefusal;
 import io.trivet.raft.peer.PeerRefusedException;
 import io.trivet.raft.peer.PeerSecrets;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,21 +90,38 @@ public final class Seeds {
     return null;
   }
 
+  /// The maps of the seeds that answer, for a node that has one already; each is asked on demand.
+  public Stream<ClusterMap> maps() {
+    return ClusterOptions.seeds(config).stream()
+        .flatMap(seed -> {
+          try {
+            return Stream.of(ask(seed, secrets.get()));
+          } catch (IOException | MalformedMapException e) {
+            String reason = String.valueOf(e.getMessage());
+            if (!reason.equals(lastReasons.put(seed, reason))) {
+              LOG.info("no newer map from a seed seed={} reason={}", seed, reason);
+            }
+            return Stream.empty();
+          }
+        });
+  }
+
   /// This node's map, as one seed has it.
   ///
   /// @throws IOException if it gives none, or one that is not this node's; the message says why
   ClusterMap ask(NodeAddress seed) throws IOException, MalformedMapException {
     if (!GroupOptions.peerVersions(config).has(PeerVersions.WITH_RECOVERY)) {
-      return ask(seed, null);
+      return own(ask(seed, null), Map.of());
     }
     PeerSecrets own = secrets.get();
     try {
-      return ask(seed, own);
+      ClusterMap map = ask(seed, own);
+      return own(map, isAtFirstAddress(map) ? Map.of() : askMoved(seed, own));
     } catch (PeerRefusedException e) {
       if (e.refusal() != PeerRefusal.CLOSED || own.areRequired()) {
         throw e;
       }
-      return ask(seed, null); // it may be of an older peer version
+      return own(ask(seed, null), Map.of()); // it may be of an older peer version
     }
   }
 
@@ -110,17 +129,32 @@ public final class Seeds {
   private ClusterMap ask(NodeAddress seed, @Nullable PeerSecrets proved)
       throws IOException, MalformedMapException {
     try (Socket plain = new Socket()) {
-      InetAddress host = InetAddress.getByName(seed.host());
-      plain.connect(new InetSocketAddress(host, seed.port()), PATIENCE_MS);
-      plain.setSoTimeout(PATIENCE_MS);
-      Socket socket = SocketTls.toSeed(config, plain, seed);
+      Socket socket = connect(plain, seed);
       SeedHandshake handshake = proved == null ? null : SeedHandshake.run(socket, proved, random);
       return switch (answer(socket, handshake)) {
-        case TalkMessage.Newest(String text) -> own(MapText.decode(text));
+        case TalkMessage.Newest(String text) -> MapText.decode(text);
         case TalkMessage.Withheld(String reason) -> throw new IOException(reason);
         default -> throw new IOException(NO_NODE);
       };
     }
+  }
+
+  /// Where a seed has the nodes that have moved.
+  private Map<NodeId, NodeAddress> askMoved(NodeAddress seed, PeerSecrets proved) {
+    try (Socket plain = new Socket()) {
+      Socket socket = connect(plain, seed);
+      return AddressBook.ask(socket, SeedHandshake.run(socket, proved, random));
+    } catch (IOException e) {
+      LOG.debug("no addresses from the seed {}", seed, e);
+      return Map.of();
+    }
+  }
+
+  private Socket connect(Socket plain, NodeAddress seed) throws IOException {
+    InetAddress host = InetAddress.getByName(seed.host());
+    plain.connect(new InetSocketAddress(host, seed.port()), PATIENCE_MS);
+    plain.setSoTimeout(PATIENCE_MS);
+    return SocketTls.toSeed(config, plain, seed);
   }
 
   private TalkMessage answer(Socket socket, @Nullable SeedHandshake handshake) throws IOException {
@@ -147,19 +181,37 @@ public final class Seeds {
     }
   }
 
-  private ClusterMap own(ClusterMap map) throws IOException {
+  /// @param moved the addresses of the nodes that are no longer where the map has them
+  private ClusterMap own(ClusterMap map, Map<NodeId, NodeAddress> moved) throws IOException {
     MapNode named = map.node(self);
     if (named == null) {
       throw new IOException("its map has no node " + self);
     }
-    int announced = config.get(ClusterOptions.CLUSTER_ANNOUNCE_BUS_PORT);
-    int port = announced == 0 ? ClusterOptions.peerPort(config) : announced;
-    if (named.peer().port() != port || !isHere(named.peer().host())) {
+    NodeAddress address = moved.getOrDefault(self, named.peerAddress());
+    if (!isHere(address)) {
       throw new IOException(
           "its map has %s at %s, and this node is at port %d of this machine"
-              .formatted(self, named.peer(), port));
+              .formatted(self, address, peerPort()));
     }
     return map;
+  }
+
+  private boolean isAtFirstAddress(ClusterMap map) {
+    MapNode named = map.node(self);
+    try {
+      return named != null && isHere(named.peerAddress());
+    } catch (IOException e) {
+      return false; // its former name may no longer resolve
+    }
+  }
+
+  private boolean isHere(NodeAddress address) throws IOException {
+    return address.port() == peerPort() && isHere(address.host());
+  }
+
+  private int peerPort() {
+    int announced = config.get(ClusterOptions.CLUSTER_ANNOUNCE_BUS_PORT);
+    return announced == 0 ? ClusterOptions.peerPort(config) : announced;
   }
 
   private boolean isHere(String host) throws IOException {

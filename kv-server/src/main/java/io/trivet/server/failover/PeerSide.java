@@ -4,6 +4,7 @@ import io.trivet.raft.GroupConfig;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.jraft.RaftPort;
+import io.trivet.raft.jraft.Tombstones;
 import io.trivet.raft.peer.PeerGuard;
 import io.trivet.raft.peer.PeerIo;
 import io.trivet.raft.peer.PeerPort;
@@ -51,6 +52,7 @@ public final class PeerSide implements AutoCloseable {
   /// @param tls of all connections; null for plain text
   /// @param guard of all connections; null if they begin without the handshake
   /// @param versions that the node offers
+  /// @param tombstones of the members that this node has retired
   /// @param others that are spoken on the port beside those of groups and cluster
   /// @throws IOException if an address cannot be bound
   public static PeerSide open(
@@ -61,10 +63,14 @@ public final class PeerSide implements AutoCloseable {
       @Nullable PeerTls tls,
       @Nullable PeerGuard guard,
       PeerVersions versions,
+      Tombstones tombstones,
       PeerProtocol... others)
       throws IOException {
     PeerTransport transport = new PeerTransport(io, tls, guard, versions);
-    RaftPort raft = new RaftPort(transport, address.host(), address.port());
+    RaftPort raft = new RaftPort(transport, address.host(), address.port(), tombstones);
+    if (guard != null) {
+      guard.locations().watch(raft.pulse());
+    }
     LinkPort links = new LinkPort();
     TalkPort talks = new TalkPort();
     try {
@@ -105,6 +111,11 @@ public final class PeerSide implements AutoCloseable {
 
   void committed(GroupConfig config) {
     peerVersions.accept(config.peerVersion());
+  }
+
+  /// There are now so many groups and other nodes to speak with.
+  public void expect(int parties) {
+    port.expect(parties);
   }
 
   /// Where nodes of a cluster hear each other.

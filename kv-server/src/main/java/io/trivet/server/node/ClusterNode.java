@@ -55,7 +55,7 @@ final class ClusterNode implements ServingPart, MapAccess {
     this.addresses = new NodeAddresses(config, table);
     this.peers = new ClusterPeers(node, config, table, addresses);
     this.maps = new NodeMap(node, config, table, new Maps());
-    this.keeper = new MapKeeper(config, table, maps::follow);
+    this.keeper = new MapKeeper(config, table, peers.unlessRemoved(maps::follow));
     this.port = new NodePort(node, config, table, health, this::seenFrom);
     this.members = new ShardMembers(node, config, table, health, port, this::seenFrom, peers::tell);
   }
@@ -120,7 +120,7 @@ final class ClusterNode implements ServingPart, MapAccess {
     table.adopt(map);
     NodeMetrics.bindShards(node.metrics(), map);
     Peering peering = peers.open(map, port.protocol());
-    peers.gossip(members, keeper, maps::follow);
+    peers.gossip(members, keeper, peers.unlessRemoved(maps::follow));
     node.channels()
         .relayTo(
             new MessageRelay(
@@ -128,7 +128,7 @@ final class ClusterNode implements ServingPart, MapAccess {
                 peering.side().transport(),
                 seenFrom(ClusterAccess.NO_SHARD),
                 node.clock()));
-    keeper.begin(map, peering.side());
+    keeper.begin(peering.side());
     members.begin(map, peering);
   }
 
@@ -274,6 +274,7 @@ final class ClusterNode implements ServingPart, MapAccess {
     @Override
     public void followed(ClusterMap map) {
       peers.follow(map);
+      keeper.follow();
     }
 
     @Override

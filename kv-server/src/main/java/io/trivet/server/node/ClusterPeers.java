@@ -1,18 +1,28 @@
 package io.trivet.server.node;
 
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapNode;
 import io.trivet.raft.peer.PeerProtocol;
 import io.trivet.server.cluster.AddressWatch;
 import io.trivet.server.cluster.ClusterTable;
 import io.trivet.server.cluster.NodeTalk;
 import io.trivet.server.cluster.PortWatch;
+import io.trivet.server.cluster.Seeds;
+import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.failover.PeerSide;
+import io.trivet.server.thread.RootTask;
 import io.trivet.server.view.NodeLinkFacts;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,10 +30,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: opened and closed by one at a time; everything else on any.
 final class ClusterPeers implements AutoCloseable {
+  /// Between two questions to the seeds while no other node is heard.
+  private static final int SEEK_SECONDS = 10;
+
   private final Node node;
   private final Config config;
   private final ClusterTable table;
   private final NodeAddresses addresses;
+  private final AtomicBoolean isRemoved = new AtomicBoolean();
+  private final ScheduledExecutorService seeking =
+      Executors.newSingleThreadScheduledExecutor(Server.THREADS.daemons("seeds"));
   private volatile @Nullable Peering peering;
   private volatile @Nullable NodeTalk talk;
 
@@ -45,17 +61,22 @@ final class ClusterPeers implements AutoCloseable {
             .map(each ->
                 new GroupMember(each.id(), GroupMember.Kind.DATA, each.client(), each.peer()))
             .toList();
+    List<InetSocketAddress> bound = Settings.peerAddresses(config, addresses.boundPeerPort());
     Peering opened =
         Peering.open(
             config,
             node,
-            Membership.ofCluster(() -> Objects.requireNonNull(table.facts().map())),
+            Membership.ofCluster(
+                () -> Objects.requireNonNull(table.facts().map()),
+                addresses.discovery(bound, this::stopAsRemoved)),
             all.get(map.nodes().indexOf(map.node(table.self()))),
             all,
             map.shardsOf(table.self()).size(),
-            Settings.peerAddresses(config, addresses.boundPeerPort()),
+            bound,
             forwards);
+
     peering = opened;
+    opened.follow(map, map.shardsOf(table.self()).size());
     return opened;
   }
 
@@ -78,16 +99,73 @@ final class ClusterPeers implements AutoCloseable {
                 open.side().transport().eventLoop(),
                 members::handOver,
                 node.clock()),
-            new AddressWatch(table, addresses::clients, keeper::quorum),
+            new AddressWatch(
+                table,
+                peer ->
+                    addresses.clients(
+                        Objects.requireNonNullElse(open.addressOf(table.self()), peer)),
+                keeper::quorum),
             members::areDisksWell,
             node.clock());
     open.side().talks().open(begun);
     talk = begun;
+    if (!ClusterOptions.seeds(config).isEmpty()) {
+      Seeds seeds = new Seeds(config, NodeSecrets.of(config, node.access()), new SecureRandom());
+      var _ =
+          seeking.scheduleWithFixedDelay(
+              RootTask.of(() -> askIfAlone(seeds, offered)),
+              SEEK_SECONDS,
+              SEEK_SECONDS,
+              TimeUnit.SECONDS);
+    }
+  }
+
+  /// All the nodes of this node's map may have been replaced while it was down. It accepts none of
+  /// the new ones as a peer until it has their map.
+  private void askIfAlone(Seeds seeds, Consumer<ClusterMap> offered) {
+    ClusterMap known = Objects.requireNonNull(table.facts().map());
+    if (known.nodes().stream()
+        .map(MapNode::id)
+        .noneMatch(id -> !id.equals(table.self()) && table.facts().isHeard(id))) {
+      seeds
+          .maps()
+          .filter(map -> table.isNews(map) && !seeking.isShutdown())
+          .findFirst()
+          .ifPresent(offered);
+    }
   }
 
   /// The node has stored a newer map.
   void follow(ClusterMap map) {
-    Objects.requireNonNull(peering).agreedOn(map.peerVersion());
+    Objects.requireNonNull(peering).follow(map, map.shardsOf(table.self()).size());
+  }
+
+  /// Passes maps on, but stops the node instead if a newer one has dropped it. That map is never
+  /// stored: a new node may have this one's name in it, and a restart must not act as that node.
+  Consumer<ClusterMap> unlessRemoved(Consumer<ClusterMap> next) {
+    return map -> {
+      ClusterMap known = table.facts().map();
+      MapNode before = known == null ? null : known.node(table.self());
+      MapNode now = map.node(table.self());
+      if (before != null
+          && table.isNews(map)
+          && (now == null || !now.peer().equals(before.peer()))) {
+        stopAsRemoved();
+      } else {
+        next.accept(map);
+      }
+    };
+  }
+
+  /// Does not block, because the peer port calls it.
+  private void stopAsRemoved() {
+    if (isRemoved.compareAndSet(false, true)) {
+      IOException removed =
+          new IOException(
+              "node %s was removed from the cluster, so it stops. To add it again, start it with an empty dir"
+                  .formatted(table.self()));
+      var _ = Server.startThread("removed", () -> node.fail().accept(removed));
+    }
   }
 
   /// The peer port; null before [#open].
@@ -120,6 +198,7 @@ final class ClusterPeers implements AutoCloseable {
 
   /// Ends the gossip; the groups still use the peer port.
   void stopGossip() {
+    seeking.shutdown();
     NodeTalk talking = talk;
     if (talking != null) {
       talking.close();

@@ -1,5 +1,6 @@
 package io.trivet.server.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.trivet.raft.jraft.JRaftMapQuorum;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapQuorum;
@@ -9,6 +10,7 @@ import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.failover.PeerSide;
 import io.trivet.server.process.FatalError;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Objects;
@@ -17,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This node's vote on the cluster map, in `DIR/keeper`, if the map makes it a metadata voter.
+/// This node's vote on the cluster map, in `DIR/keeper`, if the map makes it a metadata voter. The
+/// voter starts and stops as the map changes.
 ///
 /// Threads: any.
 final class MapKeeper implements AutoCloseable {
@@ -27,8 +30,14 @@ final class MapKeeper implements AutoCloseable {
   private final ClusterTable table;
   private final Consumer<ClusterMap> committed;
   private final StartRetries retries = new StartRetries();
-  private volatile @Nullable MapQuorum quorum;
+  private volatile @Nullable JRaftMapQuorum quorum;
   private volatile boolean isClosed;
+
+  @GuardedBy("this")
+  private @Nullable PeerSide side;
+
+  @GuardedBy("this")
+  private boolean isRetrying;
 
   /// @param committed told of each map that the quorum commits; must not block
   MapKeeper(Config config, ClusterTable table, Consumer<ClusterMap> committed) {
@@ -37,30 +46,56 @@ final class MapKeeper implements AutoCloseable {
     this.committed = committed;
   }
 
-  /// Starts the voter if the map names this node. A failed start is retried in the background,
+  /// Starts the voter if the map names this node.
+  synchronized void begin(PeerSide opened) {
+    side = opened;
+    follow();
+  }
+
+  /// Starts or retires the voter, as the table's map says. A failure is retried in the background,
   /// because no shard needs the map's quorum.
-  void begin(ClusterMap map, PeerSide side) {
-    if (!map.keepers().contains(table.self())) {
-      return;
-    }
+  synchronized void follow() {
     try {
-      start(map, side);
+      if (!isClosed && !isRetrying) {
+        update();
+      }
     } catch (IOException e) {
       LOG.error("the metadata voter failed to start and will be retried: {}", e.getMessage(), e);
+      isRetrying = true;
       var _ =
-          Server.startThread(
-              "map-voter", () -> retries.retry("the metadata voter", () -> start(map, side)));
+          Server.startThread("map-voter", () -> retries.retry("the metadata voter", this::update));
     }
   }
 
-  private synchronized void start(ClusterMap map, PeerSide side) throws IOException {
+  private synchronized void update() throws IOException {
     if (isClosed) {
       throw new IOException(HostedMember.STOPPING);
     }
+    PeerSide open = side;
+    ClusterMap map = table.facts().map();
+    if (open == null || map == null) {
+      return;
+    }
+    boolean isKeeper = map.runsKeeper(table.self());
+    JRaftMapQuorum running = quorum;
+    if (running != null && !(isKeeper && running.follow(map))) {
+      quorum = null;
+      running.close();
+    }
+    if (isKeeper && quorum == null) {
+      start(map, open);
+    } else if (!isKeeper && map.isElastic() && (running != null || Files.exists(directory))) {
+      JRaftMapQuorum.retire(map, directory, open.raft());
+      LOG.info("this node is no longer a metadata voter mapVersion={}", map.version());
+    }
+    isRetrying = false;
+  }
+
+  private void start(ClusterMap map, PeerSide open) throws IOException {
     Consumer<Throwable> onFailure = FatalError.haltUnless(() -> isClosed);
     JRaftMapQuorum begun =
         JRaftMapQuorum.start(
-            map, table.self(), directory, side.raft(), new SecureRandom(), onFailure);
+            map, table.self(), directory, open.raft(), new SecureRandom(), onFailure);
     begun.rebuildFrom(() -> Objects.requireNonNull(table.facts().map()));
     begun.watch(committed);
     quorum = begun;

@@ -8,6 +8,7 @@ import io.trivet.raft.PeerVersions;
 import io.trivet.raft.jraft.KnownPeersFile;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
+import io.trivet.raft.peer.Discovery;
 import io.trivet.raft.peer.KnownPeers.Stage;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
@@ -17,23 +18,30 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The cluster or standalone group that a node belongs to, as the peer handshake needs it.
 ///
 /// @param cluster one word that no other cluster or group has; on the wire: never change
-/// @param members the peer address of each node, as it is now
+/// @param members the configured peer address of each node that is a member now
 /// @param stage as far as the node's other files tell
-record Membership(String cluster, Supplier<Map<NodeId, NodeAddress>> members, Stage stage) {
+/// @param discovery null for a standalone group
+record Membership(
+    String cluster,
+    Supplier<Map<NodeId, NodeAddress>> members,
+    Stage stage,
+    @Nullable Discovery discovery) {
 
   /// Of a cluster's node.
   ///
   /// @param maps the newest map
-  static Membership ofCluster(Supplier<ClusterMap> maps) {
+  static Membership ofCluster(Supplier<ClusterMap> maps, Discovery discovery) {
     ClusterMap map = maps.get();
     return new Membership(
         map.clusterId(),
         () -> maps.get().nodes().stream().collect(Collectors.toMap(MapNode::id, MapNode::peer)),
-        map.peerVersion() < PeerVersions.WITH_RECOVERY ? Stage.UPGRADING : Stage.UPGRADED);
+        map.peerVersion() < PeerVersions.WITH_RECOVERY ? Stage.UPGRADING : Stage.UPGRADED,
+        discovery);
   }
 
   /// Of a member of a standalone group. Most groups are named `main`, so the members' peer
@@ -53,7 +61,8 @@ record Membership(String cluster, Supplier<Map<NodeId, NodeAddress>> members, St
     return new Membership(
         UUID.nameUUIDFromBytes(described.getBytes(UTF_8)).toString(),
         () -> members,
-        isUpgrading ? Stage.UPGRADING : Stage.UNKNOWN);
+        isUpgrading ? Stage.UPGRADING : Stage.UNKNOWN,
+        null);
   }
 
   /// The stage of a node that offers these versions. A new one that max-peer-version holds back is

@@ -1,11 +1,22 @@
 package io.trivet.server.node;
 
+import io.netty.util.NetUtil;
 import io.trivet.raft.NodeAddress;
+import io.trivet.raft.PeerVersions;
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapNode;
+import io.trivet.raft.peer.Discovery;
 import io.trivet.server.cluster.ClusterTable;
 import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.config.Config;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,10 +73,51 @@ final class NodeAddresses {
     return map == null || isNamed ? ClusterOptions.peerPort(config) : known(map).port();
   }
 
-  /// Logs an error if the configured peer port is not the one by which the groups know this node.
+  /// How this node announces itself and finds the others when addresses have changed (ADR 0061).
+  ///
+  /// A node that the map knows by a host name moves with its DNS record, so it offers only what is
+  /// configured. One known by an IP address also offers where it listens and connects from.
+  ///
+  /// @param bound where the peer port listens
+  /// @param onRemoved see [Discovery#onRemoved]
+  Discovery discovery(List<InetSocketAddress> bound, Runnable onRemoved) {
+    Supplier<ClusterMap> maps = () -> Objects.requireNonNull(table.facts().map());
+    String firstHost = known(maps.get()).host();
+    boolean isKnownByIp = NetUtil.createByteArrayFromIpAddressString(firstHost) != null;
+    List<String> hosts = new ArrayList<>();
+    hosts.add(ClusterOptions.announcedHost(config));
+    hosts.add(firstHost);
+    bound.stream()
+        .map(InetSocketAddress::getAddress)
+        .filter(ip -> isKnownByIp && !ip.isAnyLocalAddress())
+        .forEach(ip -> hosts.add(NetUtil.toAddressString(ip)));
+    return new Discovery(
+        () ->
+            maps.get().nodes().stream()
+                .collect(Collectors.toMap(MapNode::id, MapNode::peerAddress)),
+        () -> maps.get().version(),
+        hosts.stream()
+            .filter(host -> !host.isEmpty())
+            .map(host -> NodeAddress.parse(NetUtil.toSocketAddressString(host, peerPort())))
+            .filter(Objects::nonNull)
+            .toList(),
+        isKnownByIp ? peerPort() : 0,
+        local(bound.getFirst()),
+        () -> ClusterOptions.seeds(config),
+        onRemoved);
+  }
+
+  private static NodeAddress local(InetSocketAddress bound) {
+    InetAddress ip = bound.getAddress();
+    String loopback = ip instanceof Inet6Address ? "::1" : "127.0.0.1";
+    return new NodeAddress(
+        ip.isAnyLocalAddress() ? loopback : NetUtil.toAddressString(ip), bound.getPort());
+  }
+
+  /// Logs an error if the peer port has changed while older nodes cannot follow that.
   void warnOfOtherPeerPort(ClusterMap map) {
     NodeAddress known = known(map);
-    if (known.port() != peerPort()) {
+    if (known.port() != peerPort() && map.peerVersion() < PeerVersions.WITH_RECOVERY) {
       LOG.error(
           "the cluster map fixes this node's peer address at {}, but its configuration has"
               + " port {}, so other nodes cannot reach it. Restore cluster-port or"
@@ -76,6 +128,6 @@ final class NodeAddresses {
   }
 
   private NodeAddress known(ClusterMap map) {
-    return Objects.requireNonNull(map.node(table.self())).peer();
+    return Objects.requireNonNull(map.node(table.self())).peerAddress();
   }
 }

@@ -1,8 +1,13 @@
 package io.trivet.server.node;
 
+import io.netty.util.NetUtil;
 import io.trivet.raft.NodeAddress;
+import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.jraft.KnownPeersFile;
+import io.trivet.raft.jraft.Tombstones;
+import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.peer.Discovery;
 import io.trivet.raft.peer.KnownPeers;
 import io.trivet.raft.peer.PeerGuard;
 import io.trivet.raft.peer.PeerProtocol;
@@ -14,11 +19,15 @@ import io.trivet.server.config.GroupOptions;
 import io.trivet.server.failover.PeerSide;
 import io.trivet.server.metrics.MetricSpecs;
 import io.trivet.server.tls.GroupTls;
+import io.trivet.server.tls.TrustedNodes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What there is between this node and the others: the peer port, and how they are told from
@@ -31,6 +40,9 @@ record Peering(@Nullable GroupTls tls, @Nullable PeerGuard guard, KnownPeers kno
 
   /// The file in `dir` with this node's key and those of its peers.
   static final String KNOWN_PEERS = "peers";
+
+  /// The file in `dir` with the groups from which this node has retired a member.
+  private static final String TOMBSTONES = "retired";
 
   /// @param self by what the others know this node
   /// @param all of them
@@ -48,13 +60,20 @@ record Peering(@Nullable GroupTls tls, @Nullable PeerGuard guard, KnownPeers kno
       List<InetSocketAddress> bound,
       PeerProtocol... others)
       throws IOException {
-    GroupTls tls = GroupTls.of(config, self, all, node.clock());
-    GroupMetrics.bindTls(node.metrics(), tls);
     PeerVersions versions = GroupOptions.peerVersions(config);
     SecureRandom random = new SecureRandom();
-    var file = new KnownPeersFile(config.get(DurabilityOptions.DIR).resolve(KNOWN_PEERS));
+    Path directory = config.get(DurabilityOptions.DIR);
+    Tombstones tombstones = Tombstones.open(directory.resolve(TOMBSTONES));
+    var file = new KnownPeersFile(directory.resolve(KNOWN_PEERS));
     KnownPeers known =
         KnownPeers.open(file, membership.cluster(), membership.stage(versions), random);
+    Discovery discovery = membership.discovery();
+    TrustedNodes trusted =
+        discovery == null
+            ? TrustedNodes.of(all)
+            : new ClusterTrust(self.id(), membership, discovery, known);
+    GroupTls tls = GroupTls.of(config, self.id(), trusted, node.clock());
+    GroupMetrics.bindTls(node.metrics(), tls);
     PeerGuard guard =
         versions.has(PeerVersions.WITH_RECOVERY)
             ? new PeerGuard(
@@ -62,6 +81,7 @@ record Peering(@Nullable GroupTls tls, @Nullable PeerGuard guard, KnownPeers kno
                 membership.members(),
                 NodeSecrets.of(config, node.access()),
                 known,
+                discovery,
                 random,
                 node.clock()::monotonicNs)
             : null;
@@ -79,9 +99,14 @@ record Peering(@Nullable GroupTls tls, @Nullable PeerGuard guard, KnownPeers kno
               tls,
               guard,
               versions,
+              tombstones,
               others);
       for (GroupMember member : all) {
-        lookUp(side, member.peer());
+        lookUp(
+            side,
+            guard == null
+                ? member.peer()
+                : Objects.requireNonNullElse(guard.locations().of(member.id()), member.peer()));
         lookUp(side, member.client());
       }
       side.transfers().limit(() -> config.get(GroupOptions.TRANSFER_RATE));
@@ -117,6 +142,27 @@ record Peering(@Nullable GroupTls tls, @Nullable PeerGuard guard, KnownPeers kno
   private static void lookUp(PeerSide side, NodeAddress address) {
     var named = InetSocketAddress.createUnresolved(address.host(), address.port());
     var _ = side.transport().names().resolve(named);
+  }
+
+  /// Follows a map that the node has adopted: peer version, removed nodes, and the port's limit.
+  ///
+  /// @param groups in which this node has a part
+  void follow(ClusterMap map, int groups) {
+    agreedOn(map.peerVersion());
+    if (guard != null) {
+      guard.followMembers();
+    }
+    side.expect(groups + map.nodes().size());
+    map.nodes().stream()
+        .flatMap(each -> Stream.of(each.peerAddress(), each.client()))
+        .filter(address -> !NetUtil.isValidIpV4Address(address.host()))
+        .filter(address -> known.recall(address.host()) == null)
+        .forEach(address -> lookUp(side, address));
+  }
+
+  /// Where the other nodes reach a node now; null if that is not known.
+  @Nullable NodeAddress addressOf(NodeId id) {
+    return guard == null ? null : guard.locations().of(id);
   }
 
   /// The whole cluster, or the standalone group, has committed this peer version.

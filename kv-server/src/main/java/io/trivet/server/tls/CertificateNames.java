@@ -1,7 +1,7 @@
 package io.trivet.server.tls;
 
 import io.netty.util.NetUtil;
-import io.trivet.server.config.GroupMember;
+import io.trivet.raft.NodeId;
 import java.nio.ByteBuffer;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -50,10 +50,14 @@ final class CertificateNames {
     }
   }
 
-  /// Whether they are those of a member: its id, and the host of its peer address.
-  boolean areOf(GroupMember member) {
-    return hosts.contains(member.id().text().toLowerCase(Locale.ROOT))
-        && hasHost(member.peer().host());
+  /// Whether they are those of a member: its id, and a host of its peer port.
+  boolean areOf(NodeId node, TrustedNodes nodes) {
+    return hasId(node) && nodes.hostsOf(node).stream().anyMatch(this::hasHost);
+  }
+
+  /// Whether the id of a node is among them.
+  boolean hasId(NodeId node) {
+    return hosts.contains(node.text().toLowerCase(Locale.ROOT));
   }
 
   /// Whether a name or an address is among them.

@@ -11,7 +11,6 @@ import io.trivet.raft.NodeId;
 import io.trivet.raft.peer.PeerTls;
 import io.trivet.server.config.BadValueException;
 import io.trivet.server.config.Config;
-import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.Option;
 import io.trivet.server.config.TlsOptions;
 import io.trivet.storage.time.Clock;
@@ -64,8 +63,8 @@ public final class GroupTls implements PeerTls, AutoCloseable {
           TlsOptions.TLS_PROTOCOLS);
 
   private final Config config;
-  private final GroupMember self;
-  private final List<GroupMember> members;
+  private final NodeId self;
+  private final TrustedNodes members;
   private final Clock clock;
   private final int handshakeMs;
   private final HandshakeLog failures;
@@ -80,14 +79,14 @@ public final class GroupTls implements PeerTls, AutoCloseable {
 
   private GroupTls(
       Config config,
-      GroupMember self,
-      List<GroupMember> members,
+      NodeId self,
+      TrustedNodes members,
       Clock clock,
       int handshakeMs,
       Contexts first) {
     this.config = config;
     this.self = self;
-    this.members = List.copyOf(members);
+    this.members = members;
     this.clock = clock;
     this.handshakeMs = handshakeMs;
     this.failures = new HandshakeLog("peer", clock::monotonicNs);
@@ -109,14 +108,14 @@ public final class GroupTls implements PeerTls, AutoCloseable {
   ///
   /// @param self one of them
   /// @throws IOException if a file cannot be used; the message names the option
-  public static @Nullable GroupTls of(
-      Config config, GroupMember self, List<GroupMember> members, Clock clock) throws IOException {
+  public static @Nullable GroupTls of(Config config, NodeId self, TrustedNodes members, Clock clock)
+      throws IOException {
     return of(config, self, members, clock, HANDSHAKE_MS);
   }
 
   /// @param handshakeMs that a handshake may take
   static @Nullable GroupTls of(
-      Config config, GroupMember self, List<GroupMember> members, Clock clock, int handshakeMs)
+      Config config, NodeId self, TrustedNodes members, Clock clock, int handshakeMs)
       throws IOException {
     config.observe(
         TlsOptions.TLS_REPLICATION,
@@ -147,6 +146,11 @@ public final class GroupTls implements PeerTls, AutoCloseable {
   }
 
   @Override
+  public void connectingToAny(Channel channel, InetSocketAddress address) {
+    secure(channel, contexts.client().newHandler(channel.alloc(), tasks));
+  }
+
+  @Override
   public boolean isOf(Channel channel, NodeId member) {
     SslHandler tls = channel.pipeline().get(SslHandler.class);
     if (tls == null) {
@@ -154,14 +158,10 @@ public final class GroupTls implements PeerTls, AutoCloseable {
     }
     try {
       return tls.engine().getSession().getPeerCertificates()[0] instanceof X509Certificate shown
-          && isOf(CertificateNames.of(shown), member);
+          && CertificateNames.of(shown).areOf(member, members);
     } catch (SSLPeerUnverifiedException | CertificateParsingException e) {
       return false;
     }
-  }
-
-  private boolean isOf(CertificateNames names, NodeId id) {
-    return members.stream().anyMatch(member -> member.id().equals(id) && names.areOf(member));
   }
 
   /// How many handshakes failed so.
@@ -199,11 +199,11 @@ public final class GroupTls implements PeerTls, AutoCloseable {
     }
   }
 
-  private static Contexts read(Config config, GroupMember self, List<GroupMember> members)
+  private static Contexts read(Config config, NodeId self, TrustedNodes members)
       throws IOException {
     TlsFiles files = TlsFiles.read(config);
-    requireOwn(files.server(), self);
-    requireOwn(files.client(), self);
+    requireOwn(files.server(), self, members);
+    requireOwn(files.client(), self, members);
     warnOfOwn(files);
     MemberTrust trust = new MemberTrust(files.authorities(), members);
     long expiryMs = Math.min(files.server().expiryMs(), files.client().expiryMs());
@@ -233,13 +233,15 @@ public final class GroupTls implements PeerTls, AutoCloseable {
   }
 
   /// A node whose certificate is not its own would be refused by all others.
-  private static void requireOwn(Identity identity, GroupMember self) throws IOException {
+  private static void requireOwn(Identity identity, NodeId self, TrustedNodes members)
+      throws IOException {
     try {
       CertificateNames names = CertificateNames.of(identity.certificate());
-      if (!names.areOf(self)) {
+      if (!names.areOf(self, members)) {
         throw new IOException(
             "tls-cert-file: the certificate is not of this node: its subject alternative names need"
-                + " %s and %s, and are %s".formatted(self.id(), self.peer().host(), names));
+                + " %s and %s, and are %s"
+                    .formatted(self, String.join(" or ", members.hostsOf(self)), names));
       }
     } catch (CertificateParsingException e) {
       throw new IOException("tls-cert-file: the names of the certificate are ill-formed", e);

@@ -1,12 +1,13 @@
 package io.trivet.server.tls;
 
 import io.netty.util.NetUtil;
-import io.trivet.server.config.GroupMember;
+import io.trivet.raft.NodeAddress;
+import io.trivet.raft.NodeId;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
-import java.util.List;
+import java.util.Map;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -14,22 +15,26 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /// with the names of a member; on a connection that this node made, of the very member that it
 /// wanted.
 ///
-/// Threads: any; immutable.
+/// Threads: any.
 final class MemberTrust extends X509ExtendedTrustManager {
   private final X509ExtendedTrustManager authorities;
-  private final List<GroupMember> members;
+  private final TrustedNodes nodes;
 
-  MemberTrust(X509ExtendedTrustManager authorities, List<GroupMember> members) {
+  MemberTrust(X509ExtendedTrustManager authorities, TrustedNodes nodes) {
     this.authorities = authorities;
-    this.members = List.copyOf(members);
+    this.nodes = nodes;
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String keyKind, SSLEngine engine)
       throws CertificateException {
     authorities.checkClientTrusted(chain, keyKind, engine);
-    CertificateNames names = CertificateNames.of(chain[0]);
-    if (members.stream().noneMatch(names::areOf)) {
+    requireAny(CertificateNames.of(chain[0]));
+  }
+
+  private void requireAny(CertificateNames names) throws CertificateException {
+    if (nodes.members().keySet().stream().noneMatch(node -> names.areOf(node, nodes))
+        && nodes.acquaintances().stream().noneMatch(names::hasId)) {
       throw new NotAMemberException(
           "its certificate is of no member of the group, but of " + names);
     }
@@ -40,18 +45,21 @@ final class MemberTrust extends X509ExtendedTrustManager {
       throws CertificateException {
     authorities.checkServerTrusted(chain, keyKind, engine);
     CertificateNames names = CertificateNames.of(chain[0]);
-    GroupMember wanted = wanted(engine);
-    if (!names.areOf(wanted)) {
-      throw new NotAMemberException(
-          "its certificate is not of " + wanted.id() + ", but of " + names);
+    if (engine.getPeerHost() == null) { // see GroupTls.connectingToAny
+      requireAny(names);
+      return;
+    }
+    NodeId wanted = wanted(engine);
+    if (!names.areOf(wanted, nodes)) {
+      throw new NotAMemberException("its certificate is not of " + wanted + ", but of " + names);
     }
   }
 
-  private GroupMember wanted(SSLEngine engine) throws CertificateException {
-    for (GroupMember member : members) {
-      if (member.peer().port() == engine.getPeerPort()
-          && isSameHost(member.peer().host(), engine.getPeerHost())) {
-        return member;
+  private NodeId wanted(SSLEngine engine) throws CertificateException {
+    for (Map.Entry<NodeId, NodeAddress> member : nodes.members().entrySet()) {
+      if (member.getValue().port() == engine.getPeerPort()
+          && isSameHost(member.getValue().host(), engine.getPeerHost())) {
+        return member.getKey();
       }
     }
     throw new NotAMemberException(

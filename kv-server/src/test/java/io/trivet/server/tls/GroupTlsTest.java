@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.jraft.TestAuthority;
 import io.trivet.server.config.Config;
@@ -22,7 +23,10 @@ import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -134,6 +138,47 @@ final class GroupTlsTest {
     TestAuthority.Issued elsewhere = authority.issue("n2", "10.0.0.2");
     Node otherHost = nodes.node("n2", nodes.members("n2", "10.0.0.2"), authority, elsewhere);
     assertRefused(otherHost, HandshakeFailure.NOT_A_MEMBER);
+  }
+
+  @Test
+  void trustFollowsNodesThatAreAddedMovedAndRemoved() throws Exception {
+    NodeId n9 = new NodeId("n9");
+    Map<NodeId, NodeAddress> members = new ConcurrentHashMap<>();
+    Set<NodeId> acquaintances = ConcurrentHashMap.newKeySet();
+    Node added =
+        nodes.node("n9", nodes.members("n9", HOST), authority, authority.issue("n9", HOST));
+    nodes.trust =
+        configured -> {
+          members.putAll(configured.members());
+          return new TrustedNodes() {
+            @Override
+            public Map<NodeId, NodeAddress> members() {
+              return members;
+            }
+
+            @Override
+            public List<String> hostsOf(NodeId node) {
+              return members.containsKey(node) ? List.of(members.get(node).host()) : List.of();
+            }
+
+            @Override
+            public Set<NodeId> acquaintances() {
+              return acquaintances;
+            }
+          };
+        };
+    nodes.serve(nodes.member("n1", authority, authority.issue("n1", HOST)));
+    assertThat(nodes.connect(added).ask("hello")).isEqualTo(TlsNodes.END);
+
+    members.put(n9, new NodeAddress(HOST, 17_009));
+    assertThat(nodes.connect(added).ask("hello")).isEqualTo("hello");
+
+    members.put(n9, new NodeAddress("10.0.0.9", 17_009));
+    assertThat(nodes.connect(added).ask("hello")).isEqualTo(TlsNodes.END);
+
+    members.remove(n9);
+    acquaintances.add(n9);
+    assertThat(nodes.connect(added).ask("hello")).isEqualTo("hello");
   }
 
   @Test

@@ -36,6 +36,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 
 /// A port that answers what it is told, secured as the peer port of n1 is, and others that connect
 /// to it.
@@ -54,6 +55,9 @@ final class TlsNodes implements AutoCloseable {
 
   /// Bytes that came through TLS to the port.
   final AtomicLong read = new AtomicLong();
+
+  /// Whom the next node trusts, given the members of its configuration.
+  UnaryOperator<TrustedNodes> trust = UnaryOperator.identity();
 
   TlsNodes(Path folder) {
     this.folder = folder;
@@ -109,9 +113,10 @@ final class TlsNodes implements AutoCloseable {
 
   Node node(Config config, int handshakeMs) throws IOException {
     GroupSettings group = Objects.requireNonNull(GroupSettings.of(config));
+    TrustedNodes trusted = trust.apply(TrustedNodes.of(group.members()));
     GroupTls tls =
         Objects.requireNonNull(
-            GroupTls.of(config, group.self(), group.members(), new SystemClock(), handshakeMs));
+            GroupTls.of(config, group.self().id(), trusted, new SystemClock(), handshakeMs));
     made.add(tls);
     return new Node(config, tls);
   }
