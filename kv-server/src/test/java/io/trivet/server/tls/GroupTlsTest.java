@@ -26,7 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -145,8 +147,7 @@ final class GroupTlsTest {
     NodeId n9 = new NodeId("n9");
     Map<NodeId, NodeAddress> members = new ConcurrentHashMap<>();
     Set<NodeId> acquaintances = ConcurrentHashMap.newKeySet();
-    Node added =
-        nodes.node("n9", nodes.members("n9", HOST), authority, authority.issue("n9", HOST));
+    TestAuthority.Issued shown = authority.issue("n9", HOST);
     nodes.trust =
         configured -> {
           members.putAll(configured.members());
@@ -168,17 +169,20 @@ final class GroupTlsTest {
           };
         };
     nodes.serve(nodes.member("n1", authority, authority.issue("n1", HOST)));
-    assertThat(nodes.connect(added).ask("hello")).isEqualTo(TlsNodes.END);
+    nodes.trust = UnaryOperator.identity();
+    // A new client each time, because a resumed session is not checked again within its second.
+    Callable<Node> added = () -> nodes.node("n9", nodes.members("n9", HOST), authority, shown);
+    assertThat(nodes.connect(added.call()).ask("hello")).isEqualTo(TlsNodes.END);
 
     members.put(n9, new NodeAddress(HOST, 17_009));
-    assertThat(nodes.connect(added).ask("hello")).isEqualTo("hello");
+    assertThat(nodes.connect(added.call()).ask("hello")).isEqualTo("hello");
 
     members.put(n9, new NodeAddress("10.0.0.9", 17_009));
-    assertThat(nodes.connect(added).ask("hello")).isEqualTo(TlsNodes.END);
+    assertThat(nodes.connect(added.call()).ask("hello")).isEqualTo(TlsNodes.END);
 
     members.remove(n9);
     acquaintances.add(n9);
-    assertThat(nodes.connect(added).ask("hello")).isEqualTo("hello");
+    assertThat(nodes.connect(added.call()).ask("hello")).isEqualTo("hello");
   }
 
   @Test
