@@ -26,7 +26,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -101,15 +100,7 @@ record Peering(@Nullable GroupTls tls, @Nullable PeerGuard guard, KnownPeers kno
               versions,
               tombstones,
               others);
-      for (GroupMember member : all) {
-        lookUp(
-            side,
-            guard == null
-                ? member.peer()
-                : Objects.requireNonNullElse(guard.locations().of(member.id()), member.peer()));
-        lookUp(side, member.client());
-      }
-      side.transfers().limit(() -> config.get(GroupOptions.TRANSFER_RATE));
+      all.forEach(member -> lookUp(side, guard, member));
       GroupMetrics.bindVotes(node.metrics(), side.raft().votes());
       return new Peering(tls, guard, known, side);
     } catch (IOException e) {
@@ -135,6 +126,12 @@ record Peering(@Nullable GroupTls tls, @Nullable PeerGuard guard, KnownPeers kno
               refusal.label(),
               () -> guard == null ? 0 : guard.failures(refusal));
     }
+  }
+
+  private static void lookUp(PeerSide side, @Nullable PeerGuard guard, GroupMember member) {
+    NodeAddress current = guard == null ? null : guard.locations().of(member.id());
+    lookUp(side, current == null ? member.peer() : current);
+    lookUp(side, member.client());
   }
 
   /// A name may first be needed during a DNS outage, for a failover; its address is kept from now
