@@ -139,7 +139,12 @@ public record ClusterMap(
 
   /// The node of that name; null if there is none.
   public @Nullable MapNode node(NodeId id) {
-    return nodes.stream().filter(node -> node.id().equals(id)).findFirst().orElse(null);
+    for (MapNode node : nodes) {
+      if (node.id().equals(id)) {
+        return node;
+      }
+    }
+    return null;
   }
 
   /// Whether a node of an earlier map has been removed, even if another one has its name now.
@@ -167,7 +172,12 @@ public record ClusterMap(
 
   /// The shard or child of that number; null if there is none.
   public @Nullable MapShard shard(int number) {
-    return allShards().stream().filter(each -> each.number() == number).findFirst().orElse(null);
+    for (MapShard shard : allShards()) {
+      if (shard.number() == number) {
+        return shard;
+      }
+    }
+    return null;
   }
 
   /// The child of a shard's open split; null if there is none.
@@ -197,7 +207,7 @@ public record ClusterMap(
   /// What a shard's primary is to bring about. Null if the shard can have no roster: below peer
   /// version 3, or with several ranges of slots.
   public @Nullable ShardIntent intent(MapShard shard) {
-    if (peerVersion() < PeerVersions.WITH_RECOVERY || shard.slots().size() != 1) {
+    if (peerVersion() < PeerVersions.WITH_ROSTER || shard.slots().size() != 1) {
       return null;
     }
     List<ShardMember> members = new ArrayList<>();

@@ -31,7 +31,7 @@ final class LegalMapStep {
 
   private void check() {
     require(
-        before.peerVersion() >= PeerVersions.WITH_RECOVERY,
+        before.peerVersion() >= PeerVersions.WITH_ROSTER,
         "peer version 3 must be committed before format 2");
     require(after.lastShard() >= before.lastShard(), "the last shard's number cannot fall");
     require(after.removed().containsAll(before.removed()), "a removed node stays removed");
@@ -63,6 +63,10 @@ final class LegalMapStep {
   }
 
   private void checkShard(MapShard old, @Nullable MapShard now) {
+    if (old.equals(now)
+        && Objects.equals(before.childOf(old.number()), after.childOf(old.number()))) {
+      return;
+    }
     String name = "shard " + old.number();
     if (now == null) {
       require(old.state() == State.CANCELLED, name + " is not a cancelled split, so it must stay");

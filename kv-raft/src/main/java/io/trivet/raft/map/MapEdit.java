@@ -163,7 +163,7 @@ public final class MapEdit {
     return null;
   }
 
-  void dropChild(int number) {
+  void dropShard(int number) {
     shards.remove(number);
   }
 

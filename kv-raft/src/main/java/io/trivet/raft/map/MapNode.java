@@ -52,6 +52,11 @@ public record MapNode(
     return new MapNode(id, zone, client, peer, peerAddress, shardPorts, isNowDraining);
   }
 
+  /// Whether the two do not fail together, and so may be members of one shard.
+  boolean isApartFrom(MapNode other) {
+    return !id.equals(other.id) && (zone.isEmpty() || !zone.equals(other.zone));
+  }
+
   /// What no two members of a shard may share: the zone, or without zones the node itself.
   String failureDomain() {
     return zone.isEmpty() ? "node " + id : "zone " + zone;

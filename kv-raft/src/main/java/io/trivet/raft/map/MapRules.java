@@ -139,7 +139,7 @@ final class MapRules {
   }
 
   private void checkFormat2() {
-    require(map.peerVersion() >= PeerVersions.WITH_RECOVERY, "format 2 needs peer version 3");
+    require(map.peerVersion() >= PeerVersions.WITH_ROSTER, "format 2 needs peer version 3");
     require(map.copies() >= 1 && map.copies() <= MapShard.MEMBERS, "copies are from 1 to 3");
     List<NodeAddress> peerIds = new ArrayList<>();
     for (MapNode node : map.nodes()) {

@@ -3,6 +3,7 @@ package io.trivet.raft.map;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.SlotRange;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -105,7 +106,13 @@ public record MapShard(
   }
 
   private List<NodeId> nodes(Predicate<MapMember> isChosen) {
-    return placement.stream().filter(isChosen).map(MapMember::node).toList();
+    List<NodeId> nodes = new ArrayList<>(placement.size());
+    for (MapMember member : placement) {
+      if (isChosen.test(member)) {
+        nodes.add(member.node());
+      }
+    }
+    return Collections.unmodifiableList(nodes);
   }
 
   /// That node's place in the shard; null if it has none.
@@ -158,6 +165,14 @@ public record MapShard(
   /// Whether it is the child of an open split.
   public boolean isChild() {
     return state == State.PENDING || state == State.CANCELLED;
+  }
+
+  /// The members once the present change is complete.
+  List<MapMember> placementAsWanted() {
+    return placement.stream()
+        .filter(member -> member.wanted() != MemberRole.NONE)
+        .map(each -> new MapMember(each.node(), each.portOffset(), each.wanted(), each.wanted()))
+        .toList();
   }
 
   /// The same shard with other members.

@@ -71,6 +71,13 @@ public record Operation(
         doneBytes + move.bytes());
   }
 
+  /// After a running move was aborted: it is the next of its shard again.
+  Operation requeued(Move move) {
+    return withMoves(
+        running.stream().filter(each -> !each.equals(move)).toList(),
+        Stream.concat(Stream.of(move), queued.stream()).toList());
+  }
+
   /// After its end.
   Operation ended(Status how) {
     return new Operation(

@@ -133,12 +133,12 @@ public final class Placement {
     MapNode first = least(_ -> true, by(primaries));
     MapNode second =
         least(
-            apartFrom(first),
+            first::isApartFrom,
             by(standbys)
                 .thenComparing(node -> pairs.getOrDefault(List.of(first.id(), node.id()), 0))
                 .thenComparing(by(primaries))
                 .thenComparingInt(node -> distance(first, node)));
-    MapNode voter = least(apartFrom(first).and(apartFrom(second)), by(voters));
+    MapNode voter = least(node -> node.isApartFrom(first) && node.isApartFrom(second), by(voters));
     primaries.merge(first.id(), 1, Integer::sum);
     standbys.merge(second.id(), 1, Integer::sum);
     voters.merge(voter.id(), 1, Integer::sum);
@@ -155,12 +155,6 @@ public final class Placement {
   /// How many places a node comes after another one, in a ring.
   private int distance(MapNode from, MapNode to) {
     return Math.floorMod(nodes.indexOf(to) - nodes.indexOf(from), nodes.size());
-  }
-
-  private static Predicate<MapNode> apartFrom(MapNode other) {
-    return node ->
-        !node.id().equals(other.id())
-            && (node.zone().isEmpty() || !node.zone().equals(other.zone()));
   }
 
   /// The least of those allowed; of equals the first. There always is one: nodes and zones suffice.

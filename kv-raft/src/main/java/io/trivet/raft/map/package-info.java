@@ -1,9 +1,15 @@
-/// The cluster's map: its nodes, which of them hold which shard, and the settings that all share.
+/// The cluster's map, which says what layout the cluster should have, and the planning of changes.
 ///
-/// Pure, as `raft.group` is: no clock, no I/O, no thread. It knows wanted members only; who is
-/// primary is the matter of each group. Main types: [ClusterMap], its rules [MapRules], its text
-/// [MapText], the quorum that changes it [MapQuorum] and its decision [MapMachine], and who goes
-/// where, [Placement]. Threads: all but the quorum itself are immutable.
+/// Pure, as `raft.group` is: no clock, no I/O, no thread. Who is primary, and which members a shard
+/// really has, is each group's own decision.
+///
+/// - The map: [ClusterMap], its draft [MapEdit], its text [MapText], the quorum [MapQuorum] and its
+///   decision [MapMachine].
+/// - A new cluster: [FirstMap] and [Placement].
+/// - Changes: [Planner] answers operators, and [MapLeader] runs their operations and all repairs,
+///   both from [Observations].
+///
+/// Threads: public types are immutable, except for [MapEdit] and the quorum.
 @NullMarked
 package io.trivet.raft.map;
 

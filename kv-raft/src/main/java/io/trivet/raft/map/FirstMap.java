@@ -1,0 +1,192 @@
+package io.trivet.raft.map;
+
+import io.trivet.raft.NodeId;
+import io.trivet.raft.PeerVersions;
+import io.trivet.raft.SlotRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The map with which a cluster begins: empty, from existing data, or from a backup.
+///
+/// A node whose `shardPorts` is 0 serves shard K at its port plus K, as in format 1.
+public final class FirstMap {
+  private static final String MIN_IN_SYNC = "min-in-sync";
+  private static final List<SlotRange> ALL_SLOTS = List.of(new SlotRange(0, SlotRange.SLOTS - 1));
+  private static final Observations NOTHING = new Observations(Map.of(), Map.of(), null, false);
+
+  private final String clusterId;
+  private final List<MapNode> nodes;
+  private final SortedMap<String, String> settings;
+
+  /// What all first maps have.
+  ///
+  /// @param settings with the peer version that all the nodes know
+  public FirstMap(String clusterId, List<MapNode> nodes, SortedMap<String, String> settings) {
+    this.clusterId = clusterId;
+    this.nodes = List.copyOf(nodes);
+    this.settings = new TreeMap<>(settings);
+  }
+
+  /// Of an empty cluster; in format 1 below peer version 3.
+  public ClusterMap empty(int shards, int copies) throws PlacementException {
+    List<MapShard> placed = Placement.of(nodes, shards, copies);
+    ClusterMap map = base(placed);
+    if (map.peerVersion() < PeerVersions.WITH_ROSTER && copies == ClusterMap.DEFAULT_COPIES) {
+      List<MapNode> plain = nodes.stream().map(node -> node.withShardPorts(0)).toList();
+      return checked(new ClusterMap(clusterId, 1, map.keepers(), plain, placed, settings));
+    }
+    return elastic(placed, "--copies");
+  }
+
+  /// Of a cluster whose only shard is the data of a single node, which is its preferred primary.
+  public ClusterMap fromNode(NodeId source, int copies) throws PlacementException {
+    List<MapNode> sourceFirst = new ArrayList<>(nodes);
+    MapNode node = node(source);
+    sourceFirst.remove(node);
+    sourceFirst.addFirst(node);
+    return elastic(Placement.of(sourceFirst, 1, copies), "--from");
+  }
+
+  /// Of a cluster whose only shard is a standalone group, with its id and its members.
+  ///
+  /// @param copies the primary first
+  public ClusterMap fromGroup(String groupId, List<NodeId> copies, List<NodeId> voters)
+      throws PlacementException {
+    Placement.checkNodes(nodes);
+    Placement.checkCopies(copies.size());
+    MapShard shard = MapShard.of(1, ALL_SLOTS, copies, voters);
+    for (NodeId member : shard.members()) {
+      node(member);
+    }
+    return elastic(List.of(founding(shard, 1, groupId, ALL_SLOTS)), "--from");
+  }
+
+  private MapNode node(NodeId id) throws PlacementException {
+    return nodes.stream()
+        .filter(node -> node.id().equals(id))
+        .findFirst()
+        .orElseThrow(() -> new PlacementException(id + " must be one of the cluster's nodes"));
+  }
+
+  private ClusterMap base(List<MapShard> shards) {
+    return new ClusterMap(clusterId, 1, Placement.keepers(nodes), nodes, shards, settings);
+  }
+
+  private ClusterMap elastic(List<MapShard> shards, String feature) throws PlacementException {
+    ClusterMap base = base(List.of());
+    if (base.peerVersion() < PeerVersions.WITH_ROSTER) {
+      throw new PlacementException(
+          feature + " needs peer version 3. Upgrade all nodes, or raise their max-peer-version");
+    }
+    int copies = shards.getFirst().copies().size();
+    String minInSync = settings.getOrDefault(MIN_IN_SYNC, "1");
+    if (minInSync.matches("[0-9]") && Integer.parseInt(minInSync) > copies) {
+      throw new PlacementException(
+          "with min-in-sync %s and fewer copies all writes would be refused. Lower min-in-sync"
+              .formatted(minInSync));
+    }
+    MapEdit edit = new MapEdit(base, 1);
+    int unconfigured = Math.max(MapNode.DEFAULT_SHARD_PORTS, shards.size());
+    nodes.forEach(n -> edit.put(n.shardPorts() == 0 ? n.withShardPorts(unconfigured) : n));
+    edit.elastic().copies(copies);
+    PortBlocks.fit(edit, NOTHING);
+    add(edit, shards);
+    return checked(edit.build());
+  }
+
+  /// The map of a cluster that is restored from a backup: every shard can bootstrap again on its
+  /// wanted members, and nothing is in progress.
+  ///
+  /// @param ranges of the restored shards, by number
+  /// @param parents of the restored shards that the map does not list; they go to the same nodes
+  public static ClusterMap restored(
+      ClusterMap map, SortedMap<Integer, SlotRange> ranges, Map<Integer, Integer> parents)
+      throws PlacementException {
+    if (!map.isElastic() && ranges.size() == map.shards().size()) {
+      return map;
+    }
+    MapEdit edit = new MapEdit(map, map.version()).elastic().keepers(map.wantedKeepers());
+    edit.nodes().forEach(node -> edit.put(node.draining(false)));
+    edit.releasePorts(_ -> true);
+    edit.operation(null);
+    for (MapShard shard : map.allShards()) {
+      edit.endRepair(shard.number());
+      edit.dropShard(shard.number());
+    }
+    List<MapShard> unlisted = new ArrayList<>();
+    for (Map.Entry<Integer, SlotRange> entry : ranges.entrySet()) {
+      int number = entry.getKey();
+      MapShard model = listedAncestor(map, number, parents);
+      List<SlotRange> slots = List.of(entry.getValue());
+      if (model.number() == number) {
+        edit.put(founding(model, number, model.groupId(), slots));
+      } else {
+        unlisted.add(founding(model, number, "", slots));
+      }
+    }
+    NodeLoads loads = new NodeLoads(edit, NOTHING);
+    for (MapNode node : edit.nodes()) {
+      int added = (int) unlisted.stream().filter(each -> each.member(node.id()) != null).count();
+      edit.put(node.withShardPorts(Math.max(node.shardPorts(), loads.members(node.id()) + added)));
+    }
+    add(edit, unlisted);
+    return checked(edit.build());
+  }
+
+  private static MapShard listedAncestor(ClusterMap map, int number, Map<Integer, Integer> parents)
+      throws PlacementException {
+    MapShard listed = map.shard(number);
+    if (listed != null) {
+      return listed;
+    }
+    int parent = parents.getOrDefault(number, number);
+    if (parent >= number) {
+      throw new PlacementException("the map has neither shard " + number + " nor its parent");
+    }
+    return listedAncestor(map, parent, parents);
+  }
+
+  private static MapShard founding(
+      MapShard model, int number, String groupId, List<SlotRange> slots) {
+    return new MapShard(
+        number,
+        groupId,
+        slots,
+        MapShard.State.FOUNDING,
+        0,
+        model.placementAsWanted(),
+        model.wantedPrimary(),
+        MapShard.Versions.FIRST);
+  }
+
+  /// Adds shards, each member on a free port.
+  private static void add(MapEdit edit, List<MapShard> shards) throws PlacementException {
+    NodeLoads loads = new NodeLoads(edit, NOTHING);
+    for (MapShard shard : shards) {
+      List<MapMember> placement = new ArrayList<>();
+      for (MapMember member : shard.placement()) {
+        int offset = loads.freeOffset(member.node(), shard.number());
+        if (offset == 0) {
+          throw new PlacementException(
+              "the %d shard ports of %s are too few. Raise its shard-ports, and keep the ports above its port free"
+                  .formatted(edit.node(member.node()).shardPorts(), member.node()));
+        }
+        placement.add(new MapMember(member.node(), offset, member.wanted(), member.wanted()));
+      }
+      MapShard placed = shard.withPlacement(placement);
+      edit.put(placed);
+      loads.changed(List.of(), placed);
+    }
+  }
+
+  private static ClusterMap checked(ClusterMap map) throws PlacementException {
+    String problem = MapRules.problem(map);
+    if (problem != null) {
+      throw new PlacementException(problem);
+    }
+    return map;
+  }
+}
