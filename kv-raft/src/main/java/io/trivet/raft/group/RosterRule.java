@@ -210,7 +210,7 @@ public final class RosterRule {
       }
       obstacles.add(obstacle);
     }
-    if (leavers.size() > 1 && wantedCopyBehind() == null) {
+    if (!roster.copies().containsAll(intent.copies()) && wantedCopyBehind() == null) {
       // A wanted copy is not enlisted yet, and cannot be until a member has left.
       for (NodeId leaver : leavers) {
         boolean isUseless = !config.inSync().contains(leaver) && !isCaughtUp(leaver);

@@ -138,6 +138,16 @@ final class RosterRuleTest {
         .isEqualTo(new Wait(Reason.MIN_IN_SYNC, null));
   }
 
+  /// Without its absent copy the shard could never take a write again.
+  @Test
+  void keepsAnAbsentCopyThatMinInSyncNeeds() {
+    CommitPolicy two = new CommitPolicy(WritePolicy.IN_SYNC, AckLevel.WRITTEN, 2);
+    GroupConfig enlisted = after(wanting(PAIR, 1), new Enlist(voter(Y)));
+    GroupConfig fourVotes = shrinking(after(enlisted, new GrantVote(Y)), B).withPolicy(two);
+    assertThat(next(fourVotes, List.of(copy(A), voter(Y), voter(Z)), B))
+        .isEqualTo(new Wait(Reason.MEMBER_BEHIND, B));
+  }
+
   @Test
   void waitsWithAnOlderMapAndWithOlderPeers() {
     ShardProgress progress = ShardProgress.of(stable(PAIR));
