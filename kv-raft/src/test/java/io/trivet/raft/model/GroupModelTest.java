@@ -30,7 +30,6 @@ final class GroupModelTest {
         .isEqualTo(
             EnumSet.complementOf(
                 EnumSet.of(
-                    Step.START,
                     Step.REBOOT,
                     Step.ROLL_BACK,
                     Step.RAISE_FLOOR,
@@ -132,7 +131,7 @@ final class GroupModelTest {
 
   private static Set<Step> exhaust(Bounds bounds, Check check) {
     long startNs = System.nanoTime();
-    Result result = new Search(new GroupModel(new Protocol(), bounds), check).run();
+    Result<Step> result = new Search<>(new GroupSpace(new Protocol(), bounds, check)).run();
     System.out.printf(
         "%,d states, %d steps deep, %d ms: %s%n",
         result.states(), result.depth(), (System.nanoTime() - startNs) / 1_000_000, bounds);

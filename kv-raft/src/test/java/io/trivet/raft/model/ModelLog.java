@@ -11,16 +11,43 @@ import java.util.Map;
 /// A log of a few records, each an epoch and the value that tells it from every other write. The
 /// sequence of a record is its place, from 1 on. Immutable.
 ///
-/// @param code four bits a record, the oldest lowest: two of epoch, two of value
+/// @param code seven bits a record, the oldest lowest: four of epoch, three of value
 /// @param length records in it
 record ModelLog(int code, int length) {
   static final ModelLog EMPTY = new ModelLog(0, 0);
 
-  private static final int RECORD_BITS = 4;
+  static final int MAX_EPOCH = 15;
+  static final int MAX_VALUE = 7;
+
+  private static final int VALUE_BITS = 3;
+  private static final int RECORD_BITS = 7;
+  private static final int MAX_LENGTH = 4;
   private static final Map<ModelLog, Lineage> LINEAGES = new HashMap<>();
 
   ModelLog with(int epoch, int value) {
-    return new ModelLog(code | (((epoch << 2) | value) << (RECORD_BITS * length)), length + 1);
+    if (epoch > MAX_EPOCH || value > MAX_VALUE || length == MAX_LENGTH) {
+      throw new IllegalArgumentException("no room for " + epoch + ":" + value + " after " + this);
+    }
+    int record = (epoch << VALUE_BITS) | value;
+    return new ModelLog(code | (record << (RECORD_BITS * length)), length + 1);
+  }
+
+  boolean contains(int value) {
+    for (int i = 1; i <= length; i++) {
+      if (valueAt(i) == value) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// The longest log with which both begin.
+  ModelLog commonPrefix(ModelLog other) {
+    int common = Math.min(length, other.length);
+    while (!other.startsWith(first(common))) {
+      common--;
+    }
+    return first(common);
   }
 
   ModelLog withNextOf(ModelLog longer) {
@@ -60,14 +87,18 @@ record ModelLog(int code, int length) {
   }
 
   private int epochAt(int sequence) {
-    return (code >> (RECORD_BITS * (sequence - 1) + 2)) & 3;
+    return (code >> (RECORD_BITS * (sequence - 1) + VALUE_BITS)) & MAX_EPOCH;
+  }
+
+  private int valueAt(int sequence) {
+    return (code >> (RECORD_BITS * (sequence - 1))) & MAX_VALUE;
   }
 
   @Override
   public String toString() {
     String[] records = new String[length];
     for (int i = 1; i <= length; i++) {
-      records[i - 1] = epochAt(i) + ":" + ((code >> (RECORD_BITS * (i - 1))) & 3);
+      records[i - 1] = epochAt(i) + ":" + valueAt(i);
     }
     return Arrays.toString(records);
   }

@@ -94,11 +94,7 @@ final class ModelState {
 
   /// How many committed records that log has.
   int committedIn(ModelLog log) {
-    int common = Math.min(committed.length(), log.length());
-    while (!log.startsWith(committed.first(common))) {
-      common--;
-    }
-    return common;
+    return committed.commonPrefix(log).length();
   }
 
   /// Whether what a node does as primary is of a history that an operator gave up.

@@ -33,7 +33,7 @@ final class PlantedBugTest {
   }
 
   private static void convict(PlantedBug bug, Bounds bounds, Check check) {
-    Result result = new Search(new GroupModel(bug.protocol(), bounds), check).run();
+    Result<Step> result = new Search<>(new GroupSpace(bug.protocol(), bounds, check)).run();
     System.out.printf("%s, %,d states:%n", bug, result.states());
     result.counterExample().forEach(line -> System.out.println("    " + line));
     assertThat(result.counterExample()).isNotEmpty();

@@ -2,35 +2,36 @@ package io.trivet.raft.model;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Breadth first through all states of a model, so that the first counter-example is a shortest
-/// one.
-final class Search {
-  private final GroupModel model;
-  private final GroupInvariants invariants;
+/// one. If all invariants hold, it checks that every state can reach the model's goals.
+final class Search<S, T> {
+  private final StateSpace<S, T> model;
+  private final List<Reachability<S, T>> goals = new ArrayList<>();
   private final FingerprintSet seen = new FingerprintSet();
 
   /// By the number of a state: its fingerprint, and the number of the state it was reached from.
   private long[] fingerprints = new long[1 << 12];
 
   private int[] parents = new int[1 << 12];
-  private final Set<Step> steps = EnumSet.noneOf(Step.class);
+  private final Set<T> steps = new HashSet<>();
   private int depth;
   private @Nullable Found found;
 
-  Search(GroupModel model, Check check) {
+  Search(StateSpace<S, T> model) {
     this.model = model;
-    this.invariants = new GroupInvariants(model, check);
+    model.goals().forEach(goal -> goals.add(new Reachability<>(goal)));
   }
 
   /// A state on the frontier, and its number.
-  private record Numbered(ModelState state, int number) {}
+  private record Numbered<S>(S state, int number) {}
 
-  private record Found(int number, String broken) {}
+  /// @param numbers of the state in which the property fails, and of any that illustrate it
+  private record Found(List<Integer> numbers, String broken) {}
 
   /// What came out.
   ///
@@ -38,20 +39,15 @@ final class Search {
   /// @param depth steps to the last of them
   /// @param steps that were ever taken
   /// @param counterExample the steps to a broken invariant, and which; empty if none is
-  record Result(int states, int depth, Set<Step> steps, List<String> counterExample) {}
+  record Result<T>(int states, int depth, Set<T> steps, List<String> counterExample) {}
 
-  Result run() {
-    List<Numbered> frontier = new ArrayList<>();
+  Result<T> run() {
+    List<Numbered<S>> frontier = new ArrayList<>();
     meet(model.initial(), 0, frontier);
     while (!frontier.isEmpty() && found == null) {
-      List<Numbered> next = new ArrayList<>();
-      for (Numbered from : frontier) {
-        model.forEachNext(
-            from.state,
-            (state, step, actor) -> {
-              steps.add(step);
-              meet(state, from.number, next);
-            });
+      List<Numbered<S>> next = new ArrayList<>();
+      for (Numbered<S> from : frontier) {
+        expand(from, next);
         if (found != null) {
           break;
         }
@@ -59,21 +55,41 @@ final class Search {
       frontier = next;
       depth++;
     }
-    return new Result(seen.size(), depth, steps, found == null ? List.of() : trace(found));
+    for (int i = 0; i < goals.size() && found == null; i++) {
+      List<Integer> deadEnd = goals.get(i).deadEnd(seen.size());
+      found = deadEnd.isEmpty() ? null : new Found(deadEnd, goals.get(i).name());
+    }
+    return new Result<>(seen.size(), depth, steps, found == null ? List.of() : trace(found));
   }
 
-  private void meet(ModelState state, int parent, List<Numbered> frontier) {
-    long fingerprint = state.fingerprint();
-    if (!seen.add(fingerprint)) {
-      return;
+  private void expand(Numbered<S> from, List<Numbered<S>> frontier) {
+    model.forEachNext(
+        from.state,
+        (state, step, _) -> {
+          steps.add(step);
+          int number = meet(state, from.number, frontier);
+          for (Reachability<S, T> goal : goals) {
+            goal.addStep(from.number, step, number);
+          }
+        });
+  }
+
+  /// Returns the number of the state, which may be known already.
+  private int meet(S state, int parent, List<Numbered<S>> frontier) {
+    long fingerprint = model.fingerprint(state);
+    int known = seen.size();
+    int number = seen.add(fingerprint);
+    if (number <= known) {
+      return number;
     }
-    int number = seen.size();
     remember(number, fingerprint, parent);
-    String broken = invariants.brokenIn(state);
+    String broken = model.brokenIn(state);
     if (broken != null && found == null) {
-      found = new Found(number, broken);
+      found = new Found(List.of(number), broken);
     }
-    frontier.add(new Numbered(state, number));
+    goals.forEach(goal -> goal.addState(number, state));
+    frontier.add(new Numbered<>(state, number));
+    return number;
   }
 
   private void remember(int number, long fingerprint, int parent) {
@@ -87,31 +103,24 @@ final class Search {
 
   /// Goes the way again, choosing at each state the step that leads to the next known fingerprint.
   private List<String> trace(Found end) {
-    List<Long> way = new ArrayList<>();
-    for (int number = end.number; number != 0; number = parents[number]) {
-      way.addFirst(fingerprints[number]);
+    List<Integer> way = new ArrayList<>(end.numbers);
+    for (int number = parents[way.getFirst()]; number != 0; number = parents[number]) {
+      way.addFirst(number);
     }
-    List<String> lines = new ArrayList<>();
-    ModelState state = model.initial();
-    lines.add(line(state, Step.START, 0));
-    for (long fingerprint : way.subList(1, way.size())) {
-      ModelState[] reached = new ModelState[1];
+    List<S> states = new ArrayList<>(List.of(model.initial()));
+    List<String> lines = new ArrayList<>(List.of("start  " + states.getFirst()));
+    for (int number : way.subList(1, way.size())) {
+      int before = states.size();
       model.forEachNext(
-          state,
+          states.getLast(),
           (next, step, actor) -> {
-            if (reached[0] == null && next.fingerprint() == fingerprint) {
-              reached[0] = next;
-              lines.add(line(next, step, actor));
+            if (states.size() == before && model.fingerprint(next) == fingerprints[number]) {
+              states.add(next);
+              lines.add(model.describe(next, step, actor));
             }
           });
-      state = reached[0];
     }
     lines.add(end.broken);
     return lines;
-  }
-
-  private static String line(ModelState state, Step step, int actor) {
-    String who = actor < 0 ? "quorum" : state.nodes[actor].id.text();
-    return who + " " + step + "  " + state;
   }
 }

@@ -2,7 +2,6 @@ package io.trivet.raft.model;
 
 /// What may happen next.
 enum Step {
-  START,
   WRITE,
   SYNC,
   JOIN,
