@@ -22,13 +22,15 @@ final class CommitChecks {
 
   /// Called before the group's history has the new configuration. Also updates which acknowledged
   /// writes the shard is answerable for.
-  static void committing(ShardModelState state, ShardGroup group, Proposal proposal, GroupConfig after) {
+  static void committing(
+      ShardModelState state, ShardGroup group, Proposal proposal, GroupConfig after) {
     GroupConfig before = group.newest();
     ShardNode proposer = group.node(proposal.proposer());
     switch (proposal) {
       case ChangeRoster change -> changesRoster(state, proposer, change, after);
       case Split split -> splits(state, proposer, split);
-      case FoundChild found -> state.require(found.split().equals(state.shard().split()), Property.E8);
+      case FoundChild found ->
+          state.require(found.split().equals(state.shard().split()), Property.E8);
       case Resume _ -> resumes(state, group, proposer);
       default -> {}
     }
@@ -93,7 +95,8 @@ final class CommitChecks {
   private static void resumes(ShardModelState state, ShardGroup group, ShardNode chosen) {
     for (Member member : group.newest().inSync().members()) {
       ModelLog other = group.node(member.node()).log;
-      state.require(other.length() <= chosen.log.length() || !other.startsWith(chosen.log), Property.E13);
+      state.require(
+          other.length() <= chosen.log.length() || !other.startsWith(chosen.log), Property.E13);
     }
   }
 }

@@ -8,8 +8,8 @@ import io.trivet.raft.model.Interner.Ref;
 import io.trivet.raft.model.StateSpace.Sink;
 import java.util.function.Consumer;
 
-/// The faults of processes, machines and disks in [ShardModel]. Each hits the node's parent and child
-/// together. A node starts again with a linearizable read of each configuration.
+/// The faults of processes, machines and disks in [ShardModel]. Each hits the node's parent and
+/// child together. A node starts again with a linearizable read of each configuration.
 final class FaultSteps {
   private final ShardModel model;
   private final QuorumSteps quorum;
@@ -48,7 +48,8 @@ final class FaultSteps {
     }
   }
 
-  private void loseData(ShardModelState state, ShardNode node, Sink<ShardModelState, ShardStep> out) {
+  private void loseData(
+      ShardModelState state, ShardNode node, Sink<ShardModelState, ShardStep> out) {
     if (node.hasCopy && mayLoseData(state, ShardStep.REBOOT)) {
       out.add(lose(state, node.index, ShardNode::losePower), ShardStep.REBOOT, node.index);
     }
@@ -106,7 +107,8 @@ final class FaultSteps {
     for (ShardGroup group : next.groups) {
       for (Member member : group.newest().inSync().members()) {
         int synced = group.node(member.node()).synced;
-        group.acknowledged = group.acknowledged.first(Math.min(group.acknowledged.length(), synced));
+        group.acknowledged =
+            group.acknowledged.first(Math.min(group.acknowledged.length(), synced));
       }
     }
     for (ShardNode node : state.parent().nodes) {

@@ -11,8 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster map in [ShardModel]: an operator changes the intent, and the map's leader repairs the
-/// shard, records its roster and closes its split. This is the model's own planner, not the server's.
+/// The cluster map in [ShardModel]: an operator changes the intent, and the map's leader repairs
+/// the shard, records its roster and closes its split. This is the model's own planner, not the
+/// server's.
 final class MapSteps {
   private static final int FIRST_CHILD = 2;
 
@@ -44,7 +45,8 @@ final class MapSteps {
   }
 
   /// While a child is pending, the map accepts only its cancellation.
-  private void changeIntent(ShardModelState state, String change, Sink<ShardModelState, ShardStep> out) {
+  private void changeIntent(
+      ShardModelState state, String change, Sink<ShardModelState, ShardStep> out) {
     ShardIntent intent = state.intent.value();
     PendingSplit pending = intent.split();
     List<Ref<ShardIntent>> choices = new ArrayList<>();
@@ -77,9 +79,18 @@ final class MapSteps {
       return;
     }
     if (state.child().newest().epoch() > 0) {
-      commit(state.next(), changed(state, intent.members(), ShardModel.LOWER, null), ShardStep.PUBLISH_CHILD, out);
-    } else if (pending.isCancelled() && model.rules.mayRemoveChild(state.shard(), pending.child())) {
-      commit(state.next(), changed(state, intent.members(), intent.range(), null), ShardStep.REMOVE_CHILD, out);
+      commit(
+          state.next(),
+          changed(state, intent.members(), ShardModel.LOWER, null),
+          ShardStep.PUBLISH_CHILD,
+          out);
+    } else if (pending.isCancelled()
+        && model.rules.mayRemoveChild(state.shard(), pending.child())) {
+      commit(
+          state.next(),
+          changed(state, intent.members(), intent.range(), null),
+          ShardStep.REMOVE_CHILD,
+          out);
     }
   }
 
@@ -119,8 +130,8 @@ final class MapSteps {
     commit(state.next(), next, ShardStep.REPAIR, out);
   }
 
-  /// Another node replaces the dead one; without one, a voter takes over its copy. Null if neither is
-  /// possible or needed.
+  /// Another node replaces the dead one; without one, a voter takes over its copy. Null if neither
+  /// is possible or needed.
   private @Nullable List<ShardMember> repaired(ShardIntent intent, ShardNode dead) {
     boolean hasCopy = intent.copies().contains(dead.id);
     List<ShardMember> members = new ArrayList<>(intent.members());
@@ -148,15 +159,24 @@ final class MapSteps {
   }
 
   private Ref<ShardIntent> changed(
-      ShardModelState state, List<ShardMember> members, SlotRange range, @Nullable PendingSplit split) {
+      ShardModelState state,
+      List<ShardMember> members,
+      SlotRange range,
+      @Nullable PendingSplit split) {
     long version = state.intent.value().mapVersion() + 1;
     return intents.get(
         () -> model.intents.of(new ShardIntent(version, members, range, null, split)),
-        version, members, range, split == null ? "" : split);
+        version,
+        members,
+        range,
+        split == null ? "" : split);
   }
 
   private void commit(
-      ShardModelState next, Ref<ShardIntent> intent, ShardStep step, Sink<ShardModelState, ShardStep> out) {
+      ShardModelState next,
+      Ref<ShardIntent> intent,
+      ShardStep step,
+      Sink<ShardModelState, ShardStep> out) {
     if (model.mayFail(next, ShardStep.MISS_MAP)) {
       for (ShardNode node : next.parent().nodes) {
         boolean mayBePrimary = node.hasCopy || intent.value().copies().contains(node.id);
@@ -168,7 +188,8 @@ final class MapSteps {
     out.add(spread(next, intent, Actor.NOBODY), step, Actor.NOBODY);
   }
 
-  private static ShardModelState spread(ShardModelState next, Ref<ShardIntent> intent, int missing) {
+  private static ShardModelState spread(
+      ShardModelState next, Ref<ShardIntent> intent, int missing) {
     for (ShardNode node : next.parent().nodes) {
       if (node.intent == next.intent && node.index != missing) {
         setIntent(next, node.index, intent);

@@ -55,7 +55,8 @@ final class MoveModelTest {
   @Tag("model")
   void reachesEveryIntentFromEveryStepOfAMove() {
     Scenario usual = Scenario.of(4, "ABc", "ADc", ANY_MEMBERS);
-    assertThat(exhaust(usual, Scenario.of(4, "ABc", ANY_MEMBERS, ANY_MEMBERS))).contains(REVOKE_VOTE);
+    assertThat(exhaust(usual, Scenario.of(4, "ABc", ANY_MEMBERS, ANY_MEMBERS)))
+        .contains(REVOKE_VOTE);
   }
 
   @Test
@@ -113,21 +114,25 @@ final class MoveModelTest {
   @Tag("model")
   void changesTheNumberOfCopies() {
     Scenario scenario =
-        Scenario.of(3, "ABc", "ABC", "Abc").withWrites(1).withFaults(1, DIE, REBOOT, POWER_CUT, DELAY, WIPE);
+        Scenario.of(3, "ABc", "ABC", "Abc")
+            .withWrites(1)
+            .withFaults(1, DIE, REBOOT, POWER_CUT, DELAY, WIPE);
     assertThat(exhaust(scenario)).contains(SET_COPY, SET_VOTER, REPAIR, RESUME);
   }
 
   @Test
   @Tag("model")
   void movesUnderWritePolicyPrimary() {
-    Scenario move = Scenario.of(4, "ABc", "BDc").withPolicy(WritePolicy.PRIMARY, AckLevel.WRITTEN, 1);
+    Scenario move =
+        Scenario.of(4, "ABc", "BDc").withPolicy(WritePolicy.PRIMARY, AckLevel.WRITTEN, 1);
     assertThat(exhaust(move.withWrites(1).withFaults(1, REBOOT))).contains(RELEASE, REBOOT);
   }
 
   @Test
   @Tag("model")
   void movesWithTwoFsyncedCopiesRequired() {
-    Scenario move = Scenario.of(4, "ABc", "ADc").withPolicy(WritePolicy.IN_SYNC, AckLevel.SYNCED, 2);
+    Scenario move =
+        Scenario.of(4, "ABc", "ADc").withPolicy(WritePolicy.IN_SYNC, AckLevel.SYNCED, 2);
     assertThat(exhaust(move.withWrites(1).withFaults(1, WIPE, DELAY))).contains(WIPE, RETIRE);
   }
 
@@ -136,7 +141,8 @@ final class MoveModelTest {
   @Tag("model")
   void keepsTheCopiesThatMinInSyncNeeds() {
     for (String wanted : new String[] {"Ade", "AdE"}) {
-      Scenario move = Scenario.of(5, "ABc", wanted).withPolicy(WritePolicy.IN_SYNC, AckLevel.WRITTEN, 2);
+      Scenario move =
+          Scenario.of(5, "ABc", wanted).withPolicy(WritePolicy.IN_SYNC, AckLevel.WRITTEN, 2);
       assertThat(exhaust(move.withFaults(1, DIE))).contains(DIE, RETIRE);
     }
   }

@@ -33,7 +33,9 @@ final class PromotionSteps {
     boolean lacksPrimary = lacksPrimary(group);
     NodeId successor = config.successor();
     boolean isItsTurn =
-        successor == null || successor.equals(node.id) || !group.isEligible(group.node(successor), config);
+        successor == null
+            || successor.equals(node.id)
+            || !group.isEligible(group.node(successor), config);
     if (lacksPrimary && isItsTurn) {
       promote(state, actor, ShardStep.PROMOTE, out);
     } else if (model.mayFail(state, ShardStep.SUSPECT)) {
@@ -66,7 +68,8 @@ final class PromotionSteps {
             : NominationRule.alone(node.member);
     int synced = kept.size() == 1 ? node.log.length() : node.synced;
     Verdict verdict =
-        NominationRule.judge(config, node.member, node.fence, node.log.lineage(), synced, true, kept);
+        NominationRule.judge(
+            config, node.member, node.fence, node.log.lineage(), synced, true, kept);
     if (verdict == Verdict.MAY_STAND) {
       ShardModelState next = step == ShardStep.SUSPECT ? state.nextWithFault() : state.next();
       next.node(actor).synced = synced;
@@ -82,7 +85,8 @@ final class PromotionSteps {
       LogPosition end = ResumeRule.report(node.id, node.log.lineage(), true).end();
       ShardModelState next = synced(state.next(), actor);
       next.node(actor).session = 0;
-      quorum.send(next, actor, new Report(config.at(), node.member, end, true), ShardStep.REPORT, out);
+      quorum.send(
+          next, actor, new Report(config.at(), node.member, end, true), ShardStep.REPORT, out);
     } else if (step == ResumeRule.Action.RESUME) {
       Proposal resume = new Resume(config.at(), node.member);
       quorum.nominate(synced(state.next(), actor), actor, resume, ShardStep.RESUME, out);

@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The path of a proposal in [ShardModel]: sent, committed at once or late, and learned by the nodes.
+/// The path of a proposal in [ShardModel]: sent, committed at once or late, and learned by the
+/// nodes.
 final class QuorumSteps {
   private final ShardModel model;
   private final Interner<Proposal> proposals = new Interner<>();
@@ -51,20 +52,31 @@ final class QuorumSteps {
     boolean serves = state.groups[actor.group()].serves(primary);
     boolean isAllowed =
         permissions.get(
-            () -> model.rules.mayPropose(tenure.value(), proposal, serves, primary.committed, primary::held),
-            tenure, ref, serves, primary.committed, primary.progressFingerprint());
+            () ->
+                model.rules.mayPropose(
+                    tenure.value(), proposal, serves, primary.committed, primary::held),
+            tenure,
+            ref,
+            serves,
+            primary.committed,
+            primary.progressFingerprint());
     if (!isAllowed) {
       return null;
     }
     ShardModelState next = state.next();
     next.node(actor).tenure =
-        tenures.get(() -> model.tenures.of(model.rules.proposing(tenure.value(), proposal)), tenure, ref);
+        tenures.get(
+            () -> model.tenures.of(model.rules.proposing(tenure.value(), proposal)), tenure, ref);
     return next;
   }
 
   /// A primary's proposal, if its rules allow it.
   void proposeAsPrimary(
-      ShardModelState state, Actor actor, Proposal proposal, ShardStep step, Sink<ShardModelState, ShardStep> out) {
+      ShardModelState state,
+      Actor actor,
+      Proposal proposal,
+      ShardStep step,
+      Sink<ShardModelState, ShardStep> out) {
     ShardModelState next = proposing(state, actor, proposal);
     if (next != null) {
       send(next, actor, proposal, step, out);
@@ -75,7 +87,11 @@ final class QuorumSteps {
   ///
   /// @param next a state that this step owns
   void nominate(
-      ShardModelState next, Actor actor, Proposal nomination, ShardStep step, Sink<ShardModelState, ShardStep> out) {
+      ShardModelState next,
+      Actor actor,
+      Proposal nomination,
+      ShardStep step,
+      Sink<ShardModelState, ShardStep> out) {
     ShardNode node = next.node(actor);
     GroupConfig seen = node.view.value();
     node.stop();
@@ -94,7 +110,11 @@ final class QuorumSteps {
   ///
   /// @param next a state that this step owns
   void send(
-      ShardModelState next, Actor actor, Proposal proposal, ShardStep step, Sink<ShardModelState, ShardStep> out) {
+      ShardModelState next,
+      Actor actor,
+      Proposal proposal,
+      ShardStep step,
+      Sink<ShardModelState, ShardStep> out) {
     Ref<Proposal> ref = proposals.of(proposal);
     if (model.mayFail(next, ShardStep.DELAY)) {
       ShardModelState delayed = next.nextWithFault();
@@ -121,7 +141,8 @@ final class QuorumSteps {
     return decisions
         .get(
             () ->
-                model.rules.decide(group.newest(), proposal.value()) instanceof Committed(GroupConfig config)
+                model.rules.decide(group.newest(), proposal.value())
+                        instanceof Committed(GroupConfig config)
                     ? Optional.of(model.configs.of(config))
                     : Optional.empty(),
             group.history.getLast(),
@@ -130,7 +151,11 @@ final class QuorumSteps {
   }
 
   private void commit(
-      ShardModelState next, Actor actor, Ref<Proposal> proposal, ShardStep step, Sink<ShardModelState, ShardStep> out) {
+      ShardModelState next,
+      Actor actor,
+      Ref<Proposal> proposal,
+      ShardStep step,
+      Sink<ShardModelState, ShardStep> out) {
     ShardGroup group = next.groups[actor.group()];
     Ref<GroupConfig> config = decide(group, proposal);
     if (config == null) {
@@ -194,7 +219,8 @@ final class QuorumSteps {
     } else if (tenure.value().isEndedBy(config)) {
       node.endTenure();
     } else {
-      node.tenure = tenures.get(() -> model.tenures.of(tenure.value().observing(config)), tenure, seen);
+      node.tenure =
+          tenures.get(() -> model.tenures.of(tenure.value().observing(config)), tenure, seen);
     }
     node.nominatedEpoch = 0;
     node.isNominatedOnReleased = false;
@@ -203,14 +229,18 @@ final class QuorumSteps {
   /// A parent that still has the child's data commits the frame that drops it before it serves.
   private void begin(ShardModelState next, int shard, ShardNode node) {
     GroupConfig config = node.view.value();
-    if (config.shard().range().equals(ShardModel.LOWER) && !node.log.contains(ShardModel.KEEP_SLOTS)) {
+    if (config.shard().range().equals(ShardModel.LOWER)
+        && !node.log.contains(ShardModel.KEEP_SLOTS)) {
       node.log = node.log.with(config.epoch(), ShardModel.KEEP_SLOTS);
     }
     boolean wasReleased = node.isNominatedOnReleased;
     int tail = node.log.length();
     node.tenure =
         tenures.get(
-            () -> model.tenures.of(PrimaryTenure.begin(config, wasReleased, tail)), node.view, wasReleased, tail);
+            () -> model.tenures.of(PrimaryTenure.begin(config, wasReleased, tail)),
+            node.view,
+            wasReleased,
+            tail);
     node.session = 0;
     node.hasLeaseExpired = next.groups[shard].newest().epoch() > config.epoch();
   }

@@ -73,7 +73,11 @@ final class ReplicationSteps {
     }
     long common =
         switch (JoinRule.meet(
-            standby.log.lineage(), standby.fence, standby.view.value(), primary.epoch(), primary.log.lineage())) {
+            standby.log.lineage(),
+            standby.fence,
+            standby.view.value(),
+            primary.epoch(),
+            primary.log.lineage())) {
           case FollowFrom(long sequence) -> sequence;
           case TakeImage _ -> 0;
           case Fenced _, NotKnownYet _ -> -1;
@@ -110,7 +114,11 @@ final class ReplicationSteps {
 
   /// The primary also closes the standby's session.
   private void shrink(
-      ShardModelState state, Actor actor, ShardNode standby, ShardStep step, Sink<ShardModelState, ShardStep> out) {
+      ShardModelState state,
+      Actor actor,
+      ShardNode standby,
+      ShardStep step,
+      Sink<ShardModelState, ShardStep> out) {
     ShardNode primary = state.node(actor);
     Proposal shrink =
         new Shrink(primary.view.value().at(), primary.id, standby.id, QuorumSteps.floor(primary));
@@ -133,7 +141,8 @@ final class ReplicationSteps {
     }
     int held = ack.held(config.policy().ackLevel());
     if (held >= config.floor().sequence()) {
-      Proposal admit = new Admit(config.at(), primary.id, ack.member(), QuorumSteps.floor(primary, held));
+      Proposal admit =
+          new Admit(config.at(), primary.id, ack.member(), QuorumSteps.floor(primary, held));
       quorum.proposeAsPrimary(state, actor, admit, ShardStep.ADMIT, out);
     }
   }
@@ -151,7 +160,9 @@ final class ReplicationSteps {
         long committed = primary.tenure.value().committedSequence(primary::held);
         primary.committed = (int) Math.max(primary.committed, committed);
         ModelLog replied = primary.log.first(primary.committed);
-        if (replied.startsWith(group.acknowledged) && group.answers(primary) && !group.isAbandoned(primary)) {
+        if (replied.startsWith(group.acknowledged)
+            && group.answers(primary)
+            && !group.isAbandoned(primary)) {
           group.acknowledged = replied;
         }
       }
@@ -161,7 +172,8 @@ final class ReplicationSteps {
   private static boolean isInSession(ShardGroup group, ShardNode standby) {
     for (ShardNode primary : group.nodes) {
       if (primary.epoch() == standby.session) {
-        return standby.fence.admits(standby.session) && primary.view.value().mayHoldCopy(standby.id);
+        return standby.fence.admits(standby.session)
+            && primary.view.value().mayHoldCopy(standby.id);
       }
     }
     return false;
@@ -171,7 +183,8 @@ final class ReplicationSteps {
     for (ShardNode standby : group.nodes) {
       Ack last = primary.ackOf(standby.index);
       if (standby.session == primary.epoch()) {
-        Ack ack = new Ack(standby.member, standby.copyVersion, standby.log.length(), standby.synced);
+        Ack ack =
+            new Ack(standby.member, standby.copyVersion, standby.log.length(), standby.synced);
         if (!ack.equals(last)) {
           primary.setAck(standby.index, ack);
         }

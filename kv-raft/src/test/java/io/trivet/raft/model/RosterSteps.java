@@ -51,12 +51,14 @@ final class RosterSteps {
   private void followMap(ShardModelState state, Actor actor, Sink<ShardModelState, ShardStep> out) {
     RosterStep step = evaluate(state, state.node(actor), false);
     switch (step) {
-      case RosterStep.Change(RosterChange change) -> change(state, actor, change, stepOf(change), out);
+      case RosterStep.Change(RosterChange change) ->
+          change(state, actor, change, stepOf(change), out);
       case RosterStep.MovePrimary(NodeId to) -> release(state, actor, to, out);
       case RosterStep.PrepareSplit prepare -> split.prepare(state, actor, prepare, out);
       case RosterStep.Wait _, RosterStep.Done _ -> {}
     }
-    if (model.mayFail(state, ShardStep.STALL) && Integer.bitCount(state.rosterVoters()) > Roster.VOTES) {
+    if (model.mayFail(state, ShardStep.STALL)
+        && Integer.bitCount(state.rosterVoters()) > Roster.VOTES) {
       RosterStep stalled = evaluate(state, state.node(actor), true);
       if (!stalled.equals(step) && stalled instanceof RosterStep.Change(RosterChange change)) {
         change(state.nextWithFault(), actor, change, ShardStep.STALL, out);
@@ -71,18 +73,24 @@ final class RosterSteps {
         () -> {
           GroupConfig config = primary.view.value();
           RaftMembership membership =
-              new RaftMembership(config.roster().version(), isStable, Set.copyOf(Members.nodes(caughtUp)));
+              new RaftMembership(
+                  config.roster().version(), isStable, Set.copyOf(Members.nodes(caughtUp)));
           ShardProgress progress = new ShardProgress(membership, Set.of(), isStalled, false);
           return model.rules.rosterStep(config, intentOf(primary), progress);
         },
-        primary.view, primary.intent, isStable, caughtUp, isStalled);
+        primary.view,
+        primary.intent,
+        isStable,
+        caughtUp,
+        isStalled);
   }
 
   private ShardIntent intentOf(ShardNode primary) {
     return model.rules.intent(primary.view.value(), primary.intent.value());
   }
 
-  /// The nodes that run, have applied the newest roster and have no vote from an earlier enlistment.
+  /// The nodes that run, have applied the newest roster and have no vote from an earlier
+  /// enlistment.
   private static int caughtUp(ShardModelState state) {
     Roster roster = state.shard().roster();
     int bits = 0;
@@ -99,11 +107,19 @@ final class RosterSteps {
   }
 
   private void change(
-      ShardModelState state, Actor actor, RosterChange change, ShardStep step, Sink<ShardModelState, ShardStep> out) {
+      ShardModelState state,
+      Actor actor,
+      RosterChange change,
+      ShardStep step,
+      Sink<ShardModelState, ShardStep> out) {
     ShardNode primary = state.node(actor);
     Proposal proposal =
         new ChangeRoster(
-            primary.view.value().at(), primary.id, intentOf(primary).mapVersion(), change, QuorumSteps.floor(primary));
+            primary.view.value().at(),
+            primary.id,
+            intentOf(primary).mapVersion(),
+            change,
+            QuorumSteps.floor(primary));
     quorum.proposeAsPrimary(state, actor, proposal, step, out);
   }
 
@@ -122,7 +138,8 @@ final class RosterSteps {
   }
 
   /// A planned failover waits until the successor has acknowledged the whole log.
-  private void release(ShardModelState state, Actor actor, NodeId to, Sink<ShardModelState, ShardStep> out) {
+  private void release(
+      ShardModelState state, Actor actor, NodeId to, Sink<ShardModelState, ShardStep> out) {
     ShardNode primary = state.node(actor);
     GroupConfig config = primary.view.value();
     ShardNode.Ack ack = primary.ackOf(ShardNode.indexOf(to));
@@ -134,7 +151,8 @@ final class RosterSteps {
     }
   }
 
-  private static void deleteCopy(ShardModelState state, Actor actor, Sink<ShardModelState, ShardStep> out) {
+  private static void deleteCopy(
+      ShardModelState state, Actor actor, Sink<ShardModelState, ShardStep> out) {
     ShardNode node = state.node(actor);
     GroupConfig newest = state.parent().newest();
     RosterEntry entry = newest.roster().find(node.id);
@@ -160,8 +178,12 @@ final class RosterSteps {
             () ->
                 Members.bits(
                     MembershipSteps.nextVoters(
-                        state.shard().roster(), Members.nodes(state.voters), Members.nodes(caughtUp))),
-            state.parent().history.getLast(), state.voters, caughtUp);
+                        state.shard().roster(),
+                        Members.nodes(state.voters),
+                        Members.nodes(caughtUp))),
+            state.parent().history.getLast(),
+            state.voters,
+            caughtUp);
     if (voters != state.voters) {
       ShardModelState next = state.next();
       next.nextVoters = voters;

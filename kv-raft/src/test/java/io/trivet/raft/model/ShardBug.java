@@ -23,7 +23,8 @@ import io.trivet.raft.group.ShardProgress;
 import io.trivet.raft.group.SplitRule.CloneFate;
 import java.util.List;
 
-/// Rules with one mistake each, a scenario that exposes it, and the properties that it must violate.
+/// Rules with one mistake each, a scenario that exposes it, and the properties that it must
+/// violate.
 enum ShardBug {
   CHILD_SERVES_ONLY_ONCE_IT_IS_PUBLISHED(
       Scenario.of(3, "ABc", SPLIT),
@@ -31,7 +32,8 @@ enum ShardBug {
       new ShardRules() {
         @Override
         boolean servesSlots(GroupConfig config, ShardIntent intent, SlotRange slots) {
-          boolean isPending = config.shard().range().equals(ShardModel.UPPER) && intent.split() != null;
+          boolean isPending =
+              config.shard().range().equals(ShardModel.UPPER) && intent.split() != null;
           return !isPending && super.servesSlots(config, intent, slots);
         }
       }),
@@ -95,7 +97,11 @@ enum ShardBug {
       new ShardRules() {
         @Override
         boolean mayPropose(
-            PrimaryTenure tenure, Proposal proposal, boolean serves, long committed, Progress progress) {
+            PrimaryTenure tenure,
+            Proposal proposal,
+            boolean serves,
+            long committed,
+            Progress progress) {
           Progress written = (member, _) -> progress.heldSequence(member, AckLevel.WRITTEN);
           return super.mayPropose(tenure, proposal, serves, committed, written);
         }
@@ -159,7 +165,9 @@ enum ShardBug {
         @Override
         boolean servesSlots(GroupConfig config, ShardIntent intent, SlotRange slots) {
           boolean isParent = config.shard().range().contains(ShardModel.LOWER);
-          return isParent ? intent.range().contains(slots) : super.servesSlots(config, intent, slots);
+          return isParent
+              ? intent.range().contains(slots)
+              : super.servesSlots(config, intent, slots);
         }
       }),
 
@@ -185,15 +193,22 @@ enum ShardBug {
 
   /// Under `write-policy primary` nothing else waits for the standbys.
   SPLIT_IS_PROPOSED_LIKE_A_RELEASE(
-      Scenario.of(3, "ABc", SPLIT).withWrites(1).withPolicy(WritePolicy.PRIMARY, AckLevel.WRITTEN, 1),
+      Scenario.of(3, "ABc", SPLIT)
+          .withWrites(1)
+          .withPolicy(WritePolicy.PRIMARY, AckLevel.WRITTEN, 1),
       List.of(Property.E10, Property.NO_LOSS),
       new ShardRules() {
         @Override
         boolean mayPropose(
-            PrimaryTenure tenure, Proposal proposal, boolean serves, long committed, Progress progress) {
+            PrimaryTenure tenure,
+            Proposal proposal,
+            boolean serves,
+            long committed,
+            Progress progress) {
           if (proposal instanceof Proposal.Split split
               && decide(tenure.config(), split) instanceof Outcome.Committed) {
-            Proposal release = new Proposal.Release(split.expected(), split.proposer(), split.floor());
+            Proposal release =
+                new Proposal.Release(split.expected(), split.proposer(), split.floor());
             return super.mayPropose(tenure, release, serves, committed, progress);
           }
           return super.mayPropose(tenure, proposal, serves, committed, progress);
@@ -207,7 +222,11 @@ enum ShardBug {
       new ShardRules() {
         @Override
         boolean mayPropose(
-            PrimaryTenure tenure, Proposal proposal, boolean serves, long committed, Progress progress) {
+            PrimaryTenure tenure,
+            Proposal proposal,
+            boolean serves,
+            long committed,
+            Progress progress) {
           boolean isSplit = proposal instanceof Proposal.Split;
           return super.mayPropose(tenure, proposal, serves || isSplit, committed, progress);
         }
@@ -256,7 +275,9 @@ enum ShardBug {
         @Override
         Outcome decide(GroupConfig current, Proposal proposal) {
           return proposal instanceof Proposal.Resume resume
-              ? super.decide(current, new Proposal.Force(resume.expected(), resume.primary(), LogPosition.START))
+              ? super.decide(
+                  current,
+                  new Proposal.Force(resume.expected(), resume.primary(), LogPosition.START))
               : super.decide(current, proposal);
         }
       });

@@ -55,7 +55,9 @@ final class ShardGroup {
 
   /// Whether the node could be promoted without an operator.
   boolean isEligible(ShardNode node, GroupConfig config) {
-    return node.isCopy() && config.vouchesFor(node.member) && node.log.lineage().has(config.floor());
+    return node.isCopy()
+        && config.vouchesFor(node.member)
+        && node.log.lineage().has(config.floor());
   }
 
   /// Whether a primary has waited for its tail and for older leases (I24). Clocks are sound, so the
@@ -66,7 +68,8 @@ final class ShardGroup {
     }
     boolean haveOldLeasesExpired = true;
     for (ShardNode old : nodes) {
-      haveOldLeasesExpired &= !old.isPrimary() || old.hasLeaseExpired || old.epoch() >= node.epoch();
+      haveOldLeasesExpired &=
+          !old.isPrimary() || old.hasLeaseExpired || old.epoch() >= node.epoch();
     }
     return node.tenure.value().serves(haveOldLeasesExpired, node.committed);
   }
@@ -102,7 +105,8 @@ final class ShardGroup {
   public String toString() {
     GroupConfig config = newest();
     StringJoiner text = new StringJoiner(", ");
-    text.add(config.at() + (config.isReleased() ? " released" : "") + " in sync " + config.inSync());
+    text.add(
+        config.at() + (config.isReleased() ? " released" : "") + " in sync " + config.inSync());
     text.add("acknowledged " + acknowledged);
     delayed.forEach(each -> text.add("delayed " + each.value().getClass().getSimpleName()));
     for (ShardNode node : nodes) {

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 /// A shard that moves its members, changes its number of copies and splits, as a graph of states.
 ///
 /// [GroupModel] explores every delay between two copies. That is too much for five nodes and a
-/// dozen configurations, so here a proposal is committed and seen by all nodes in one step, and each
-/// deviation from that is a fault which the [Scenario] must allow. Only faults, writes and changes of
-/// the intent are bounded. Epochs and versions are not, so a state from which the intent cannot be
-/// reached is a defect of the rules and not an effect of the bounds.
+/// dozen configurations, so here a proposal is committed and seen by all nodes in one step, and
+/// each deviation from that is a fault which the [Scenario] must allow. Only faults, writes and
+/// changes of the intent are bounded. Epochs and versions are not, so a state from which the intent
+/// cannot be reached is a defect of the rules and not an effect of the bounds.
 ///
 /// Raft is a register with a set of voters. A history loses at most one node, so a majority is
 /// always available while E3 and E12 hold.
@@ -85,7 +85,13 @@ final class ShardModel implements StateSpace<ShardModelState, ShardStep> {
     InSyncSet inSync = new InSyncSet(copies);
     GroupConfig first =
         new GroupConfig(
-                new ConfigVersion(1, 1), primary.id, false, inSync, scenario.policy(), LogPosition.START, 0)
+                new ConfigVersion(1, 1),
+                primary.id,
+                false,
+                inSync,
+                scenario.policy(),
+                LogPosition.START,
+                0)
             .withPeerVersion(PeerVersions.WITH_ROSTER)
             .withShard(ShardState.of(founders, WHOLE));
     parent.history = List.of(configs.of(first));

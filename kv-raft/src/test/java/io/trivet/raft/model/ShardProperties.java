@@ -53,15 +53,18 @@ final class ShardProperties {
   private boolean holds(Property property, ShardModelState state) {
     ShardState shard = state.shard();
     return switch (property) {
-      case NO_LOSS -> hasAllWrites(state.parent()) && (!state.hasChild() || hasAllWrites(state.child()));
-      case ONE_OWNER -> owners(state, ShardModel.LOWER) <= 1 && owners(state, ShardModel.UPPER) <= 1;
+      case NO_LOSS ->
+          hasAllWrites(state.parent()) && (!state.hasChild() || hasAllWrites(state.child()));
+      case ONE_OWNER ->
+          owners(state, ShardModel.LOWER) <= 1 && owners(state, ShardModel.UPPER) <= 1;
       case CONVERGENCE -> !isLivelocked(state);
       case E2 -> shard.split() == null || shard.roster().entries().size() == Roster.VOTES;
       case E3 ->
           Integer.bitCount(state.rosterVoters() ^ state.voters) <= 1
               && Integer.bitCount(state.nextVoters ^ state.voters) <= 1;
       case E5 -> countsOnlyCurrentCopies(state.parent());
-      case E9 -> shard.range().contains(ShardModel.UPPER) || owners(state.parent(), ShardModel.UPPER) == 0;
+      case E9 ->
+          shard.range().contains(ShardModel.UPPER) || owners(state.parent(), ShardModel.UPPER) == 0;
       case E10 -> !state.hasChild() || hasNoLaterFrames(state.child());
       case E13 -> keepsPolicy(state.parent()) && (!state.hasChild() || keepsPolicy(state.child()));
       case E1, E6, E7, E8, E12 -> true; // a goal, and properties of steps
@@ -122,12 +125,16 @@ final class ShardProperties {
     return group.newest().epoch() == 0 || group.newest().policy().equals(scenario.policy());
   }
 
-  /// With `min-in-sync 2`, a shard that has lost a copy rightly waits for the map's repair, so E1 is
-  /// not asked of it.
+  /// With `min-in-sync 2`, a shard that has lost a copy rightly waits for the map's repair, so E1
+  /// is not asked of it.
   List<Goal<ShardModelState, ShardStep>> goals() {
     List<Goal<ShardModelState, ShardStep>> goals = new ArrayList<>();
     if (checked.contains(Property.CONVERGENCE)) {
-      goals.add(new Goal<>(Property.CONVERGENCE.message(), this::isConverged, ShardStep.of(Kind.SHARD, Kind.MAP)));
+      goals.add(
+          new Goal<>(
+              Property.CONVERGENCE.message(),
+              this::isConverged,
+              ShardStep.of(Kind.SHARD, Kind.MAP)));
     }
     if (checked.contains(Property.E1) && scenario.policy().minInSync() == 1) {
       goals.add(new Goal<>(Property.E1.message(), this::isServed, ShardStep.of(Kind.SHARD)));
@@ -193,7 +200,8 @@ final class ShardProperties {
     for (ShardNode node : state.parent().nodes) {
       boolean isAsInRoster =
           node.hasVote == roster.hasVote(node.id) && node.hasCopy == roster.hasCopy(node.id);
-      if (!node.isDown && !(isAsInRoster && (!state.hasChild() || isAsInChild(state.child(), node.index)))) {
+      if (!node.isDown
+          && !(isAsInRoster && (!state.hasChild() || isAsInChild(state.child(), node.index)))) {
         return false;
       }
     }

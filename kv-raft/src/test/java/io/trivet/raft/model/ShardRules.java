@@ -74,7 +74,8 @@ class ShardRules {
   }
 
   CloneFate fate(GroupConfig parent, ShardNode clone) {
-    return SplitRule.fate(parent, clone.cloneChild, ShardModel.UPPER, clone.cloneEpoch, clone.member);
+    return SplitRule.fate(
+        parent, clone.cloneChild, ShardModel.UPPER, clone.cloneEpoch, clone.member);
   }
 
   // Assumptions.

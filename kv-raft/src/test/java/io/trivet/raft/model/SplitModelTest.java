@@ -50,7 +50,8 @@ final class SplitModelTest {
   @Test
   @Tag("model")
   void splitWithUnknownOutcomeMeetsAPromotion() {
-    assertThat(exhaust(PAIR.withWrites(1).withFaults(1, DELAY))).contains(LATE_COMMIT, DISCARD_CLONE);
+    assertThat(exhaust(PAIR.withWrites(1).withFaults(1, DELAY)))
+        .contains(LATE_COMMIT, DISCARD_CLONE);
   }
 
   @Test
@@ -82,19 +83,22 @@ final class SplitModelTest {
   @Tag("model")
   void splitsUnderWritePolicyPrimary() {
     Scenario split = PAIR.withPolicy(WritePolicy.PRIMARY, AckLevel.WRITTEN, 1).withWrites(1);
-    assertThat(exhaust(split.withFaults(1, SUSPECT), split.withFaults(1, SUSPECT, REBOOT))).contains(SUSPECT, DISCARD_CLONE);
+    assertThat(exhaust(split.withFaults(1, SUSPECT), split.withFaults(1, SUSPECT, REBOOT)))
+        .contains(SUSPECT, DISCARD_CLONE);
   }
 
   @Test
   @Tag("model")
   void splitsASoleCopyUnderAnyOneFault() {
-    assertThat(exhaust(Scenario.of(3, "Abc", SPLIT).withWrites(1).withAnyFault())).contains(CRASH, POWER_CUT);
+    assertThat(exhaust(Scenario.of(3, "Abc", SPLIT).withWrites(1).withAnyFault()))
+        .contains(CRASH, POWER_CUT);
   }
 
   @Test
   @Tag("model")
   void splitsThreeCopies() {
-    Scenario split = Scenario.of(3, "ABC", SPLIT).withPolicy(WritePolicy.IN_SYNC, AckLevel.WRITTEN, 2);
+    Scenario split =
+        Scenario.of(3, "ABC", SPLIT).withPolicy(WritePolicy.IN_SYNC, AckLevel.WRITTEN, 2);
     assertThat(exhaust(split.withFaults(1, DELAY))).contains(LATE_COMMIT, CLEAR_SPLIT);
   }
 
@@ -102,19 +106,22 @@ final class SplitModelTest {
   @Tag("model")
   void isCancelledAtEveryStepAndPlannedAgain() {
     Scenario scenario = Scenario.of(3, "ABc", SPLIT, CANCEL_SPLIT, SPLIT);
-    assertThat(exhaust(scenario.withFaults(1, DELAY, LAG, MISS_MAP, CRASH))).contains(ABORT_SPLIT, REMOVE_CHILD);
+    assertThat(exhaust(scenario.withFaults(1, DELAY, LAG, MISS_MAP, CRASH)))
+        .contains(ABORT_SPLIT, REMOVE_CHILD);
   }
 
   /// The node that the shard leaves still has a clone of the aborted child.
   @Test
   @Tag("model")
   void movesBetweenAnAbortedSplitAndTheNext() {
-    assertThat(exhaust(Scenario.of(4, "ABc", SPLIT, CANCEL_SPLIT, "ADc", SPLIT))).contains(RETIRE, DISCARD_CLONE);
+    assertThat(exhaust(Scenario.of(4, "ABc", SPLIT, CANCEL_SPLIT, "ADc", SPLIT)))
+        .contains(RETIRE, DISCARD_CLONE);
   }
 
   @Test
   @Tag("model")
   void waitsForAnOpenMove() {
-    assertThat(exhaust(Scenario.of(4, "ABc", "ADc", SPLIT).withFaults(1, MISS_MAP))).contains(RETIRE, CLEAR_SPLIT);
+    assertThat(exhaust(Scenario.of(4, "ABc", "ADc", SPLIT).withFaults(1, MISS_MAP)))
+        .contains(RETIRE, CLEAR_SPLIT);
   }
 }

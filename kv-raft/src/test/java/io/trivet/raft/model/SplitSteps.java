@@ -18,8 +18,8 @@ import java.util.List;
 /// The split in [ShardModel]: clones are made and fed, the parent gives the slots away, and each
 /// clone joins the child or is discarded.
 ///
-/// There is no step that holds writes. The primary offers whatever position the clones have reached,
-/// and its rules must refuse one that is not the end of its log.
+/// There is no step that holds writes. The primary offers whatever position the clones have
+/// reached, and its rules must refuse one that is not the end of its log.
 final class SplitSteps {
   private final ShardModel model;
   private final QuorumSteps quorum;
@@ -30,7 +30,8 @@ final class SplitSteps {
   }
 
   /// The steps of a parent's primary that is due to split.
-  void prepare(ShardModelState state, Actor actor, PrepareSplit due, Sink<ShardModelState, ShardStep> out) {
+  void prepare(
+      ShardModelState state, Actor actor, PrepareSplit due, Sink<ShardModelState, ShardStep> out) {
     ShardNode primary = state.node(actor);
     int end = state.child().nodes[primary.index].log.length();
     List<Member> ready = new ArrayList<>();
@@ -83,7 +84,8 @@ final class SplitSteps {
   }
 
   /// The clone receives what the parent's copy on its node knows to be committed.
-  private void feed(ShardModelState next, int index, ShardNode primary, Sink<ShardModelState, ShardStep> out) {
+  private void feed(
+      ShardModelState next, int index, ShardNode primary, Sink<ShardModelState, ShardStep> out) {
     ModelLog source = next.parent().nodes[index].log;
     ShardNode clone = next.child().nodes[index];
     clone.log = source.first(Math.min(primary.committed, source.length()));
@@ -94,11 +96,15 @@ final class SplitSteps {
   }
 
   private void decideFate(
-      ShardModelState state, Actor actor, GroupConfig parent, Sink<ShardModelState, ShardStep> out) {
+      ShardModelState state,
+      Actor actor,
+      GroupConfig parent,
+      Sink<ShardModelState, ShardStep> out) {
     ShardNode clone = state.node(actor);
     CloneFate fate = model.rules.fate(parent, clone);
     // A later split has taken the slots of an aborted child, which the map has removed.
-    boolean isUnlisted = fate == CloneFate.JOIN_CHILD && clone.cloneChild < state.shard().lastChild();
+    boolean isUnlisted =
+        fate == CloneFate.JOIN_CHILD && clone.cloneChild < state.shard().lastChild();
     switch (isUnlisted ? CloneFate.DISCARD : fate) {
       case KEEP -> {}
       case JOIN_CHILD -> {
@@ -121,14 +127,18 @@ final class SplitSteps {
 
   /// The child has a quorum only while the map lists it.
   private void bootstrap(
-      ShardModelState state, Actor actor, GroupConfig parent, Sink<ShardModelState, ShardStep> out) {
+      ShardModelState state,
+      Actor actor,
+      GroupConfig parent,
+      Sink<ShardModelState, ShardStep> out) {
     ShardNode clone = state.node(actor);
     SplitRecord record = parent.shard().split();
     ShardIntent.PendingSplit listed = state.intent.value().split();
     if (record != null
         && listed != null
         && listed.child() == record.child()
-        && SplitRule.judge(record, clone.member, clone.fence, clone.log.lineage()) == Verdict.MAY_STAND) {
+        && SplitRule.judge(record, clone.member, clone.fence, clone.log.lineage())
+            == Verdict.MAY_STAND) {
       Proposal found = SplitRule.founding(parent, clone.member);
       quorum.nominate(state.next(), actor, found, ShardStep.BOOTSTRAP_CHILD, out);
     }
