@@ -17,19 +17,12 @@ public final class PrimaryReturnRule {
   private static final long FIRST_BACKOFF_MS = 60_000;
   private static final int MAX_DOUBLINGS = 6;
 
-  /// The circumstances in which an operator, or an unreachable client port, moved the primary away
-  /// from the preferred node. It stays away until they change. A shutdown suspends nothing.
-  ///
-  /// @param nodeRun changes with each start of the preferred node
-  /// @param rebalance changes with each rebalance that an operator starts
-  public record Circumstances(long nodeRun, long rebalance) {}
-
   /// A shard whose primary serves on this node.
   ///
   /// @param inSyncMs for how long the preferred copy has been in sync without interruption
   /// @param attempts to return this primary since the preferred copy last kept the role
   /// @param sinceAttemptMs the time since the last of them
-  /// @param suspendedIn null unless the primary was deliberately moved away
+  /// @param isSuspended whether the preferred node does not ask for the primary (ADR 0063)
   public record Candidate(
       int shard,
       GroupConfig config,
@@ -37,8 +30,7 @@ public final class PrimaryReturnRule {
       long inSyncMs,
       int attempts,
       long sinceAttemptMs,
-      Circumstances now,
-      @Nullable Circumstances suspendedIn) {}
+      boolean isSuspended) {}
 
   private PrimaryReturnRule() {}
 
@@ -76,6 +68,6 @@ public final class PrimaryReturnRule {
     long backoffMs = attempts == 0 ? 0 : FIRST_BACKOFF_MS << Math.min(attempts - 1, MAX_DOUBLINGS);
     return candidate.inSyncMs() >= IN_SYNC_MS
         && candidate.sinceAttemptMs() >= backoffMs
-        && !candidate.now().equals(candidate.suspendedIn());
+        && !candidate.isSuspended();
   }
 }

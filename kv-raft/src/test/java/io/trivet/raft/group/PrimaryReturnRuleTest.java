@@ -14,20 +14,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.ShardIntent;
 import io.trivet.raft.group.PrimaryReturnRule.Candidate;
-import io.trivet.raft.group.PrimaryReturnRule.Circumstances;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// When a primary goes back to the preferred copy.
 final class PrimaryReturnRuleTest {
   private static final long MINUTE_MS = 60_000;
-  private static final Circumstances NOW = new Circumstances(7, 1);
   private static final ShardIntent INTENT =
       new ShardIntent(5, List.of(copy(A), copy(B), voter(V)), ALL, B, null);
 
   @Test
   void returnsAfterAMinuteInSync() {
-    assertThat(returns(new Candidate(1, PAIR, INTENT, MINUTE_MS - 1, 0, 0, NOW, null))).isFalse();
+    assertThat(returns(new Candidate(1, PAIR, INTENT, MINUTE_MS - 1, 0, 0, false))).isFalse();
     assertThat(returns(due(1, PAIR))).isTrue();
     assertThat(returns(due(1, shrinking(PAIR, B)))).isFalse();
   }
@@ -41,17 +39,15 @@ final class PrimaryReturnRuleTest {
 
   @Test
   void waitsTwiceAsLongAfterEachAttempt() {
-    assertThat(returns(new Candidate(1, PAIR, INTENT, MINUTE_MS, 3, 4 * MINUTE_MS - 1, NOW, null)))
+    assertThat(returns(new Candidate(1, PAIR, INTENT, MINUTE_MS, 3, 4 * MINUTE_MS - 1, false)))
         .isFalse();
-    assertThat(returns(new Candidate(1, PAIR, INTENT, MINUTE_MS, 3, 4 * MINUTE_MS, NOW, null)))
+    assertThat(returns(new Candidate(1, PAIR, INTENT, MINUTE_MS, 3, 4 * MINUTE_MS, false)))
         .isTrue();
   }
 
   @Test
-  void manualFailoverHoldsUntilARestartOrARebalance() {
-    assertThat(returns(suspendedIn(NOW))).isFalse();
-    assertThat(returns(suspendedIn(new Circumstances(6, 1)))).isTrue();
-    assertThat(returns(suspendedIn(new Circumstances(7, 0)))).isTrue();
+  void staysWhileItIsSuspended() {
+    assertThat(returns(new Candidate(1, PAIR, INTENT, MINUTE_MS, 0, 0, true))).isFalse();
   }
 
   @Test
@@ -60,11 +56,7 @@ final class PrimaryReturnRuleTest {
   }
 
   private static Candidate due(int shard, GroupConfig config) {
-    return new Candidate(shard, config, INTENT, MINUTE_MS, 0, 0, NOW, null);
-  }
-
-  private static Candidate suspendedIn(Circumstances then) {
-    return new Candidate(1, PAIR, INTENT, MINUTE_MS, 0, 0, NOW, then);
+    return new Candidate(shard, config, INTENT, MINUTE_MS, 0, 0, false);
   }
 
   private static boolean returns(Candidate candidate) {

@@ -2,6 +2,7 @@ package io.trivet.server.cluster;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.Roster;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapShard;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +27,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What one node knows of who serves which slot: the newest map, and of each shard the primary with
-/// the highest epoch that was heard of.
+/// the highest epoch that was heard of. Members and ranges are the committed ones ([ShardLayout]).
 ///
 /// Each node tells all shards that it serves at once, so one that it leaves out it serves no more.
 /// What it said holds for [#FRESH_MS]; then its shards have no primary that serves.
@@ -67,6 +69,10 @@ public final class ClusterTable {
 
   @GuardedBy("this")
   private final Map<NodeId, Word> words = new HashMap<>();
+
+  /// Of the shards that have a member on this node.
+  @GuardedBy("this")
+  private final Map<Integer, Roster> rosters = new HashMap<>();
 
   /// When this node last opened a port for clients, or began.
   @GuardedBy("this")
@@ -113,6 +119,26 @@ public final class ClusterTable {
     ClusterMap known = facts.map();
     return known == null
         || (map.clusterId().equals(known.clusterId()) && map.version() > known.version());
+  }
+
+  /// This node's member of a shard knows a committed roster.
+  ///
+  /// @param roster null if it knows none, or is gone
+  public void committed(int shard, @Nullable Roster roster) {
+    synchronized (this) {
+      Roster before = roster == null ? rosters.remove(shard) : rosters.put(shard, roster);
+      if (Objects.equals(before, roster)) {
+        return;
+      }
+      derive(facts.map());
+    }
+    changed();
+  }
+
+  /// Whether a node has lately asked for the primary of a shard.
+  public synchronized boolean wantsPrimary(NodeId node, int shard) {
+    Word word = words.get(node);
+    return word != null && word.served().wanted().contains(shard);
   }
 
   /// A node tells what it serves; it may be this one.
@@ -237,17 +263,30 @@ public final class ClusterTable {
   private void derive(@Nullable ClusterMap map) {
     if (map != null) {
       List<ShardFacts> shards = new ArrayList<>(map.shards().size());
-      for (MapShard shard : map.shards()) {
-        shards.add(facts(map, shard));
+      for (MapShard shard : ShardLayout.owners(map, primaries.keySet())) {
+        shards.add(facts(map, map.isElastic() ? withCommittedMembers(map, shard) : shard));
       }
       facts = new ClusterFacts(map, shards, words.keySet());
     }
   }
 
   @GuardedBy("this")
+  private MapShard withCommittedMembers(ClusterMap map, MapShard shard) {
+    Primary newest = primaries.get(shard.number());
+    boolean isServing =
+        newest != null
+            && map.node(newest.node()) != null
+            && (serves(shard.number(), newest)
+                || (newest.isReported() && !words.containsKey(newest.node())));
+    return ShardLayout.committed(
+        shard, rosters.get(shard.number()), newest != null && isServing ? newest.node() : null);
+  }
+
+  @GuardedBy("this")
   private ShardFacts facts(ClusterMap map, MapShard shard) {
     Primary newest = primaries.get(shard.number());
-    MapNode last = newest == null ? null : map.node(newest.node());
+    boolean isGone = newest == null || (map.isElastic() && !shard.isCopy(newest.node()));
+    MapNode last = newest == null || isGone ? null : map.node(newest.node());
     NodeId lastId = last == null ? shard.preferred() : last.id();
     boolean isReported =
         newest != null && last != null && newest.isReported() && !words.containsKey(lastId);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// | `hello FORMAT CLUSTER NODE` | who connected | first, once |
 /// | `want 1-2` | the other one | at once, with its peer versions. A node of version 1 does not say it, and takes it for `want` |
 /// | `versions 1-2` | who connected | after that, with its own: both go on in the highest that they share |
-/// | `state VERSION SHARD:EPOCH... SHARD... !SHARD:EPOCH... @HOST:PORT` | who connected | at once, at each change, and each second |
+/// | `state VERSION SHARD:EPOCH... SHARD... ^SHARD... !SHARD:EPOCH... @HOST:PORT` | who connected | at once, at each change, and each second |
 /// | `beat NODE=SHARD:EPOCH...` | the same | every 125 ms; each second with the tenures that others tell it |
 /// | `want` | the other one | after `state`, if its map is older than that VERSION |
 /// | `map`, a line end, the text of the map | who connected | after `want` |
@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// | `map` as above, or `withheld REASON` | the other one | after `seek`; then it closes |
 ///
 /// `state` names the version of the sender's map, all shards that it serves as primary, with the
-/// epoch of each, those whose standby can be read there, tenures of others whose port the sender
+/// epoch of each, those whose standby can be read there, those whose primary it asks for as their
+/// preferred node (from peer version 3 on), tenures of others whose port the sender
 /// does not reach ([PortWatch]), and where clients reach it, if its map says otherwise
 /// ([AddressWatch]). See [TalkDecoder] for how messages lie in a connection.
 ///
@@ -39,6 +40,9 @@ sealed interface TalkMessage {
 
   /// Before a tenure whose port is not reached.
   String UNREACHED = "!";
+
+  /// Before a shard whose primary the sender asks for.
+  String WANTED = "^";
 
   /// Before the address at which clients reach the sender.
   String MOVED = "@";
@@ -97,6 +101,7 @@ sealed interface TalkMessage {
           Stream.of(
                   served.tenures().stream().map(TalkMessage::word),
                   served.copies().stream().map(shard -> Integer.toString(shard)),
+                  served.wanted().stream().map(shard -> WANTED + shard),
                   unreached.stream().map(tenure -> UNREACHED + word(tenure)),
                   Stream.ofNullable(moved).map(client -> MOVED + client))
               .flatMap(words -> words)
@@ -151,11 +156,14 @@ sealed interface TalkMessage {
   private static State state(long mapVersion, List<String> words) {
     List<Tenure> tenures = new ArrayList<>();
     List<Integer> copies = new ArrayList<>();
+    List<Integer> wanted = new ArrayList<>();
     List<Tenure> unreached = new ArrayList<>();
     NodeAddress moved = null;
     for (String word : words) {
       if (word.startsWith(UNREACHED)) {
         unreached.add(tenure(word.substring(UNREACHED.length())));
+      } else if (word.startsWith(WANTED)) {
+        wanted.add(positive(word.substring(WANTED.length())));
       } else if (word.startsWith(MOVED)) {
         moved = NodeAddress.parse(word.substring(MOVED.length()));
         require(moved != null, word);
@@ -165,7 +173,7 @@ sealed interface TalkMessage {
         tenures.add(tenure(word));
       }
     }
-    return new State(mapVersion, new Served(tenures, copies), unreached, moved);
+    return new State(mapVersion, new Served(tenures, copies, wanted), unreached, moved);
   }
 
   private static PeerVersions versions(String word) {

@@ -6,8 +6,10 @@ import static io.trivet.server.config.OptionDraft.yesNo;
 
 import io.netty.util.NetUtil;
 import io.trivet.raft.NodeAddress;
+import io.trivet.raft.map.MapNode;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// What makes a node part of a cluster, and how others reach it there.
@@ -18,15 +20,33 @@ public final class ClusterOptions {
   private static final int PEER_PORT_ABOVE = 10_000;
 
   private static final int MOST_SEEDS = 64;
+  private static final int MOST_SHARD_PORTS = 1_000;
 
   public static final Option<Boolean> CLUSTER_ENABLED =
       yesNo("cluster-enabled")
           .byDefault(false)
           .means(
               "Runs this node as part of a sharded cluster. It needs a node-id, and waits until"
-                  + " `kv cluster create` assigns its shards. Shard 1 is served on port + 1, shard"
-                  + " 2 on port + 2, and so on; port itself is the node port, which accepts any"
+                  + " `kv cluster create` assigns its shards. They are served on the ports above"
+                  + " port (see shard-ports); port itself is the node port, which accepts any"
                   + " key.");
+
+  private static final Option<Integer> SHARD_PORTS =
+      integer("shard-ports", 0, MOST_SHARD_PORTS)
+          .byDefault(0)
+          .means(
+              "Number of ports above port, and above tls-port, that this node's shard members"
+                  + " may use, one each. Publish the whole block. 0 means 16 for a new node, and"
+                  + " the present block for a node that is in a cluster. A port that a member has"
+                  + " left answers MOVED for ten minutes before it is reused.");
+
+  private static final Option<Integer> REPAIR_AFTER =
+      integer("repair-after", 1, Integer.MAX_VALUE)
+          .atRunTime()
+          .byDefault(600)
+          .means(
+              "Seconds for which a node may be missing before its copies are rebuilt on other"
+                  + " nodes. Allow for a reboot. Use the same value on all nodes.");
   public static final Option<String> ZONE =
       text("zone")
           .refusing(zone -> !zone.matches("[a-zA-Z0-9._-]{0,64}"), GroupOptions.NOT_AN_ID)
@@ -125,6 +145,8 @@ public final class ClusterOptions {
         "Cluster",
         List.of(
             CLUSTER_ENABLED,
+            SHARD_PORTS,
+            REPAIR_AFTER,
             ZONE,
             CLUSTER_PORT,
             CLUSTER_SEEDS,
@@ -163,8 +185,29 @@ public final class ClusterOptions {
     return port == 0 || config.get(outside) == 0 ? port : config.get(outside);
   }
 
-  /// Why this node has no ports for so many shards; null if it has.
-  public static @Nullable String lackOfPorts(Config node, int shards) {
+  /// How many ports above its node port a node offers to its members.
+  ///
+  /// @param present the block that the map gives it; 0 for a node that is in no cluster
+  public static int shardPorts(Config node, int present) {
+    int configured = node.get(SHARD_PORTS);
+    return configured > 0 ? configured : present > 0 ? present : MapNode.DEFAULT_SHARD_PORTS;
+  }
+
+  /// For how long a node may be missing before its copies are rebuilt elsewhere.
+  public static long repairAfterMs(Config node) {
+    return TimeUnit.SECONDS.toMillis(node.get(REPAIR_AFTER));
+  }
+
+  /// Why this node has no ports for its members; null if it has.
+  ///
+  /// @param present the block of ports that the map gives it
+  /// @param highestOffset of its members' ports
+  public static @Nullable String lackOfPorts(Config node, int present, int highestOffset) {
+    int shards = shardPorts(node, present);
+    if (highestOffset > shards) {
+      return "shard-ports: the cluster map has a member of this node on port + %d: set at least that"
+          .formatted(highestOffset);
+    }
     int port = node.get(NetworkOptions.PORT);
     int tlsPort = node.get(TlsOptions.TLS_PORT);
     if (tlsPort == 0

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -109,13 +108,13 @@ public final class Config {
   /// The configuration of a member of this node that is one of several. It is to be released.
   ///
   /// @param directory of its data
-  /// @param shard its number, by which the ports of its clients are above the node's
+  /// @param portOffset by which the ports of its clients are above the node's
   /// @param groupId of its group
-  /// @param members of its group; the one with the node's id is this
+  /// @param members of its group, for CONFIG GET
   /// @param shared the settings of the cluster's map, see [SharedOptions]
   public Config ofMember(
       Path directory,
-      int shard,
+      int portOffset,
       String groupId,
       List<GroupMember> members,
       Map<String, String> shared) {
@@ -123,16 +122,16 @@ public final class Config {
       return add(
           SharedOptions.over(values, shared)
               .with(DurabilityOptions.DIR, directory)
-              .with(NetworkOptions.PORT, above(NetworkOptions.PORT, shard))
-              .with(TlsOptions.TLS_PORT, above(TlsOptions.TLS_PORT, shard))
+              .with(NetworkOptions.PORT, above(NetworkOptions.PORT, portOffset))
+              .with(TlsOptions.TLS_PORT, above(TlsOptions.TLS_PORT, portOffset))
               .with(GroupOptions.GROUP_ID, groupId)
               .with(GroupOptions.GROUP_MEMBER, members),
           OF_MEMBER);
     }
   }
 
-  private int above(Option<Integer> port, int shard) {
-    return get(port) == 0 ? 0 : get(port) + shard;
+  private int above(Option<Integer> port, int offset) {
+    return get(port) == 0 ? 0 : get(port) + offset;
   }
 
   private Config add(ConfigValues begin, Set<Option<?>> its) {
@@ -141,12 +140,12 @@ public final class Config {
     return made;
   }
 
-  /// The members of this member's group may be reached elsewhere: nobody sets that, it is the
-  /// cluster's to say. Waits for nobody unless they are.
-  public void moveMembers(Supplier<List<GroupMember>> now) {
-    if (!get(GroupOptions.GROUP_MEMBER).equals(now.get())) {
+  /// Has CONFIG GET show other members of this member's group. In a cluster `group-member` only
+  /// reports them. Waits for nobody unless they have changed.
+  public void showMembers(List<GroupMember> now) {
+    if (!get(GroupOptions.GROUP_MEMBER).equals(now)) {
       synchronized (lock) {
-        values = values.with(GroupOptions.GROUP_MEMBER, now.get()); // the newest are the last
+        values = values.with(GroupOptions.GROUP_MEMBER, now);
       }
     }
   }

@@ -8,10 +8,12 @@ import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.Roster;
 import io.trivet.raft.RosterEntry;
+import io.trivet.raft.ShardIntent;
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.agent.AgentSettings;
 import io.trivet.raft.agent.AgentTimes;
 import io.trivet.raft.agent.GroupAgent;
+import io.trivet.raft.agent.RosterStatus;
 import io.trivet.raft.peer.PeerPulse;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
@@ -24,6 +26,7 @@ import io.trivet.storage.log.SyncPolicy;
 import io.trivet.storage.member.Corruption;
 import io.trivet.storage.member.Storage;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -280,6 +283,16 @@ final class DataMember implements LogListener {
     return role.isServing();
   }
 
+  /// See [GroupAgent#intend].
+  void intend(ShardIntent intent) {
+    agent.intend(intent);
+  }
+
+  /// See [GroupAgent#rosterStatus].
+  @Nullable RosterStatus rosterStatus() {
+    return agent.rosterStatus();
+  }
+
   /// Whether this copy has caught up.
   CatchUp catchUp() {
     return catchUp;
@@ -392,7 +405,9 @@ final class DataMember implements LogListener {
 
   private static AgentSettings agentSettings(GroupSettings settings, NodeSurroundings node) {
     return new AgentSettings(
-        settings.dataMembers().stream().map(GroupMember::id).toList(),
+        settings.bootstrap() == GroupSettings.Bootstrap.GROUP
+            ? settings.dataMembers().stream().map(GroupMember::id).toList()
+            : List.of(),
         settings.policy(),
         times(settings),
         node.failsOver(),

@@ -3,6 +3,8 @@ package io.trivet.server.failover;
 import io.trivet.raft.ConfigQuorum;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.ShardIntent;
+import io.trivet.raft.agent.RosterStatus;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.server.replication.LinkPort;
@@ -26,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -138,6 +139,11 @@ public final class GroupNode implements AutoCloseable {
     return MemberFiles.awaitsData(directory.resolve(MEMBER));
   }
 
+  /// Whether a directory has the files that a member with data keeps beside it.
+  public static boolean hasMemberFiles(Path directory) {
+    return Files.isDirectory(directory.resolve(MEMBER));
+  }
+
   /// Whether the data in a directory is a copy of a group's, which a resync can replace.
   public static boolean hasCopyOfGroup(Path directory) throws IOException {
     return Files.isDirectory(directory.resolve(MEMBER))
@@ -178,10 +184,22 @@ public final class GroupNode implements AutoCloseable {
   }
 
   /// Clients may reach the members elsewhere than before; waits for nothing.
-  ///
-  /// @param members where they do, asked on the group's thread: the newest are the last
-  public void moved(Supplier<List<GroupMember>> members) {
-    group.execute(() -> view.moved(members.get()));
+  public void moved(List<GroupMember> members) {
+    group.execute(() -> view.moved(members));
+  }
+
+  /// Tells a copy what the cluster map wants of its shard; waits for nothing.
+  public void intend(ShardIntent intent) {
+    DataMember present = member;
+    if (present != null) {
+      present.intend(intent);
+    }
+  }
+
+  /// How far the shard has followed the cluster map; null unless this member is its primary.
+  public @Nullable RosterStatus rosterStatus() {
+    DataMember present = member;
+    return present == null ? null : present.rosterStatus();
   }
 
   /// How many tenures this node saw begin after another one.
@@ -365,7 +383,8 @@ public final class GroupNode implements AutoCloseable {
     return thread;
   }
 
-  private static Set<NodeId> otherCopies(GroupSettings settings) {
+  /// The nodes that may follow this one until a roster says otherwise.
+  static Set<NodeId> otherCopies(GroupSettings settings) {
     return settings.dataMembers().stream()
         .filter(member -> !member.equals(settings.self()))
         .map(GroupMember::id)

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /// the node must stop.
 ///
 /// Threads: any may submit.
-final class GroupThread implements AgentScheduler, AutoCloseable {
+public final class GroupThread implements AgentScheduler, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(GroupThread.class);
 
@@ -25,7 +25,7 @@ final class GroupThread implements AgentScheduler, AutoCloseable {
   private final Consumer<Throwable> onFailure;
 
   /// @param groupId tells the lines of this group from those of others in the node's log
-  GroupThread(
+  public GroupThread(
       String groupId,
       ThreadFactory threads,
       LongSupplier monotonicNs,

@@ -1,5 +1,6 @@
 package io.trivet.server.failover;
 
+import io.trivet.raft.ConfigQuorum;
 import io.trivet.raft.jraft.FreshMember;
 import io.trivet.raft.jraft.JRaftConfigQuorum;
 import io.trivet.raft.jraft.PeerAddress;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// The vote runs from its first start until [#close], while the member's data is opened, replaced
 /// or dropped (E12).
 ///
-/// Threads: one at a time.
+/// Threads: one at a time; [#contact] on any.
 public final class QuorumMember implements AutoCloseable {
   /// Persistent: never change, never reuse.
   public static final String DIRECTORY = "raft";
@@ -29,6 +30,7 @@ public final class QuorumMember implements AutoCloseable {
 
   private final PeerSide peers;
   private final RandomGenerator random;
+  private final Consumer<ConfigQuorum> onStart;
   private final Consumer<Throwable> onFailure;
   private volatile @Nullable Running running;
 
@@ -39,10 +41,12 @@ public final class QuorumMember implements AutoCloseable {
   ///
   /// @param peers stays the caller's, who closes it after the vote
   /// @param random names this node's identity in the quorum
+  /// @param onStart given the quorum once the vote runs
   /// @param onFailure told when this member cannot go on: the node must stop
-  public QuorumMember(PeerSide peers, RandomGenerator random, Consumer<Throwable> onFailure) {
+  public QuorumMember(PeerSide peers, RandomGenerator random, Consumer<ConfigQuorum> onStart, Consumer<Throwable> onFailure) {
     this.peers = peers;
     this.random = random;
+    this.onStart = onStart;
     this.onFailure = onFailure;
   }
 
@@ -61,7 +65,7 @@ public final class QuorumMember implements AutoCloseable {
     }
   }
 
-  /// Starts the vote unless it runs, and returns when the group has admitted it. A member without a
+  /// Starts the vote unless it runs, and returns when the group has admitted it. A founder without a
   /// directory first waits until the others have told it whether it may have voted before.
   ///
   /// @param directory of the member
@@ -90,9 +94,11 @@ public final class QuorumMember implements AutoCloseable {
 
   private Running start(GroupSettings settings, Path directory) throws IOException {
     List<PeerAddress> members = settings.members().stream().map(QuorumMember::address).toList();
+    PeerAddress own = address(settings.self());
     PeerAddress self =
-        FreshMember.enter(
-            settings.groupId(), address(settings.self()), members, directory, peers.raft(), random);
+        settings.bootstrap() == GroupSettings.Bootstrap.NOTHING
+            ? FreshMember.join(settings.groupId(), own, directory, random)
+            : FreshMember.enter(settings.groupId(), own, members, directory, peers.raft(), random);
     QuorumSettings quorum =
         new QuorumSettings(
             settings.groupId(),
@@ -104,7 +110,16 @@ public final class QuorumMember implements AutoCloseable {
     JRaftConfigQuorum started =
         JRaftConfigQuorum.start(quorum, settings.self().id(), peers.raft(), onFailure);
     started.watch(peers::committed);
+    onStart.accept(started);
     return new Running(started, SharedQuorum.of(started));
+  }
+
+  /// The cluster map lists these members now; they matter until the group has admitted this one.
+  public void contact(List<GroupMember> members) {
+    Running present = running;
+    if (present != null) {
+      present.quorum().contact(members.stream().map(QuorumMember::address).toList());
+    }
   }
 
   private static PeerAddress address(GroupMember member) {

@@ -97,6 +97,11 @@ public final class Metrics implements AutoCloseable {
     return new Metrics(this, shardNumber);
   }
 
+  /// More metrics with the same labels, to be closed on their own and before these.
+  public Metrics part() {
+    return new Metrics(this, shard);
+  }
+
   /// Binds a gauge or a counter without a label.
   public void bind(MetricSpec spec, DoubleSupplier number) {
     register(spec, Tags.empty(), number);

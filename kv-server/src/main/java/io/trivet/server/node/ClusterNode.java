@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /// ```
 ///  DIR/map      the newest map, and in map.copy the same (NodeMap)
 ///  DIR/keeper/  this node's vote on the map, if it is a metadata voter (MapKeeper)
-///  DIR/shard-K/ the member of shard K (ShardMembers)
+///  DIR/shard-K/ the member of shard K (ShardDirectories)
 /// ```
 ///
 /// Threads: opened by one; maps arrive on any.
@@ -41,6 +41,7 @@ final class ClusterNode implements ServingPart, MapAccess {
 
   private final Node node;
   private final ClusterTable table;
+  private final SlotMetrics slots;
   private final NodeMap maps;
   private final NodeAddresses addresses;
   private final ClusterPeers peers;
@@ -52,6 +53,7 @@ final class ClusterNode implements ServingPart, MapAccess {
   private ClusterNode(Node node, Config config, Health health) {
     this.node = node;
     this.table = new ClusterTable(new NodeId(config.get(GroupOptions.NODE_ID)), node.clock());
+    this.slots = new SlotMetrics(node.metrics());
     this.addresses = new NodeAddresses(config, table);
     this.peers = new ClusterPeers(node, config, table, addresses);
     this.maps = new NodeMap(node, config, table, new Maps());
@@ -118,7 +120,7 @@ final class ClusterNode implements ServingPart, MapAccess {
       return;
     }
     table.adopt(map);
-    NodeMetrics.bindShards(node.metrics(), map);
+    slots.follow(map);
     Peering peering = peers.open(map, port.protocol());
     peers.gossip(members, keeper, peers.unlessRemoved(maps::follow));
     node.channels()
@@ -187,10 +189,7 @@ final class ClusterNode implements ServingPart, MapAccess {
 
   @Override
   public CompletableFuture<?> drain(long timeoutMs) {
-    return CompletableFuture.allOf(
-        members.all().stream()
-            .map(member -> member.drain(timeoutMs))
-            .toArray(CompletableFuture[]::new));
+    return members.drain(timeoutMs);
   }
 
   @Override
@@ -273,6 +272,7 @@ final class ClusterNode implements ServingPart, MapAccess {
 
     @Override
     public void followed(ClusterMap map) {
+      slots.follow(map);
       peers.follow(map);
       keeper.follow();
     }

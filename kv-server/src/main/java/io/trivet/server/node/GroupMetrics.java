@@ -1,9 +1,7 @@
 package io.trivet.server.node;
 
-import io.trivet.raft.NodeId;
 import io.trivet.raft.jraft.RejoinCause;
 import io.trivet.raft.jraft.VoteHealth;
-import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.server.failover.GroupNode;
 import io.trivet.server.metrics.MetricSpec;
@@ -36,7 +34,7 @@ final class GroupMetrics {
     GroupMetrics bound = new GroupMetrics(metrics, node.access());
     bound.bindGroup(node);
     if (!settings.self().isVoter()) {
-      bound.bindCopies(settings);
+      bound.bindCopy();
     }
   }
 
@@ -81,7 +79,7 @@ final class GroupMetrics {
     }
   }
 
-  private void bindCopies(GroupSettings settings) {
+  private void bindCopy() {
     bind(MetricSpecs.GROUP_LEASE, facts -> facts.leaseRemainingMs() / MS_PER_SECOND);
     metrics.bind(MetricSpecs.GROUP_DIFFERENCES, () -> (double) group.verifications().differences());
     bind(MetricSpecs.GROUP_APPLIED, facts -> facts.log().applied());
@@ -92,22 +90,6 @@ final class GroupMetrics {
         MetricSpecs.GROUP_LAG,
         facts ->
             facts.link().lag().ms() < 0 ? Double.NaN : facts.link().lag().ms() / MS_PER_SECOND);
-    for (GroupMember member : settings.dataMembers()) {
-      if (!member.equals(settings.self())) {
-        bindStandby(member.id());
-      }
-    }
-  }
-
-  private void bindStandby(NodeId id) {
-    metrics.bind(
-        MetricSpecs.GROUP_STANDBY_LAG_BYTES,
-        id.text(),
-        () -> standby(id, (facts, each) -> Math.max(0, facts.log().appended() - each.written())));
-    metrics.bind(
-        MetricSpecs.GROUP_STANDBY_LAG,
-        id.text(),
-        () -> standby(id, (facts, each) -> each.lagMs() / MS_PER_SECOND));
   }
 
   private void bind(MetricSpec spec, ToDoubleFunction<GroupFacts> number) {
@@ -117,22 +99,5 @@ final class GroupMetrics {
   private double number(ToDoubleFunction<GroupFacts> number) {
     GroupFacts facts = group.facts();
     return facts == null ? Double.NaN : number.applyAsDouble(facts);
-  }
-
-  private double standby(NodeId id, StandbyNumber number) {
-    return number(facts -> {
-      for (GroupFacts.Standby each : facts.standbys()) {
-        if (each.id().equals(id)) {
-          return number.of(facts, each);
-        }
-      }
-      return Double.NaN;
-    });
-  }
-
-  /// A number about a standby.
-  @FunctionalInterface
-  private interface StandbyNumber {
-    double of(GroupFacts facts, GroupFacts.Standby standby);
   }
 }

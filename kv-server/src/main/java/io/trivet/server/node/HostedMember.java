@@ -1,14 +1,18 @@
 package io.trivet.server.node;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.trivet.raft.ConfigQuorum;
 import io.trivet.raft.NodeId;
-import io.trivet.server.cluster.Tenure;
+import io.trivet.raft.agent.RosterStatus;
+import io.trivet.raft.map.MemberRole;
+import io.trivet.server.cluster.host.MemberSpec;
 import io.trivet.server.failover.CopyHealth;
 import io.trivet.server.failover.PeerSide;
 import io.trivet.server.failover.QuorumMember;
 import io.trivet.server.metrics.Health;
 import io.trivet.server.process.FatalError;
 import io.trivet.server.process.Probe;
+import io.trivet.server.view.GroupAccess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -35,8 +39,11 @@ final class HostedMember implements ServingPart {
   private final Node node;
   private final MemberPlan plan;
   private final @Nullable QuorumMember vote;
-  private final CopyHealth copy;
+  private final Supervisor supervisor;
   private final Object joins = new Object();
+
+  /// Keeps an older spec from overtaking a newer one.
+  private final Object specs = new Object();
 
   @GuardedBy("joins")
   private @Nullable Thread joining;
@@ -44,7 +51,13 @@ final class HostedMember implements ServingPart {
   @GuardedBy("joins")
   private boolean isLeaving;
 
+  private volatile CopyHealth copy;
   private volatile @Nullable MemberRun run;
+
+  /// The version of the copy that [#copy] is about; -1 for none.
+  @GuardedBy("this")
+  private long copyVersion = -1;
+
   private volatile boolean isRecovered;
   private volatile boolean hasWaited;
   private volatile boolean hasLeft;
@@ -52,14 +65,30 @@ final class HostedMember implements ServingPart {
   /// Why no clients are served now; empty if they are.
   private volatile String absence = RECOVERING;
 
+  /// Who is told of what the member cannot handle itself. No method may block.
+  interface Supervisor {
+    /// Its vote has started.
+    default void voting(ConfigQuorum quorum) {}
+
+    /// A restart has failed, so only its vote runs.
+    void restartFailed(IOException cause);
+  }
+
+  /// A member whose failed restart stops the node.
+  ///
   /// @param peers null if there is no group
   HostedMember(Node node, MemberPlan plan, @Nullable PeerSide peers) {
+    this(node, plan, peers, node.fail()::accept);
+  }
+
+  HostedMember(Node node, MemberPlan plan, @Nullable PeerSide peers, Supervisor supervisor) {
+    this.supervisor = supervisor;
     this.node = node;
     this.plan = plan;
     this.vote =
         peers == null
             ? null
-            : new QuorumMember(peers, new SecureRandom(), FatalError.haltUnless(() -> hasLeft));
+            : new QuorumMember(peers, new SecureRandom(), supervisor::voting, FatalError.haltUnless(() -> hasLeft));
     this.copy = new CopyHealth(plan.toString());
   }
 
@@ -74,7 +103,21 @@ final class HostedMember implements ServingPart {
     health.addReady(plan + "serving", this::unreadiness);
   }
 
+  /// Takes [#bind] back.
+  void unbind(Health health) {
+    health.remove(plan + "log");
+    health.remove(plan + "serving");
+  }
+
+  /// A member that moves in or out never makes its node unready (ADR 0062).
   private String unreadiness() {
+    MemberSpec spec = plan.spec().get();
+    if (spec != null && spec.required() == MemberRole.NONE) {
+      return "";
+    }
+    if (spec != null && spec.required() == MemberRole.COPY && !spec.hasCopy()) {
+      return "waiting for the other members to confirm its copy";
+    }
     MemberRun present = run;
     String absent = absence;
     if (present == null || !absent.isEmpty()) {
@@ -103,6 +146,7 @@ final class HostedMember implements ServingPart {
     if (isLeaving()) { // its event loops may have ended
       throw new IOException(STOPPING);
     }
+    forgetOtherCopy();
     MemberRun begun =
         MemberRun.recover(
             node, plan, vote, copy, () -> Server.startThread("restart", this::restart));
@@ -114,13 +158,24 @@ final class HostedMember implements ServingPart {
       begun.serve();
       run = begun;
       absence = copy.state().isClosed() ? "its data is corrupt: " + copy.reason() : "";
-      begun.membersMoved(); // while it was not there to be told
+      followSpec(); // it may have changed meanwhile
       isServing = true;
     } finally {
       if (!isServing) {
         begun.leave();
         begun.close(false);
       }
+    }
+  }
+
+  /// What is known of corruption goes with the copy that it was found in.
+  @GuardedBy("this")
+  private void forgetOtherCopy() {
+    MemberSpec spec = plan.spec().get();
+    long version = spec != null && spec.hasCopy() ? spec.copyVersion() : -1;
+    if (version != copyVersion) {
+      copyVersion = version;
+      copy = new CopyHealth(plan.toString());
     }
   }
 
@@ -197,7 +252,7 @@ final class HostedMember implements ServingPart {
     synchronized (this) {
       absence = STOPPING;
       MemberRun present = run;
-      if (present != null) {
+      if (present != null && !present.hasLeft()) {
         present.leave();
       }
       hasLeft = true;
@@ -232,23 +287,29 @@ final class HostedMember implements ServingPart {
     return copy.reason();
   }
 
-  /// The tenure in which this node serves the shard; null if it does not.
-  @Nullable Tenure tenure() {
+  /// Its group; null while it starts or restarts, and if it has none.
+  @Nullable GroupAccess group() {
     MemberRun present = run;
-    return present == null ? null : present.tenure();
+    return present == null ? null : present.group();
   }
 
-  /// Whether this is a standby that can be read.
-  boolean isReadable() {
+  /// See [MemberRun#rosterStatus].
+  @Nullable RosterStatus rosterStatus() {
     MemberRun present = run;
-    return present != null && present.isReadable();
+    return present == null ? null : present.rosterStatus();
   }
 
-  /// Clients may reach the members of its group elsewhere than before. Waits for nothing.
-  void membersMoved() {
-    MemberRun present = run;
-    if (present != null) {
-      present.membersMoved();
+  /// Follows the addresses and the intent in the plan's spec, without waiting for a start.
+  void followSpec() {
+    synchronized (specs) {
+      MemberSpec spec = plan.spec().get();
+      MemberRun present = run;
+      if (spec != null && vote != null) {
+        vote.contact(spec.members());
+      }
+      if (spec != null && present != null) {
+        present.follow(spec);
+      }
     }
   }
 
@@ -256,18 +317,6 @@ final class HostedMember implements ServingPart {
   boolean isDiskWell() {
     MemberRun present = run;
     return present == null || present.isDiskWell();
-  }
-
-  /// Has the standby take over: clients do not reach this node. Waits for nothing.
-  void handOver() {
-    MemberRun present = run;
-    if (present != null) {
-      LOG.warn(
-          "{}no other member can reach this primary's client port; requesting a failover"
-              + " answer={}",
-          plan,
-          present.handOver());
-    }
   }
 
   /// Begins anew on what is on the disk now; returns when it serves again.
@@ -285,7 +334,7 @@ final class HostedMember implements ServingPart {
       start();
     } catch (IOException e) {
       if (!isLeaving()) {
-        node.fail().accept(e);
+        supervisor.restartFailed(e);
       }
     }
   }

@@ -1,13 +1,12 @@
 package io.trivet.server.node;
 
+import io.trivet.server.cluster.host.MemberSpec;
 import io.trivet.server.config.Config;
-import io.trivet.server.config.GroupMember;
-import io.trivet.server.config.GroupOptions;
+import io.trivet.server.config.GroupSettings;
 import io.trivet.server.failover.Waiting;
 import io.trivet.server.net.Listener;
 import io.trivet.server.view.ClusterAccess;
 import java.io.IOException;
-import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param shard its number; 0 if the node has but one member and no cluster
 /// @param configuration makes the member's own, for each run
-/// @param members of its group, where clients reach them now; none without a group
+/// @param spec what the member of a shard is made from now; null for any other member
 /// @param cluster as clients of its port see it; null without one
 /// @param doors opens the ports of its clients
 /// @param waiting told before its start waits for other nodes, with those ports closed
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 record MemberPlan(
     int shard,
     Supplier<Config> configuration,
-    Supplier<List<GroupMember>> members,
+    Supplier<@Nullable MemberSpec> spec,
     @Nullable ClusterAccess cluster,
     Doors doors,
     Waiting waiting,
@@ -43,16 +42,19 @@ record MemberPlan(
     return new MemberPlan(
         0,
         node::ofMember,
-        () -> node.get(GroupOptions.GROUP_MEMBER),
+        () -> null,
         null,
         (listener, _) -> ports.openForNode(listener, null),
         waiting,
         () -> {});
   }
 
-  /// Whether it is a member of nothing: it answers on the node's own port and has no keys.
-  boolean isOfNothing() {
-    return shard == 0 && cluster != null;
+  /// Its group as it is now; null if it has none.
+  ///
+  /// @param config the member's own
+  @Nullable GroupSettings group(Config config) {
+    MemberSpec now = spec.get();
+    return now == null ? GroupSettings.of(config) : now.group(config);
   }
 
   /// Its shard, as metrics name it; empty without a cluster.

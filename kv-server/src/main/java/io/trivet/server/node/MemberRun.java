@@ -2,11 +2,12 @@ package io.trivet.server.node;
 
 import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.agent.RosterStatus;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapText;
 import io.trivet.server.backup.MemberBackups;
 import io.trivet.server.backup.Primacy;
-import io.trivet.server.cluster.Tenure;
+import io.trivet.server.cluster.host.MemberSpec;
 import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
@@ -33,7 +34,7 @@ import io.trivet.server.session.BlockedCalls;
 import io.trivet.server.tls.SocketTls;
 import io.trivet.server.view.BackupControl;
 import io.trivet.server.view.ClusterAccess;
-import io.trivet.server.view.FailoverControl;
+import io.trivet.server.view.FormerMember;
 import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.ServingState;
@@ -42,6 +43,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -59,9 +61,6 @@ final class MemberRun {
 
   private static final Logger LOG = LoggerFactory.getLogger(MemberRun.class);
 
-  /// Commands are held for no longer when clients do not reach this node.
-  private static final long HANDS_OVER_WITHIN_MS = 2_000;
-
   private final Node node;
   private final MemberPlan plan;
   private final Config config;
@@ -76,6 +75,7 @@ final class MemberRun {
   private final Listener listener;
   private final KeyListeners keyListeners;
   private @Nullable GroupNode group;
+  private @Nullable StandbyMetrics standbys;
   private @Nullable MemberBackups backups;
   private volatile boolean hasLeft;
 
@@ -83,6 +83,7 @@ final class MemberRun {
       Node node,
       MemberPlan plan,
       Config config,
+      @Nullable GroupSettings settings,
       Metrics metrics,
       Services services,
       RoleGate gate,
@@ -96,7 +97,7 @@ final class MemberRun {
     this.metrics = metrics;
     this.copy = copy;
     this.restart = restart;
-    this.settings = GroupSettings.of(config);
+    this.settings = settings;
     this.services = services;
     this.gate = gate;
     this.data = data;
@@ -147,11 +148,15 @@ final class MemberRun {
     NodeData data = null;
     boolean isWhole = false;
     try {
-      GroupSettings settings = GroupSettings.of(config);
+      GroupSettings settings = plan.group(config);
       if (vote != null && settings != null && plan.cluster() != null) {
         vote.resume(settings, config.get(DurabilityOptions.DIR));
       }
-      data = data(node, plan, config, metrics, gate, copy, restart);
+      boolean hasData = settings == null ? plan.cluster() == null : !settings.self().isVoter();
+      data =
+          hasData
+              ? data(node, config, settings != null, metrics, gate, copy, restart)
+              : noData(node, config);
       Services services =
           new Services(
               config,
@@ -162,7 +167,7 @@ final class MemberRun {
               node.channels(),
               node.clientMemory());
       MemberRun run =
-          new MemberRun(node, plan, config, metrics, services, gate, data, copy, restart);
+          new MemberRun(node, plan, config, settings, metrics, services, gate, data, copy, restart);
       isWhole = true;
       return run;
     } finally {
@@ -178,36 +183,34 @@ final class MemberRun {
 
   private static NodeData data(
       Node node,
-      MemberPlan plan,
       Config config,
+      boolean isInGroup,
       Metrics metrics,
       RoleGate gate,
       CopyHealth copy,
       Runnable restart)
       throws IOException {
-    GroupSettings settings = GroupSettings.of(config);
-    if (plan.isOfNothing() || (settings != null && settings.self().isVoter())) {
-      return new NoData(config, node.shares().checkpoints(), node.clock(), Server.THREADS);
-    }
-    if (settings == null) {
+    if (!isInGroup) {
       GroupNode.requireNoMember(config.get(DurabilityOptions.DIR));
       ClusterNode.requireNoNode(config.get(DurabilityOptions.DIR));
     }
     metrics.bind(MetricSpecs.COPY_CORRUPT, () -> copy.state() == CopyHealth.State.SOUND ? 0 : 1);
     metrics.bind(MetricSpecs.CORRUPTIONS, copy::corruptions);
     NodeListener listener =
-        new NodeListener(new StorageTimes(metrics), copy, settings != null, restart);
+        new NodeListener(new StorageTimes(metrics), copy, isInGroup, restart);
     StoredData stored =
         copy.open(
             new MemberDirectory(
                 config.get(DurabilityOptions.DIR),
-                settings != null,
+                isInGroup,
                 () ->
                     StoredData.open(
                         config, node.shares(), node.clock(), listener, gate, Server.THREADS)));
-    return stored != null
-        ? stored
-        : new NoData(config, node.shares().checkpoints(), node.clock(), Server.THREADS);
+    return stored != null ? stored : noData(node, config);
+  }
+
+  private static NodeData noData(Node node, Config config) {
+    return new NoData(config, node.shares().checkpoints(), node.clock(), Server.THREADS);
   }
 
   /// Begins to commit: alone, or as the group decides.
@@ -284,7 +287,7 @@ final class MemberRun {
       stored.beginAlone(config);
       stored.start(() -> !services.pause().holdsWrites(), live, Server.THREADS);
     }
-    return new SingleNode();
+    return plan.shard() == ClusterAccess.NO_SHARD ? new SingleNode() : new FormerMember();
   }
 
   private GroupAccess inGroup(GroupSettings settings, QuorumMember vote, Waiting waiting)
@@ -303,6 +306,8 @@ final class MemberRun {
     group = joined;
     joined.listen(plan.roleChanged());
     GroupMetrics.bind(metrics, joined, settings);
+    standbys = new StandbyMetrics(metrics, joined.access());
+    standbys.follow(settings);
     if (stored != null) {
       stored.progress(joined.logListener());
       stored.start(
@@ -334,7 +339,7 @@ final class MemberRun {
             (plain, primary) -> SocketTls.toClientPort(config, plain, primary)),
         () -> ClusterOptions.failsOver(config),
         () -> config.get(GroupOptions.GROUP_AUTO_RESUME),
-        this::follow,
+        this::followPolicy,
         node.clock(),
         new SecureRandom(),
         Server.THREADS,
@@ -352,7 +357,7 @@ final class MemberRun {
   }
 
   /// The group's policy wins over what this node's file says.
-  private void follow(CommitPolicy policy) {
+  private void followPolicy(CommitPolicy policy) {
     List<Setting> followers = GroupSettings.followers(config, policy);
     if (!followers.isEmpty()) {
       LOG.info(
@@ -377,10 +382,16 @@ final class MemberRun {
     return listener.addresses();
   }
 
-  /// The tenure in which this node serves the shard; null if it does not.
-  @Nullable Tenure tenure() {
+  /// Its group; null if it has none.
+  @Nullable GroupAccess group() {
     GroupNode joined = group;
-    return joined == null ? null : Tenure.of(plan.shard(), joined.access());
+    return joined == null ? null : joined.access();
+  }
+
+  /// See [GroupNode#rosterStatus].
+  @Nullable RosterStatus rosterStatus() {
+    GroupNode joined = group;
+    return joined == null ? null : joined.rosterStatus();
   }
 
   /// Whether its vote counts in its group.
@@ -389,20 +400,17 @@ final class MemberRun {
     return joined != null && joined.access().hasVote();
   }
 
-  /// Whether this is a standby that can be read.
-  boolean isReadable() {
+  /// Follows the addresses and the intent of a spec. One with another role is for the next run.
+  void follow(MemberSpec spec) {
     GroupNode joined = group;
-    return joined != null
-        && joined.access().serving() instanceof ServingState.Standby standby
-        && !standby.isOlderThan(config.get(GroupOptions.REPLICA_MAX_STALENESS_MS));
-  }
-
-  /// Clients may reach the members of its group elsewhere than before.
-  void membersMoved() {
-    GroupNode joined = group;
-    if (joined != null) {
-      config.moveMembers(plan.members());
-      joined.moved(() -> config.get(GroupOptions.GROUP_MEMBER));
+    if (joined == null || settings == null || settings.self().isVoter() == spec.hasCopy()) {
+      return;
+    }
+    config.showMembers(spec.members());
+    joined.moved(spec.members());
+    Objects.requireNonNull(standbys).follow(spec.group(config));
+    if (spec.intent() != null) {
+      joined.intend(spec.intent());
     }
   }
 
@@ -435,17 +443,6 @@ final class MemberRun {
   boolean isDiskWell() {
     GroupNode joined = group;
     return joined == null || joined.isDiskWell();
-  }
-
-  /// Has the standby take over, if one can within a moment.
-  FailoverControl.Answer handOver() {
-    GroupNode joined = group;
-    return joined == null
-        ? FailoverControl.Answer.NOT_PRIMARY
-        : joined
-            .access()
-            .failovers()
-            .begin(new FailoverControl.Request(null, HANDS_OVER_WITHIN_MS, false));
   }
 
   /// Why it is not ready although it has started; empty if it is.
@@ -496,6 +493,9 @@ final class MemberRun {
   /// @param withCheckpoint whether a last one is made, so that the next start replays less
   void close(boolean withCheckpoint) throws IOException {
     config.release();
+    if (standbys != null) {
+      standbys.close();
+    }
     metrics.close();
     services.close();
     if (backups != null) {

@@ -44,11 +44,20 @@ record Node(
 
   /// The same for members between whose nodes `newTls` is spoken.
   Node with(@Nullable GroupTls newTls) {
+    return with(newTls, metrics);
+  }
+
+  /// The same for a member whose metrics go elsewhere.
+  Node with(Metrics newMetrics) {
+    return with(tls, newMetrics);
+  }
+
+  private Node with(@Nullable GroupTls newTls, Metrics newMetrics) {
     return new Node(
         clock,
         commands,
         access,
-        metrics,
+        newMetrics,
         transport,
         ports,
         loops,

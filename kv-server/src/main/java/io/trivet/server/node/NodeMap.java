@@ -5,8 +5,10 @@ import io.trivet.raft.NodeAddress;
 import io.trivet.raft.jraft.MapFile;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MalformedMapException;
+import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapText;
 import io.trivet.server.cluster.ClusterTable;
+import io.trivet.server.cluster.MapFollower;
 import io.trivet.server.cluster.MapUsers;
 import io.trivet.server.cluster.Seeds;
 import io.trivet.server.config.ClusterOptions;
@@ -21,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -48,6 +51,7 @@ final class NodeMap implements AutoCloseable {
   private final List<NodeAddress> formerPeers;
   private final MapUsers users;
   private final Listener listener;
+  private final MapFollower follower;
   private final ExecutorService maps =
       Executors.newSingleThreadExecutor(Server.THREADS.daemons("map"));
   private final ScheduledExecutorService seeking =
@@ -74,6 +78,7 @@ final class NodeMap implements AutoCloseable {
     this.config = config;
     this.table = table;
     this.listener = listener;
+    this.follower = new MapFollower(table, maps, this::store, this::followed);
     this.file = new MapFile(directory.resolve(FILE));
     this.formerPeers = FormerPeers.in(directory);
     this.users =
@@ -182,32 +187,41 @@ final class NodeMap implements AutoCloseable {
 
   /// Stores a committed map and acts on it, unless a newer one is known. Does not block.
   void follow(ClusterMap map) {
-    maps.execute(() -> {
-      try {
-        if (table.isNews(map)) { // also than one that came meanwhile
-          requirePeerVersion(map);
-          store(map);
-          table.adopt(map);
-          users.follow(map);
-          listener.followed(map);
-        }
-      } catch (IOException e) {
-        node.fail().accept(e);
-      }
-    });
+    follower.follow(map);
   }
 
-  private void store(ClusterMap map) {
+  private boolean store(ClusterMap map) {
+    try {
+      requirePeerVersion(map);
+    } catch (IOException e) {
+      node.fail().accept(e);
+      return false;
+    }
     try {
       file.write(map);
     } catch (IOException e) {
       FatalError.halt(e);
     }
+    return true;
+  }
+
+  private void followed(ClusterMap map) {
+    try {
+      users.follow(map);
+      listener.followed(map);
+    } catch (IOException e) {
+      node.fail().accept(e);
+    }
   }
 
   private void requireFit(ClusterMap map) throws IOException {
     requirePeerVersion(map);
-    String lack = ClusterOptions.lackOfPorts(config, map.shards().getLast().number());
+    MapNode own = Objects.requireNonNull(map.node(table.self()));
+    int highest =
+        map.shardsOf(own.id()).stream().mapToInt(each -> each.portOffset(own.id())).max().orElse(0);
+    String lack =
+        ClusterOptions.lackOfPorts(
+            config, map.isElastic() ? own.shardPorts() : map.lastShard(), highest);
     if (lack != null) {
       throw new IOException(lack);
     }

@@ -1,8 +1,5 @@
 package io.trivet.server.node;
 
-import io.trivet.raft.SlotRange;
-import io.trivet.raft.map.ClusterMap;
-import io.trivet.raft.map.MapShard;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.NetworkOptions;
 import io.trivet.server.metrics.MetricSpecs;
@@ -24,14 +21,6 @@ final class NodeMetrics {
     bindClients(metrics, services.clients(), services.traffic());
     metrics.bind(MetricSpecs.MEMORY_CLIENTS, services.clients()::bufferBytes);
     metrics.bind(MetricSpecs.CONNECTIONS_LIMIT, () -> config.get(NetworkOptions.MAX_CLIENTS));
-  }
-
-  /// Names all shards, so that one is missed of which no member is left to tell.
-  static void bindShards(Metrics metrics, ClusterMap map) {
-    for (MapShard shard : map.shards()) {
-      int slots = shard.slots().stream().mapToInt(SlotRange::count).sum();
-      metrics.bind(MetricSpecs.SHARD_SLOTS, Integer.toString(shard.number()), () -> slots);
-    }
   }
 
   /// Binds what the members of a node have in common.

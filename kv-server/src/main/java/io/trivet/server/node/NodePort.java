@@ -13,6 +13,7 @@ import io.trivet.server.forward.Forwarding;
 import io.trivet.server.metrics.Health;
 import io.trivet.server.net.Listener;
 import io.trivet.server.view.ClusterAccess;
+import io.trivet.server.view.HexId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -95,7 +96,8 @@ final class NodePort {
   ///
   /// @throws IOException if it is the home member and the port is not available
   void opened(int shard, Listener listener) throws IOException {
-    forwards.open(Objects.requireNonNull(table.facts().shard(shard)).id(), listener::take);
+    String clusterId = Objects.requireNonNull(table.facts().map()).clusterId();
+    forwards.open(HexId.ofShard(clusterId, shard), listener::take);
     if (homeShard.get() == shard) {
       open(listener, shard);
     }
@@ -142,7 +144,7 @@ final class NodePort {
         new MemberPlan(
             ClusterAccess.NO_SHARD,
             this::configWithoutShard,
-            List::of,
+            () -> null,
             views.apply(ClusterAccess.NO_SHARD),
             doors,
             () -> {},

@@ -1,35 +1,50 @@
 package io.trivet.server.node;
 
+import io.trivet.raft.ConfigQuorum;
+import io.trivet.raft.agent.RosterStatus;
 import io.trivet.raft.map.ClusterMap;
-import io.trivet.raft.map.MapShard;
+import io.trivet.raft.map.FreedPort;
 import io.trivet.server.cluster.ClusterTable;
 import io.trivet.server.cluster.Served;
 import io.trivet.server.cluster.Tenure;
+import io.trivet.server.cluster.host.MemberHost;
+import io.trivet.server.cluster.host.MemberRunner;
+import io.trivet.server.cluster.host.MemberSpec;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupMember;
+import io.trivet.server.config.NetworkOptions;
+import io.trivet.server.failover.GroupThread;
 import io.trivet.server.metrics.Health;
+import io.trivet.server.metrics.Metrics;
+import io.trivet.server.net.Listener;
 import io.trivet.server.process.DescriptorLimit;
+import io.trivet.server.process.FatalError;
 import io.trivet.server.view.ClusterAccess;
+import io.trivet.server.view.GroupAccess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The members that a cluster node runs, one for each of its shards, each in `DIR/shard-K`.
+/// Runs the members of a cluster node for its [MemberHost], with their threads, ports, metrics and
+/// health checks, and stops them with the node.
 ///
-/// Threads: any. Members start on threads of their own, so that one that waits for its group delays
-/// no other.
-final class ShardMembers {
+/// Threads: any.
+final class ShardMembers implements MemberRunner {
   private static final Logger LOG = LoggerFactory.getLogger(ShardMembers.class);
 
   private final Node node;
@@ -39,9 +54,14 @@ final class ShardMembers {
   private final NodePort port;
   private final IntFunction<ClusterAccess> views;
   private final Runnable roleChanged;
-  private final List<HostedMember> members = new CopyOnWriteArrayList<>();
-  private final StartRetries retries = new StartRetries();
-  private volatile boolean isLeaving;
+  private final List<SupervisedMember> members = new CopyOnWriteArrayList<>();
+  private final List<SupervisedMember> redirects = new CopyOnWriteArrayList<>();
+  private final ExecutorService disk = Executors.newCachedThreadPool(Server.THREADS);
+  private volatile @Nullable Begun begun;
+
+  /// What there is once the node has a map.
+  private record Begun(
+      Peering peering, MaxClientsShare clients, GroupThread thread, MemberHost host) {}
 
   /// Something that is done with a member.
   @FunctionalInterface
@@ -66,99 +86,121 @@ final class ShardMembers {
     this.port = port;
     this.views = views;
     this.roleChanged = roleChanged;
-    table.listen(() -> members.forEach(HostedMember::membersMoved));
   }
 
   /// Starts the members that the map gives this node, without waiting for them.
   void begin(ClusterMap map, Peering peering) throws IOException {
-    List<MapShard> shards = map.shardsOf(table.self());
-    int copies = (int) shards.stream().filter(shard -> shard.isCopy(table.self())).count();
-    new MaxClientsShare(config, DescriptorLimit.ofProcess()).divide(shards.size(), copies);
+    var clients = new MaxClientsShare(config, DescriptorLimit.ofProcess());
+    var thread =
+        new GroupThread("host", Server.THREADS, node.clock()::monotonicNs, FatalError::halt);
+    var store =
+        new ShardDirectories(config.get(DurabilityOptions.DIR), peering.side().raft().tombstones());
+    MemberHost host = new MemberHost(config, table, store, this, thread, disk);
+    begun = new Begun(peering, clients, thread, host);
+    port.begin(map.shardsOf(table.self()), peering.side().transport());
+    host.begin();
+  }
+
+  private Begun begun() {
+    return Objects.requireNonNull(begun);
+  }
+
+  @Override
+  public void divide(int ports, int copies) {
+    begun().clients().divide(ports, copies);
     node.shares().divide(copies);
-    Node shared = node.with(peering.tls());
-    port.begin(shards, peering.side().transport());
-    for (MapShard shard : shards) {
-      HostedMember member = new HostedMember(shared, plan(map, shard), peering.side());
-      member.bind(health);
-      members.add(member);
-      var _ = Server.startThread(member.toString(), () -> start(member));
-    }
   }
 
-  /// A member that cannot start delays no other: it is retried, and `/ready` and the log say what
-  /// to do.
-  private void start(HostedMember member) {
-    try {
-      member.start();
-    } catch (IOException e) {
-      if (!isLeaving) {
-        LOG.error("{} failed to start and will be retried: {}", member, e.getMessage(), e);
-        port.failed(member.shard());
-        retries.retry(member.toString(), member::start);
-      }
-    }
+  @Override
+  public RunningMember start(MemberSpec spec, Consumer<ConfigQuorum> voting) {
+    Shard shard = new Shard(spec, voting);
+    shard.supervised.member().bind(health);
+    members.add(shard.supervised);
+    shard.supervised.start();
+    return shard;
   }
 
-  private MemberPlan plan(ClusterMap map, MapShard shard) {
-    int number = shard.number();
-    Path directory = config.get(DurabilityOptions.DIR).resolve("shard-" + number);
-    Supplier<List<GroupMember>> group = () -> group(shard);
-    return new MemberPlan(
-        number,
-        () -> config.ofMember(directory, number, map.groupId(shard), group.get(), map.settings()),
-        group,
-        views.apply(number),
-        (listener, member) -> {
-          table.opens();
-          node.ports().openForShard(listener, member);
-          port.opened(number, listener);
-        },
-        () -> port.waits(number),
-        roleChanged);
+  /// {@inheritDoc} It has no health check, and metrics that nobody reads.
+  @Override
+  public Running redirect(FreedPort freed) {
+    MemberPlan plan =
+        new MemberPlan(
+            freed.shard(),
+            () -> configOf(freed.shard(), freed.portOffset(), "", List.of(), settings()),
+            () -> null,
+            views.apply(freed.shard()),
+            (listener, member) -> node.ports().openForShard(listener, member),
+            () -> {},
+            () -> {});
+    Metrics unread = new Metrics();
+    String name = "the former port of shard " + freed.shard();
+    var redirect = new SupervisedMember(name, node.with(unread), plan, null, _ -> {}, () -> {});
+    redirects.add(redirect);
+    redirect.start();
+    return done ->
+        redirect.stop(() -> {
+          unread.close();
+          redirects.remove(redirect);
+          done.run();
+        });
   }
 
-  /// The members of a shard, at their addresses in the newest map.
-  private List<GroupMember> group(MapShard shard) {
-    ClusterMap map = Objects.requireNonNull(table.facts().map());
-    return shard.members().stream()
-        .map(id -> Objects.requireNonNull(map.node(id)))
-        .map(each ->
-            new GroupMember(
-                each.id(),
-                shard.isCopy(each.id()) ? GroupMember.Kind.DATA : GroupMember.Kind.VOTER,
-                each.client(shard),
-                each.peer()))
-        .toList();
+  private Map<String, String> settings() {
+    return Objects.requireNonNull(table.facts().map()).settings();
+  }
+
+  private Config configOf(
+      int shard,
+      int portOffset,
+      String groupId,
+      List<GroupMember> group,
+      Map<String, String> settings) {
+    Path directory = ShardDirectories.of(config.get(DurabilityOptions.DIR), shard);
+    return config.ofMember(directory, portOffset, groupId, group, settings);
   }
 
   /// The members that run or start now.
   List<HostedMember> all() {
-    return List.copyOf(members);
+    return members.stream().map(SupervisedMember::member).toList();
   }
 
   /// What this node serves now.
   Served served() {
-    return new Served(
-        members.stream().map(HostedMember::tenure).filter(Objects::nonNull).toList(),
-        members.stream().filter(HostedMember::isReadable).map(HostedMember::shard).toList());
+    Begun present = begun;
+    return present == null ? new Served(List.of(), List.of()) : present.host().served();
   }
 
   /// Whether the disks of all members answer.
   boolean areDisksWell() {
-    return members.stream().allMatch(HostedMember::isDiskWell);
+    return members.stream().allMatch(each -> each.member().isDiskWell());
   }
 
-  /// The other members of a shard cannot reach this primary's client port.
+  /// See [MemberHost#handOver].
   void handOver(Tenure tenure) {
-    members.stream()
-        .filter(member -> tenure.equals(member.tenure()))
-        .forEach(HostedMember::handOver);
+    Begun present = begun;
+    if (present != null) {
+      present.host().handOver(tenure);
+    }
   }
 
-  /// The node is stopping: no member is retried any more.
+  /// See [ServingPart#drain].
+  CompletableFuture<?> drain(long timeoutMs) {
+    Begun present = begun;
+    if (present != null) {
+      present.host().drain();
+    }
+    return CompletableFuture.allOf(
+        all().stream().map(member -> member.drain(timeoutMs)).toArray(CompletableFuture[]::new));
+  }
+
+  /// The node is stopping: no member is started, changed or retried after the return.
   void stopStarting() {
-    isLeaving = true;
-    retries.stop();
+    Begun present = begun;
+    if (present != null) {
+      present.host().close();
+      present.thread().close();
+    }
+    withRedirects().forEach(SupervisedMember::stopStarting);
   }
 
   /// See [ServingPart#leave].
@@ -170,19 +212,27 @@ final class ShardMembers {
     }
   }
 
-  /// See [ServingPart#close].
+  /// See [ServingPart#close]. Waits for the changes of directories that are in flight.
   void close(boolean withCheckpoint) throws IOException {
-    forEach(member -> member.close(withCheckpoint));
+    try {
+      forEach(member -> member.close(withCheckpoint));
+    } finally {
+      disk.close();
+    }
+  }
+
+  private List<SupervisedMember> withRedirects() {
+    return Stream.concat(members.stream(), redirects.stream()).toList();
   }
 
   /// Runs a step for all members in parallel, since a failover or a last checkpoint takes time.
   private void forEach(Step step) throws IOException {
     List<Future<?>> steps = new ArrayList<>();
     try (ExecutorService threads = Executors.newThreadPerTaskExecutor(Server.THREADS)) {
-      for (HostedMember member : members) {
+      for (SupervisedMember each : withRedirects()) {
         steps.add(
             threads.submit(() -> {
-              step.accept(member);
+              step.accept(each.member());
               return null;
             }));
       }
@@ -191,6 +241,90 @@ final class ShardMembers {
       if (each.state() == Future.State.FAILED) {
         throw new IOException("a member did not stop cleanly", each.exceptionNow());
       }
+    }
+  }
+
+  /// The member of one shard.
+  private final class Shard implements RunningMember {
+    private final SupervisedMember supervised;
+    private volatile MemberSpec spec;
+
+    Shard(MemberSpec first, Consumer<ConfigQuorum> voting) {
+      int number = first.shard();
+      spec = first;
+      MemberPlan plan =
+          new MemberPlan(
+              number,
+              this::configuration,
+              () -> spec,
+              views.apply(number),
+              this::open,
+              () -> port.waits(number),
+              this::roleChanged);
+      Peering peering = begun().peering();
+      supervised =
+          new SupervisedMember(
+              "shard " + number,
+              node.with(peering.tls()),
+              plan,
+              peering.side(),
+              voting,
+              () -> port.failed(number));
+    }
+
+    private Config configuration() {
+      MemberSpec now = spec;
+      return configOf(now.shard(), now.portOffset(), now.groupId(), now.members(), now.settings());
+    }
+
+    private void open(Listener listener, Config member) throws IOException {
+      table.opens();
+      if (NetworkOptions.mainPort(member) != NetworkOptions.mainPort(config)) { // offset 0: none
+        node.ports().openForShard(listener, member);
+      }
+      port.opened(spec.shard(), listener);
+    }
+
+    private void roleChanged() {
+      roleChanged.run();
+      begun().host().lookSoon();
+    }
+
+    @Override
+    public void update(MemberSpec next) {
+      spec = next;
+      supervised.member().followSpec();
+    }
+
+    @Override
+    public void reopen(MemberSpec next, Runnable done) {
+      spec = next;
+      var _ =
+          Server.startThread(
+              "restart",
+              () -> {
+                supervised.member().restart();
+                done.run();
+              });
+    }
+
+    @Override
+    public void stop(Runnable done) {
+      supervised.member().unbind(health);
+      supervised.stop(() -> {
+        members.remove(supervised);
+        done.run();
+      });
+    }
+
+    @Override
+    public @Nullable GroupAccess group() {
+      return supervised.member().group();
+    }
+
+    @Override
+    public @Nullable RosterStatus rosterStatus() {
+      return supervised.member().rosterStatus();
     }
   }
 }

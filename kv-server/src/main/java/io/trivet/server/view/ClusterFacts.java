@@ -68,7 +68,7 @@ public final class ClusterFacts {
   /// have begun just now: what it knows can be old.
   public boolean isMajorityHeard() {
     return map != null
-        && (isMajority(map, heard) || map.shards().stream().anyMatch(this::isMajorityHeard));
+        && (isMajority(map, heard) || shards.stream().map(ShardFacts::shard).anyMatch(this::isMajorityHeard));
   }
 
   private boolean isMajorityHeard(MapShard shard) {

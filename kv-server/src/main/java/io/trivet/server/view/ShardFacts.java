@@ -6,7 +6,7 @@ import java.util.List;
 
 /// Who serves a shard, as far as this node has heard.
 ///
-/// @param shard as the map has it
+/// @param shard with the members of its committed roster, and the slots that it owns now
 /// @param id 40 hexadecimal digits, the same for all time
 /// @param epoch the newest that a primary announced; 0 before the first
 /// @param primary the member that did; if it is silent, the one that is to follow it; before the

@@ -1,0 +1,69 @@
+package io.trivet.server.cluster.host;
+
+import io.trivet.raft.ConfigQuorum;
+import io.trivet.raft.GroupConfig;
+import io.trivet.raft.agent.RosterStatus;
+import io.trivet.server.cluster.host.MemberRunner.RunningMember;
+import io.trivet.server.view.GroupAccess;
+import org.jspecify.annotations.Nullable;
+
+/// What a host has of one shard: a directory, perhaps a running member, and the step in flight.
+///
+/// Threads: the host's; [#member] is read by any.
+final class HostedShard {
+  final int number;
+  @Nullable StoredMember stored;
+  @Nullable MemberSpec spec;
+  volatile @Nullable RunningMember member;
+
+  /// Null until the member's vote has started.
+  @Nullable ConfigQuorum quorum;
+
+  GroupConfig committed = GroupConfig.NONE;
+  boolean isCurrent;
+  boolean isReading;
+
+  /// Null if no step is in flight.
+  @Nullable MemberStep step;
+
+  /// Whether the data of the spec before a reopening may still be open.
+  boolean isClosingCopy;
+
+  /// Steps that failed in a row, and when the next may begin.
+  int failures;
+
+  long retryNs;
+
+  HostedShard(int number, @Nullable StoredMember stored) {
+    this.number = number;
+    this.stored = stored;
+  }
+
+  MemberDiff.State state() {
+    return new MemberDiff.State(stored, spec, committed, isCurrent);
+  }
+
+  /// Whether its data is open or about to be.
+  boolean hasOpenCopy() {
+    return isClosingCopy || (spec != null && spec.hasCopy());
+  }
+
+  /// The group of its running member, or null.
+  @Nullable GroupAccess group() {
+    RunningMember running = member;
+    return running == null ? null : running.group();
+  }
+
+  /// See [RunningMember#rosterStatus].
+  @Nullable RosterStatus rosterStatus() {
+    RunningMember running = member;
+    return running == null ? null : running.rosterStatus();
+  }
+
+  /// Notes a committed configuration, unless a newer one is known.
+  void observed(GroupConfig config) {
+    if (config.at().isAfter(committed.at())) {
+      committed = config;
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package io.trivet.server.cluster.host;
+
+import java.io.IOException;
+import java.util.SortedMap;
+
+/// The directories of a node's members. Each change is durable on return, and may be repeated after
+/// a crash or a failure at any point.
+///
+/// Threads: any, but one at a time for each shard. Blocks on the disk.
+public interface MemberStore {
+  /// The members that have a directory, by shard. Finishes the deletions that a crash interrupted.
+  SortedMap<Integer, StoredMember> scan() throws IOException;
+
+  /// Replaces a member's record.
+  void write(int shard, StoredMember member) throws IOException;
+
+  /// Removes the files of a member's copy, which is closed. Its vote and its record stay.
+  ///
+  /// @param keepsData whether they are set aside instead of deleted
+  void clear(int shard, boolean keepsData) throws IOException;
+
+  /// Records that this node has left a group, so that it never helps to bootstrap it again (E8).
+  void addTombstone(String groupId, long rosterVersion) throws IOException;
+
+  /// Removes the directory of a member that has stopped. A later [#scan] finds all of it or none.
+  ///
+  /// @param keepsData whether it is set aside instead of deleted
+  void delete(int shard, boolean keepsData) throws IOException;
+}

@@ -1,0 +1,128 @@
+package io.trivet.server.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.raft.NodeAddress;
+import io.trivet.raft.NodeId;
+import io.trivet.raft.jraft.MapFile;
+import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapNode;
+import io.trivet.raft.map.MapShard;
+import io.trivet.server.cluster.Maps;
+import io.trivet.server.redis.RedisTalk;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Whole nodes follow maps that move and convert members while they run (E7, E12). A map reaches
+/// them as the file of n5, which has no member, and passes it on when it starts.
+@Timeout(30)
+@Tag("servers")
+final class MemberMoveTest {
+  private static final String HOST = "127.0.0.1";
+
+  private final List<MapNode> nodes =
+      IntStream.rangeClosed(1, 5)
+          .mapToObj(i -> new MapNode(id(i), "", freeAddress(), freeAddress()))
+          .toList();
+
+  @TempDir Path folder;
+
+  @Test
+  void copyMovesToAnotherNodeAndThenChangesPlacesWithTheVoter() throws Exception {
+    ClusterMap founding = first();
+    for (int node = 1; node <= 4; node++) {
+      mapFile(node).write(founding);
+    }
+    try (RunningServer first = start(1);
+        RunningServer second = start(2);
+        RunningServer third = start(3);
+        RunningServer fourth = start(4)) {
+      RunningServer.await(() -> answer(first.port(), "SET", "key", "value").equals("OK"));
+      for (int node = 1; node <= 3; node++) {
+        Path record = data(node).resolve("shard-1").resolve(ShardDirectories.RECORD);
+        RunningServer.await(() -> Files.exists(record));
+      }
+
+      ClusterMap moving = Maps.exchanged(Maps.active(founding), 1, id(2), id(4));
+      tell(moving, () -> inSync(fourth, "n1,n4") && !Files.exists(data(2).resolve("shard-1/wal")));
+      assertThat(second.page("/ready")).startsWith("200");
+      assertThat(data(2).resolve("shard-1/raft")).as("its vote, until the report").exists();
+      RunningServer.await(() -> first.page("/metrics").contains("standby=\"n4\""));
+
+      ClusterMap moved = Maps.reported(moving, 1, 1);
+      tell(moved, () -> !Files.exists(data(2).resolve("shard-1")));
+      RunningServer.await(() -> answer(second.port() + 1, "GET", "key").contains("MOVED"));
+      assertThat(answer(second.port() + 1, "FLUSHALL")).contains("MOVED");
+      assertThat(answer(second.port(), "GET", "key")).isEqualTo("value");
+      assertThat(second.page("/ready")).startsWith("200").doesNotContain("shard 1");
+      assertThat(second.page("/metrics")).doesNotContain("trivet_group_epoch{");
+      RunningServer.await(() -> !first.page("/metrics").contains("standby=\"n2\""));
+
+      ClusterMap converting = Maps.exchanged(moved, 1, id(1), id(3));
+      tell(converting, () -> inSync(third, "n3,n4") && !Files.exists(data(1).resolve("shard-1/wal")));
+      RunningServer.await(() -> answer(first.port(), "GET", "key").equals("value"));
+    }
+  }
+
+  private ClusterMap first() {
+    ClusterMap map = Maps.of(Maps.CLUSTER, 1, nodes, 1);
+    MapShard shard = MapShard.of(1, map.shard(1).slots(), List.of(id(1), id(2)), List.of(id(3)));
+    return Maps.upgraded(map.edit().put(shard).build().withVersion(1));
+  }
+
+  private void tell(ClusterMap map, RunningServer.Condition isFollowed) throws IOException {
+    mapFile(5).write(map);
+    try (RunningServer _ = start(5)) {
+      RunningServer.await(isFollowed);
+    }
+  }
+
+  private static boolean inSync(RunningServer node, String copies) {
+    return answer(node.port() + 1, "INFO", "replication").contains("in_sync:" + copies + "\r\n");
+  }
+
+  private static String answer(int port, String... words) {
+    try (RedisTalk client = new RedisTalk(new Socket(HOST, port))) {
+      return String.valueOf(client.ask(words));
+    } catch (IOException closed) {
+      return "";
+    }
+  }
+
+  private static NodeId id(int node) {
+    return new NodeId("n" + node);
+  }
+
+  private static NodeAddress freeAddress() {
+    return new NodeAddress(HOST, RunningServer.freePort());
+  }
+
+  private Path data(int node) {
+    return folder.resolve("n" + node, "data");
+  }
+
+  private MapFile mapFile(int node) {
+    return new MapFile(data(node).resolve("map"));
+  }
+
+  private RunningServer start(int number) throws IOException {
+    MapNode node = nodes.get(number - 1);
+    Path own = Files.createDirectories(folder.resolve(node.id().text()));
+    RunningServer.write(
+        own,
+        node.client().port(),
+        "cluster-enabled yes",
+        "node-id " + node.id(),
+        "cluster-port " + node.peer().port(),
+        "shutdown-timeout 0");
+    return RunningServer.restart(own);
+  }
+}
