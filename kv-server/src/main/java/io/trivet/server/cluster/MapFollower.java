@@ -19,7 +19,10 @@ public final class MapFollower {
   /// @param store makes a map durable; false if the node cannot follow it, and stops
   /// @param followed told of each map that the table has taken, on that thread
   public MapFollower(
-      ClusterTable table, Executor disk, Predicate<ClusterMap> store, Consumer<ClusterMap> followed) {
+      ClusterTable table,
+      Executor disk,
+      Predicate<ClusterMap> store,
+      Consumer<ClusterMap> followed) {
     this.table = table;
     this.disk = disk;
     this.store = store;

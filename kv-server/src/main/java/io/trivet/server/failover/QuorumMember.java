@@ -43,7 +43,11 @@ public final class QuorumMember implements AutoCloseable {
   /// @param random names this node's identity in the quorum
   /// @param onStart given the quorum once the vote runs
   /// @param onFailure told when this member cannot go on: the node must stop
-  public QuorumMember(PeerSide peers, RandomGenerator random, Consumer<ConfigQuorum> onStart, Consumer<Throwable> onFailure) {
+  public QuorumMember(
+      PeerSide peers,
+      RandomGenerator random,
+      Consumer<ConfigQuorum> onStart,
+      Consumer<Throwable> onFailure) {
     this.peers = peers;
     this.random = random;
     this.onStart = onStart;
@@ -65,8 +69,8 @@ public final class QuorumMember implements AutoCloseable {
     }
   }
 
-  /// Starts the vote unless it runs, and returns when the group has admitted it. A founder without a
-  /// directory first waits until the others have told it whether it may have voted before.
+  /// Starts the vote unless it runs, and returns when the group has admitted it. A founder without
+  /// a directory first waits until the others have told it whether it may have voted before.
   ///
   /// @param directory of the member
   /// @param waiting told before each wait for other nodes

@@ -88,7 +88,11 @@ final class HostedMember implements ServingPart {
     this.vote =
         peers == null
             ? null
-            : new QuorumMember(peers, new SecureRandom(), supervisor::voting, FatalError.haltUnless(() -> hasLeft));
+            : new QuorumMember(
+                peers,
+                new SecureRandom(),
+                supervisor::voting,
+                FatalError.haltUnless(() -> hasLeft));
     this.copy = new CopyHealth(plan.toString());
   }
 

@@ -196,8 +196,7 @@ final class MemberRun {
     }
     metrics.bind(MetricSpecs.COPY_CORRUPT, () -> copy.state() == CopyHealth.State.SOUND ? 0 : 1);
     metrics.bind(MetricSpecs.CORRUPTIONS, copy::corruptions);
-    NodeListener listener =
-        new NodeListener(new StorageTimes(metrics), copy, isInGroup, restart);
+    NodeListener listener = new NodeListener(new StorageTimes(metrics), copy, isInGroup, restart);
     StoredData stored =
         copy.open(
             new MemberDirectory(

@@ -37,9 +37,9 @@ import org.slf4j.LoggerFactory;
 ///  DIR/set-aside-shard-K-N/ files that may hold writes which no other copy has; never deleted
 /// ```
 ///
-/// The record is a [MetadataFile], little-endian: enlisted version i64, state of the copy u8 (0 none, 1
-/// present, 2 dropped, 3 doubtful), copy version i64. A corrupt one counts as missing. Persistent:
-/// never change, never reuse.
+/// The record is a [MetadataFile], little-endian: enlisted version i64, state of the copy u8 (0
+/// none, 1 present, 2 dropped, 3 doubtful), copy version i64. A corrupt one counts as missing.
+/// Persistent: never change, never reuse.
 ///
 /// Threads: as [MemberStore] says.
 final class ShardDirectories implements MemberStore {
@@ -161,7 +161,8 @@ final class ShardDirectories implements MemberStore {
     }
   }
 
-  /// A voter's directory has the default permissions, of which storage would warn when a copy opens.
+  /// A voter's directory has the default permissions, of which storage would warn when a copy
+  /// opens.
   private static void restrict(Path directory) {
     try {
       Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));

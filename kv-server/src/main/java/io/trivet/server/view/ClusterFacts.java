@@ -68,7 +68,8 @@ public final class ClusterFacts {
   /// have begun just now: what it knows can be old.
   public boolean isMajorityHeard() {
     return map != null
-        && (isMajority(map, heard) || shards.stream().map(ShardFacts::shard).anyMatch(this::isMajorityHeard));
+        && (isMajority(map, heard)
+            || shards.stream().map(ShardFacts::shard).anyMatch(this::isMajorityHeard));
   }
 
   private boolean isMajorityHeard(MapShard shard) {

@@ -35,6 +35,11 @@ final class SimClusterWatch {
     check(before == null || before.equals(server.copy()), "I2: two nodes announced %s", tenure);
   }
 
+  /// Whether a copy has ever said that it serves.
+  boolean hasAnnounced(SimCopy copy) {
+    return announced.containsValue(copy);
+  }
+
   /// A node sends a client on.
   ///
   /// @return the port to which it goes

@@ -6,8 +6,8 @@ import io.trivet.raft.Incarnation;
 import io.trivet.raft.LogPosition;
 import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
-import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.agent.SimWorld;
+import io.trivet.server.config.GroupSettings;
 import io.trivet.storage.checkpoint.CheckpointCopy;
 import io.trivet.storage.disk.SimCrash;
 import io.trivet.storage.disk.SimDisk;
@@ -70,6 +70,8 @@ final class SimCopy implements SimPart {
   private final List<Runnable> whenClosed = new ArrayList<>(); // for those who have it stop
   private boolean hasLostPower;
   private boolean isClean;
+  private boolean isHosted;
+  private @Nullable SimMember host;
   private @Nullable SimServer server;
   private @Nullable SimRun voting; // while its data is closed
   private @Nullable SimDisk forgotten;
@@ -105,6 +107,26 @@ final class SimCopy implements SimPart {
     return server;
   }
 
+  /// It belongs to a cluster, and runs only as the data of this member; not at all for null.
+  void host(@Nullable SimMember member) {
+    isHosted = true;
+    host = member;
+  }
+
+  /// Whether it is to run while its machine does.
+  boolean isWanted() {
+    return !isHosted || host != null;
+  }
+
+  GroupSettings settings() {
+    return host == null ? group.settings(this) : host.settings();
+  }
+
+  /// The quorum for a run of its data.
+  ConfigQuorum quorum(SimRun run) {
+    return host == null ? group.quorum.port(run::later, index) : host.quorum();
+  }
+
   @Override
   public boolean isRunning() {
     return server != null || voting != null;
@@ -112,6 +134,9 @@ final class SimCopy implements SimPart {
 
   @Override
   public void start() throws IOException {
+    if (!isWanted()) {
+      return;
+    }
     SimRun run =
         new SimRun(
             machine,
@@ -123,6 +148,9 @@ final class SimCopy implements SimPart {
         vote(run);
       } else {
         opened.start();
+        if (host != null) {
+          opened.follow(host.spec());
+        }
       }
     } catch (SimCrash | IOException e) {
       run.end();
@@ -133,26 +161,8 @@ final class SimCopy implements SimPart {
 
   private void vote(SimRun run) {
     voting = run;
-    AgentScheduler thread =
-        new AgentScheduler() {
-          @Override
-          public long nowNs() {
-            return machine.monotonicNs();
-          }
-
-          @Override
-          public void execute(Runnable task) {
-            run.later(0, task);
-          }
-
-          @Override
-          public void after(long delayNs, Runnable task) {
-            run.laterByOwnClock(delayNs, task);
-          }
-        };
-    ConfigQuorum quorum = group.quorum.port(run::later, index);
     Runnable restart = () -> group.machines.restart(this);
-    new ExclusionWatch(health, group.settings(this), quorum, thread, restart).start();
+    new ExclusionWatch(health, settings(), quorum(run), run.scheduler(), restart).start();
   }
 
   private void endVoting() {

@@ -38,8 +38,8 @@ final class SimFollower implements SimWay {
       return;
     }
     int asked = port;
-    node.ask(
-        cluster.shardAt(asked),
+    node.ports.ask(
+        cluster.offsetOf(asked),
         request,
         why -> {
           int next = why.startsWith("MOVED ") ? cluster.watch.moved(node, asked, request, why) : 0;

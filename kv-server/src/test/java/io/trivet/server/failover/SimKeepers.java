@@ -7,17 +7,19 @@ import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapMachine;
 import java.util.function.Consumer;
 
-/// Those who decide on a cluster's map. What they decided a node learns from them late, or not
-/// before another node does; while most of them are gone nothing is decided.
+/// The metadata voters of a simulated cluster. A node is answered only while it reaches a majority
+/// of those that the map names. It learns what they decided late, or from another node.
 final class SimKeepers {
   private static final long LOOK_NS = 50 * MS;
 
+  private final SimulatedCluster cluster;
   private final SimWorld world;
   private ClusterMap newest;
-  private long goneUntilNs;
+  private long stuckUntilNs;
 
-  SimKeepers(SimWorld world, ClusterMap first) {
-    this.world = world;
+  SimKeepers(SimulatedCluster cluster, ClusterMap first) {
+    this.cluster = cluster;
+    this.world = cluster.world;
     this.newest = first;
   }
 
@@ -25,40 +27,45 @@ final class SimKeepers {
     return newest;
   }
 
-  /// Most of them are gone for so long.
+  /// They decide nothing for so long although their nodes run, as when their disks are full.
   void leave(long durationNs) {
-    goneUntilNs = Math.max(goneUntilNs, world.nowNs() + durationNs);
+    stuckUntilNs = Math.max(stuckUntilNs, world.nowNs() + durationNs);
   }
 
   void comeBack() {
-    goneUntilNs = 0;
+    stuckUntilNs = 0;
   }
 
-  /// Somebody asks for the next map, and does not wait for an answer.
-  void propose(ClusterMap next) {
+  /// A node asks for the next map, and does not wait for an answer.
+  void propose(SimMachine from, ClusterMap next) {
     world.after(
         world.delayNs(4 * MS, 600 * MS),
         () -> {
-          if (areThere() && MapMachine.refusal(newest, next) == null) {
+          if (answer(from) && MapMachine.refusal(newest, next) == null) {
             newest = next;
           }
         });
   }
 
-  /// Shows a node the newest map from time to time.
+  /// Shows a node the newest map from time to time, while it is a metadata voter.
   void watch(SimRun node, Consumer<ClusterMap> watcher) {
     long waitNs = world.chance(10) ? world.between(LOOK_NS, 4_000 * MS) : LOOK_NS;
     node.later(
         waitNs,
         () -> {
-          if (areThere()) {
+          if (newest.runsKeeper(node.machine().id) && answer(node.machine())) {
             watcher.accept(newest);
           }
           watch(node, watcher);
         });
   }
 
-  private boolean areThere() {
-    return world.nowNs() >= goneUntilNs;
+  private boolean answer(SimMachine asker) {
+    long reached =
+        newest.keepers().stream()
+            .map(cluster::awake)
+            .filter(node -> node != null && cluster.machines.network.areJoined(asker, node.machine))
+            .count();
+    return world.nowNs() >= stuckUntilNs && 2 * reached > newest.keepers().size();
   }
 }

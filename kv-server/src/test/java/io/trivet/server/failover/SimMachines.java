@@ -196,7 +196,9 @@ final class SimMachines {
   }
 
   private SimCopy copyOf(SimMachine machine) {
-    return machine.copies.get(world.random.nextInt(machine.copies.size()));
+    List<SimCopy> wanted = machine.copies.stream().filter(SimCopy::isWanted).toList();
+    List<SimCopy> copies = wanted.isEmpty() ? machine.copies : wanted;
+    return copies.get(world.random.nextInt(copies.size()));
   }
 
   private SimMachine otherThan(SimMachine machine) {

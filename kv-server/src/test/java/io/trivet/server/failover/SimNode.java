@@ -2,59 +2,69 @@ package io.trivet.server.failover;
 
 import static io.trivet.raft.agent.SimWorld.MS;
 
+import io.trivet.raft.ConfigQuorum;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.FreedPort;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.peer.PeerIo;
 import io.trivet.raft.peer.PeerPulse;
 import io.trivet.raft.peer.PeerTransport;
 import io.trivet.server.cluster.AddressWatch;
 import io.trivet.server.cluster.ClusterTable;
-import io.trivet.server.cluster.FakeMaps;
+import io.trivet.server.cluster.MapFollower;
 import io.trivet.server.cluster.NodeTalk;
 import io.trivet.server.cluster.PortWatch;
 import io.trivet.server.cluster.Served;
 import io.trivet.server.cluster.TalkPort;
 import io.trivet.server.cluster.Tenure;
-import io.trivet.server.command.CommandSpec;
-import io.trivet.server.command.list.LRange;
-import io.trivet.server.command.list.ListPush;
+import io.trivet.server.cluster.host.MemberHost;
+import io.trivet.server.cluster.host.MemberRunner;
+import io.trivet.server.cluster.host.MemberSpec;
+import io.trivet.server.config.Config;
+import io.trivet.server.config.ConfigException;
+import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.GroupMember;
-import io.trivet.server.resp.Request;
-import io.trivet.server.session.Signpost;
 import io.trivet.server.view.ClusterFacts;
-import io.trivet.server.view.GroupAccess;
-import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.PauseControl;
-import io.trivet.server.view.ServingState;
+import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One run of a node's part in a cluster: the real table, talk and rules, wired as [ClusterNode]
-/// does.
-final class SimNode {
-  private static final int STALENESS_MS = 5_000;
+/// One run of a node's part in a cluster: the real table, gossip, map follower and host. The host
+/// runs [SimMember]s, and [SimPorts] routes the clients.
+final class SimNode implements MemberRunner {
+  private static final Config CONFIG = config();
+
   private static final PeerIo IO =
       new PeerIo(PeerIo.nio().handlers(), PeerIo.nio().serverChannel(), SimChannel.class);
 
-  private final SimNodePart part;
-  private final SimulatedCluster cluster;
-  private final SimMachine machine;
-  private final SimRun run;
-  private final SimThread disk;
-  private final SimLoop loop;
-  private final ClusterTable table;
-  private final NodeTalk talk;
-  private final Map<Integer, GroupAccess> votes = new HashMap<>(); // by shard
+  final SimulatedCluster cluster;
+  final SimMachine machine;
+  final SimRun run;
+  final SimLoop loop;
+  final ClusterTable table;
+  final MemberHost host;
+  final SimPorts ports = new SimPorts(this);
 
-  SimNode(SimNodePart part) {
+  /// By shard, until they have stopped.
+  final SortedMap<Integer, SimMember> members = new TreeMap<>();
+
+  /// The shard that has left each freed port, by offset.
+  final SortedMap<Integer, Integer> redirects = new TreeMap<>();
+
+  private final SimNodePart part;
+  private int copies;
+
+  SimNode(SimNodePart part) throws IOException {
     this.part = part;
     this.cluster = part.cluster;
     this.machine = part.machine;
@@ -65,49 +75,57 @@ final class SimNode {
             cause -> {
               throw cause;
             });
-    this.disk = new SimThread(run, true, 4 * MS, 200 * MS);
     this.loop = new SimLoop(run, cluster.machines.network, "talk");
     this.table = new ClusterTable(machine.id, machine);
     table.adopt(part.map());
+    Executor disk = new SimThread(run, true, 20 * MS, 400 * MS);
+    this.host = new MemberHost(CONFIG, table, part.directories, this, run.scheduler(), disk);
+    MapFollower maps =
+        new MapFollower(table, new SimThread(run, true, 4 * MS, 200 * MS), this::store, _ -> {});
+    NodeTalk talk = gossip(maps);
+    machine.roleChanged =
+        () -> {
+          talk.tell();
+          host.lookSoon();
+        };
+    cluster.keepers.watch(run, maps::follow);
+    host.begin();
+  }
+
+  private static Config config() {
+    try {
+      return ConfigLoader.load(null, List.of());
+    } catch (ConfigException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private NodeTalk gossip(MapFollower maps) {
     MapNode place = Objects.requireNonNull(part.map().node(machine.id));
-    PeerPulse pulse = new PeerPulse();
-    machine.pulse = pulse;
-    this.talk =
+    machine.pulse = new PeerPulse();
+    NodeTalk talk =
         new NodeTalk(
             new PeerTransport(IO, null, loop),
             null,
             table,
             this::served,
-            this::follow,
-            pulse,
-            new PortWatch(table, this::reaches, loop, loop, this::handOver, machine),
+            maps::follow,
+            machine.pulse,
+            new PortWatch(table, this::reaches, loop, loop, host::handOver, machine),
             new AddressWatch(table, _ -> place.client(), () -> null),
             () -> true,
             machine);
-    machine.roleChanged = talk::tell;
     TalkPort talks = new TalkPort();
     talks.open(talk);
     cluster.machines.network.listen(place.peer().port(), loop, talks.protocol().acceptor());
-    cluster.keepers.watch(run, this::follow);
-    for (SimulatedGroup group : cluster.groups) {
-      vote(group);
-    }
+    return talk;
   }
 
-  private void vote(SimulatedGroup group) {
-    int place = 2;
-    if (group.settings(place).self().id().equals(machine.id)) {
-      GroupView view =
-          new GroupView(
-              group.settings(place),
-              new Nobody(),
-              FailoverCall.plain(List.of()),
-              _ -> {},
-              machine,
-              Thread::new);
-      group.quorum.port(run::later, place).watch(view::observed);
-      votes.put(cluster.shardOf(group), view);
+  private boolean store(ClusterMap map) {
+    if (cluster.plant != SimPlant.NODE_GOES_BY_A_MAP_IT_FORGETS) {
+      part.write(map);
     }
+    return true;
   }
 
   SimNodePart part() {
@@ -121,42 +139,54 @@ final class SimNode {
   Runnable halt() {
     run.end();
     machine.roleChanged = () -> {};
+    machine.copies.forEach(copy -> copy.host(null));
     return () -> {
       loop.hangUp();
       machine.world.after(0, loop::terminate);
     };
   }
 
-  /// A request comes in on the port of a shard's member.
-  ///
-  /// @param refused told why it is not served there
-  void ask(int shard, SimRequest request, Consumer<String> refused) {
-    SimServer server = server(shard);
-    GroupAccess group = server == null ? votes.get(shard) : server.access();
-    if (group == null) {
-      refused.accept("closed");
-      return;
-    }
-    SimLoop clients = server == null ? loop : server.loop();
-    Signpost signpost =
-        new Signpost(group, table.seenFrom(shard, talk::links, new FakeMaps()), machine, clients);
-    clients.later(
-        machine.world.delayNs(MS, 20 * MS), () -> ask(signpost, server, request, refused));
+  @Override
+  public void divide(int ports, int copies) {
+    this.copies = copies;
   }
 
-  private static void ask(
-      Signpost signpost, @Nullable SimServer server, SimRequest request, Consumer<String> refused) {
-    CommandSpec spec = request.isWrite() ? ListPush.RPUSH : LRange.SPEC;
-    Request words =
-        request.isWrite()
-            ? Request.of("RPUSH", request.key.toString(), Long.toString(request.element))
-            : Request.of("LRANGE", request.key.toString(), "0", "-1");
-    String refusal = signpost.refusal(spec, words);
-    if (refusal == null) {
-      Objects.requireNonNull(server, "a voter serves").execute(request);
-    } else if (!signpost.holds(() -> ask(signpost, server, request, refused))) {
-      refused.accept(refusal);
-    }
+  /// A member is about to open its data.
+  void opens() {
+    long open = members.values().stream().filter(SimMember::hasCopy).count();
+    SimWatch.check(open <= copies, "%s opens copy %d with room for %d", machine, open, copies);
+  }
+
+  @Override
+  public RunningMember start(MemberSpec spec, Consumer<ConfigQuorum> voting) {
+    SimWatch.check(!members.containsKey(spec.shard()), "%s starts a member twice", machine);
+    SimWatch.check(!redirects.containsKey(spec.portOffset()), "%s has a port twice", machine);
+    part.directories.create(spec.shard());
+    SimMember member = new SimMember(this, spec);
+    members.put(spec.shard(), member);
+    member.start(voting);
+    return member;
+  }
+
+  @Override
+  public Running redirect(FreedPort port) {
+    SimWatch.check(memberAt(port.portOffset()) == null, "%s has a port twice", machine);
+    redirects.put(port.portOffset(), port.shard());
+    return done ->
+        run.later(
+            MS,
+            () -> {
+              redirects.remove(port.portOffset());
+              done.run();
+            });
+  }
+
+  /// The member with that port; null if there is none.
+  @Nullable SimMember memberAt(int portOffset) {
+    return members.values().stream()
+        .filter(member -> member.spec().portOffset() == portOffset)
+        .findFirst()
+        .orElse(null);
   }
 
   /// Whether a client of this machine would get an answer on a port.
@@ -167,69 +197,31 @@ final class SimNode {
         && cluster.machines.network.areJoined(machine, node.machine);
   }
 
-  private void handOver(Tenure tenure) {
-    cluster.groups.get(tenure.shard() - 1).copyOn(machine).handOver();
-  }
-
-  private @Nullable SimServer server(int shard) {
-    for (SimCopy copy : machine.copies) {
-      if (cluster.shardOf(copy.group) == shard) {
-        return copy.server();
-      }
-    }
-    return null;
-  }
-
   private Served served() {
+    Served served =
+        cluster.plant == SimPlant.NODE_SAYS_TOO_EARLY_THAT_IT_SERVES ? tooEarly() : host.served();
+    for (Tenure tenure : served.tenures()) {
+      SimMember member = Objects.requireNonNull(members.get(tenure.shard()));
+      cluster.watch.announced(tenure, Objects.requireNonNull(member.server()));
+    }
+    return served;
+  }
+
+  private Served tooEarly() {
     List<Tenure> tenures = new ArrayList<>();
-    List<Integer> copies = new ArrayList<>();
-    for (SimCopy copy : machine.copies) {
-      SimServer server = copy.server();
-      if (server != null) {
-        int shard = cluster.shardOf(copy.group);
-        Tenure tenure = tenure(shard, server.access());
-        if (tenure != null) {
-          tenures.add(tenure);
-          cluster.watch.announced(tenure, server);
-        }
-        if (server.access().serving() instanceof ServingState.Standby standby
-            && !standby.isOlderThan(STALENESS_MS)) {
-          copies.add(shard);
-        }
-      }
-    }
-    return new Served(tenures, copies);
-  }
-
-  private @Nullable Tenure tenure(int shard, GroupAccess group) {
-    GroupFacts facts = Objects.requireNonNull(group.facts());
-    return cluster.plant == SimPlant.NODE_SAYS_TOO_EARLY_THAT_IT_SERVES
-            && facts.role() == GroupFacts.Role.PRIMARY
-        ? new Tenure(shard, facts.epoch())
-        : Tenure.of(shard, group);
-  }
-
-  /// A newer map has been decided on: it is on disk before anybody goes by it.
-  private void follow(ClusterMap map) {
-    if (!table.isNews(map)) {
-      return;
-    }
-    if (cluster.plant == SimPlant.NODE_GOES_BY_A_MAP_IT_FORGETS) {
-      table.adopt(map);
-      return;
-    }
-    disk.execute(() -> {
-      if (table.isNews(map)) {
-        part.write(map);
-        table.adopt(map);
+    members.forEach((shard, member) -> {
+      SimServer server = member.server();
+      if (server != null && server.isPrimary()) {
+        tenures.add(new Tenure(shard, Objects.requireNonNull(server.access().facts()).epoch()));
       }
     });
+    return new Served(tenures, host.served().copies());
   }
 
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder(machine.toString()).append(" map ");
-    text.append(part.map().version());
+    text.append(part.map().version()).append(' ').append(part.directories);
     facts()
         .shards()
         .forEach(shard ->
@@ -239,7 +231,7 @@ final class SimNode {
                 .append(shard.primary().node().id())
                 .append(" in epoch ")
                 .append(shard.epoch()));
-    return text.toString();
+    return text.append(' ').append(host.rosterStatuses()).toString();
   }
 
   /// The clients of a voter.

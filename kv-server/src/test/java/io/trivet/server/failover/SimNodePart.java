@@ -1,14 +1,17 @@
 package io.trivet.server.failover;
 
 import io.trivet.raft.map.ClusterMap;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// A machine's part in a cluster beside its members: the map on its disk, and who goes by it.
+/// A machine's part in a cluster beside its data: the map and the members' directories on its disk,
+/// and who goes by it.
 final class SimNodePart implements SimPart {
   private static final Runnable NOTHING = () -> {};
 
   final SimulatedCluster cluster;
   final SimMachine machine;
+  final SimDirectories directories;
 
   /// The newest that the node has gone by.
   long lastVersion;
@@ -19,6 +22,7 @@ final class SimNodePart implements SimPart {
   SimNodePart(SimulatedCluster cluster, SimMachine machine, ClusterMap first) {
     this.cluster = cluster;
     this.machine = machine;
+    this.directories = new SimDirectories(cluster, machine);
     this.map = first;
     machine.parts.add(this);
   }
@@ -41,6 +45,7 @@ final class SimNodePart implements SimPart {
   void replace(ClusterMap first) {
     map = first;
     lastVersion = 0;
+    directories.wipe();
   }
 
   @Override
@@ -49,7 +54,7 @@ final class SimNodePart implements SimPart {
   }
 
   @Override
-  public void start() {
+  public void start() throws IOException {
     node = new SimNode(this);
   }
 

@@ -32,5 +32,8 @@ enum SimPlant {
   /// A node tells the others that it serves a shard as soon as it is appointed (I24).
   NODE_SAYS_TOO_EARLY_THAT_IT_SERVES,
   /// A node goes by a map before it is on its disk, and begins with an older one.
-  NODE_GOES_BY_A_MAP_IT_FORGETS
+  NODE_GOES_BY_A_MAP_IT_FORGETS,
+
+  /// The map drops a member that its shard still counts on (E7).
+  MOVE_IS_REPORTED_BEFORE_IT_IS_DONE
 }

@@ -1,5 +1,6 @@
 package io.trivet.server.failover;
 
+import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.agent.SimWorld;
 import io.trivet.storage.disk.SimCrash;
 import io.trivet.storage.member.SimStorage.ImageWanted;
@@ -48,6 +49,26 @@ final class SimRun {
   /// Likewise, after a delay by the machine's own clock.
   void laterByOwnClock(long delayNs, Runnable task) {
     later(machine.trueNs(delayNs), task);
+  }
+
+  /// A thread of it that runs each task as soon as it is due.
+  AgentScheduler scheduler() {
+    return new AgentScheduler() {
+      @Override
+      public long nowNs() {
+        return machine.monotonicNs();
+      }
+
+      @Override
+      public void execute(Runnable task) {
+        later(0, task);
+      }
+
+      @Override
+      public void after(long delayNs, Runnable task) {
+        laterByOwnClock(delayNs, task);
+      }
+    };
   }
 
   boolean isOn(SimThread thread) {

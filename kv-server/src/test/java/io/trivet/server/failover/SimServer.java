@@ -6,9 +6,11 @@ import io.trivet.raft.AckLevel;
 import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.agent.AgentScheduler;
+import io.trivet.raft.agent.RosterStatus;
 import io.trivet.raft.agent.SimWorld;
 import io.trivet.raft.peer.PeerDialer;
 import io.trivet.raft.peer.PeerNames;
+import io.trivet.server.cluster.host.MemberSpec;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.commit.ReleasePermit;
 import io.trivet.server.config.GroupSettings;
@@ -90,12 +92,12 @@ final class SimServer implements StorageListener, AgentScheduler {
         new CommitWatermark(
             storage.startReport().redoSequence(), isLeaseIgnored ? ReleasePermit.ALWAYS : gate);
     service = new SimService(this, storage, watermark, this::cutsClients);
-    GroupSettings settings = group.settings(copy);
+    GroupSettings settings = copy.settings();
     links.transfers().limit(group::transferRate);
     sessions =
         new StandbySessions(
             LinkSettings.of(group.name),
-            group.othersThan(copy),
+            GroupNode.otherCopies(settings),
             links.transfers(),
             machine,
             catchUpThread,
@@ -106,14 +108,19 @@ final class SimServer implements StorageListener, AgentScheduler {
     group.network.listen(settings.self().peer().port(), loop, links::accept);
     view =
         new GroupView(
-            settings, service, FailoverCall.plain(List.of()), this::follow, machine, Thread::new);
+            settings,
+            service,
+            FailoverCall.plain(List.of()),
+            this::followPolicy,
+            machine,
+            Thread::new);
     MemberFiles files = openFiles(random, image);
     member =
         new DataMember(
             settings,
             new MemberData(storage, watermark, gate, copy.images, () -> MemberData.NO_ARCHIVE),
             files,
-            group.quorum.port(run::later, copy.index),
+            copy.quorum(run),
             machine.pulse,
             new MemberThreads(this, diskThread, this::applier),
             view,
@@ -322,13 +329,25 @@ final class SimServer implements StorageListener, AgentScheduler {
     }
   }
 
+  /// Its host has other addresses or another intent for it.
+  void follow(MemberSpec spec) {
+    execute(() -> view.moved(spec.members()));
+    if (spec.intent() != null) {
+      member.intend(spec.intent());
+    }
+  }
+
+  @Nullable RosterStatus rosterStatus() {
+    return member.rosterStatus();
+  }
+
   /// An operator asks for another policy.
   void changePolicy(CommitPolicy wanted) {
     view.policies().change(wanted, _ -> {});
   }
 
   /// Puts the group's `appendfsync` in force, as a node does.
-  private void follow(CommitPolicy policy) {
+  private void followPolicy(CommitPolicy policy) {
     boolean isSynced = policy.ackLevel() == AckLevel.SYNCED;
     if (isSynced != isAlways) {
       isAlways = isSynced;

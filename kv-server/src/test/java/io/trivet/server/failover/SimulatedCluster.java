@@ -4,9 +4,11 @@ import static io.trivet.raft.agent.SimWorld.MS;
 import static io.trivet.server.failover.SimWatch.check;
 
 import io.trivet.raft.GroupConfig;
+import io.trivet.raft.NodeId;
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.agent.SimWorld;
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapEdit;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapShard;
 import io.trivet.server.cluster.Maps;
@@ -19,19 +21,20 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Three machines with two shards or three and a map: a fault of one hits its members of all
-/// shards.
+/// Machines with two shards or three and a map: a fault of one hits its members of all shards.
 final class SimulatedCluster {
-  private static final int NODES = 3;
   private static final int FIRST_PORT = 7000;
   private static final int PORTS = 100; // from one node to the next
   private static final long AGREE_WITHIN_NS = 10_000 * MS;
+  private static final long SETTLES_WITHIN_NS = 60_000 * MS;
   private static final long ARRIVE_WITHIN_NS = 2_000 * MS;
   private static final long LEASE_COMES_BACK_WITHIN_NS = 500 * MS;
 
@@ -40,39 +43,53 @@ final class SimulatedCluster {
   final SimKeepers keepers;
   final SimClusterWatch watch = new SimClusterWatch(this);
   final List<SimulatedGroup> groups = new ArrayList<>();
+  final List<SimVotes> votes = new ArrayList<>();
   final SimPlant plant;
   private final ClusterMap first;
   private final List<SimNodePart> nodes;
   private final Simulation simulation;
   private int lostDisks;
 
+  /// Three machines, at the first peer version: shards have no rosters.
   SimulatedCluster(long seed, SimPlant plant) {
+    this(seed, plant, world -> Maps.of(3, world.chance(70) ? 2 : 3));
+  }
+
+  private SimulatedCluster(long seed, SimPlant plant, Function<SimWorld, ClusterMap> map) {
     this.world = new SimWorld(seed);
     this.plant = plant;
-    this.machines = new SimMachines(world, NODES);
-    this.first = Maps.of(NODES, world.chance(70) ? 2 : 3);
-    this.keepers = new SimKeepers(world, first);
+    this.first = map.apply(world);
+    this.machines = new SimMachines(world, first.nodes().size());
+    this.keepers = new SimKeepers(this, first);
     this.nodes =
         machines.all().stream().map(machine -> new SimNodePart(this, machine, first)).toList();
-    first.shards().forEach(shard -> groups.add(group(shard)));
+    for (MapShard shard : first.shards()) {
+      SimulatedGroup group = group(shard);
+      group.copies().forEach(copy -> copy.host(null));
+      groups.add(group);
+      votes.add(new SimVotes(this, group, shard));
+    }
     this.simulation =
         new Simulation(machines, groups, _ -> new SimFollower(this, anyPort()), this::look);
   }
 
+  /// So many machines with two shards, at the newest peer version.
+  static SimulatedCluster upgraded(long seed, SimPlant plant, int machines) {
+    var cluster = new SimulatedCluster(seed, plant, _ -> Maps.upgraded(Maps.of(machines, 2)));
+    cluster.groups.forEach(group -> group.transferImages(0));
+    return cluster;
+  }
+
+  /// Each machine has disks for the shard, which it uses while its host runs a copy.
   private SimulatedGroup group(MapShard shard) {
     List<GroupMember> members =
-        shard.members().stream()
-            .map(id -> Objects.requireNonNull(first.node(id)))
+        first.nodes().stream()
             .map(node ->
                 new GroupMember(
                     node.id(),
                     shard.isCopy(node.id()) ? GroupMember.Kind.DATA : GroupMember.Kind.VOTER,
                     node.client(shard),
                     node.peer()))
-            .toList();
-    List<SimMachine> hosts =
-        shard.copies().stream()
-            .map(id -> machines.all().get(first.nodes().indexOf(first.node(id))))
             .toList();
     SlotRange slots = shard.slots().getFirst();
     List<Bytes> keys =
@@ -81,7 +98,7 @@ final class SimulatedCluster {
             .filter(key -> isIn(slots, Slot.of(key.array())))
             .limit(SimulatedGroup.KEYS)
             .toList();
-    return new SimulatedGroup(first.groupId(shard), members, machines, hosts, keys, plant);
+    return new SimulatedGroup(first.groupId(shard), members, machines, machines.all(), keys, plant);
   }
 
   private static boolean isIn(SlotRange slots, int slot) {
@@ -97,16 +114,16 @@ final class SimulatedCluster {
     return groups.indexOf(group) + 1;
   }
 
-  /// The port of some member.
+  /// A node port, or one that a member may have.
   int anyPort() {
-    return port(machines.any().index, 1 + world.random.nextInt(groups.size()));
+    return port(machines.any().index, world.random.nextInt(1 + groups.size()));
   }
 
-  private static int port(int node, int shard) {
-    return FIRST_PORT + PORTS * node + shard;
+  private static int port(int node, int offset) {
+    return FIRST_PORT + PORTS * node + offset;
   }
 
-  int shardAt(int port) {
+  int offsetOf(int port) {
     return port % PORTS;
   }
 
@@ -115,11 +132,64 @@ final class SimulatedCluster {
     return nodes.get((port - FIRST_PORT) / PORTS).node();
   }
 
-  /// Whether the member with that port keeps that slot's data.
+  /// The node of that name; null unless it runs and is not paused.
+  @Nullable SimNode awake(NodeId id) {
+    SimNodePart part = nodes.get(first.nodes().indexOf(first.node(id)));
+    return part.machine.pausedUntilNs <= world.nowNs() ? part.node() : null;
+  }
+
+  SimNodePart part(SimMachine machine) {
+    return nodes.get(machine.index);
+  }
+
+  /// Whether that port leads to a member that has served that slot.
   boolean isCopy(int port, int slot) {
-    MapShard shard = first.shards().get(shardAt(port) - 1);
-    return isIn(shard.slots().getFirst(), slot)
-        && shard.isCopy(first.nodes().get((port - FIRST_PORT) / PORTS).id());
+    MapShard shard =
+        first.shards().stream().filter(each -> isIn(each.range(), slot)).findFirst().orElseThrow();
+    boolean mayBeUnlisted = keepers.newest().isElastic() && offsetOf(port) == 0;
+    return (offsetOf(port) == shard.number() || mayBeUnlisted)
+        && watch.hasAnnounced(groups.get(shard.number() - 1).copy((port - FIRST_PORT) / PORTS));
+  }
+
+  /// Runs a history in which members are moved and converted during the faults.
+  ///
+  /// @return how many members and copies were deleted
+  int runMoves() throws IOException {
+    SimMoves moves = new SimMoves(this);
+    simulation.run(
+        () -> {
+          simulation.await(SETTLES_WITHIN_NS, moves::isSettled, () -> "no rosters: " + this);
+          moves.begin();
+          changeOften();
+        },
+        () -> {
+          keepers.comeBack();
+          simulation.pass(1_000 * MS); // a last change may be on its way
+          simulation.await(SETTLES_WITHIN_NS, moves::isSettled, () -> "a move is stuck: " + this);
+        },
+        () -> {
+          agree();
+          Supplier<String> leftovers =
+              () ->
+                  nodes.stream().map(p -> moves.leftovers(p.node())).collect(Collectors.joining());
+          simulation.await(SETTLES_WITHIN_NS, () -> leftovers.get().isEmpty(), leftovers);
+          arrive();
+        });
+    return nodes.stream().mapToInt(part -> part.directories.deletions).sum();
+  }
+
+  /// Runs a history whose only faults are those of one chapter, which begins when all is in sync.
+  void runWith(Consumer<Simulation> chapter) throws IOException {
+    groups.forEach(group -> group.quorum.keepPromises(MS));
+    simulation.runWith(() -> {
+      simulation.await(
+          SETTLES_WITHIN_NS,
+          () -> groups.stream().allMatch(group -> group.quorum.newest().inSync().size() == 2),
+          () -> "the shards do not form: " + this);
+      groups.forEach(group -> group.holdClients(true));
+      chapter.accept(simulation);
+      groups.forEach(group -> group.holdClients(false));
+    });
   }
 
   /// Runs the history to its end.
@@ -154,9 +224,10 @@ final class SimulatedCluster {
   /// A shard goes to and fro between its copies. The third machine hears at once what one of them
   /// says, and what the other one said when it is long out of date.
   private void moveUnheard(SimulatedGroup group) {
-    SimMachine late = group.copy(world.random.nextInt(2)).machine;
+    List<SimCopy> holders = group.holders();
+    SimMachine late = holders.get(world.random.nextInt(holders.size())).machine;
     for (SimMachine other : machines.all()) {
-      if (other.copies.stream().noneMatch(copy -> copy.group.equals(group))) {
+      if (!holders.contains(group.copyOn(other))) {
         machines.network.cut(late, other, 4500 * MS);
       }
     }
@@ -167,28 +238,19 @@ final class SimulatedCluster {
 
   /// The next map is made from what some node knows, which may be old.
   private void changeMap() {
-    SimNode node = nodes.get(world.random.nextInt(NODES)).node();
+    SimNode node = nodes.get(world.random.nextInt(nodes.size())).node();
     if (node == null) {
       return;
     }
     ClusterMap known = Objects.requireNonNull(node.facts().map());
-    SortedMap<String, String> settings = new TreeMap<>(known.settings());
-    settings.put("slowlog-max-len", Long.toString(world.between(1, 1000)));
-    List<MapNode> all = new ArrayList<>(known.nodes());
-    int moved = world.random.nextInt(NODES);
-    MapNode before = all.get(moved);
-    if (world.chance(30)) {
+    MapEdit next = known.edit().setting("slowlog-max-len", Long.toString(world.between(1, 1000)));
+    int moved = world.random.nextInt(nodes.size());
+    MapNode before = known.nodes().get(moved);
+    if (!known.isElastic() && world.chance(30)) {
       String zone = "rack-" + moved + "-" + world.random.nextInt(9);
-      all.set(moved, new MapNode(before.id(), zone, before.client(), before.peer()));
+      next.put(new MapNode(before.id(), zone, before.client(), before.peer()));
     }
-    keepers.propose(
-        new ClusterMap(
-            known.clusterId(),
-            known.version() + 1,
-            known.keepers(),
-            all,
-            known.shards(),
-            settings));
+    keepers.propose(node.machine, next.build());
   }
 
   /// All disks of a machine are lost, if other machines have what was on them.
@@ -237,7 +299,7 @@ final class SimulatedCluster {
     return shard.isServed()
         && shard.epoch() == newest.epoch()
         && newest.isPrimary(shard.primary().node().id())
-        && shard.readable().size() == 1;
+        && shard.readable().size() == group.holders().size() - 1;
   }
 
   /// The groups that have not lost both copies.
@@ -247,10 +309,13 @@ final class SimulatedCluster {
 
   /// Whichever port a client asks, it is served there or at the next one.
   private void arrive() {
-    for (int node = 0; node < NODES; node++) {
-      for (int shard = 1; shard <= groups.size(); shard++) {
-        int port = port(node, shard);
-        hopeful().forEach(group -> arrive(port, group));
+    for (SimNodePart part : nodes) {
+      SimNode node = Objects.requireNonNull(part.node());
+      for (int offset = 0; offset <= groups.size(); offset++) {
+        int port = port(part.machine.index, offset);
+        if (offset == 0 || node.memberAt(offset) != null || node.redirects.containsKey(offset)) {
+          hopeful().forEach(group -> arrive(port, group));
+        }
       }
     }
   }
@@ -269,7 +334,7 @@ final class SimulatedCluster {
 
   /// A member begins anew, and no other shard notices.
   private void restartOneMember() {
-    List<SimCopy> copies = machines.any().copies;
+    List<SimCopy> copies = groups.get(world.random.nextInt(groups.size())).holders();
     SimCopy restarted = copies.get(world.random.nextInt(copies.size()));
     List<SimulatedGroup> others =
         hopeful().filter(group -> !group.equals(restarted.group)).toList();

@@ -5,8 +5,8 @@ import static io.trivet.raft.agent.SimWorld.MS;
 import io.trivet.raft.AckLevel;
 import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.GroupConfig;
-import io.trivet.raft.NodeId;
 import io.trivet.raft.Proposal;
+import io.trivet.raft.Roster;
 import io.trivet.raft.WritePolicy;
 import io.trivet.raft.agent.SimQuorum;
 import io.trivet.raft.agent.SimWorld;
@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// One to four copies of a group with the real data path of a member, their quorum, and clients.
@@ -68,8 +67,8 @@ final class SimulatedGroup {
   private boolean transfersImages;
   private long transferRate;
 
-  /// @param members those with data first
-  /// @param hosts the machines of those with data
+  /// @param members those that begin with data have its kind
+  /// @param hosts the machines of the first of them, which have data or may get some
   /// @param keys of the lists that clients ask for
   SimulatedGroup(
       String name,
@@ -161,12 +160,12 @@ final class SimulatedGroup {
         IN_SYNC_WITHIN_NS,
         this,
         "the in-sync set is not full",
-        () -> quorum.newest().inSync().size() == copies.size());
+        () -> quorum.newest().inSync().size() == holders().size());
     holdClients(true);
     simulation.runUntil(RESTS_WITHIN_NS, this, "the standby does not catch up", this::isAtRest);
     if (isHopeful()) {
-      for (SimCopy copy : copies) {
-        watch.finished(running(0), running(copy.index), keys);
+      for (SimCopy copy : holders()) {
+        watch.finished(running(holders().getFirst().index), running(copy.index), keys);
       }
     }
   }
@@ -174,7 +173,7 @@ final class SimulatedGroup {
   /// Whether any node is left that could be primary: all may have lost what they acknowledged.
   boolean isHopeful() {
     GroupConfig newest = quorum.newest();
-    return newest.epoch() == 0 || copies.stream().anyMatch(copy -> copy.isVouchedFor(newest));
+    return newest.epoch() == 0 || holders().stream().anyMatch(copy -> copy.isVouchedFor(newest));
   }
 
   /// Whether another copy has all that is committed, so that this one may be lost.
@@ -199,7 +198,7 @@ final class SimulatedGroup {
   /// All run, keep their roles, and have applied the same.
   private boolean isAtRest() {
     List<SimServer> all = copies.stream().map(SimCopy::server).filter(Objects::nonNull).toList();
-    return all.size() == copies.size()
+    return all.size() == holders().size()
         && all.stream().filter(SimServer::isServing).count() == 1
         && all.stream()
             .allMatch(each ->
@@ -209,7 +208,9 @@ final class SimulatedGroup {
   }
 
   private int minInSync(int percentOfTwo) {
-    return world.chance(percentOfTwo) ? Math.min(2, copies.size()) : 1;
+    return world.chance(percentOfTwo)
+        ? Math.min(2, (int) members.stream().filter(each -> !each.isVoter()).count())
+        : 1;
   }
 
   GroupSettings settings(SimCopy self) {
@@ -219,9 +220,16 @@ final class SimulatedGroup {
   /// As the member at that place has them.
   GroupSettings settings(int place) {
     long copyVersion = place < copies.size() ? copies.get(place).copyVersion : 0;
-    GroupSettings.Bootstrap bootstrap = GroupSettings.Bootstrap.GROUP;
-    return new GroupSettings(
-        name, members.get(place), members, policy, 250, 500, 300, bootstrap, copyVersion);
+    return settings(members.get(place), members, GroupSettings.Bootstrap.GROUP, copyVersion);
+  }
+
+  /// As a host has them.
+  GroupSettings settings(
+      GroupMember self,
+      List<GroupMember> all,
+      GroupSettings.Bootstrap bootstrap,
+      long copyVersion) {
+    return new GroupSettings(name, self, all, policy, 250, 500, 300, bootstrap, copyVersion);
   }
 
   CommitPolicy policy() {
@@ -240,20 +248,23 @@ final class SimulatedGroup {
     return copies;
   }
 
+  /// The copies that the group has now: those of its roster, or those that it began with.
+  List<SimCopy> holders() {
+    Roster roster = quorum.newest().roster();
+    return copies.stream()
+        .filter(
+            copy -> roster == null ? !members.get(copy.index).isVoter() : roster.hasCopy(copy.id))
+        .toList();
+  }
+
   SimCopy copyOn(SimMachine machine) {
     return copies.stream().filter(copy -> copy.machine.equals(machine)).findFirst().orElseThrow();
   }
 
   /// The next copy; with two, the other one.
   SimCopy peerOf(SimCopy copy) {
-    return copies.get((copy.index + 1) % copies.size());
-  }
-
-  Set<NodeId> othersThan(SimCopy copy) {
-    return copies.stream()
-        .filter(other -> !other.equals(copy))
-        .map(other -> other.id)
-        .collect(Collectors.toSet());
+    List<SimCopy> holders = holders();
+    return holders.get((holders.indexOf(copy) + 1) % holders.size());
   }
 
   Bytes key(int index) {

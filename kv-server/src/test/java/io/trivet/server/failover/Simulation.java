@@ -88,13 +88,26 @@ final class Simulation {
   ///
   /// @param quiet comes when all groups have recovered from the faults
   void run(Chapter quiet) throws IOException {
+    run(this::breakAndHeal, quiet);
+  }
+
+  /// The same with something before the faults, and something between them and the recovery.
+  void run(Chapter before, Chapter after, Chapter quiet) throws IOException {
     run(
         () -> {
-          machines.breakOften();
-          world.runUntil(faultsEndNs, this::look);
-          machines.heal();
+          before.tell();
+          faultsEndNs = world.nowNs() + FAULTS_NS;
+          breakAndHeal();
+          after.tell();
+          faultsEndNs = world.nowNs();
         },
         quiet);
+  }
+
+  private void breakAndHeal() {
+    machines.breakOften();
+    world.runUntil(faultsEndNs, this::look);
+    machines.heal();
   }
 
   /// Runs a history whose only faults are those of one chapter.

@@ -1,14 +1,21 @@
 package io.trivet.server.failover;
 
+import static io.trivet.raft.agent.SimWorld.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.raft.agent.SimQuorum;
+import java.io.IOException;
+import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A whole cluster in one thread from a seed: what [WholeGroupTest] has, for each shard, and the
-/// real table, talk, rules and map that lead clients to them.
+/// real host, table, gossip and router that run the members and lead clients to them (E1, E7, E8,
+/// E12).
 @ExtendWith(SimSeeds.class)
 final class WholeClusterTest {
   private static final int SEEDS = Integer.getInteger("trivet.seeds", 3);
@@ -37,6 +44,43 @@ final class WholeClusterTest {
         end - first, answers, redirections, versions, lostDisks, recovered);
     assertThat(redirections).isPositive();
     assertThat(recovered).isGreaterThan(end - first);
+  }
+
+  @Test
+  void changedMapMovesMembersAndLeavesNothingBehind() {
+    Long only = Long.getLong("trivet.seed");
+    LongStream seeds = only == null ? LongStream.range(0, SEEDS) : LongStream.of(only);
+    long deletions = seeds.map(seed -> runMoves(SimPlant.NONE, seed)).sum();
+    System.out.printf("%,d members and copies deleted%n", deletions);
+    assertThat(only != null || deletions > 0).isTrue();
+  }
+
+  /// The positive control.
+  @Tag("controls")
+  @Test
+  void memberThatIsDeletedOnIntentIsConvicted() {
+    SimPlant plant = SimPlant.MOVE_IS_REPORTED_BEFORE_IT_IS_DONE;
+    assertThat(SimSeeds.conviction(plant, 0, SEEDS_TO_CONVICT, WholeClusterTest::runMoves))
+        .contains("E7");
+  }
+
+  private static int runMoves(SimPlant plant, long seed) {
+    return SimSeeds.run(
+        WholeClusterTest.class, seed, SimulatedCluster.upgraded(seed, plant, 4)::runMoves);
+  }
+
+  @Test
+  void primaryReturnsAMinuteAfterItsPreferredNodeHasRestarted() throws IOException {
+    SimulatedCluster cluster = SimulatedCluster.upgraded(0, SimPlant.NONE, 3);
+    SimQuorum quorum = cluster.groups.getFirst().quorum;
+    SimMachine preferred = cluster.machines.all().getFirst();
+    BooleanSupplier isThere = () -> quorum.newest().isPrimary(preferred.id);
+    cluster.runWith(simulation -> {
+      cluster.machines.stopFor(preferred, 3_000 * MS, preferred::killed);
+      simulation.pass(60_000 * MS);
+      assertThat(isThere.getAsBoolean()).as("before a minute in sync").isFalse();
+      simulation.await(10_000 * MS, isThere, () -> "the primary stays away: " + cluster);
+    });
   }
 
   @Test

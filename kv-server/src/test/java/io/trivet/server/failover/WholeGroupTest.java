@@ -62,7 +62,9 @@ final class WholeGroupTest {
   /// The positive control.
   @Tag("controls")
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "NONE|NODE_.*|CORRUPTION_.*|READERS_.*")
+  @EnumSource(
+      mode = EnumSource.Mode.MATCH_NONE,
+      names = "NONE|NODE_.*|MOVE_.*|CORRUPTION_.*|READERS_.*")
   void isConvicted(SimPlant plant) {
     long first = Long.getLong("trivet.seed", 0);
     assertThat(SimSeeds.conviction(plant, first, SEEDS_TO_CONVICT, (bug, seed) -> run(seed, bug)))

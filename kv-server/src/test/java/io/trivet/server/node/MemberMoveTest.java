@@ -67,7 +67,9 @@ final class MemberMoveTest {
       RunningServer.await(() -> !first.page("/metrics").contains("standby=\"n2\""));
 
       ClusterMap converting = Maps.exchanged(moved, 1, id(1), id(3));
-      tell(converting, () -> inSync(third, "n3,n4") && !Files.exists(data(1).resolve("shard-1/wal")));
+      tell(
+          converting,
+          () -> inSync(third, "n3,n4") && !Files.exists(data(1).resolve("shard-1/wal")));
       RunningServer.await(() -> answer(first.port(), "GET", "key").equals("value"));
     }
   }

@@ -33,7 +33,8 @@ final class FreedPorts {
   void follow(List<FreedPort> freed) {
     byOffset.forEach((offset, open) -> {
       boolean isListed =
-          freed.stream().anyMatch(port -> port.portOffset() == offset && port.shard() == open.shard);
+          freed.stream()
+              .anyMatch(port -> port.portOffset() == offset && port.shard() == open.shard);
       if (!isListed && closing.add(offset)) {
         open.port.stop(() -> host.execute(() -> closed(offset)));
       }

@@ -225,7 +225,8 @@ public final class MemberHost {
         .toList();
   }
 
-  /// A member that reopens may wait for a group that has dropped it, so it can be retired meanwhile.
+  /// A member that reopens may wait for a group that has dropped it, so it can be retired
+  /// meanwhile.
   private boolean isDue(HostedShard shard, MemberStep step) {
     if (shard.step != null) {
       return shard.step instanceof MemberStep.Reopen && step instanceof MemberStep.Retire;

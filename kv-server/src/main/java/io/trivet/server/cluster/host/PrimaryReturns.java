@@ -26,8 +26,9 @@ import org.slf4j.LoggerFactory;
 /// Returns the primaries of a node's shards to their preferred nodes (ADR 0063).
 ///
 /// The preferred node asks, through the gossip, and the present primary hands over when
-/// [PrimaryReturnRule] allows it. A node whose primary was moved away on purpose does not ask, until
-/// it restarts or an operator rebalances. It keeps that in memory, so a shutdown suspends nothing.
+/// [PrimaryReturnRule] allows it. A node whose primary was moved away on purpose does not ask,
+/// until it restarts or an operator rebalances. It keeps that in memory, so a shutdown suspends
+/// nothing.
 ///
 /// Threads: the host's; [#wanted] is read by any.
 final class PrimaryReturns {

@@ -59,7 +59,8 @@ final class CommittedTableTest {
 
   @Test
   void childOwnsItsSlotsFromItsFirstPrimaryOn() {
-    MapShard founders = MapShard.of(2, List.of(new SlotRange(8192, 16383)), List.of(N1, N2), List.of(N3));
+    MapShard founders =
+        MapShard.of(2, List.of(new SlotRange(8192, 16383)), List.of(N1, N2), List.of(N3));
     MapShard child =
         new MapShard(
             2,

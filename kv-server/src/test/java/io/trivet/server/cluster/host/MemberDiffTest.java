@@ -136,7 +136,8 @@ final class MemberDiffTest {
   }
 
   private static MemberStep stopped(ClusterMap map, NodeId node, @Nullable StoredMember stored) {
-    return MemberDiff.next(map, node, 1, new MemberDiff.State(stored, null, GroupConfig.NONE, false));
+    return MemberDiff.next(
+        map, node, 1, new MemberDiff.State(stored, null, GroupConfig.NONE, false));
   }
 
   private static MemberSpec started(ClusterMap map, NodeId node, @Nullable StoredMember stored) {

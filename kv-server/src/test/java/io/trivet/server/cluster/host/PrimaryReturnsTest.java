@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Test;
 
 /// When the preferred node n1 asks for its primary.
 final class PrimaryReturnsTest {
-  private final PrimaryReturns returns = new PrimaryReturns(new ClusterTable(N1, new SettableClock()));
+  private final PrimaryReturns returns =
+      new PrimaryReturns(new ClusterTable(N1, new SettableClock()));
   private final HostedShard shard = new HostedShard(1, null);
   private final Copy copy = new Copy();
 
@@ -90,7 +91,9 @@ final class PrimaryReturnsTest {
 
     @Override
     public ServingState serving() {
-      return role() == GroupFacts.Role.PRIMARY ? ServingState.SERVING : new ServingState.Unsettled();
+      return role() == GroupFacts.Role.PRIMARY
+          ? ServingState.SERVING
+          : new ServingState.Unsettled();
     }
 
     @Override
