@@ -126,18 +126,24 @@ final class ShardSimulationTest {
         shard.group.stop(members.getLast(), 3000 * SimWorld.MS, members.getLast()::kill);
         shard.map.replace(members.get(1));
       }
-      case NONE,
-          STANDBY_ACKNOWLEDGES_BEFORE_ITS_SYNC,
-          COPY_IS_DELETED_ON_THE_INTENT,
+      case STANDBY_ACKNOWLEDGES_BEFORE_ITS_SYNC -> {
+        shard.group.nodes.stream()
+            .filter(node -> !members.contains(node))
+            .forEach(node -> node.syncNs = 150 * SimWorld.MS);
+        shard.map.replace(members.get(1));
+      }
+      case NONE, COPY_IS_DELETED_ON_THE_INTENT,
           VOTE_IS_DELETED_BEFORE_RAFT_REMOVES_IT ->
           shard.map.replace(members.get(1));
       case OBSOLETE_COPY_PASSES_AS_CURRENT -> {
         shard.busy = members.get(1);
         shard.map.want(SimMap.members(members, 1));
         cluster.await(() -> quorum.newest().roster().copies().size() == 1);
+        GroupConfig dropped = quorum.newest();
         shard.map.cancel();
         long untilNs = shard.group.world.nowNs() + 2000 * SimWorld.MS;
         cluster.await(() -> shard.group.world.nowNs() > untilNs);
+        shard.followCopy(members.get(1), dropped, shard.map.intent());
         shard.busy = null;
       }
       case CHILD_IS_BOOTSTRAPPED_WITHOUT_THE_RECORD,

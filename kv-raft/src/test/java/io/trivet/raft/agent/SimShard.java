@@ -155,7 +155,8 @@ final class SimShard {
     }
   }
 
-  private void followCopy(SimNode node, GroupConfig config, ShardIntent intent) {
+  /// The node deletes or creates its copy by a committed configuration, which may be stale.
+  void followCopy(SimNode node, GroupConfig config, ShardIntent intent) {
     boolean isUnwanted =
         has(ShardPlant.COPY_IS_DELETED_ON_THE_INTENT) && !intent.copies().contains(node.id);
     if (node.hasCopy()
