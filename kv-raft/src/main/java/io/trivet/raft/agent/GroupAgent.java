@@ -164,11 +164,6 @@ public final class GroupAgent {
     }
   }
 
-  /// The same for a standby that the group has had since it was created.
-  public void joined(int epoch, Member standby) {
-    joined(epoch, standby, 0);
-  }
-
   /// The session of a standby has ended.
   public void left(int epoch, Member standby) {
     onReign(epoch, current -> current.left(standby));

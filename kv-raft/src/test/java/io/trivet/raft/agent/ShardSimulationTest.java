@@ -132,8 +132,7 @@ final class ShardSimulationTest {
             .forEach(node -> node.syncNs = 150 * SimWorld.MS);
         shard.map.replace(members.get(1));
       }
-      case NONE, COPY_IS_DELETED_ON_THE_INTENT,
-          VOTE_IS_DELETED_BEFORE_RAFT_REMOVES_IT ->
+      case NONE, COPY_IS_DELETED_ON_THE_INTENT, VOTE_IS_DELETED_BEFORE_RAFT_REMOVES_IT ->
           shard.map.replace(members.get(1));
       case OBSOLETE_COPY_PASSES_AS_CURRENT -> {
         shard.busy = members.get(1);
