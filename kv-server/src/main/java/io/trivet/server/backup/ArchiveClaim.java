@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /// when it is idle, so a history that stands still for two turns has no writer, and one that goes
 /// on has. The log is kept meanwhile; after a reboot or a real disaster the archive is only late.
 ///
-/// Threads: the archiver's; [#hasRival] any.
+/// Threads: the archiver's.
 public final class ArchiveClaim {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveClaim.class);
 
@@ -47,7 +47,7 @@ public final class ArchiveClaim {
   private String note;
   private boolean isGranted;
   private boolean isWatching;
-  private volatile boolean hasRival;
+  private boolean hasRival;
   private long lastReachMs;
   private long watchedSinceNs;
   private long stillSinceNs;
@@ -78,11 +78,6 @@ public final class ArchiveClaim {
   /// Whether this member may write without [#watch].
   boolean isGranted() {
     return isGranted;
-  }
-
-  /// Whether another server writes the archive, so that this member never will.
-  boolean hasRival() {
-    return hasRival;
   }
 
   /// Takes one look at the shard's histories, as a primary.

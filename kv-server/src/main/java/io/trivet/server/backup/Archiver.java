@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 /// Invariants: only what is committed and on this disk is archived. No writer waits for the store.
 /// What is kept for it is bounded; beyond the bound the log goes, and a new history begins.
 ///
-/// Threads: its own; [#facts], [#isArchivedThrough], [#finish] and [#close] any.
+/// Threads: its own; [#facts], [#finish] and [#close] any.
 final class Archiver {
   private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
 
@@ -93,7 +93,6 @@ final class Archiver {
   private volatile String error = "";
   private volatile @Nullable Interlude<IOException> lastTurn;
   private volatile boolean isFinishing;
-  private volatile boolean isHurried;
   private volatile @Nullable Thread thread;
 
   /// @param keepBytes of log that may be kept for the archive
@@ -153,16 +152,6 @@ final class Archiver {
         why);
   }
 
-  /// See [MemberBackups#isArchivedThrough].
-  boolean isArchivedThrough(long firstSequence) {
-    boolean isArchived =
-        firstSequence <= Math.max(sequence, log.firstSequence()) || claim.hasRival();
-    if (!isArchived && error.isEmpty()) {
-      isHurried = true;
-    }
-    return isArchived;
-  }
-
   /// When the shard's present history began, if it has had another; else 0.
   long lastBreakMs() {
     return lastBreakMs;
@@ -206,11 +195,10 @@ final class Archiver {
       long nowNs = primacy.clock().monotonicNs();
       boolean isPrimary = primacy.isPrimary().getAsBoolean();
       long restNs = turnNs + intervalMs.getAsLong() * Clock.NS_PER_MS - nowNs;
-      if (isFirst || restNs <= 0 || isHurried || (isPrimary && !wasPrimary)) {
+      if (isFirst || restNs <= 0 || (isPrimary && !wasPrimary)) {
         turnNs = nowNs;
         wasPrimary = isPrimary;
         turn();
-        isHurried = false;
       } else {
         LockSupport.parkNanos(Math.min(restNs, TimeUnit.SECONDS.toNanos(1)));
       }

@@ -194,13 +194,6 @@ public final class MemberBackups implements BackupControl, AutoCloseable {
     return archiver == null ? Archive.OFF : archiver.facts();
   }
 
-  /// Whether a copy whose WAL begins at `firstSequence` could continue the archive as well as this
-  /// primary. Until then, a planned failover to that copy would leave a gap, so the next upload is
-  /// brought forward. True also if nothing is archived. Never blocks.
-  public boolean isArchivedThrough(long firstSequence) {
-    return archiver == null || archiver.isArchivedThrough(firstSequence);
-  }
-
   @Override
   public synchronized void sweep(LongPredicate isConnected) {
     ending.removeIf(ExecutorService::isTerminated);

@@ -10,6 +10,7 @@ import io.trivet.raft.agent.GroupAgent;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.commit.StandbyCopies;
 import io.trivet.server.replication.SessionListener;
+import io.trivet.server.replication.SessionProgress;
 import io.trivet.server.replication.StandbySessions;
 import io.trivet.server.view.FailoverControl;
 import io.trivet.storage.digest.SlotDifference;
@@ -43,6 +44,7 @@ final class PrimaryRole implements AgentListener, SessionListener {
 
   private final Storage storage;
   private final CommitWatermark watermark;
+  private final LongSupplier archivedSequence;
   private final ClientDoor door;
   private final GroupClients clients;
   private final StandbySessions sessions;
@@ -79,6 +81,7 @@ final class PrimaryRole implements AgentListener, SessionListener {
       GroupView view) {
     this.storage = data.storage();
     this.watermark = data.watermark();
+    this.archivedSequence = data.archivedSequence();
     this.door = door;
     this.clients = clients;
     this.sessions = sessions;
@@ -170,9 +173,19 @@ final class PrimaryRole implements AgentListener, SessionListener {
   @Override
   public void handOverWanted(NodeId to) {
     PlannedFailover planned = failover;
-    if (planned != null) {
+    if (planned != null && !leavesArchiveGap(to)) {
       var _ = planned.begin(new FailoverControl.Request(to, HANDS_OVER_WITHIN_MS, false));
     }
+  }
+
+  /// The agent asks again, and the next upload ends the wait.
+  private boolean leavesArchiveGap(NodeId successor) {
+    SessionProgress session = sessions.progress(successor);
+    return session != null
+        && StandbyProgress.leavesArchiveGap(
+            storage.log().firstSequence(),
+            session.status().firstSequence(),
+            archivedSequence.getAsLong());
   }
 
   @Override

@@ -135,17 +135,6 @@ final class ArchiverTest {
   }
 
   @Test
-  void copyWhoseWalBeginsLaterCanContinueOnlyAfterTheNextUpload() throws IOException {
-    long firstSequence = write();
-    watermark.advance(firstSequence);
-
-    assertThat(archiver.isArchivedThrough(history().last().sequence())).isTrue();
-    assertThat(archiver.isArchivedThrough(firstSequence)).isFalse();
-    archiver.turn();
-    assertThat(archiver.isArchivedThrough(firstSequence)).isTrue();
-  }
-
-  @Test
   void timelineKeepsTheSplitsOfItsShardAndEachMapOnce() throws IOException {
     long end = write();
     ShardSplit own =

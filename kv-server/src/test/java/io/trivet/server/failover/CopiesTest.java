@@ -149,6 +149,13 @@ final class CopiesTest {
         .noneMatch(archived -> StandbyProgress.isOnlySource(movedIn, firstSequences, archived));
   }
 
+  @Test
+  void copyThatWasMovedInTakesOverOnlyWhenItCanContinueTheArchive() {
+    assertThat(LongStream.of(MemberData.NO_ARCHIVE, 0, 99, 100, 499, 500))
+        .filteredOn(archived -> StandbyProgress.leavesArchiveGap(100, 500, archived))
+        .containsExactly(0L, 100L, 499L);
+  }
+
   private static long answers(long seed, int copies) {
     return SimSeeds.run(
         CopiesTest.class,
