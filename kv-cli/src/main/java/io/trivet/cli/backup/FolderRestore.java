@@ -4,9 +4,7 @@ import io.trivet.cli.node.EmptyDir;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.jraft.MapFile;
 import io.trivet.raft.map.ClusterMap;
-import io.trivet.raft.map.MalformedMapException;
 import io.trivet.raft.map.MapShard;
-import io.trivet.raft.map.MapText;
 import io.trivet.server.RestoredCopy;
 import io.trivet.server.SecondCopy;
 import io.trivet.storage.member.DataDirectory;
@@ -33,7 +31,7 @@ final class FolderRestore {
 
   /// @param node of the cluster whose `dir` it is; null for a backup without a cluster
   void run(@Nullable String node) throws IOException {
-    ClusterMap map = map();
+    ClusterMap map = RestoredMap.of(plan);
     if (map == null && node != null) {
       throw new IOException("this is not a cluster backup: omit --node");
     }
@@ -54,8 +52,8 @@ final class FolderRestore {
     out.println("restored into " + dir);
     if (map != null && !plan.histories().isEmpty()) {
       out.println(
-          "Users and shared settings are those of the map in the backup, as of %s: a user that was deleted since is back. After the start repeat each later ACL SETUSER and ACL DELUSER, and any CONFIG SET"
-              .formatted(Instant.ofEpochMilli(plan.backup().timeMs())));
+          "Users and shared settings are those of the cluster map as of %s: a user that was deleted since is back. After the start repeat each later ACL SETUSER and ACL DELUSER, and any CONFIG SET"
+              .formatted(Instant.ofEpochMilli(plan.map().timeMs())));
     }
     if (map != null) {
       out.println(
@@ -64,20 +62,12 @@ final class FolderRestore {
     }
   }
 
-  private @Nullable ClusterMap map() throws IOException {
-    try {
-      return plan.backup().map().isEmpty() ? null : MapText.decode(plan.backup().map());
-    } catch (MalformedMapException e) {
-      throw new IOException("the map in the backup cannot be read: " + e.getMessage(), e);
-    }
-  }
-
   private static List<String> names(ClusterMap map) {
     return map.nodes().stream().map(each -> each.id().text()).toList();
   }
 
-  /// A shard goes to its first member, which founds the group and gives the other a copy. The other
-  /// is told to wait for that, unless the shard was never written.
+  /// A shard goes to its preferred primary, which bootstraps the group and resyncs the other
+  /// copies. They are told to wait for that, unless the shard was never written.
   private void unpackNode(ClusterMap map, NodeId node, Path folder) throws IOException {
     for (ShardCopy shard : plan.shards()) {
       Path own = folder.resolve("shard-" + shard.number());
@@ -97,7 +87,7 @@ final class FolderRestore {
 
   private boolean isWritten(ShardCopy shard) {
     return plan.backup().shards().stream()
-        .anyMatch(each -> each.number() == shard.number() && each.sequence() > 0);
+        .noneMatch(each -> each.number() == shard.number() && each.sequence() == 0);
   }
 
   private void unpack(ShardCopy shard, Path folder) throws IOException {

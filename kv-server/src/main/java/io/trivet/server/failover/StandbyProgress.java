@@ -69,8 +69,8 @@ record StandbyProgress(
         && firstSequences.values().stream().filter(at -> at <= needed).count() == 1;
   }
 
-  /// Whether the archive would have a gap if a standby became primary now, because only the
-  /// present primary's WAL reaches back to its end (ADR 0069).
+  /// Whether the archive would have a gap if a standby became primary now, because only the present
+  /// primary's WAL reaches back to its end (ADR 0069).
   static boolean leavesArchiveGap(long primaryFirst, long standbyFirst, long archivedSequence) {
     long needed = archivedSequence == 0 ? primaryFirst : archivedSequence;
     return archivedSequence != MemberData.NO_ARCHIVE

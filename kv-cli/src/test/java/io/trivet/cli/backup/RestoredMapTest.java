@@ -1,0 +1,109 @@
+package io.trivet.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapText;
+import io.trivet.storage.effect.SlotSpan;
+import io.trivet.storage.image.ImageManifest;
+import io.trivet.storage.log.EpochTable;
+import io.trivet.storage.repository.ArchivedMap;
+import io.trivet.storage.repository.BackupManifest;
+import io.trivet.storage.repository.Moment;
+import io.trivet.storage.repository.RestorePlan;
+import io.trivet.storage.repository.ShardCopy;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// The map of a restored cluster when the archived one is behind or ahead of the data.
+final class RestoredMapTest {
+
+  private static final String OLD =
+      """
+      trivet-map 1
+      cluster %s 1
+      keepers a b c
+      node a a:1 a:1000
+      node b b:1 b:1000
+      node c c:1 c:1000
+      shard 1 0-8191 a b c
+      shard 2 8192-16383 b c a
+      setting peer-version 3
+      """
+          .formatted("a".repeat(40));
+
+  @Test
+  void backupOfAnEarlierReleaseKeepsItsMap() throws IOException {
+    assertThat(MapText.encode(restored(OLD, new Copy(1, null), new Copy(2, null)))).isEqualTo(OLD);
+  }
+
+  @Test
+  void childrenThatTheMapLacksGoToTheNodesOfTheirAncestor() throws IOException {
+    ClusterMap map = splitTwice();
+
+    assertThat(map.shards())
+        .extracting(shard -> shard.range() + " " + shard.copies())
+        .containsExactly(
+            "0-8191 [a, b]", "8192-9999 [b, c]", "10000-11999 [b, c]", "12000-16383 [b, c]");
+    assertThat(map.shards()).allMatch(shard -> shard.mayBootstrap(shard.preferred()));
+  }
+
+  @Test
+  void childThatWasSplitOffAfterTheDataIsLeftOut() throws IOException {
+    ClusterMap map = restored(MapText.encode(splitTwice()), new Copy(1, null), new Copy(2, null));
+
+    assertThat(map.shards())
+        .extracting(shard -> shard.range().toString())
+        .containsExactly("0-8191", "8192-16383");
+  }
+
+  @Test
+  void shardsThatLeaveOutASlotAreRefused() {
+    assertThatThrownBy(() ->
+            restored(OLD, new Copy(1, null), new Copy(2, "8192-9999"), new Copy(3, "10001-16383")))
+        .hasMessageContaining("slot 10000 is in no shard");
+  }
+
+  private static ClusterMap splitTwice() throws IOException {
+    return restored(
+        OLD,
+        new Copy(1, null),
+        new Copy(2, "8192-9999"),
+        new Copy(3, "10000-11999"),
+        new Copy(4, "12000-16383"));
+  }
+
+  private static ClusterMap restored(String archived, ShardCopy... shards) throws IOException {
+    BackupManifest backup = new BackupManifest("id", "", 0, OLD, false, List.of());
+    return RestoredMap.of(
+        new RestorePlan(
+            backup, List.of(shards), List.of(), new Moment.Latest(), new ArchivedMap(1, archived)));
+  }
+
+  /// A shard without data.
+  private record Copy(int number, String range) implements ShardCopy {
+
+    @Override
+    public SlotSpan slots() {
+      return range == null ? null : SlotSpan.parse(range);
+    }
+
+    @Override
+    public ImageManifest image() {
+      return new ImageManifest(0, 0, 0, 0, EpochTable.empty(), List.of());
+    }
+
+    @Override
+    public InputStream file(int index) {
+      return InputStream.nullInputStream();
+    }
+
+    @Override
+    public InputStream frames() {
+      return InputStream.nullInputStream();
+    }
+  }
+}
