@@ -19,6 +19,11 @@ public record SlotRange(int first, int last) implements Comparable<SlotRange> {
     return last - first + 1;
   }
 
+  /// Whether a slot is one of these.
+  public boolean contains(int slot) {
+    return first <= slot && slot <= last;
+  }
+
   /// Whether every slot of the other range is one of these.
   public boolean contains(SlotRange other) {
     return first <= other.first && other.last <= last;

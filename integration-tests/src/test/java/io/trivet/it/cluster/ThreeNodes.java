@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.cli.cluster.Cluster;
 import io.trivet.it.group.Patience;
+import io.trivet.it.nemesis.Command;
 import io.trivet.it.process.FreePort;
 import io.trivet.it.process.KvCall;
 import io.trivet.it.process.KvCommand;
@@ -71,6 +72,16 @@ public final class ThreeNodes implements AutoCloseable {
   /// kill -9.
   public void kill(List<Integer> nodes) {
     nodes.parallelStream().forEach(node -> processes.get(node - 1).kill());
+  }
+
+  /// SIGSTOP.
+  void pause(int node) {
+    Command.run("sh", "-c", "kill -STOP " + processes.get(node - 1).pid());
+  }
+
+  /// SIGCONT.
+  void resume(int node) {
+    Command.run("sh", "-c", "kill -CONT " + processes.get(node - 1).pid());
   }
 
   /// Waits for a node to end by itself, and returns its exit code.

@@ -48,6 +48,13 @@ public final class OnBehalf {
     return Request.of(words);
   }
 
+  /// A request that [#of] returned, without its user. It is valid as long as that one.
+  public static Request inner(Request request) {
+    return request.count() > WORDS && request.isWord(0, MARK.array())
+        ? request.view(WORDS)
+        : request;
+  }
+
   /// For whom a request is; null if it does not say. Rules that this node cannot read allow
   /// nothing.
   public @Nullable Account account(Request request) {

@@ -56,7 +56,7 @@ final class Backpressure {
 
   /// Holds a client for a moment whose messages have yet to be delivered.
   static RequestState awaitDelivery(Client client) {
-    var _ = client.loop().schedule(RootTask.of(client::resume), DELIVERY_MS, TimeUnit.MILLISECONDS);
+    var _ = client.loop().schedule(RootTask.of(client::retry), DELIVERY_MS, TimeUnit.MILLISECONDS);
     return RequestState.AGAIN;
   }
 

@@ -1,6 +1,8 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.server.command.Answer;
 import io.trivet.server.resp.KeysAhead;
+import io.trivet.server.resp.Request;
 import io.trivet.server.session.ClientLink;
 import io.trivet.server.session.Session;
 import org.jspecify.annotations.Nullable;
@@ -18,4 +20,25 @@ public interface Client extends ClientLink {
 
   /// Ends the wait that an [RequestState] other than DONE began; on the loop.
   void resume();
+
+  /// Ends a wait that [RequestState#AGAIN] began; on the loop. It may come late: a client that has
+  /// left a stopped member does not wait for that any more.
+  default void retry() {
+    resume();
+  }
+
+  /// Binds a client of the node port to the member of a shard, which the router has just named.
+  ///
+  /// @return that member's dispatcher for this loop
+  default Dispatcher moveTo(int shard) {
+    throw new IllegalStateException("only a client of the node port changes its member");
+  }
+
+  /// The client's present command will be answered through `answer`.
+  default void deferred(Answer answer) {}
+
+  /// The command that the client waits for was not executed: `request` is routed in its place.
+  default void routeAgain(Request request) {
+    throw new IllegalStateException("only a client of the node port is routed again");
+  }
 }

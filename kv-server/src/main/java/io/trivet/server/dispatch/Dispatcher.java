@@ -148,15 +148,15 @@ public final class Dispatcher implements AutoCloseable {
       return refuse(session, spec, refusal);
     }
     Route route = session.router().route(spec, request);
-    return route instanceof Route.Local // the common case, ahead of the slower switch
-        ? serve(client, spec, request)
+    return route instanceof Route.Local local // the common case, ahead of the slower switch
+        ? at(local, client).serve(client, spec, request)
         : follow(route, client, spec, request);
   }
 
   private RequestState follow(Route route, Client client, CommandSpec spec, Request request) {
     Session session = client.session();
     return switch (route) {
-      case Route.Local _ -> serve(client, spec, request);
+      case Route.Local local -> at(local, client).serve(client, spec, request);
       case Route.Forward forward -> elsewhere(client).forward(forward, spec, request);
       case Route.Scatter scatter -> elsewhere(client).scatter(scatter, spec, request);
       case Route.Redirect(CommandError error) -> refuse(session, spec, error);
@@ -169,16 +169,29 @@ public final class Dispatcher implements AutoCloseable {
         yield RequestState.DONE;
       }
       case Route.Wait.Earlier _ -> elsewhere(client).awaitEarlier();
-      case Route.Wait.Commit _ -> Backpressure.awaitDelivery(client);
+      case Route.Wait.Commit _ -> {
+        session.outbox().whenPassed(() -> client.onLoop(client::retry));
+        yield RequestState.AGAIN;
+      }
       case Route.Wait.Primary wait -> {
-        session.router().await(wait, client::resume);
+        session.router().await(wait, client::retry);
         yield RequestState.AGAIN;
       }
       case Route.Wait.Role wait -> {
-        session.router().await(wait, client::resume);
+        session.router().await(wait, client::retry);
         yield RequestState.AGAIN;
       }
     };
+  }
+
+  /// The dispatcher of the member that a route names, to which the client is bound from now on.
+  private Dispatcher at(Route.Local route, Client client) {
+    if (route.shard() == client.session().member().shard()) {
+      return this;
+    }
+    coldWaits.end(client);
+    errands.end(client);
+    return client.moveTo(route.shard());
   }
 
   private static Elsewhere elsewhere(Client client) {
@@ -205,7 +218,7 @@ public final class Dispatcher implements AutoCloseable {
     if (shared.clientPause().holds(spec, session.transaction())
         && !scripting.passesPause(session, spec, request, time.nowMs())) {
       session.held();
-      shared.clientPause().hold(spec, session.transaction(), client.loop(), client::resume);
+      shared.clientPause().hold(spec, session.transaction(), client.loop(), client::retry);
       return RequestState.AGAIN;
     }
     return admit(client, spec, request);
@@ -296,7 +309,7 @@ public final class Dispatcher implements AutoCloseable {
       refusals.refuse(client.session(), spec, busy);
       return RequestState.DONE;
     }
-    turn.await(client.loop(), () -> client.onLoop(client::resume));
+    turn.await(client.loop(), () -> client.onLoop(client::retry));
     return RequestState.AGAIN;
   }
 
@@ -389,8 +402,10 @@ public final class Dispatcher implements AutoCloseable {
 
   private RequestState defer(Client client, Call call, DeferredHandler handler) {
     Consumer<Reply> told = handler.works() ? recorder(client, call) : _ -> {};
-    Reply reply = handler.start().execute(call, client.session(), new DeferredAnswer(client, told));
+    DeferredAnswer answer = new DeferredAnswer(client, told);
+    Reply reply = handler.start().execute(call, client.session(), answer);
     if (reply == null) {
+      client.deferred(answer);
       return RequestState.WAITING;
     }
     client.session().reply(reply, 0);

@@ -74,7 +74,7 @@ public final class LogRoom {
   /// There is room again.
   public void available() {
     for (Client client = waiting.poll(); client != null; client = waiting.poll()) {
-      client.onLoop(client::resume);
+      client.onLoop(client::retry);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.raft.SlotRange;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.LongWords;
@@ -49,6 +50,8 @@ final class ScriptRules {
 
   /// The slot of its first key, declared or used.
   private int homeSlot;
+
+  private boolean hasCrossedSlots;
 
   /// @param caller the command that runs it
   ScriptRules(Attempt attempt, RunningScript running, CommandSpec caller, List<Bytes> keys) {
@@ -167,7 +170,12 @@ final class ScriptRules {
         attempt
             .scratch()
             .keySlot()
-            .of(spec, request, session.transaction(), joinsSlots ? facts : null);
+            .of(
+                spec,
+                request,
+                session.transaction(),
+                joinsSlots ? facts : null,
+                session.server().group().range());
     if (slot == KeySlot.NONE) {
       return null;
     }
@@ -184,10 +192,19 @@ final class ScriptRules {
         joinsSlots
             || script.kind() == Script.Kind.PLAIN
             || script.has(ScriptFlag.ALLOW_CROSS_SLOT_KEYS);
+    if (slot != homeSlot && mayCross && !hasCrossedSlots) {
+      hasCrossedSlots = true;
+      session.traffic().countMultiSlot();
+    }
     return slot == homeSlot || mayCross ? null : new CommandError(ErrorText.SCRIPT_CROSS_SLOT);
   }
 
-  private static boolean isOwn(int slot, ClusterFacts facts, ClusterAccess cluster) {
+  /// The group's committed range outranks the map (E9).
+  private boolean isOwn(int slot, ClusterFacts facts, ClusterAccess cluster) {
+    SlotRange range = session.server().group().range();
+    if (range != null) {
+      return range.contains(slot);
+    }
     ShardFacts shard = facts.ofSlot(slot);
     return shard != null && shard.number() == cluster.shard();
   }

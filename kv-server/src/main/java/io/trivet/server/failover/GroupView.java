@@ -6,6 +6,8 @@ import io.trivet.raft.Member;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.QuorumRecovery;
+import io.trivet.raft.ShardState;
+import io.trivet.raft.SlotRange;
 import io.trivet.raft.agent.PolicyOutcome;
 import io.trivet.raft.group.ResumeWait;
 import io.trivet.server.commit.StandbyCopies;
@@ -265,6 +267,12 @@ final class GroupView implements GroupAccess {
   @Override
   public void awaitRole(long timeoutMs, ScheduledExecutorService loop, Runnable resume) {
     roles.awaitRole(timeoutMs, loop, resume);
+  }
+
+  @Override
+  public @Nullable SlotRange range() {
+    ShardState shard = config.shard();
+    return shard == null ? null : shard.range();
   }
 
   @Override

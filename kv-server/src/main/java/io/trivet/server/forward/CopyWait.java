@@ -38,7 +38,7 @@ final class CopyWait {
   /// Answers for these shards. The client has nothing under way to others.
   RequestState begin(CommandSpec spec, Request request, List<ShardFacts> shards) {
     if (client.session().outbox().holdsData()) { // what was written here is not acknowledged yet
-      lanes.schedule(client::resume, COMMIT_MS);
+      lanes.schedule(client::retry, COMMIT_MS);
       return RequestState.AGAIN;
     }
     Request wanted = request.copy();
@@ -100,7 +100,8 @@ final class CopyWait {
     }
 
     @Override
-    public void ask(int shard, Request request, boolean isWrite, Consumer<WholeReply> answered) {
+    public void ask(
+        ShardFacts shard, Request request, boolean isWrite, Consumer<WholeReply> answered) {
       pending.ask(shard, request, isWrite, answered);
     }
 
@@ -144,8 +145,10 @@ final class CopyWait {
     }
 
     @Override
-    public void ask(int shard, Request request, boolean isWrite, Consumer<WholeReply> answered) {
-      Lane lane = lanes.spares().borrow(shard, client.session().protocol());
+    public void ask(
+        ShardFacts shard, Request request, boolean isWrite, Consumer<WholeReply> answered) {
+      Target target = new Target.Primary(shard.number(), null); // a split does not end the wait
+      Lane lane = lanes.spares().borrow(target, client.session().protocol());
       own.add(lane);
       pending.await(lane, spec.parse(request), answered);
     }

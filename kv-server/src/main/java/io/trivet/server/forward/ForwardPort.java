@@ -6,7 +6,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.util.AttributeKey;
 import io.trivet.raft.PeerVersions;
+import io.trivet.raft.SlotRange;
 import io.trivet.raft.peer.PeerProtocol;
 import io.trivet.raft.peer.SocketText;
 import io.trivet.server.reply.ErrorText;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class ForwardPort {
   private static final Logger LOG = LoggerFactory.getLogger(ForwardPort.class);
   private static final int GREETING_MS = 5_000;
+  private static final AttributeKey<SlotRange> SLOTS = AttributeKey.valueOf("trivet.assumedSlots");
 
   /// A member that executes commands for other nodes.
   @FunctionalInterface
@@ -61,6 +65,11 @@ public final class ForwardPort {
     open(Greeting.NODE, host);
   }
 
+  /// The slots that the sender on a connection assumes its shard to have; null if it names none.
+  public static @Nullable SlotRange assumedSlots(Channel channel) {
+    return channel.hasAttr(SLOTS) ? channel.attr(SLOTS).get() : null;
+  }
+
   /// Waits for the greeting, and leaves the pipeline to the host. Nothing follows a greeting before
   /// it is answered.
   private final class Reception extends ByteToMessageDecoder {
@@ -80,10 +89,16 @@ public final class ForwardPort {
 
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-      if (in.readableBytes() < Greeting.BYTES) {
+      Greeting greeting;
+      try {
+        greeting = Greeting.decode(in);
+      } catch (IllegalArgumentException e) {
+        refuse(ctx, "ERR invalid forwarding handshake, " + e.getMessage());
         return;
       }
-      Greeting greeting = Greeting.decode(in);
+      if (greeting == null) {
+        return;
+      }
       if (!versions.has(greeting.version())) {
         refuse(
             ctx,
@@ -94,6 +109,10 @@ public final class ForwardPort {
       if (host == null) {
         refuse(ctx, ErrorText.CLUSTER_DOWN.text());
         return;
+      }
+      SlotRange slots = greeting.slots();
+      if (slots != null) {
+        ctx.channel().attr(SLOTS).set(slots);
       }
       ctx.pipeline().remove(this);
       ctx.pipeline().addLast(new NativeInput(), new ReplyWatch());

@@ -5,8 +5,8 @@ import io.trivet.server.command.AclCategory;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.CommandTable;
 import io.trivet.server.command.FlowHandler;
-import io.trivet.server.command.KeyPositions;
 import io.trivet.server.dispatch.Client;
 import io.trivet.server.dispatch.Elsewhere;
 import io.trivet.server.dispatch.RequestState;
@@ -14,12 +14,13 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
+import io.trivet.server.session.LocalShards;
 import io.trivet.server.session.Route;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.server.tracking.Tracker;
 import io.trivet.server.view.ClusterFacts;
-import java.util.SplittableRandom;
+import io.trivet.server.view.ShardFacts;
 
 /// Follows the routes of a node port's client that lead to the primaries of shards.
 ///
@@ -33,18 +34,17 @@ final class Forwarder implements Elsewhere {
   private final PendingRequests pending;
   private final OwnLane ownLane;
 
-  private final KeyPositions positions = new KeyPositions();
   private final CopyWait copyWait;
   private final KnownScripts scripts;
 
-  Forwarder(Client client, LaneLoop lanes) {
+  Forwarder(Client client, LaneLoop lanes, CommandTable commands, LocalShards members) {
     this.client = client;
     this.lanes = lanes;
 
-    this.pending = new PendingRequests(client, lanes);
+    this.pending = new PendingRequests(client, lanes, commands);
     this.ownLane = new OwnLane(client, lanes, pending);
     this.copyWait = new CopyWait(client, lanes, pending);
-    this.scripts = new KnownScripts(client.session().server(), lanes.scriptLoads());
+    this.scripts = new KnownScripts(client.session(), members, lanes.scriptLoads());
     client.session().whenTrackingIsSet(this::followTracking);
   }
 
@@ -75,13 +75,13 @@ final class Forwarder implements Elsewhere {
 
   @Override
   public RequestState forward(Route.Forward route, CommandSpec spec, Request request) {
-    int shard = route.shard().number();
+
     return sent(
         switch (route.kind()) {
-          case COMMAND -> command(shard, spec, request);
-          case BLOCKING -> ownLane.await(shard, spec.parse(request.copy()));
-          case WATCH -> watch(shard, request);
-          case TRANSACTION -> transaction(shard);
+          case COMMAND -> command(route, spec, request);
+          case BLOCKING -> ownLane.await(route.shard(), spec.parse(request.copy()));
+          case WATCH -> watch(route.shard(), request);
+          case TRANSACTION -> transaction(route);
         });
   }
 
@@ -89,8 +89,8 @@ final class Forwarder implements Elsewhere {
   public RequestState scatter(Route.Scatter route, CommandSpec spec, Request request) {
     return sent(
         switch (route.kind()) {
-          case KEYS -> parts(spec, request, route.facts());
-          case ALL -> everywhere(spec, request, route.facts());
+          case KEYS -> gather(pending, route, spec, request);
+          case ALL -> gather(askerOfAll(spec, request), route, spec, request);
           case COPIES -> copyWait.begin(spec, request, route.shards());
         });
   }
@@ -103,47 +103,37 @@ final class Forwarder implements Elsewhere {
     return outcome;
   }
 
-  private RequestState command(int shard, CommandSpec spec, Request request) {
-    pending.forwardsTo(shard);
-    Lane lane = pending.lane(shard);
+  private RequestState command(Route.Forward route, CommandSpec spec, Request request) {
+    pending.forwardsBy(route);
+    Lane lane = pending.lane(route.shard());
     boolean callsOthers = spec.categories().contains(AclCategory.SCRIPTING);
     Request sent = callsOthers ? OnBehalf.of(client.session().user(), request) : request;
     return pending.forward(lane, sent, spec.mayWrite(), scripts.leaves(spec, request));
   }
 
   /// A member on this node may have stepped down since the client's last WATCH.
-  private RequestState watch(int shard, Request request) {
+  private RequestState watch(ShardFacts shard, Request request) {
     Transaction transaction = client.session().transaction();
-    if (shard == transaction.watchedShard()) {
+    if (shard.number() == transaction.watchedShard()) {
       transaction.endTenure();
     }
     return ownLane.watch(shard, request);
   }
 
-  private RequestState parts(CommandSpec spec, Request request, ClusterFacts facts) {
-    var _ = spec.keys(request, positions); // the router has found them
-    Gathering.byKeys(pending, spec, request, positions, facts);
+  private RequestState gather(Asker asker, Route.Scatter route, CommandSpec spec, Request request) {
+    Gathering.scatter(asker, route, spec, request, lanes.nowNs());
     return RequestState.WAITING;
   }
 
-  private RequestState everywhere(CommandSpec spec, Request request, ClusterFacts facts) {
-    // Only on the client's own lanes does the invalidation of a flush arrive with its reply.
+  /// Only on the client's own lanes does the invalidation of a flush arrive with its reply.
+  private Asker askerOfAll(CommandSpec spec, Request request) {
     boolean isFlush = spec.has(CommandFlag.WRITE) && spec.group() != CommandGroup.SCRIPTING;
-    Asker asker =
-        isFlush && pending.tracked() != null
-            ? pending
-            : pending.slowly(scripts.leaves(spec, request));
-    if (!spec.hints().contains("response_policy:special")) {
-      Gathering.of(asker, spec, request, facts.shards());
-    } else if (spec.hints().contains("request_policy:special")) {
-      new KeyWalk(asker, facts).step(request);
-    } else {
-      new KeyWalk(asker, facts).random(request, new SplittableRandom(lanes.nowNs()));
-    }
-    return RequestState.WAITING;
+    return isFlush && pending.tracked() != null
+        ? pending
+        : pending.slowly(scripts.leaves(spec, request));
   }
 
-  private RequestState transaction(int shard) {
+  private RequestState transaction(Route.Forward route) {
     Session session = client.session();
     Transaction transaction = session.transaction();
     if (!Parcel.holds(transaction)) {
@@ -155,8 +145,8 @@ final class Forwarder implements Elsewhere {
     if (ownLane.watchedShard() != 0) {
       return ownLane.execute(transaction, scripts.leaves(transaction));
     }
-    pending.forwardsTo(shard);
-    return forward(transaction, pending.lane(shard));
+    pending.forwardsBy(route);
+    return forward(transaction, pending.lane(route.shard()));
   }
 
   /// The client's next command waits for the reply only if that decides its database.
@@ -166,7 +156,11 @@ final class Forwarder implements Elsewhere {
       return pending.forward(lane, transaction, scripts.leaves(transaction));
     }
     pending.ask(
-        lane, transaction, scripts.leaves(transaction), reply -> pending.answer(reply, selects));
+        lane,
+        transaction,
+        scripts.leaves(transaction),
+        false,
+        reply -> pending.answer(reply, selects));
     transaction.close();
     return RequestState.WAITING;
   }
@@ -198,7 +192,7 @@ final class Forwarder implements Elsewhere {
 
   @Override
   public boolean mayBeOvertaken(ClusterFacts facts) {
-    return pending.isOfOtherProtocol();
+    return pending.mayBeOvertaken(facts);
   }
 
   @Override

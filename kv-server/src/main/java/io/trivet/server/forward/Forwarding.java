@@ -3,21 +3,23 @@ package io.trivet.server.forward;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.trivet.raft.peer.PeerTransport;
+import io.trivet.server.command.CommandTable;
 import io.trivet.server.dispatch.Client;
 import io.trivet.server.dispatch.Elsewhere;
+import io.trivet.server.session.LocalShards;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.storage.time.Clock;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
 
-/// What the node's own port needs beside a member that executes what it has: the ways to all other
-/// members, on each event loop.
+/// The node port's ways to the primaries of all shards, on each event loop.
 ///
 /// Threads: any.
-public final class Forwarding implements AutoCloseable {
+public final class Forwarding {
   private final PeerTransport transport;
   private final ClusterAccess cluster;
+  private final CommandTable commands;
   private final IntSupplier patienceMs;
   private final Clock clock;
   private final ByteBufAllocator allocator;
@@ -27,17 +29,23 @@ public final class Forwarding implements AutoCloseable {
   /// @param cluster as the member sees it that listens on the node's own port
   /// @param patienceMs how long a command may look for somebody who executes it
   public Forwarding(
-      PeerTransport transport, ClusterAccess cluster, IntSupplier patienceMs, Clock clock) {
-    this(transport, cluster, patienceMs, clock, ByteBufAllocator.DEFAULT);
+      PeerTransport transport,
+      ClusterAccess cluster,
+      CommandTable commands,
+      IntSupplier patienceMs,
+      Clock clock) {
+    this(transport, cluster, commands, patienceMs, clock, ByteBufAllocator.DEFAULT);
   }
 
   /// @param allocator of what is under way
   Forwarding(
       PeerTransport transport,
       ClusterAccess cluster,
+      CommandTable commands,
       IntSupplier patienceMs,
       Clock clock,
       ByteBufAllocator allocator) {
+    this.commands = commands;
     this.allocator = allocator;
     this.transport = transport;
     this.cluster = cluster;
@@ -48,16 +56,11 @@ public final class Forwarding implements AutoCloseable {
   /// What a client that has connected needs.
   ///
   /// @param loop that owns the client
-  public Elsewhere of(Client client, EventLoop loop) {
+  /// @param members on this node, as that loop sees them
+  public Elsewhere of(Client client, EventLoop loop, LocalShards members) {
     LaneLoop lanes =
         loops.computeIfAbsent(
             loop, _ -> new LaneLoop(loop, transport, cluster, patienceMs, clock, allocator));
-    return new Forwarder(client, lanes);
-  }
-
-  /// Its clients are gone: closes the connections to other members.
-  @Override
-  public void close() {
-    loops.values().forEach(lanes -> lanes.execute(lanes::close));
+    return new Forwarder(client, lanes, commands, members);
   }
 }

@@ -8,6 +8,7 @@ import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.KeySpec;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
+import io.trivet.server.session.Route;
 import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
@@ -17,6 +18,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -45,31 +48,50 @@ final class Gathering {
     this.awaited = parts;
   }
 
+  /// Follows a route of the kind KEYS or ALL.
+  ///
+  /// @param seed for RANDOMKEY
+  static void scatter(
+      Asker asker, Route.Scatter route, CommandSpec spec, Request request, long seed) {
+    if (route.kind() == Route.Scatter.Kind.KEYS) {
+      byKeys(asker, spec, request, route.facts());
+    } else if (!spec.hints().contains("response_policy:special")) {
+      of(asker, spec, request, route.shards());
+    } else if (spec.hints().contains("request_policy:special")) {
+      new KeyWalk(asker, route.facts(), route.shards()).step(request);
+    } else {
+      new KeyWalk(asker, route.facts(), route.shards())
+          .random(request.copy(), new SplittableRandom(seed));
+    }
+  }
+
   /// Has shards execute a request.
   static void of(Asker asker, CommandSpec spec, Request request, List<ShardFacts> shards) {
     Gathering gathering = new Gathering(asker, Merge.of(spec), shards, new int[0], shards.size());
     gathering.ranking = SlotRanking.of(spec, request);
     for (int i = 0; i < shards.size(); i++) {
-      gathering.ask(i, shards.get(i).number(), spec, request);
+      gathering.ask(i, shards.get(i), spec, request);
     }
   }
 
   /// Has each shard execute a request for its own keys, and for what belongs to them. Where the
   /// number of keys comes first, each part gets its own number and the options after the keys.
-  static void byKeys(
-      Asker asker, CommandSpec spec, Request request, KeyPositions keys, ClusterFacts facts) {
+  private static void byKeys(Asker asker, CommandSpec spec, Request request, ClusterFacts facts) {
+    KeyPositions keys = new KeyPositions();
+    var _ = spec.keys(request, keys); // the router has found them
     int step = step(spec);
-    List<Integer> shards = new ArrayList<>();
+    List<Integer> numbers = new ArrayList<>();
+    List<ShardFacts> shards = new ArrayList<>();
     List<List<Bytes>> parts = new ArrayList<>();
     int[] order = new int[keys.count()];
     for (int i = 0; i < order.length; i++) {
       List<Bytes> words = request.words(keys.word(i), keys.word(i) + step);
-      ShardFacts shard = facts.ofSlot(Slot.of(words.getFirst().array()));
-      int number = shard == null ? 0 : shard.number();
-      order[i] = shards.indexOf(number);
+      ShardFacts shard = Objects.requireNonNull(facts.ofSlot(Slot.of(words.getFirst().array())));
+      order[i] = numbers.indexOf(shard.number());
       if (order[i] < 0) {
         order[i] = shards.size();
-        shards.add(number);
+        numbers.add(shard.number());
+        shards.add(shard);
         parts.add(new ArrayList<>(List.of(request.word(0))));
       }
       parts.get(order[i]).addAll(words);
@@ -96,7 +118,7 @@ final class Gathering {
     };
   }
 
-  private void ask(int part, int shard, CommandSpec spec, Request request) {
+  private void ask(int part, ShardFacts shard, CommandSpec spec, Request request) {
     boolean isWrite = spec.has(CommandFlag.WRITE);
     asker.ask(shard, request, isWrite, reply -> answered(part, reply, isWrite));
   }

@@ -2,46 +2,72 @@ package io.trivet.server.forward;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.trivet.raft.PeerVersions;
+import io.trivet.raft.SlotRange;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /// The first bytes that a node says to the member that is to execute commands for its clients. The
 /// answer is the number of the connection among the member's clients, `:17`, or an error and the
 /// end; then both speak as a client and a server do.
 ///
 /// ```
-/// | magic 4 | version 1 | protocol 1 | shard 40 |     big-endian
+/// | magic 4 | version 1 | protocol 1 | shard 40 | first slot 2 | last slot 2 |     big-endian
 /// ```
 ///
 /// The version is the peer version that the talk of the two nodes has settled on. The protocol is
 /// that of the replies, 2 or 3; the shard is its id in hexadecimal digits, or zeros for the member
-/// that has the node's own port. Between versions: never change, never reuse.
+/// that owns the node port. The slots, from version 3 on, are those that the sender assumes the
+/// shard to have; both are 0xFFFF if it assumes none. Between versions: never change, never reuse.
 ///
 /// @param version of all that follows
 /// @param shardId whose member is meant
 /// @param protocol of the replies
-record Greeting(int version, String shardId, int protocol) {
+/// @param slots null if none are assumed
+record Greeting(int version, String shardId, int protocol, @Nullable SlotRange slots) {
   static final int MAGIC = 0x54_52_56_46; // TRVF
   static final int BYTES = 46;
 
   private static final int ID_BYTES = 40;
+  private static final int SLOTS_BYTES = 4;
+  private static final int NO_SLOT = 0xFFFF;
 
   /// In place of a shard.
   static final String NODE = "0".repeat(ID_BYTES);
 
   ByteBuf encode() {
-    return Unpooled.buffer(BYTES)
-        .writeInt(MAGIC)
-        .writeByte(version)
-        .writeByte(protocol)
-        .writeBytes(shardId.getBytes(StandardCharsets.US_ASCII));
+    ByteBuf out =
+        Unpooled.buffer(BYTES + SLOTS_BYTES)
+            .writeInt(MAGIC)
+            .writeByte(version)
+            .writeByte(protocol)
+            .writeBytes(shardId.getBytes(StandardCharsets.US_ASCII));
+    if (version >= PeerVersions.WITH_ROSTER) {
+      out.writeShort(slots == null ? NO_SLOT : slots.first());
+      out.writeShort(slots == null ? NO_SLOT : slots.last());
+    }
+    return out;
   }
 
-  /// Reads one whose bytes are there.
-  static Greeting decode(ByteBuf in) {
+  /// Reads one; null if not all its bytes are there.
+  ///
+  /// @throws IllegalArgumentException if its slots are no range
+  static @Nullable Greeting decode(ByteBuf in) {
+    if (in.readableBytes() < BYTES) {
+      return null;
+    }
+    boolean hasSlots = in.getByte(in.readerIndex() + Integer.BYTES) >= PeerVersions.WITH_ROSTER;
+    if (hasSlots && in.readableBytes() < BYTES + SLOTS_BYTES) {
+      return null;
+    }
     in.skipBytes(Integer.BYTES);
     int version = in.readByte();
     int protocol = in.readByte();
     String shardId = in.readCharSequence(ID_BYTES, StandardCharsets.US_ASCII).toString();
-    return new Greeting(version, shardId, protocol);
+    int first = hasSlots ? in.readUnsignedShort() : NO_SLOT;
+    int last = hasSlots ? in.readUnsignedShort() : NO_SLOT;
+    boolean assumesNone = first == NO_SLOT && last == NO_SLOT;
+    return new Greeting(
+        version, shardId, protocol, assumesNone ? null : new SlotRange(first, last));
   }
 }

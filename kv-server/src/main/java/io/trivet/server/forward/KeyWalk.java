@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
 ///
 /// A cursor of SCAN begins with the slot at which it goes on, as
 /// [io.trivet.storage.keyspace.KeyspaceScan] makes it: so it names its shard, and 0 is the
-/// beginning of the first one.
+/// beginning of the first one. It stays valid when a shard is split.
 ///
 /// Threads: the client's event loop.
 final class KeyWalk {
@@ -27,11 +27,11 @@ final class KeyWalk {
   private final ClusterFacts facts;
   private final List<ShardFacts> shards;
 
-  KeyWalk(Asker asker, ClusterFacts facts) {
+  /// @param shards to walk over, among them that of the cursor
+  KeyWalk(Asker asker, ClusterFacts facts, List<ShardFacts> shards) {
     this.asker = asker;
     this.facts = facts;
-    this.shards =
-        facts.shards().stream().sorted(Comparator.comparingInt(KeyWalk::firstSlot)).toList();
+    this.shards = shards.stream().sorted(Comparator.comparingInt(KeyWalk::firstSlot)).toList();
   }
 
   /// Answers a step of SCAN.
@@ -40,7 +40,7 @@ final class KeyWalk {
     ShardFacts shard = slot < SlotRange.SLOTS ? facts.ofSlot((int) slot) : shards.getLast();
     ShardFacts asked = shard == null ? shards.getFirst() : shard;
     asker.ask(
-        asked.number(),
+        asked,
         request,
         false,
         reply -> {
@@ -109,7 +109,7 @@ final class KeyWalk {
   private void tryNext(Request request, List<ShardFacts> left, RandomGenerator random) {
     ShardFacts shard = left.remove(random.nextInt(left.size()));
     asker.ask(
-        shard.number(),
+        shard,
         request,
         false,
         reply -> {

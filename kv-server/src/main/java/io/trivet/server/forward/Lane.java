@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// to the next primary, in the same order, until its time is up: its own, or that of a shard which
 /// has been without a primary for so long. What was under way when a connection broke is tried
 /// again only if that changes nothing (I28).
+///
+/// A lane assumes the slots that its shard had when it was made. After a split the primary refuses
+/// it, and its requests are handed back to be routed again.
 ///
 /// Threads: the event loop. Bounded by what each client may have under way (I36).
 final class Lane {
@@ -34,8 +38,12 @@ final class Lane {
     /// Takes a push, without its first byte; a character stands for each byte.
     void pushed(String push);
 
-    /// The connection has ended, with what was noted. There will be no other.
-    void lost();
+    /// The connection has ended, with what was noted. Unless the lane is closed there will be
+    /// another.
+    void interrupted(Lane lane);
+
+    /// A split has made the lane obsolete.
+    void obsolete(Lane lane);
   }
 
   private final LaneLoop loop;
@@ -53,6 +61,9 @@ final class Lane {
   private boolean isSeeking;
   private boolean isBound;
   private boolean isClosed;
+  private boolean isObsolete;
+  private boolean wasReady;
+  private int lostConnections;
   private @Nullable LaneConnection connection;
 
   /// @param protocol of the replies, 2 or 3
@@ -87,6 +98,28 @@ final class Lane {
 
   boolean isPrivate() {
     return owner != null;
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+
+  /// Whether it has handed requests back because of a split.
+  boolean isObsolete() {
+    return isObsolete;
+  }
+
+  /// Changes whenever the other end forgets what it has noted.
+  int lostConnections() {
+    return lostConnections;
+  }
+
+  /// Takes a parcel that goes ahead of all that wait; only while there is no connection.
+  void beginFirst(Parcel parcel, int mostBytes) {
+    ByteBuf own = loop.buffer(mostBytes);
+    parcel.place(own);
+    own.release();
+    waiting.addFirst(parcel);
   }
 
   /// Has everything go over the present connection from now on. If that ends nothing is tried
@@ -166,6 +199,10 @@ final class Lane {
     if (isClosed || waiting.isEmpty() || connection != null) {
       return;
     }
+    if (target.isObsolete(known)) {
+      handBack(known);
+      return;
+    }
     Target.Place place = target.find(known);
     if (place != null) {
       connection = LaneConnection.open(loop, this, place);
@@ -173,6 +210,17 @@ final class Lane {
       isSeeking = true;
       long leftMs = Math.max(1, TimeUnit.NANOSECONDS.toMillis(leftNs(known)));
       loop.cluster().await(known, leftMs, loop.executor(), this::seek);
+    }
+  }
+
+  private void handBack(ClusterFacts known) {
+    isObsolete = true;
+    releaseOut(); // so that no command joins these parcels
+    for (Parcel parcel = waiting.poll(); parcel != null; parcel = waiting.poll()) {
+      parcel.misrouted(this, target.absence(known));
+    }
+    if (owner != null) {
+      owner.obsolete(this);
     }
   }
 
@@ -200,7 +248,7 @@ final class Lane {
 
   /// The connection is there and welcome: sends all that waits.
   void ready(LaneConnection made) {
-    isBound |= isPrivate();
+    wasReady = true;
     ByteBuf given = out;
     ByteBuf all =
         loop.buffer(Math.toIntExact(waiting.stream().mapToLong(Parcel::movedBytes).sum()));
@@ -221,9 +269,7 @@ final class Lane {
   /// @param servedNs until when there was somebody to wait for
   void ended(Deque<Parcel> sent, boolean isRefused, long servedNs) {
     connection = null;
-    if (owner != null && isBound) {
-      owner.lost();
-    }
+
     if (!isRefused) {
       answerDoubtful(sent);
     }
@@ -238,9 +284,23 @@ final class Lane {
         waiting.addFirst(parcel);
       }
     }
+    if (wasReady) {
+      wasReady = false;
+      lostConnections++;
+      if (owner != null) {
+        failTied();
+        owner.interrupted(this);
+      }
+    }
     if (!waiting.isEmpty()) {
       seekLater();
     }
+  }
+
+  private void failTied() {
+    List<Parcel> tied = waiting.stream().filter(Parcel::isTied).toList();
+    waiting.removeIf(Parcel::isTied);
+    tied.forEach(parcel -> parcel.fail(target.absence(loop.cluster().facts())));
   }
 
   private static void answerDoubtful(Deque<Parcel> sent) {
@@ -264,6 +324,10 @@ final class Lane {
     for (Parcel parcel = waiting.poll(); parcel != null; parcel = waiting.poll()) {
       abandon(parcel);
     }
+    releaseOut();
+  }
+
+  private void releaseOut() {
     ByteBuf bytes = out;
     if (bytes != null) {
       out = null;

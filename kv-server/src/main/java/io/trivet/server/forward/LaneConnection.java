@@ -8,6 +8,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.peer.PeerLink;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.script.Script;
@@ -122,8 +123,14 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
       return;
     }
     channel = made;
-    int version = loop.transport().greetings().with(place.node().peer());
-    var _ = made.writeAndFlush(new Greeting(version, place.shardId(), lane.protocol()).encode());
+    // The gossip with that node may not have settled on a version yet.
+    ClusterMap map = loop.cluster().facts().map();
+    int talked = loop.transport().greetings().with(place.node().peer());
+    int version = map == null ? talked : Math.max(talked, map.peerVersion());
+    var _ =
+        made.writeAndFlush(
+            new Greeting(version, place.shardId(), lane.protocol(), lane.target().slots())
+                .encode());
     watchLater();
   }
 
@@ -318,7 +325,8 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
 
   /// A machine that is gone closes nothing: the others tell that it serves no more. One that has a
   /// successor is left when it has had time for its last word, another one when no command would
-  /// look for somebody any longer. A private lane always awaits something, and is left at once.
+  /// look for somebody any longer. A private lane always awaits invalidations, and is left at once,
+  /// unless a last word may still spare its requests the doubt.
   private void watchLater() {
     if (!isWatched) {
       isWatched = true;
@@ -349,7 +357,9 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
     long endNs = now == null ? loop.deadlineNs(servedNs) : isReady ? lastWordNs : nowNs;
     boolean isUngreeted = !isReady && nowNs - openedNs > ns(GREETING_MS);
     boolean isDead = channel != null && KeepAlive.isLaneDead(channel);
-    if (isUngreeted || isDead || (!isServing && (lane.isPrivate() || nowNs - endNs >= 0))) {
+    boolean isUrgent =
+        lane.isPrivate() && (sent.isEmpty() || !loop.cluster().facts().isHeard(node));
+    if (isUngreeted || isDead || (!isServing && (isUrgent || nowNs - endNs >= 0))) {
       LOG.info(
           "closing the forwarding connection to an unresponsive member target={} node={}",
           lane.target(),

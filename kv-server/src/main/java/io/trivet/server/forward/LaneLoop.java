@@ -4,8 +4,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.trivet.raft.peer.PeerTransport;
+import io.trivet.server.reply.Reply;
+import io.trivet.server.resp.RespEncoder;
 import io.trivet.server.thread.RootTask;
 import io.trivet.server.view.ClusterAccess;
+import io.trivet.server.view.ShardFacts;
 import io.trivet.storage.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,7 +22,9 @@ final class LaneLoop {
   /// More than one to a shard, so that a client's large value does not hold up all others.
   private static final int LANES = 2;
 
-  private record Way(int shard, int protocol, int number) {}
+  private static final int REPLY_BYTES = 16;
+
+  private record Way(Target target, int protocol, int number) {}
 
   private final EventLoop executor;
   private final PeerTransport transport;
@@ -48,18 +53,17 @@ final class LaneLoop {
   }
 
   /// The lane for what takes its time.
-  Lane slowLane(int shard, int protocol) {
-    return lane(new Way(shard, protocol, LANES));
+  Lane slowLane(ShardFacts shard, int protocol) {
+    return lane(new Way(new Target.Primary(shard), protocol, LANES));
   }
 
   /// The lane of a client to a shard: always the same one, so that its commands keep their order.
-  Lane lane(int shard, int protocol, long client) {
-    return lane(new Way(shard, protocol, (int) (client % LANES)));
+  Lane lane(ShardFacts shard, int protocol, long client) {
+    return lane(new Way(new Target.Primary(shard), protocol, (int) (client % LANES)));
   }
 
   private Lane lane(Way way) {
-    return lanes.computeIfAbsent(
-        way, _ -> new Lane(this, new Target.Primary(way.shard()), way.protocol()));
+    return lanes.computeIfAbsent(way, _ -> new Lane(this, way.target(), way.protocol()));
   }
 
   /// The lanes for one client at a time.
@@ -70,12 +74,6 @@ final class LaneLoop {
   /// Which scripts have gone over which connections.
   ScriptLoads scriptLoads() {
     return scriptLoads;
-  }
-
-  void close() {
-    spares.close();
-    lanes.values().forEach(Lane::close);
-    lanes.clear();
   }
 
   EventLoop executor() {
@@ -106,6 +104,13 @@ final class LaneLoop {
 
   ByteBuf buffer(int bytes) {
     return allocator.directBuffer(bytes);
+  }
+
+  /// A short reply that this node gives itself.
+  ByteBuf encoded(Reply reply, int protocol) {
+    ByteBuf bytes = buffer(REPLY_BYTES);
+    new RespEncoder().write(reply, bytes, protocol);
+    return bytes;
   }
 
   void execute(Runnable task) {

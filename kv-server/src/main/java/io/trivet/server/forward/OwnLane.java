@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.Call;
+import io.trivet.server.command.TimeoutArg;
 import io.trivet.server.dispatch.Client;
 import io.trivet.server.dispatch.RequestState;
 import io.trivet.server.reply.ErrorText;
@@ -16,8 +17,10 @@ import io.trivet.server.session.SessionUser;
 import io.trivet.server.session.ShardError;
 import io.trivet.server.session.Transaction;
 import io.trivet.server.thread.BufferShortage;
+import io.trivet.server.view.ShardFacts;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A lane that only one client uses: while it waits for others, which would hold up everybody
@@ -27,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 /// Threads: the client's event loop. At most one to a client for each of the two purposes.
 final class OwnLane {
   private static final int NOTHING = 0;
-  private static final int NIL_BYTES = 16;
 
   private final Client client;
   private final LaneLoop lanes;
@@ -38,6 +40,7 @@ final class OwnLane {
   private boolean isTimedOut; // by CLIENT UNBLOCK
   private boolean isRecalled;
   private int watchedShard = NOTHING;
+  private int lostBeforeWatch; // connections of its lane
 
   OwnLane(Client client, LaneLoop lanes, PendingRequests pending) {
     this.client = client;
@@ -53,7 +56,8 @@ final class OwnLane {
   /// Has a command executed that may wait for what others do.
   ///
   /// @param call over words of its own
-  RequestState await(int shard, Call call) {
+  RequestState await(ShardFacts shard, Call call) {
+    long beganNs = lanes.nowNs();
     Session session = client.session();
     Lane own = borrow(shard);
     waiting = own;
@@ -71,19 +75,18 @@ final class OwnLane {
         call,
         reply -> {
           user.awaitsElsewhere(null);
-          waited(own, call, reply);
+          waited(own, call, beganNs, reply);
         });
     return RequestState.WAITING;
   }
 
-  private Lane borrow(int shard) {
-    TrackedLanes tracked = pending.tracked();
-    return tracked == null
-        ? lanes.spares().borrow(shard, client.session().protocol())
-        : tracked.lane(shard);
+  private Lane borrow(ShardFacts shard) {
+    return pending.tracked() == null
+        ? lanes.spares().borrow(new Target.Primary(shard), client.session().protocol())
+        : pending.lane(shard);
   }
 
-  private void waited(Lane own, Call call, WholeReply reply) {
+  private void waited(Lane own, Call call, long beganNs, WholeReply reply) {
     waiting = null;
     leave(own, !isUnblocked && !reply.isError()); // what ends the wait may be on its way still
     client.session().waiting(null);
@@ -91,14 +94,25 @@ final class OwnLane {
       reply.release();
       client.session().closeAfterReply();
       client.touch();
+    } else if (isMisrouted(own, reply) && !isUnblocked) {
+      reply.release();
+      long waitedMs = TimeUnit.NANOSECONDS.toMillis(lanes.nowNs() - beganNs);
+      pending.routeAgain(TimeoutArg.shortened(call, ms -> ms - waitedMs));
     } else if (isTimedOut
-        && isEndedEarly(reply)
+        && (isEndedEarly(reply) || isMisrouted(own, reply))
         && call.spec().handler() instanceof BlockingHandler handler) {
       reply.release();
       pending.answer(encoded(handler.atTimeout().apply(call)));
+    } else if (isMisrouted(own, reply)) {
+      reply.release();
+      pending.answer(encoded(Reply.error(ErrorText.UNBLOCKED)));
     } else {
       pending.answer(reply.bytes());
     }
+  }
+
+  private static boolean isMisrouted(Lane own, WholeReply reply) {
+    return own.isObsolete() && ShardError.isOne(error(reply));
   }
 
   private static boolean isEmptyHanded(WholeReply reply) {
@@ -116,9 +130,7 @@ final class OwnLane {
   }
 
   private ByteBuf encoded(Reply reply) {
-    ByteBuf bytes = lanes.buffer(NIL_BYTES);
-    new RespEncoder().write(reply, bytes, client.session().protocol());
-    return bytes;
+    return lanes.encoded(reply, client.session().protocol());
   }
 
   /// The text of an error; empty for another reply.
@@ -170,7 +182,8 @@ final class OwnLane {
   }
 
   /// Has WATCH executed. From then on the connection counts: if it ends, EXEC does nothing.
-  RequestState watch(int shard, Request request) {
+  RequestState watch(ShardFacts target, Request request) {
+    int shard = target.number();
     Session session = client.session();
     if (session.transaction().isWatchLost() || (watchedShard == shard && watching == null)) {
       session.reply(Reply.OK, 0); // EXEC will do nothing anyway
@@ -181,19 +194,32 @@ final class OwnLane {
       session.reply(Reply.error(ErrorText.CROSS_SHARD), 0);
       return RequestState.DONE;
     }
-    Lane own = watching == null ? borrow(shard) : watching;
+    Lane own = watching == null ? borrow(target) : watching;
     watching = own;
-    pending.ask(own, request, false, reply -> watched(own, shard, reply));
+    Request kept = request.copy();
+    var _ = pending.ask(own, request, false, reply -> watched(own, shard, kept, reply));
     return RequestState.WAITING;
   }
 
-  private void watched(Lane own, int shard, WholeReply reply) {
+  private void watched(Lane own, int shard, Request request, WholeReply reply) {
+    if (watchedShard == NOTHING && isMisrouted(own, reply)) {
+      watching = null;
+      leave(own, false);
+      reply.release();
+      pending.routeAgain(request);
+      return;
+    }
     ByteBuf bytes = reply.bytes();
     if (error(reply).startsWith("OOM ")) {
       client.session().transaction().refuseWatch();
     }
     if (!reply.isError()) {
-      own.bind();
+      if (!own.isPrivate()) {
+        own.bind(); // a private lane also carries requests that need no watch
+      }
+      if (watchedShard == NOTHING) {
+        lostBeforeWatch = own.lostConnections();
+      }
       watchedShard = shard;
       client.session().transaction().watchElsewhere(this::unwatch);
     } else if (watchedShard == NOTHING) {
@@ -201,7 +227,7 @@ final class OwnLane {
       leave(own, false);
     } else if (ShardError.isOne(error(reply))) {
       // The connection is lost with what was watched before, though the shard may well be served.
-      own.close();
+      leave(own, false);
       watching = null;
       bytes.release();
       bytes = Unpooled.copiedBuffer("+OK\r\n", StandardCharsets.US_ASCII);
@@ -236,13 +262,15 @@ final class OwnLane {
   /// Has a transaction executed whose keys are watched.
   RequestState execute(Transaction transaction, List<Script> scripts) {
     Lane own = watching;
-    if (own == null || own.protocol() != client.session().protocol()) {
+    if (own == null
+        || own.protocol() != client.session().protocol()
+        || own.lostConnections() != lostBeforeWatch) {
       transaction.close();
       client.session().reply(Reply.absentArray(), 0);
       return RequestState.DONE;
     }
     QueuedSelects selects = new QueuedSelects(client.session());
-    pending.ask(own, transaction, scripts, reply -> executed(own, reply, selects));
+    pending.ask(own, transaction, scripts, true, reply -> executed(own, reply, selects));
     watching = null; // it is left with the answer
     transaction.close();
     return RequestState.WAITING;

@@ -12,6 +12,7 @@ import io.trivet.server.session.Transaction;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +63,8 @@ final class Parcel {
   private long writes;
   private @Nullable Supplier<Request> renewal;
   private List<Script> scripts = List.of();
+  private @Nullable BiConsumer<Parcel, Lane> whenMisrouted;
+  private boolean isTied;
 
   /// For requests that use no database, or database 0.
   Parcel(Receiver receiver, long deadlineNs) {
@@ -82,6 +85,48 @@ final class Parcel {
 
   int database() {
     return database;
+  }
+
+  /// Names who takes it over, with its lane, if a split makes that lane obsolete. Without that it
+  /// fails then.
+  void whenMisrouted(BiConsumer<Parcel, Lane> taker) {
+    whenMisrouted = taker;
+  }
+
+  /// Its lane is obsolete, and nothing of what is unanswered was executed.
+  void misrouted(Lane lane, String error) {
+    if (whenMisrouted == null) {
+      fail(error);
+    } else {
+      whenMisrouted.accept(this, lane);
+    }
+  }
+
+  /// It needs what the other end has noted for the present connection, and goes over no other.
+  void tie() {
+    isTied = true;
+  }
+
+  boolean isTied() {
+    return isTied;
+  }
+
+  /// The encoded requests, valid until [#end].
+  ByteBuf requests() {
+    return source.slice(from, to - from);
+  }
+
+  int commands() {
+    return commands;
+  }
+
+  /// How many requests of a transaction stand before its EXEC; 0 if it has no transaction.
+  int introductions() {
+    return introductions;
+  }
+
+  boolean isWrite(int command) {
+    return ((writes >>> command) & 1) != 0;
   }
 
   /// Bytes of the requests.

@@ -3,6 +3,7 @@ package io.trivet.server.forward;
 import io.netty.buffer.ByteBuf;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
+import io.trivet.server.command.CommandTable;
 import io.trivet.server.command.TimeoutArg;
 import io.trivet.server.dispatch.Client;
 import io.trivet.server.dispatch.RequestState;
@@ -10,12 +11,15 @@ import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestEncoder;
 import io.trivet.server.script.Script;
 import io.trivet.server.session.Outbox;
-import io.trivet.server.session.Session;
+import io.trivet.server.session.Route;
 import io.trivet.server.session.Transaction;
+import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ReplyMode;
+import io.trivet.server.view.ShardFacts;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +36,7 @@ final class PendingRequests implements Asker {
 
   private final Client client;
   private final LaneLoop lanes;
+  private final BiConsumer<Parcel, Lane> rerouting;
 
   /// The shards to which requests were forwarded since nothing was in flight.
   private final BitSet shards = new BitSet();
@@ -48,12 +53,14 @@ final class PendingRequests implements Asker {
   private long replyBytes = LEAST_REPLY_BYTES;
 
   private int protocol;
+  private int layout;
   private boolean isHeld;
   private boolean isAwaited;
 
-  PendingRequests(Client client, LaneLoop lanes) {
+  PendingRequests(Client client, LaneLoop lanes, CommandTable commands) {
     this.client = client;
     this.lanes = lanes;
+    this.rerouting = new Rerouting(client.session(), lanes, this, commands)::add;
   }
 
   /// The client's private lanes; null unless it tracks keys.
@@ -67,11 +74,15 @@ final class PendingRequests implements Asker {
   }
 
   /// The client's way to a shard.
-  Lane lane(int shard) {
-    Session session = client.session();
+  Lane lane(ShardFacts shard) {
+    return lane(shard, client.session().protocol());
+  }
+
+  /// The same for replies in a given protocol.
+  Lane lane(ShardFacts shard, int replies) {
     return tracked == null
-        ? lanes.lane(shard, session.protocol(), session.id())
-        : tracked.lane(shard);
+        ? lanes.lane(shard, replies, client.session().id())
+        : tracked.lane(shard, replies);
   }
 
   /// The database of the client's present command.
@@ -90,17 +101,18 @@ final class PendingRequests implements Asker {
   }
 
   /// A request is about to be forwarded to a shard, and the client will not wait for its reply.
-  void forwardsTo(int shard) {
+  void forwardsBy(Route.Forward route) {
     if (bytes == 0) {
       shards.clear();
     }
-    shards.set(shard);
+    shards.set(route.shard().number());
+    layout = route.facts().layout();
   }
 
   /// Whether what is under way goes over other connections than what comes now, which could
-  /// overtake it: those of the protocol that the client spoke before.
-  boolean isOfOtherProtocol() {
-    return bytes > 0 && protocol != client.session().protocol();
+  /// overtake it: those of the protocol that the client spoke before, or of shards before a split.
+  boolean mayBeOvertaken(ClusterFacts facts) {
+    return bytes > 0 && (protocol != client.session().protocol() || layout != facts.layout());
   }
 
   /// Whether the client waits until something that was asked for it is answered.
@@ -153,6 +165,7 @@ final class PendingRequests implements Asker {
   private Run begin(Lane lane, boolean isHeard, int mostBytes) {
     Run run = new Run(lane, isHeard);
     lane.begin(run.parcel, mostBytes);
+    run.parcel.whenMisrouted(rerouting);
     return run;
   }
 
@@ -172,11 +185,12 @@ final class PendingRequests implements Asker {
   }
 
   @Override
-  public void ask(int shard, Request request, boolean isWrite, Consumer<WholeReply> answered) {
+  public void ask(
+      ShardFacts shard, Request request, boolean isWrite, Consumer<WholeReply> answered) {
     if (tracked != null && kept == null) {
       kept = client.session().outbox().reserve(); // a part may be invalidated before the last comes
     }
-    ask(lane(shard), request, isWrite, answered);
+    ask(lane(shard), request, isWrite, answered).whenMisrouted(rerouting);
   }
 
   /// The same over lanes that nobody uses who is in a hurry, for a client that has nothing under
@@ -186,9 +200,12 @@ final class PendingRequests implements Asker {
   Asker slowly(List<Script> scripts) {
     return new Asker() {
       @Override
-      public void ask(int shard, Request request, boolean isWrite, Consumer<WholeReply> answered) {
+      public void ask(
+          ShardFacts shard, Request request, boolean isWrite, Consumer<WholeReply> answered) {
         Lane lane = lanes.slowLane(shard, client.session().protocol());
-        send(lane, request, database(), isWrite, answered).need(scripts);
+        Parcel parcel = send(lane, request, database(), isWrite, answered);
+        parcel.need(scripts);
+        parcel.whenMisrouted(rerouting);
         isAwaited = true;
       }
 
@@ -199,20 +216,33 @@ final class PendingRequests implements Asker {
     };
   }
 
-  void ask(Lane lane, Request request, boolean isWrite, Consumer<WholeReply> answered) {
+  /// The same over a given lane. If that becomes obsolete, the request fails.
+  Parcel ask(Lane lane, Request request, boolean isWrite, Consumer<WholeReply> answered) {
     passCaching(lane);
-    var _ = send(lane, request, database(), isWrite, answered);
+    Parcel parcel = send(lane, request, database(), isWrite, answered);
     isAwaited = true;
+    return parcel;
   }
 
   /// The same for a transaction.
+  ///
+  /// @param isWatched whether it needs what the lane's present connection watches
   void ask(
-      Lane lane, Transaction transaction, List<Script> scripts, Consumer<WholeReply> answered) {
+      Lane lane,
+      Transaction transaction,
+      List<Script> scripts,
+      boolean isWatched,
+      Consumer<WholeReply> answered) {
     passCaching(lane);
     Request exec = Parcel.exec(client.session().user());
     Parcel parcel = begin(lane, database(), Parcel.mostBytes(transaction, exec), true, answered);
     parcel.add(transaction, exec);
     parcel.need(scripts);
+    if (isWatched) {
+      parcel.tie();
+    } else {
+      parcel.whenMisrouted(rerouting);
+    }
     isAwaited = true;
   }
 
@@ -234,10 +264,12 @@ final class PendingRequests implements Asker {
   }
 
   /// Has a private lane set up by a request. The client gets no later reply before that is done.
-  void prepare(Lane lane, Request request, Runnable failed) {
+  ///
+  /// @param answered given the reply, which it owns
+  void prepare(Lane lane, Request request, Consumer<WholeReply> answered) {
     Outbox.Place place = client.session().outbox().reserve();
     bytes += LEAST_REPLY_BYTES;
-    protocol = client.session().protocol();
+    protocol = lane.protocol();
     var _ =
         send(
             lane,
@@ -245,13 +277,18 @@ final class PendingRequests implements Asker {
             0,
             false,
             reply -> {
-              if (reply.isError()) {
-                failed.run();
-              }
-              reply.release();
+              answered.accept(reply);
               place.close();
               ended(LEAST_REPLY_BYTES);
             });
+  }
+
+  /// Has a request executed first of all on the next connection of a lane that has none.
+  void prepareAgain(Lane lane, Request request, Consumer<WholeReply> answered) {
+    int mostBytes = RequestEncoder.mostBytes(request);
+    Parcel parcel = question(0, false, answered);
+    lane.beginFirst(parcel, mostBytes);
+    parcel.add(request, mostBytes, false);
   }
 
   private Parcel send(
@@ -262,13 +299,17 @@ final class PendingRequests implements Asker {
     return parcel;
   }
 
-  private Parcel begin(
+  /// A parcel for one command, which the caller adds.
+  Parcel begin(
       Lane lane, int database, int mostBytes, boolean isWrite, Consumer<WholeReply> answered) {
-    Consumer<WholeReply> next = reply -> goOn(() -> answered.accept(reply));
-    Parcel parcel =
-        new Parcel(new Question(lanes, client, isWrite, next), lanes.deadlineNs(), database);
+    Parcel parcel = question(database, isWrite, answered);
     lane.begin(parcel, mostBytes);
     return parcel;
+  }
+
+  private Parcel question(int database, boolean isWrite, Consumer<WholeReply> answered) {
+    Consumer<WholeReply> next = reply -> goOn(() -> answered.accept(reply));
+    return new Parcel(new Question(lanes, client, isWrite, next), lanes.deadlineNs(), database);
   }
 
   /// Runs a later step of the client's command. Without memory for what that asks the client is
@@ -295,6 +336,14 @@ final class PendingRequests implements Asker {
     client.onLoop(() -> {
       isAwaited = false; // not before: it would seem to wait for this member
       client.resume();
+    });
+  }
+
+  /// The request that the client waits for was not executed: `request` is routed in its place.
+  void routeAgain(Request request) {
+    client.onLoop(() -> {
+      isAwaited = false;
+      client.routeAgain(request);
     });
   }
 
@@ -328,7 +377,7 @@ final class PendingRequests implements Asker {
     client.touch();
     if (isHeld && bytes < MOST_BYTES / 2) {
       isHeld = false;
-      client.onLoop(client::resume);
+      client.onLoop(client::retry);
     }
   }
 

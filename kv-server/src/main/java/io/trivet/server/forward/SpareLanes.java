@@ -25,8 +25,7 @@ final class SpareLanes {
   }
 
   /// A lane to the primary of a shard, which the caller closes or gives back.
-  Lane borrow(int shard, int protocol) {
-    Target target = new Target.Primary(shard);
+  Lane borrow(Target target, int protocol) {
     Spare last = of(target, protocol).pollLast();
     return last == null ? new Lane(loop, target, protocol) : last.lane();
   }
@@ -60,11 +59,5 @@ final class SpareLanes {
         sweepLater();
       }
     }
-  }
-
-  /// Closes all that nobody has.
-  void close() {
-    spares.values().forEach(all -> all.forEach(spare -> spare.lane().close()));
-    spares.clear();
   }
 }

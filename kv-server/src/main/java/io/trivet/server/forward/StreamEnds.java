@@ -44,7 +44,7 @@ final class StreamEnds {
         List<Bytes> question =
             new ArrayList<>(Request.of("XREVRANGE", "", "+", "-", "COUNT", "1").words(0, 6));
         question.set(1, request.word(keys.word(i)));
-        pending.ask(lane, Request.of(question), false, reply -> fix(call, idWord, reply));
+        var _ = pending.ask(lane, Request.of(question), false, reply -> fix(call, idWord, reply));
       }
     }
   }

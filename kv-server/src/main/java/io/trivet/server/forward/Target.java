@@ -1,6 +1,7 @@
 package io.trivet.server.forward;
 
 import io.trivet.raft.NodeId;
+import io.trivet.raft.SlotRange;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
 import io.trivet.server.reply.CommandError;
@@ -22,6 +23,16 @@ sealed interface Target {
   /// What is answered while there is nobody, and nothing was executed.
   String absence(ClusterFacts facts);
 
+  /// The slots that its requests assume it to have; null if they assume none.
+  default @Nullable SlotRange slots() {
+    return null;
+  }
+
+  /// Whether a split has divided those slots, and all their new shards are known.
+  default boolean isObsolete(ClusterFacts facts) {
+    return false;
+  }
+
   /// A member.
   ///
   /// @param node that it is on
@@ -29,7 +40,21 @@ sealed interface Target {
   record Place(MapNode node, String shardId) {}
 
   /// Whoever serves a shard.
-  record Primary(int shard) implements Target {
+  record Primary(int shard, @Nullable SlotRange slots) implements Target {
+    /// A shard with the slots that it has now.
+    Primary(ShardFacts shard) {
+      this(shard.number(), shard.range());
+    }
+
+    @Override
+    public boolean isObsolete(ClusterFacts facts) {
+      ShardFacts found = facts.shard(shard);
+      return slots != null
+          && facts.coversAllSlots()
+          && found != null
+          && !slots.equals(found.range());
+    }
+
     @Override
     public @Nullable Place find(ClusterFacts facts) {
       ShardFacts found = facts.shard(shard);
@@ -55,7 +80,7 @@ sealed interface Target {
     }
   }
 
-  /// The member that has a node's own port, whatever its role.
+  /// The member that owns a node's port.
   record Node(NodeId id) implements Target {
     @Override
     public @Nullable Place find(ClusterFacts facts) {

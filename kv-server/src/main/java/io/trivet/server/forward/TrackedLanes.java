@@ -6,9 +6,11 @@ import io.trivet.server.tracking.Notice;
 import io.trivet.server.tracking.Tracker;
 import io.trivet.server.tracking.TrackingOptions;
 import io.trivet.server.tracking.TrackingOptions.Mode;
+import io.trivet.server.view.ShardFacts;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,8 +19,8 @@ import java.util.Set;
 /// too. The primary tracks for that connection as for any client, and what it pushes is passed on
 /// (ADR 0026).
 ///
-/// Nothing is mended. When an invalidation may have been lost the client is told to empty its
-/// cache, and is closed.
+/// When a connection ends, invalidations may be lost: the client is told to empty its cache, and
+/// the next connection tracks again (ADR 0064). If that fails, the client is closed.
 ///
 /// Threads: the client's event loop.
 final class TrackedLanes implements Lane.Owner {
@@ -29,7 +31,10 @@ final class TrackedLanes implements Lane.Owner {
   private final LaneLoop loop;
   private final PendingRequests pending;
   private final Tracker tracker;
-  private final Map<Integer, Lane> lanes = new HashMap<>();
+  private final Map<Target, Lane> lanes = new HashMap<>();
+
+  /// Those that have lost their connection, and do not track again yet.
+  private final Set<Lane> interrupted = new HashSet<>();
 
   /// Those that the shards know of, and would refuse a second time.
   private Set<Bytes> prefixes = Set.of();
@@ -47,30 +52,47 @@ final class TrackedLanes implements Lane.Owner {
   void configure() {
     List<Bytes> added = tracker.prefixes().stream().filter(p -> !prefixes.contains(p)).toList();
     prefixes = Set.copyOf(tracker.prefixes());
-    lanes.values().forEach(lane -> pending.prepare(lane, tracking(added), this::lost));
+    lanes.values().forEach(lane -> prepare(lane, tracking(added)));
+    coverAllIfBroadcast();
+  }
+
+  private void coverAllIfBroadcast() {
     if (tracker.options().mode() == Mode.BCAST) {
-      loop.cluster()
-          .facts()
-          .shards()
-          .forEach(shard -> lanes.computeIfAbsent(shard.number(), this::open));
+      loop.cluster().facts().shards().forEach(shard -> open(shard, client.session().protocol()));
     }
   }
 
-  /// The lane to a shard, whose replies are in the protocol that the client speaks now.
-  Lane lane(int shard) {
-    Lane lane = lanes.computeIfAbsent(shard, this::open);
-    int protocol = client.session().protocol();
+  /// The lane to a shard, whose replies are in the given protocol.
+  Lane lane(ShardFacts shard, int protocol) {
+    Lane lane = open(shard, protocol);
     if (lane.protocol() != protocol) {
       lane.protocol(protocol);
-      pending.prepare(lane, Request.of("HELLO", Integer.toString(protocol)), this::lost);
+      prepare(lane, Request.of("HELLO", Integer.toString(protocol)));
     }
     return lane;
   }
 
-  private Lane open(int shard) {
-    Lane lane = new Lane(loop, new Target.Primary(shard), client.session().protocol(), this);
-    pending.prepare(lane, tracking(tracker.prefixes()), this::lost);
-    return lane;
+  private Lane open(ShardFacts shard, int protocol) {
+    return lanes.computeIfAbsent(
+        new Target.Primary(shard),
+        target -> {
+          Lane lane = new Lane(loop, target, protocol, this);
+          prepare(lane, tracking(tracker.prefixes()));
+          return lane;
+        });
+  }
+
+  private void prepare(Lane lane, Request request) {
+    pending.prepare(lane, request, reply -> prepared(lane, reply));
+  }
+
+  /// The tracker here has accepted the prefixes. So a shard finds an overlap only if it has them
+  /// already, from the first request on a new connection.
+  private void prepared(Lane lane, WholeReply reply) {
+    if (reply.isError() && !reply.startsWith("-ERR Prefix ") && !lane.isObsolete()) {
+      giveUp();
+    }
+    reply.release();
   }
 
   /// Without REDIRECT, whose client is one of this member.
@@ -109,8 +131,38 @@ final class TrackedLanes implements Lane.Owner {
     tracker.pass(Notice.keysOf(push));
   }
 
+  /// {@inheritDoc} The invalidation of all keys leaves behind every reply that is due.
   @Override
-  public void lost() {
+  public void interrupted(Lane lane) {
+    if (lane.isClosed()) {
+      giveUp();
+    } else if (!isClosed && interrupted.add(lane)) {
+      tracker.pass(null);
+      Request again = tracking(tracker.prefixes());
+      pending.goOn(() -> pending.prepareAgain(lane, again, reply -> resumed(lane, reply)));
+    }
+  }
+
+  /// With BCAST the client may have read over other connections while nothing was tracked.
+  private void resumed(Lane lane, WholeReply reply) {
+    interrupted.remove(lane);
+    prepared(lane, reply);
+    if (!isClosed && !lane.isObsolete() && tracker.options().mode() == Mode.BCAST) {
+      tracker.pass(null);
+    }
+  }
+
+  /// {@inheritDoc} Its reads are sent again without their CLIENT CACHING, so they must not be kept.
+  @Override
+  public void obsolete(Lane lane) {
+    if (!isClosed) {
+      lanes.remove(lane.target(), lane);
+      pending.goOn(this::coverAllIfBroadcast);
+      tracker.pass(null);
+    }
+  }
+
+  private void giveUp() {
     if (!isClosed) {
       isClosed = true;
       client.dismiss();

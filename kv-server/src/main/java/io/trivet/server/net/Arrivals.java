@@ -1,5 +1,6 @@
 package io.trivet.server.net;
 
+import io.trivet.server.dispatch.Dispatcher;
 import io.trivet.storage.keyspace.Prefetcher;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,10 +43,10 @@ final class Arrivals {
     bytes = 0;
   }
 
-  /// Has those that are next note their first keys.
-  void noteKeys() {
+  /// Has those that are next note their first keys, if they are bound to this dispatcher.
+  void noteKeys(Dispatcher dispatcher) {
     for (int i = next; i < connections.size(); i++) {
-      connections.get(i).noteKeys();
+      connections.get(i).noteKeys(dispatcher);
     }
   }
 }

@@ -32,6 +32,11 @@ final class CommandLoop {
   private List<Connection> ending = new ArrayList<>();
   private long turnBeganNs;
 
+  /// On the node port: the loops of the members that have executed commands in this turn.
+  private List<CommandLoop> used = new ArrayList<>();
+
+  private List<CommandLoop> usedByEnding = new ArrayList<>();
+
   CommandLoop(EventLoop eventLoop, Dispatcher dispatcher, ReplyGate gate, BatchEnd batchEnd) {
     this.eventLoop = eventLoop;
     this.dispatcher = dispatcher;
@@ -65,6 +70,15 @@ final class CommandLoop {
     touched.add(connection);
   }
 
+  /// A connection that was touched is about to execute commands on another member. The turn then
+  /// ends with a write of that member's log too.
+  void use(CommandLoop member) {
+    if (!equals(member) && !used.contains(member)) {
+      used.add(member);
+      member.dispatcher.beginBatch();
+    }
+  }
+
   /// Ends the turn if it has taken enough connections; never from within a command.
   void endLongTurn() {
     if (touched.size() >= MOST_CONNECTIONS && ending.isEmpty()) {
@@ -82,11 +96,18 @@ final class CommandLoop {
     List<Connection> all = touched;
     touched = ending;
     ending = all;
+    List<CommandLoop> members = used;
+    used = usedByEnding;
+    usedByEnding = members;
     try {
       batchEnd.run();
+      for (int i = 0; i < members.size(); i++) {
+        members.get(i).batchEnd.run();
+      }
     } catch (LogFailedException e) {
       all.forEach(Connection::abort); // nothing that was held may be acknowledged any more (I19)
       all.clear();
+      members.clear();
       return;
     }
     long nowNs = dispatcher.clock().monotonicNs();
@@ -95,6 +116,10 @@ final class CommandLoop {
     }
     all.clear();
     gate.release();
+    for (int i = 0; i < members.size(); i++) {
+      members.get(i).gate.release();
+    }
+    members.clear();
     traffic.turned(dispatcher.clock().monotonicNs() - beganNs);
   }
 }

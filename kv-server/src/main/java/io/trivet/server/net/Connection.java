@@ -7,9 +7,13 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.unix.UnixChannel;
+import io.trivet.raft.SlotRange;
+import io.trivet.server.command.Answer;
 import io.trivet.server.dispatch.Client;
+import io.trivet.server.dispatch.Dispatcher;
 import io.trivet.server.dispatch.Elsewhere;
 import io.trivet.server.dispatch.RequestState;
+import io.trivet.server.forward.ForwardPort;
 import io.trivet.server.forward.Forwarding;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
@@ -21,13 +25,14 @@ import io.trivet.server.resp.RequestEncoder;
 import io.trivet.server.session.BlockedCall;
 import io.trivet.server.session.ClientMemory;
 import io.trivet.server.session.Entrance;
-import io.trivet.server.session.LocalShards;
+import io.trivet.server.session.LocalMember;
 import io.trivet.server.session.Outbox;
 import io.trivet.server.session.Session;
 import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.thread.ThreadRoots;
 import io.trivet.server.view.ConnectionType;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +50,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A client that has sent its last byte still gets the replies to all that it asked; only then its
 /// connection ends. It does not wait for other clients any more.
+///
+/// A client of the node port changes its member, see [MemberBinding].
 ///
 /// Threads: its event loop.
 final class Connection extends ChannelInboundHandlerAdapter implements Client, Outbox.Sender {
@@ -68,6 +75,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   private final Session session;
   private final @Nullable Elsewhere elsewhere;
   private final SocketEnds ends;
+  private final @Nullable MemberBinding binding;
+  private final @Nullable SlotRange assumedSlots;
+  private CommandLoop member; // executes its commands; not `loop` only on the node port
+
   private ConnectionLimits limitsSeen;
   private ConnectionLimits ownLimits;
   private ByteBuf input = Unpooled.EMPTY_BUFFER;
@@ -84,30 +95,38 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   private boolean hasInputEnded;
   private boolean isNodeStopping;
 
-  /// @param forwarding for a client of the node's own port; else null
+  /// @param forwarding for a client of the node port; else null
+  /// @param members the same
   Connection(
       Channel channel,
       SocketEnds ends,
       Entrance entrance,
       @Nullable Forwarding forwarding,
+      @Nullable MemberLoops members,
       CommandLoop loop,
       Supplier<ConnectionLimits> limits,
       Function<Connection, Session> sessions) {
     this.channel = channel;
     this.entrance = entrance;
     this.loop = loop;
+    this.binding = members == null ? null : new MemberBinding(this, members);
+    this.member = members == null ? loop : members.loopOf(members.shards().home());
+    this.assumedSlots = ForwardPort.assumedSlots(channel);
     this.limits = limits;
     this.limitsSeen = limits.get();
     this.ownLimits = own(limitsSeen, entrance);
     this.decoder = new RequestDecoder(ownLimits.requests());
-    this.outbox = new Outbox(channel.alloc(), loop.gate(), this);
+    this.outbox = new Outbox(channel.alloc(), member.gate(), this);
     this.writer =
         new SocketWriter(channel, entrance != Entrance.PEER && ends.type() != ConnectionType.TLS);
     this.ends = ends;
     this.session = sessions.apply(this);
-    this.elsewhere = forwarding == null ? null : forwarding.of(this, loop.eventLoop());
-    if (elsewhere != null) {
-      session.router().forNodePort(new LocalShards(session.member()), elsewhere);
+    if (forwarding == null || members == null || binding == null) {
+      this.elsewhere = null;
+    } else {
+      this.elsewhere = forwarding.of(this, loop.eventLoop(), members.shards());
+      session.router().forNodePort(members.shards(), elsewhere);
+      members.add(binding);
     }
     decoder.authenticated(session.isAuthenticated());
   }
@@ -138,6 +157,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   @Override
   public Entrance entrance() {
     return entrance;
+  }
+
+  @Override
+  public @Nullable LocalMember firstMember() {
+    return binding == null ? null : binding.home();
+  }
+
+  @Override
+  public @Nullable SlotRange assumedSlots() {
+    return assumedSlots;
   }
 
   @Override
@@ -243,10 +272,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   }
 
   /// Notes the keys of its next requests for a prefetch, unless that is done.
-  void noteKeys() {
-    if (prefetched == 0 && !isParked && input.isReadable()) {
+  void noteKeys(Dispatcher dispatcher) {
+    if (prefetched == 0
+        && dispatcher.equals(member.dispatcher())
+        && !isParked
+        && input.isReadable()) {
       long address = input.memoryAddress() + input.readerIndex();
-      prefetched = loop.dispatcher().noteKeys(this, address, input.readableBytes());
+      prefetched = dispatcher.noteKeys(this, address, input.readableBytes());
     }
   }
 
@@ -269,11 +301,59 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     }
     isParked = false;
     isExecuting = false;
+    if (binding != null) {
+      binding.deferred(null);
+    }
     if (lastAnswerTimeout != null) {
       lastAnswerTimeout.cancel(false); // each request has that time anew
     }
     goOn();
     adjustReading();
+  }
+
+  @Override
+  public void retry() {
+    if (!isExecuting) {
+      resume();
+    }
+  }
+
+  @Override
+  public void routeAgain(Request request) {
+    isExecuting = false;
+    if (!isClosing) {
+      putBack(request);
+    }
+    onLoop(this::retry); // not now: the connection may be about to close
+  }
+
+  @Override
+  public void deferred(Answer answer) {
+    if (binding != null) {
+      binding.deferred(answer);
+    }
+  }
+
+  @Override
+  public Dispatcher moveTo(int shard) {
+    Objects.requireNonNull(binding).moveTo(shard);
+    loop.use(member);
+    member.dispatcher().beginRequests();
+    return member.dispatcher();
+  }
+
+  /// The loop of the member that executes its commands.
+  CommandLoop member() {
+    return member;
+  }
+
+  void use(CommandLoop next) {
+    member = next;
+    outbox.use(next.gate());
+  }
+
+  boolean isClosing() {
+    return isClosing;
   }
 
   @Override
@@ -302,9 +382,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
     isClosing = true;
-    loop.dispatcher().disconnected(this);
+    member.dispatcher().disconnected(this);
     if (elsewhere != null) {
       elsewhere.disconnected();
+    }
+    if (binding != null) {
+      binding.disconnected();
     }
     session.disconnected();
     outbox.close();
@@ -459,7 +542,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     boolean isExhausted = false;
     followLimits();
     touch();
-    loop.dispatcher().beginRequests();
+    loop.use(member);
+    member.dispatcher().beginRequests();
     while (!isExhausted
         && !isParked
         && takesReplies()
@@ -496,23 +580,24 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
 
   /// This member serves no more. Other nodes are told that nothing of what they have sent since the
   /// last reply was executed; one that awaits something is closed without a word, for nobody can
-  /// say what becomes of that. A client of the node's own port goes on, with other members.
+  /// say what becomes of that. The member that owns the node port stops only with its node.
   ///
   /// @param isAnswering whether the whole node ends, and answers to what was executed leave still
   /// @return whether nothing is under way here any more; else the connection is about to close
   boolean endService(boolean isAnswering) {
     isNodeStopping |= isAnswering;
     if (entrance == Entrance.NODE) {
-      if (isAnswering && (!isExecutingHere() || session.waitsForOthers())) {
-        if (!isClosing) {
-          endInput();
-        }
-        return false;
+      if (isExecutingHere() && !session.waitsForOthers()) {
+        outbox.end();
+        closeInDoubt();
+        return true;
       }
-      goElsewhere();
-      return true;
+      if (!isClosing) {
+        endInput();
+      }
+      return false;
     }
-    if (loop.dispatcher().endWait(this)) {
+    if (member.dispatcher().endWait(this)) {
       isExecuting = false; // and another member may let the client wait
     }
     if (isExecuting || (outbox.holdsData() && !isAnswering)) {
@@ -525,34 +610,26 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     return false;
   }
 
-  /// Has others serve the client from now on. If it awaits an answer that this member may not give
-  /// any more, it gets those before it, and its connection ends.
-  private void goElsewhere() {
-    session.transaction().endTenure();
-    BlockedCall wait = session.blockedCall();
-    boolean isWaiting = loop.dispatcher().endWait(this);
-    if (outbox.holdsData() || (isExecutingHere() && !isWaiting)) {
-      outbox.end();
-      loop.dispatcher().disconnected(this);
-      closeBehindReplies();
-    } else if (isWaiting && wait != null) {
-      try {
-        putBack(wait.restAt(session.server().clock().monotonicNs()));
-      } catch (OutOfMemoryError e) {
-        session.buffers().closeForBuffers(e);
-      }
-      resume();
-    }
+  /// Closes behind the replies that the outbox, which has ended, may still send.
+  void closeInDoubt() {
+    member.dispatcher().disconnected(this);
+    closeBehindReplies();
   }
 
-  private boolean isExecutingHere() {
+  boolean isExecutingHere() {
     return isExecuting && (elsewhere == null || !elsewhere.isAwaited());
   }
 
   /// Has a request come again, before what waits in the input.
   private void putBack(Request request) {
     int mostBytes = RequestEncoder.mostBytes(request);
-    ByteBuf all = channel.alloc().directBuffer(mostBytes + input.readableBytes());
+    ByteBuf all;
+    try {
+      all = channel.alloc().directBuffer(mostBytes + input.readableBytes());
+    } catch (OutOfMemoryError e) {
+      session.buffers().closeForBuffers(e);
+      return;
+    }
     RequestEncoder.write(request, mostBytes, all);
     all.writeBytes(input);
     releaseInput();
@@ -575,7 +652,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   /// Nothing more will come: ends when all is answered, and without waiting for other clients.
   private void endAfterLastInput(boolean isExhausted) {
     if (isExhausted || (session.waitsForOthers() && leavesWait())) {
-      loop.dispatcher().disconnected(this);
+      member.dispatcher().disconnected(this);
       session.closeAfterReply();
       touch();
     } else if (isParked) {
@@ -587,7 +664,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   /// Ends the wait for others; false if an element may have been taken, which the client must get.
   private boolean leavesWait() {
     return session.blockedCall() != null
-        ? loop.dispatcher().endWait(this)
+        ? member.dispatcher().endWait(this)
         : elsewhere == null || !elsewhere.recallWait();
   }
 
@@ -631,16 +708,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   private void prefetch() {
     if (prefetched == 0
         && (input.readableBytes() > decoder.consumedBytes() || !loop.arrivals().isEmpty())) {
-      noteKeys();
-      loop.arrivals().noteKeys();
-      loop.dispatcher().prefetch();
+      noteKeys(member.dispatcher());
+      loop.arrivals().noteKeys(member.dispatcher());
+      member.dispatcher().prefetch();
     }
     prefetched = Math.max(0, prefetched - 1);
   }
 
   private void execute() {
     if (decoder.request().count() > 0) {
-      RequestState outcome = loop.dispatcher().dispatch(this, decoder.request());
+      RequestState outcome = member.dispatcher().dispatch(this, decoder.request());
       isParked = outcome != RequestState.DONE;
       isExecuting = outcome == RequestState.WAITING;
       if (outcome == RequestState.AGAIN) {

@@ -24,6 +24,7 @@ import io.trivet.server.dispatch.Dispatcher;
 import io.trivet.server.forward.Forwarding;
 import io.trivet.server.forward.KeepAlive;
 import io.trivet.server.session.Entrance;
+import io.trivet.server.session.LocalMember;
 import io.trivet.server.session.Outbox;
 import io.trivet.server.session.Session;
 import io.trivet.server.thread.RootTask;
@@ -87,6 +88,12 @@ public final class Listener implements AutoCloseable {
   private volatile @Nullable Path socketFile;
   private volatile boolean isClosed;
 
+  /// Not null if this is the node port.
+  private volatile @Nullable NodePortMembers members;
+
+  /// Not null while the clients of the node port use this member.
+  private volatile NodePortMembers.@Nullable Attachment attachment;
+
   /// Gives each event loop a dispatcher of its own.
   public Listener(
       IoTransport transport,
@@ -104,6 +111,23 @@ public final class Listener implements AutoCloseable {
       EventLoop loop = (EventLoop) each;
       ReplyGate gate = new ReplyGate(loop, watermark);
       commandLoops.put(loop, new CommandLoop(loop, dispatchers.get(), gate, batchEnd));
+    }
+  }
+
+  /// Makes this the listener of the node port, before that is bound.
+  ///
+  /// @param own its member, which has no data
+  public NodePortMembers asNodePort(LocalMember own) {
+    NodePortMembers made = new NodePortMembers(own, commandLoops.values());
+    members = made;
+    return made;
+  }
+
+  /// Lets this member execute commands for the clients of the node port, until [#close]. Does
+  /// nothing after that.
+  public synchronized void attachTo(NodePortMembers port, LocalMember member) {
+    if (!isClosed) {
+      attachment = port.attach(member, commandLoops);
     }
   }
 
@@ -270,13 +294,16 @@ public final class Listener implements AutoCloseable {
         .toList();
   }
 
-  /// Closes all clients that are connected, with whatever they have not been answered yet, but for
-  /// those of the node's own port: they go on with other members, or end behind the answers that
-  /// may still leave if they await one of this member that may not. Those that connect from now on
-  /// are served. When the stage ends, no event loop is in the middle of a command that began before
-  /// the call.
+  /// Closes all clients of this member, with whatever they have not been answered yet. Clients of
+  /// the node port go on with other members, unless they await a reply that may not leave any more.
+  /// Those that connect from now on are served. When the stage ends, no event loop is in the middle
+  /// of a command that began before the call.
   public CompletionStage<?> closeClients() {
-    return closeClients(false);
+    NodePortMembers.Attachment port = attachment;
+    if (port == null) {
+      return closeClients(false);
+    }
+    return CompletableFuture.allOf(port.endTenure(), closeClients(false).toCompletableFuture());
   }
 
   private CompletionStage<?> closeClients(boolean isAnswering) {
@@ -318,14 +345,26 @@ public final class Listener implements AutoCloseable {
             .toArray(CompletableFuture[]::new));
   }
 
-  /// Stops listening and closes all clients; the event loops go on.
+  /// Stops listening and closes all clients of this member; the event loops go on, and so do the
+  /// clients of the node port if that is another listener.
   @Override
   public void close() {
-    isClosed = true;
+    CompletableFuture<?> detached = detach();
     removeSocketFile();
     channels.forEach(channel -> channel.close().awaitUninterruptibly());
     endServices();
     clients.close().awaitUninterruptibly(CLOSE_MS);
+    detached.join();
+  }
+
+  private synchronized CompletableFuture<?> detach() {
+    isClosed = true;
+    NodePortMembers.Attachment port = attachment;
+    attachment = null;
+    if (port == null) {
+      return CompletableFuture.completedFuture(true);
+    }
+    return port.detach(LAST_ANSWERS_MS);
   }
 
   /// Once only, and while it listens: after that the path may be another's.
@@ -417,12 +456,15 @@ public final class Listener implements AutoCloseable {
         return null;
       }
       CommandLoop loop = Objects.requireNonNull(commandLoops.get(channel.eventLoop()));
+      MemberLoops local =
+          forwarding == null ? null : Objects.requireNonNull(members).of(channel.eventLoop());
       Connection opened =
           new Connection(
               channel,
               prepare.apply(channel),
               entrance,
               forwarding,
+              local,
               loop,
               limits,
               connection -> sessions.open(connection.outbox(), connection));

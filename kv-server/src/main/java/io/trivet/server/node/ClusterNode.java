@@ -58,7 +58,7 @@ final class ClusterNode implements ServingPart, MapAccess {
     this.peers = new ClusterPeers(node, config, table, addresses);
     this.maps = new NodeMap(node, config, table, new Maps());
     this.keeper = new MapKeeper(config, table, peers.unlessRemoved(maps::follow));
-    this.port = new NodePort(node, config, table, health, this::seenFrom);
+    this.port = new NodePort(node, config, table, this::seenFrom);
     this.members = new ShardMembers(node, config, table, health, port, this::seenFrom, peers::tell);
   }
 

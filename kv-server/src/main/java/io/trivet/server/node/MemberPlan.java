@@ -34,7 +34,7 @@ record MemberPlan(
     /// Listens on the addresses that the member's configuration comes to.
     ///
     /// @throws IOException if an address is not to be had
-    void open(Listener listener, Config config) throws IOException;
+    void open(Listener listener, Config config, Services services) throws IOException;
   }
 
   /// The only member of a node, which goes by all that the node's file says.
@@ -44,7 +44,7 @@ record MemberPlan(
         node::ofMember,
         () -> null,
         null,
-        (listener, _) -> ports.openForNode(listener, null),
+        (listener, _, _) -> ports.openForNode(listener, null),
         waiting,
         () -> {});
   }

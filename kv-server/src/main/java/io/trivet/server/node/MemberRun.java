@@ -370,7 +370,7 @@ final class MemberRun {
   ///
   /// @throws IOException if an address is not to be had
   void serve() throws IOException {
-    plan.doors().open(listener, config);
+    plan.doors().open(listener, config, services);
     if (group != null) {
       group.begin();
     }

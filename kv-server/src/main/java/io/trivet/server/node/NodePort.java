@@ -1,7 +1,10 @@
 package io.trivet.server.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapShard;
+import io.trivet.raft.map.MemberRole;
 import io.trivet.raft.peer.PeerProtocol;
 import io.trivet.raft.peer.PeerTransport;
 import io.trivet.server.cluster.ClusterTable;
@@ -10,58 +13,65 @@ import io.trivet.server.config.Config;
 import io.trivet.server.config.GroupOptions;
 import io.trivet.server.forward.ForwardPort;
 import io.trivet.server.forward.Forwarding;
-import io.trivet.server.metrics.Health;
 import io.trivet.server.net.Listener;
+import io.trivet.server.net.NodePortMembers;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.HexId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The node port of a cluster node, and the connections over which other nodes forward commands.
 ///
-/// Until the node has a map, an attendant without data answers there, so that it can be given one.
-/// After that the port belongs to the home member: that of the shard whose preferred primary this
-/// node is, since most commands can then be executed locally. A node without a running home member
-/// serves the port through a member without data.
+/// A member without data owns the port from its opening until the node stops, and the members of
+/// shards attach to it while they run (ADR 0064). It opens when the home member serves or has
+/// failed. Before that an attendant may answer there, so that the node can be given its map.
 ///
 /// Threads: any.
 final class NodePort {
   private final Node node;
   private final Config config;
   private final ClusterTable table;
-  private final Health health;
   private final IntFunction<ClusterAccess> views;
   private final ForwardPort forwards;
   private final HostedMember attendant;
+  private final HostedMember owner;
   private final AtomicBoolean isAttended = new AtomicBoolean();
-  private final AtomicInteger homeShard = new AtomicInteger(ClusterAccess.NO_SHARD);
+
+  /// The members that serve before the port is open, by shard.
+  @GuardedBy("this")
+  private final Map<Integer, Running> early = new HashMap<>();
+
+  private volatile int homeShard = ClusterAccess.NO_SHARD;
   private volatile @Nullable PeerTransport transport;
-  private volatile @Nullable HostedMember standIn;
-  private volatile @Nullable Forwarding forwarding; // of the present home
-  private volatile boolean isOpen;
+  private volatile @Nullable Open open;
   private volatile boolean isLeaving;
 
+  private record Running(Listener listener, Services services) {}
+
+  /// @param services of the member that owns the port
+  private record Open(NodePortMembers members, Services services) {
+    void attach(Running member) {
+      member.listener().attachTo(members, member.services().shareWith(services));
+    }
+  }
+
   /// @param views the cluster as the port of a shard sees it
-  NodePort(
-      Node node,
-      Config config,
-      ClusterTable table,
-      Health health,
-      IntFunction<ClusterAccess> views) {
+  NodePort(Node node, Config config, ClusterTable table, IntFunction<ClusterAccess> views) {
     this.node = node;
     this.config = config;
     this.table = table;
-    this.health = health;
     this.views = views;
     this.forwards = new ForwardPort(GroupOptions.peerVersions(config));
-    this.attendant = withoutShard((listener, _) -> node.ports().openForNode(listener, null));
+    this.attendant = withoutShard((listener, _, _) -> node.ports().openForNode(listener, null));
+    this.owner = withoutShard((listener, _, services) -> serve(listener, services));
   }
 
   /// Takes forwarding connections on the peer port.
@@ -72,71 +82,112 @@ final class NodePort {
   /// Has the attendant open the port, once. A home member without a vote opens no port before the
   /// other nodes have the map, and whoever brings it to them asks this node for it.
   void attend() throws IOException {
-    if (!isOpen && isAttended.compareAndSet(false, true)) {
+    if (open == null && isAttended.compareAndSet(false, true)) {
       attendant.start();
     }
   }
 
-  /// The node has a map, and is about to start its members of these shards.
-  void begin(List<MapShard> shards, PeerTransport peers) {
+  /// The node has a map, and is about to start its members.
+  void begin(PeerTransport peers) {
     transport = peers;
-    if (shards.isEmpty()) {
-      serveWithoutHome();
-      return;
-    }
-    homeShard.set(
-        shards.stream()
-            .filter(shard -> shard.preferred().equals(table.self()))
-            .findFirst()
-            .orElse(shards.getFirst())
-            .number());
+    homeShard = wantedHome();
+    table.listen(() -> {
+      if (wantedHome() != homeShard) {
+        var _ = Server.startThread("node-port", this::followHome);
+      }
+    });
+    var _ = Server.startThread("node-port", this::followHome);
   }
 
-  /// The member of a shard takes clients, for the first time or after a restart.
-  ///
-  /// @throws IOException if it is the home member and the port is not available
-  void opened(int shard, Listener listener) throws IOException {
+  /// The shard whose member executes commands without keys: the first that prefers this node as its
+  /// primary, else the first that stays here; 0 if there is none.
+  private int wantedHome() {
+    NodeId self = table.self();
+    List<MapShard> shards =
+        Objects.requireNonNull(table.facts().map()).shards().stream()
+            .filter(shard -> shard.wantedRole(self) != MemberRole.NONE)
+            .toList();
+    return shards.stream()
+        .filter(shard -> shard.preferred().equals(self))
+        .findFirst()
+        .or(() -> shards.stream().findFirst())
+        .map(MapShard::number)
+        .orElse(ClusterAccess.NO_SHARD);
+  }
+
+  private synchronized void followHome() {
+    homeShard = wantedHome();
+    Open present = open;
+    if (present != null && !isLeaving) {
+      present.members().prefer(homeShard);
+    } else if (homeShard == ClusterAccess.NO_SHARD || early.containsKey(homeShard)) {
+      openOnce();
+    }
+  }
+
+  /// The member of a shard takes clients, for the first time or after a restart. It stays attached
+  /// until its listener is closed.
+  synchronized void opened(int shard, Listener listener, Services services) {
     String clusterId = Objects.requireNonNull(table.facts().map()).clusterId();
     forwards.open(HexId.ofShard(clusterId, shard), listener::take);
-    if (homeShard.get() == shard) {
-      open(listener, shard);
+    Running member = new Running(listener, services);
+    Open present = open;
+    if (present != null) {
+      present.attach(member);
+      return;
+    }
+    early.put(shard, member);
+    if (shard == homeShard) {
+      openOnce();
     }
   }
 
   /// The member of a shard waits for other nodes before it takes clients.
   void waits(int shard) throws IOException {
-    if (homeShard.get() == shard) {
+    if (shard == homeShard) {
       attend();
     }
   }
 
   /// The member of a shard failed to start. The port must not wait for it.
-  void failed(int shard) {
-    if (homeShard.compareAndSet(shard, ClusterAccess.NO_SHARD)) {
-      serveWithoutHome();
+  synchronized void failed(int shard) {
+    if (shard == homeShard) {
+      openOnce();
     }
-  }
-
-  private void serveWithoutHome() {
-    HostedMember member =
-        withoutShard((listener, _) -> {
-          table.opens();
-          open(listener, ClusterAccess.NO_SHARD);
-        });
-    member.bind(health);
-    standIn = member;
-    var _ = Server.startThread("node-port", () -> start(member));
   }
 
   /// A node that cannot open its port exits, or whoever waits for its start would wait for ever.
-  private void start(HostedMember member) {
-    try {
-      member.start();
-    } catch (IOException e) {
-      if (!isLeaving) {
-        node.fail().accept(e);
-      }
+  @GuardedBy("this")
+  private void openOnce() {
+    if (open != null || isLeaving) {
+      return;
     }
+    try {
+      attendant.leave();
+      attendant.close(false);
+      owner.start();
+    } catch (IOException e) {
+      node.fail().accept(e);
+    }
+  }
+
+  private synchronized void serve(Listener listener, Services services) throws IOException {
+    Open made = new Open(listener.asNodePort(services.member()), services);
+    made.members().prefer(homeShard);
+    early.values().forEach(made::attach);
+    early.clear();
+    table.opens();
+    forwards.openForNode(listener::take);
+    node.ports()
+        .openForNode(
+            listener,
+            new Forwarding(
+                Objects.requireNonNull(transport),
+                views.apply(ClusterAccess.NO_SHARD),
+                node.commands(),
+                () -> config.get(ClusterOptions.FORWARD_TIMEOUT_MS),
+                node.clock()));
+    open = made;
   }
 
   private HostedMember withoutShard(MemberPlan.Doors doors) {
@@ -157,58 +208,34 @@ final class NodePort {
     return config.ofNodePort(map == null ? Map.of() : map.settings());
   }
 
-  /// Moves the port from the attendant to the home member.
-  private void open(Listener listener, int shard) throws IOException {
-    attendant.leave();
-    attendant.close(false);
-    Forwarding before = forwarding;
-    if (before != null) {
-      before.close();
-    }
-    Forwarding opened =
-        new Forwarding(
-            Objects.requireNonNull(transport),
-            views.apply(shard),
-            () -> config.get(ClusterOptions.FORWARD_TIMEOUT_MS),
-            node.clock());
-    forwarding = opened;
-    forwards.openForNode(listener::take);
-    node.ports().openForNode(listener, opened);
-    isOpen = true;
-  }
-
   /// Whether the port executes and forwards commands.
   boolean isOpen() {
-    return isOpen;
+    return open != null;
   }
 
   /// Whether the port answers, if only to take a map.
   boolean hasStarted() {
-    HostedMember member = standIn;
-    return (isOpen || attendant.hasStarted()) && (member == null || !member.isRecovering());
+    return open != null || attendant.hasStarted();
   }
 
-  /// The addresses of the port, unless a home member serves it.
+  /// The addresses of the port.
   List<InetSocketAddress> addresses() {
-    return members().stream().flatMap(member -> member.addresses().stream()).toList();
+    return Stream.of(attendant, owner).flatMap(member -> member.addresses().stream()).toList();
   }
 
-  /// Disconnects its clients. Call it before the members leave: the attendant's start runs on the
-  /// home member's thread, and would swallow that member's interrupt.
+  /// Disconnects its clients, behind their last replies. Call it before the members leave: they
+  /// give those replies, and the attendant's start would swallow the home member's interrupt.
   void leave() {
-    isLeaving = true;
-    members().forEach(HostedMember::leave);
+    synchronized (this) {
+      isLeaving = true;
+    }
+    attendant.leave();
+    owner.leave();
   }
 
   /// Frees what is left, after [#leave].
   void close() throws IOException {
-    for (HostedMember member : members()) {
-      member.close(false);
-    }
-  }
-
-  private List<HostedMember> members() {
-    HostedMember member = standIn;
-    return member == null ? List.of(attendant) : List.of(attendant, member);
+    attendant.close(false);
+    owner.close(false);
   }
 }

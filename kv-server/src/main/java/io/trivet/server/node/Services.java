@@ -18,6 +18,7 @@ import io.trivet.server.session.ClientMemory;
 import io.trivet.server.session.ClientPause;
 import io.trivet.server.session.ClientRegistry;
 import io.trivet.server.session.LatencyMonitor;
+import io.trivet.server.session.LocalMember;
 import io.trivet.server.session.Monitors;
 import io.trivet.server.session.Outbox;
 import io.trivet.server.session.ServerParts;
@@ -172,9 +173,23 @@ final class Services implements AutoCloseable {
     return new PrimaryAnnouncement(channels, groupId);
   }
 
+  /// This member, as its own clients see it.
+  LocalMember member() {
+    return clients.member(access());
+  }
+
+  /// This member, as the clients of the node port see it.
+  LocalMember shareWith(Services port) {
+    return clients.shareWith(port.clients, port.access(), access());
+  }
+
+  private ServerAccess access() {
+    return Objects.requireNonNull(access, "access");
+  }
+
   /// The session of a client that has connected.
   Session openSession(Outbox outbox, ClientLink client) {
-    return clients.open(Objects.requireNonNull(access, "access"), outbox, client);
+    return clients.open(access(), outbox, client);
   }
 
   @Override
@@ -186,7 +201,7 @@ final class Services implements AutoCloseable {
 
   private void sweep(ServerAccess access) {
     clients.sweep(access);
-    access.backups().sweep(client -> clients.find(client) != null);
+    access.backups().sweep(clients::isConnected);
     access.storage().keyspaceBytes(); // so that the peak is seen
   }
 

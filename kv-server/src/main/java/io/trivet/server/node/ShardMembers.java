@@ -97,7 +97,7 @@ final class ShardMembers implements MemberRunner {
         new ShardDirectories(config.get(DurabilityOptions.DIR), peering.side().raft().tombstones());
     MemberHost host = new MemberHost(config, table, store, this, thread, disk);
     begun = new Begun(peering, clients, thread, host);
-    port.begin(map.shardsOf(table.self()), peering.side().transport());
+    port.begin(peering.side().transport());
     host.begin();
   }
 
@@ -107,7 +107,7 @@ final class ShardMembers implements MemberRunner {
 
   @Override
   public void divide(int ports, int copies) {
-    begun().clients().divide(ports, copies);
+    begun().clients().divide(ports + 1, copies); // the node port has its own clients
     node.shares().divide(copies);
   }
 
@@ -129,7 +129,7 @@ final class ShardMembers implements MemberRunner {
             () -> configOf(freed.shard(), freed.portOffset(), "", List.of(), settings()),
             () -> null,
             views.apply(freed.shard()),
-            (listener, member) -> node.ports().openForShard(listener, member),
+            (listener, member, _) -> node.ports().openForShard(listener, member),
             () -> {},
             () -> {});
     Metrics unread = new Metrics();
@@ -277,12 +277,12 @@ final class ShardMembers implements MemberRunner {
       return configOf(now.shard(), now.portOffset(), now.groupId(), now.members(), now.settings());
     }
 
-    private void open(Listener listener, Config member) throws IOException {
+    private void open(Listener listener, Config member, Services services) throws IOException {
       table.opens();
       if (NetworkOptions.mainPort(member) != NetworkOptions.mainPort(config)) { // offset 0: none
         node.ports().openForShard(listener, member);
       }
-      port.opened(spec.shard(), listener);
+      port.opened(spec.shard(), listener, services);
     }
 
     private void roleChanged() {

@@ -138,6 +138,9 @@ public enum ErrorText {
   IN_DOUBT(
       "INDOUBT The connection to the primary of this shard broke: the command may have been"
           + " executed, or not"),
+  MEMBER_STOPPED(
+      "INDOUBT The shard member that ran this command has stopped: the command may have been"
+          + " executed, or not"),
   SHARD_DOWN(
       "SHARDDOWN No primary serves shard %s at the moment: nothing of this command was executed"
           + " there"),

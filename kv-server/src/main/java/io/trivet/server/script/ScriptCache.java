@@ -31,6 +31,8 @@ public final class ScriptCache {
   private long bytes; // the same
   private long evicted; // the same
 
+  private volatile Runnable whenFlushed = () -> {};
+
   ScriptCache(Interpreters interpreters, long mostBytes) {
     this.interpreters = interpreters;
     this.mostBytes = mostBytes;
@@ -92,11 +94,19 @@ public final class ScriptCache {
   }
 
   /// Forgets all.
-  public synchronized void flush() {
-    bySha.clear();
-    evaluated.clear();
-    loaded.clear();
-    bytes = 0;
+  public void flush() {
+    synchronized (this) {
+      bySha.clear();
+      evaluated.clear();
+      loaded.clear();
+      bytes = 0;
+    }
+    whenFlushed.run();
+  }
+
+  /// Runs an action after each [#flush], from now on.
+  public void whenFlushed(Runnable action) {
+    whenFlushed = action;
   }
 
   /// How many were evicted at the bound since the last [#resetEvicted].

@@ -1,8 +1,10 @@
 package io.trivet.server.session;
 
+import io.trivet.raft.SlotRange;
 import io.trivet.server.view.ConnectionType;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +29,16 @@ public interface ClientLink {
 
   /// Through which door it came.
   Entrance entrance();
+
+  /// The member at which a client of the node port begins; null for other clients.
+  default @Nullable LocalMember firstMember() {
+    return null;
+  }
+
+  /// The slots that another node assumes the member to have; null if it names none.
+  default @Nullable SlotRange assumedSlots() {
+    return null;
+  }
 
   /// What carries its bytes.
   ConnectionType type();

@@ -43,6 +43,9 @@ public final class ClientRegistry implements ClientDirectory {
 
   private final AtomicInteger nodeCount = new AtomicInteger();
 
+  /// The clients of the node port, if they use this member too.
+  private volatile @Nullable ClientRegistry nodePort;
+
   /// A registry of clients whose buffers count against `memory`, with those of other members.
   public ClientRegistry(
       Traffic traffic, Monitors monitors, RespEncoder encoder, ClientMemory memory) {
@@ -57,12 +60,40 @@ public final class ClientRegistry implements ClientDirectory {
     Session session =
         new Session(
             lastId.incrementAndGet(), server, outbox, link, encoder, monitors, traffic, memory);
+    LocalMember first = link.firstMember();
+    if (first != null) {
+      session.moveTo(first);
+    }
     sessions.put(session.id(), session);
     memory.add(session);
     counter(session).incrementAndGet();
-    traffic.countAccepted();
+    session.traffic().countAccepted();
     session.whenGone(() -> gone(session));
     return session;
+  }
+
+  /// The member of these clients, as they see it.
+  public LocalMember member(ServerAccess server) {
+    return new LocalMember(server, traffic);
+  }
+
+  /// The same member as the clients of the node port see it: commands about clients mean those of
+  /// that port. From now on its monitors see this member's commands, and SCRIPT FLUSH here makes it
+  /// forget its scripts.
+  public LocalMember shareWith(ClientRegistry port, ServerAccess portServer, ServerAccess server) {
+    nodePort = port;
+    monitors.showAlsoTo(port.monitors);
+    server.scripts().cache().whenFlushed(portServer.scripts().cache()::flush);
+    return member(ServerParts.withClients(server, port));
+  }
+
+  /// Whether a client with this [Session#idAtMember] is connected.
+  public boolean isConnected(long idAtMember) {
+    ClientRegistry port = nodePort;
+    if (port != null && idAtMember < 0) {
+      return port.sessions.containsKey(-idAtMember);
+    }
+    return sessions.containsKey(Math.abs(idAtMember));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.trivet.server.session;
 
 import io.trivet.raft.PeerVersions;
+import io.trivet.raft.SlotRange;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
@@ -9,9 +10,11 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
+import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.ServingState;
 import io.trivet.server.view.ShardFacts;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// What a client of a shard's port is answered where the member does not serve its command, as
@@ -27,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// MOVED names only a primary that has said that it serves. While there is none the command is held
 /// back, until the shard has been without one for [Router#WAIT_MS]; then it gets CLUSTERDOWN.
+///
+/// A member's slots are those that its group has committed, and the map's only until then (E9).
 ///
 /// Threads: the session's event loop. One for each client.
 final class ClusterRules {
@@ -90,36 +95,39 @@ final class ClusterRules {
     if (beyondCluster != null) {
       return new Route.Refuse.Rejected(beyondCluster);
     }
-    ServingState serving = member.server().group().serving();
+    GroupAccess group = member.server().group();
+    ServingState serving = group.serving();
     if (session.entrance() == Entrance.NODE
         && (serving instanceof ServingState.Serving || leavesKeysAlone(spec))) {
       return member.route(); // what is not here is forwarded, a transaction at EXEC
     }
-    boolean writes = RoleRules.writes(spec, session.transaction());
-    boolean usesData = writes || RoleRules.reads(spec, session.transaction());
+    SlotRange range = group.range();
+    if (wantsPrimary() && isMisdirected(spec, serving, range)) {
+      return rejected(member, ErrorText.CLUSTER_DOWN);
+    }
+    Transaction transaction = session.transaction();
+    boolean writes = RoleRules.writes(spec, transaction);
+    boolean usesData = writes || RoleRules.reads(spec, transaction);
     if (!usesData && session.entrance() != Entrance.MEMBER) {
       return member.route(); // messages reach all nodes, whoever has their slot
     }
     ClusterFacts facts = cluster.facts();
     boolean joinsSlots = session.entrance().joinsSlots();
-    int slot = keySlot.of(spec, request, session.transaction(), joinsSlots ? facts : null);
+    int slot = keySlot.of(spec, request, transaction, joinsSlots ? facts : null, range);
     if (slot == KeySlot.NONE) {
       return usesData ? withoutKeys(member, serving, spec, writes) : member.route();
     }
     if (slot == KeySlot.SEVERAL) {
       return rejected(member, isEarly() ? ErrorText.SLOT_NOT_SERVED : ErrorText.CROSS_SLOT);
     }
-    ShardFacts shard = facts.ofSlot(slot);
-    if (shard == null) {
-      return rejected(member, ErrorText.SLOT_NOT_SERVED);
-    }
-    if (shard.number() != member.shard()) {
-      return isEarly() // such a client may know nothing of MOVED
-          ? rejected(member, ErrorText.SLOT_NOT_SERVED)
-          : elsewhere(member, shard, slot, facts);
+    if (!isOwn(slot, member, serving, range, facts)) {
+      return ofOtherShard(member, slot, facts);
     }
     if (!usesData) {
       return member.route(); // as in Redis, clients may listen to a standby
+    }
+    if (wantsPrimary() && keySlot.needsSeveralSlots(spec, request, transaction, slot)) {
+      member.traffic().countMultiSlot();
     }
     return switch (serving) {
       case ServingState.Serving _ -> member.route();
@@ -128,8 +136,44 @@ final class ClusterRules {
       case ServingState.Standby standby when !writes && mayReadStandby() ->
           unlessStale(member, standby, spec);
       case ServingState.Standby _, ServingState.Voter _, ServingState.Unsettled _ ->
-          elsewhere(member, shard, slot, facts);
+          elsewhere(member, Objects.requireNonNull(facts.ofSlot(slot)), slot, facts);
     };
+  }
+
+  /// Whether another node must send this request elsewhere, whatever its keys are: it assumes other
+  /// slots than this member has, or wants keys tracked by a member that is not primary.
+  private boolean isMisdirected(CommandSpec spec, ServingState serving, @Nullable SlotRange range) {
+    SlotRange assumed = session.assumedSlots();
+    return (assumed != null && range != null && !assumed.equals(range))
+        || (!isPrimary(serving) && spec.name().equals("client|tracking"));
+  }
+
+  static boolean isPrimary(ServingState state) {
+    return state instanceof ServingState.Serving || state instanceof ServingState.TooFewCopies;
+  }
+
+  /// Only a primary is sure to know its group's newest range. Others need the facts to agree.
+  private static boolean isOwn(
+      int slot,
+      LocalMember member,
+      ServingState serving,
+      @Nullable SlotRange range,
+      ClusterFacts facts) {
+    if (range != null && (isPrimary(serving) || !range.contains(slot))) {
+      return range.contains(slot);
+    }
+    ShardFacts shard = facts.ofSlot(slot);
+    return shard != null && shard.number() == member.shard();
+  }
+
+  private Route ofOtherShard(LocalMember member, int slot, ClusterFacts facts) {
+    ShardFacts shard = facts.ofSlot(slot);
+    if (facts.map() == null || isEarly()) { // such a client may know nothing of MOVED
+      return rejected(member, ErrorText.SLOT_NOT_SERVED);
+    }
+    return shard == null || shard.number() == member.shard()
+        ? new Route.Wait.Primary(facts, nowNs()) // split off, and its new shard does not serve yet
+        : elsewhere(member, shard, slot, facts);
   }
 
   private Route unlessStale(LocalMember member, ServingState.Standby standby, CommandSpec spec) {

@@ -1,5 +1,6 @@
 package io.trivet.server.session;
 
+import io.trivet.raft.SlotRange;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
@@ -24,27 +25,64 @@ public final class KeySlot {
   private static final int SLOT_WORD = 2;
 
   private final KeyPositions positions = new KeyPositions();
+  private boolean hasJoined;
 
   /// A slot, [#NONE] or [#SEVERAL]. EXEC has the keys of all that is queued.
   ///
   /// @param joined if given, the slots of a shard count as one: the first key's is told
   public int of(
       CommandSpec spec, Request request, Transaction transaction, @Nullable ClusterFacts joined) {
-    if (spec.handler() != FlowHandler.EXEC) {
-      return of(spec, request, joined, NONE);
-    }
+    return of(spec, request, transaction, joined, null);
+  }
+
+  /// The same for a member that knows its own slots better than the facts do (E9).
+  ///
+  /// @param own null if it does not
+  public int of(
+      CommandSpec spec,
+      Request request,
+      Transaction transaction,
+      @Nullable ClusterFacts joined,
+      @Nullable SlotRange own) {
+    hasJoined = false;
+    return spec.handler() == FlowHandler.EXEC
+        ? ofQueue(transaction, joined, own)
+        : ofRequest(spec, request, joined, own, NONE);
+  }
+
+  /// The same for all that is queued.
+  int ofQueue(Transaction transaction, @Nullable ClusterFacts joined, @Nullable SlotRange own) {
     int slot = NONE;
     for (Transaction.Queued queued : transaction.queued()) {
-      slot = of(queued.spec(), queued.request(), joined, slot);
+      slot = ofRequest(queued.spec(), queued.request(), joined, own, slot);
     }
     return slot;
   }
 
+  /// Whether the request for which [#of] last returned `slot` needs several slots to be in one
+  /// shard. Watched keys count for EXEC; a command that can be partitioned does not.
+  boolean needsSeveralSlots(CommandSpec spec, Request request, Transaction transaction, int slot) {
+    if (spec.handler() == FlowHandler.EXEC) {
+      return hasJoined
+          || (slot >= 0
+              && transaction.watched().stream()
+                  .anyMatch(key -> Slot.of(key.key().array()) != slot));
+    }
+    return hasJoined
+        && !transaction.isOpen()
+        && !(spec.hints().contains("request_policy:multi_shard") && spec.isDivisible(request));
+  }
+
   /// @param known what the keys of other commands have come to
-  private int of(CommandSpec spec, Request request, @Nullable ClusterFacts joined, int known) {
+  private int ofRequest(
+      CommandSpec spec,
+      Request request,
+      @Nullable ClusterFacts joined,
+      @Nullable SlotRange own,
+      int known) {
     if (!spec.hasKeys() || !spec.keys(request, positions)) {
       return joined != null && spec.has(CommandFlag.NAMES_SLOT)
-          ? named(request, joined, known)
+          ? named(request, joined, own, known)
           : known;
     }
     int slot = known;
@@ -52,24 +90,35 @@ public final class KeySlot {
       int next = of(request, positions.word(i));
       if (slot == NONE) {
         slot = next;
-      } else if (slot != next && !isSameShard(joined, slot, next)) {
-        return SEVERAL;
+      } else if (slot != next) {
+        if (!isSameShard(joined, own, slot, next)) {
+          return SEVERAL;
+        }
+        hasJoined = true;
       }
     }
     return slot;
   }
 
   /// The same for a request that names a slot. What is none the command refuses, wherever it is.
-  private static int named(Request request, ClusterFacts joined, int known) {
+  private static int named(
+      Request request, ClusterFacts joined, @Nullable SlotRange own, int known) {
     long slot = request.isInt64(SLOT_WORD) ? request.int64(SLOT_WORD) : NONE;
     if (slot < 0 || slot >= Slot.COUNT) {
       return known;
     }
-    return known == NONE || isSameShard(joined, known, (int) slot) ? (int) slot : SEVERAL;
+    return known == NONE || isSameShard(joined, own, known, (int) slot) ? (int) slot : SEVERAL;
   }
 
-  private static boolean isSameShard(@Nullable ClusterFacts facts, int slot, int other) {
-    return facts != null && slot >= 0 && Objects.equals(facts.ofSlot(slot), facts.ofSlot(other));
+  private static boolean isSameShard(
+      @Nullable ClusterFacts facts, @Nullable SlotRange own, int slot, int other) {
+    if (facts == null || slot < 0) {
+      return false;
+    }
+    if (own != null && (own.contains(slot) || own.contains(other))) {
+      return own.contains(slot) && own.contains(other);
+    }
+    return Objects.equals(facts.ofSlot(slot), facts.ofSlot(other));
   }
 
   /// The slot of one word.

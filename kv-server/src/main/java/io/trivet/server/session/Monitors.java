@@ -19,11 +19,18 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /// quoted, a large value would take several times its size of the heap.
 ///
 /// Threads: any; a line is handed over on the loop of the client that sees it. While nobody looks a
-/// command costs one read.
+/// command costs a few reads.
 public final class Monitors {
   private static final int MOST_SHOWN_BYTES = 1 << 20;
 
   private final List<Session> sessions = new CopyOnWriteArrayList<>();
+
+  private volatile List<Session> ofNodePort = List.of();
+
+  /// Shows all commands to the monitors of the node port too.
+  void showAlsoTo(Monitors nodePort) {
+    ofNodePort = nodePort.sessions;
+  }
 
   void add(Session session) {
     sessions.add(session);
@@ -35,7 +42,7 @@ public final class Monitors {
 
   /// Whether nobody looks.
   public boolean isEmpty() {
-    return sessions.isEmpty();
+    return sessions.isEmpty() && ofNodePort.isEmpty();
   }
 
   /// Shows a command.
@@ -45,6 +52,9 @@ public final class Monitors {
   public void show(CommandSpec spec, Request request, int database, String source, long nowUs) {
     byte[] line = line(spec, request, database, source, nowUs);
     for (Session each : sessions) {
+      each.buffers().show(line);
+    }
+    for (Session each : ofNodePort) {
       each.buffers().show(line);
     }
   }

@@ -1,6 +1,7 @@
 package io.trivet.server.session;
 
 import io.trivet.raft.PeerVersions;
+import io.trivet.raft.SlotRange;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
@@ -13,11 +14,12 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
-import io.trivet.server.view.ServingState;
+import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.ShardFacts;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Which member executes a request from the node port, whose clients see one server.
@@ -39,6 +41,9 @@ final class NodePortRules {
   /// The numbers of the shards that the client has written to, or has had a transaction on.
   private final BitSet written = new BitSet();
 
+  /// The layout by which its last WATCH was forwarded.
+  private int watchLayout;
+
   NodePortRules(Session session, LocalShards members, InFlight inFlight) {
     this.session = session;
     this.members = members;
@@ -49,6 +54,10 @@ final class NodePortRules {
   /// The member to which a route of [#route] leads.
   LocalMember member(Route.Local route) {
     return Objects.requireNonNull(members.of(route.shard()));
+  }
+
+  void wroteTo(int shard) {
+    written.set(shard);
   }
 
   Route route(CommandSpec spec, Request request) {
@@ -71,26 +80,70 @@ final class NodePortRules {
     if (reach == Reach.LISTENERS || reach == Reach.EVERYTHING || reach == Reach.WRITTEN) {
       return inFlight.isIdle() ? withoutKeys(reach, spec, request, facts) : Route.Wait.EARLIER;
     }
-    int slot = keySlot.of(spec, request, session.transaction(), facts);
-    if (reach == Reach.TRANSACTION) {
-      return transaction(slot, facts);
+    return byKeys(reach, spec, request, facts);
+  }
+
+  private Route byKeys(Reach reach, CommandSpec spec, Request request, ClusterFacts facts) {
+    Transaction transaction = session.transaction();
+    if ((reach == Reach.TRANSACTION || reach == Reach.WATCHED)
+        && inFlight.watchedShard() != NO_SHARD
+        && watchLayout != facts.layout()) {
+      transaction.loseWatch(); // a watched key may be in another shard now
     }
-    if (slot == KeySlot.SEVERAL) {
+    int slot = keySlot.of(spec, request, transaction, facts);
+    if (!facts.coversAllSlots()
+        && (slot == KeySlot.SEVERAL || (slot != KeySlot.NONE && facts.ofSlot(slot) == null))) {
+      return awaitOwner(facts);
+    }
+    Route route;
+    if (reach == Reach.TRANSACTION) {
+      route = transaction(slot, facts);
+    } else if (slot == KeySlot.SEVERAL) {
       return reach == Reach.PARTS && spec.isDivisible(request) && spec.keys(request, positions)
           ? parts(spec, request, facts)
           : crossShard();
+    } else {
+      ShardFacts shard = slot == KeySlot.NONE ? anyShard(facts) : facts.ofSlot(slot);
+      route = toShard(Objects.requireNonNull(shard), reach, spec, request, facts);
     }
-    ShardFacts shard = slot == KeySlot.NONE ? anyShard(facts) : facts.ofSlot(slot);
-    return shard == null ? home() : toShard(shard, reach, spec, request);
+    if (keySlot.needsSeveralSlots(spec, request, transaction, slot)
+        && route instanceof Route.Local local) {
+      member(local).traffic().countMultiSlot(); // a primary elsewhere counts for itself
+    }
+    return route;
+  }
+
+  private Route awaitOwner(ClusterFacts facts) {
+    return new Route.Wait.Primary(facts, session.server().clock().monotonicNs());
   }
 
   private Route home() {
-    return members.home().route();
+    return to(members.home());
+  }
+
+  private Route to(LocalMember member) {
+    return member.shard() != session.member().shard() && session.outbox().isBacklogged()
+        ? Route.Wait.COMMIT
+        : member.route();
+  }
+
+  /// A message must not be heard before the client's earlier writes are committed. The member that
+  /// publishes it waits only for its own.
+  private Route behindCommits(Route route) {
+    if (!(route instanceof Route.Local local)) {
+      return route;
+    }
+    Outbox outbox = session.outbox();
+    boolean stays = local.shard() == session.member().shard();
+    return (stays ? outbox.holdsDataElsewhere() : outbox.holdsData()) ? Route.Wait.COMMIT : route;
   }
 
   private Route withoutKeys(Reach reach, CommandSpec spec, Request request, ClusterFacts facts) {
     if (reach == Reach.LISTENERS) {
-      return home();
+      return behindCommits(home());
+    }
+    if (!facts.coversAllSlots()) {
+      return awaitOwner(facts);
     }
     if (reach == Reach.WRITTEN) {
       return ifWellFormed(spec, request, copies(facts));
@@ -110,7 +163,7 @@ final class NodePortRules {
   }
 
   /// A malformed request is refused before any part of it is executed.
-  private static Route ifWellFormed(CommandSpec spec, Request request, Route route) {
+  static Route ifWellFormed(CommandSpec spec, Request request, Route route) {
     try {
       spec.parse(request);
       return route;
@@ -148,7 +201,8 @@ final class NodePortRules {
     return own == null ? facts.shards().getFirst() : own;
   }
 
-  private Route toShard(ShardFacts shard, Reach reach, CommandSpec spec, Request request) {
+  private Route toShard(
+      ShardFacts shard, Reach reach, CommandSpec spec, Request request, ClusterFacts facts) {
     if (spec.mayWrite()) {
       written.set(shard.number());
     }
@@ -157,14 +211,17 @@ final class NodePortRules {
       return reach == Reach.WATCHED && watchesOtherThan(shard) ? crossShard() : toLocal(primary);
     }
     if (reach == Reach.SHARD || reach == Reach.PARTS) {
-      return new Route.Forward(Route.Forward.Kind.COMMAND, shard);
+      return new Route.Forward(Route.Forward.Kind.COMMAND, facts, shard);
     }
     if (!inFlight.isIdle()) {
       return Route.Wait.EARLIER;
     }
-    return reach == Reach.WATCHED
-        ? new Route.Forward(Route.Forward.Kind.WATCH, shard)
-        : ifWellFormed(spec, request, new Route.Forward(Route.Forward.Kind.BLOCKING, shard));
+    if (reach == Reach.WATCHED) {
+      watchLayout = facts.layout();
+      return new Route.Forward(Route.Forward.Kind.WATCH, facts, shard);
+    }
+    return ifWellFormed(
+        spec, request, new Route.Forward(Route.Forward.Kind.BLOCKING, facts, shard));
   }
 
   /// The member on this node that serves a shard; null if there is none. A client that tracks keys
@@ -174,15 +231,18 @@ final class NodePortRules {
     if (member == null || session.tracker() != null) {
       return null;
     }
-    ServingState state = member.server().group().serving();
-    return state instanceof ServingState.Serving || state instanceof ServingState.TooFewCopies
-        ? member
-        : null;
+    GroupAccess group = member.server().group();
+    if (!ClusterRules.isPrimary(group.serving())) {
+      return null;
+    }
+    // Around a split the facts lag behind. A forwarded request waits until they have caught up.
+    SlotRange range = group.range();
+    return range == null || range.equals(shard.range()) ? member : null;
   }
 
   /// Requests that were forwarded before the member served must be executed first.
   private Route toLocal(LocalMember primary) {
-    return inFlight.includes(primary.shard()) ? Route.Wait.EARLIER : primary.route();
+    return inFlight.includes(primary.shard()) ? Route.Wait.EARLIER : to(primary);
   }
 
   /// Whether another member on this node watches keys for the client.
@@ -201,12 +261,22 @@ final class NodePortRules {
     if (transaction.isWatchLost()) {
       return watchedKeysChanged();
     }
-    if (facts.shards().size() > 1 && needsAllShards(transaction)) {
+    if (facts.shards().size() > 1 && needsAllShards(transaction, members::reach)) {
       return crossShard();
     }
-    if (!inFlight.isIdle() && reachesOthers(transaction)) {
+    if (!reachesOthers(transaction)) {
+      return toQueuedKeys(transaction, slot, facts);
+    }
+    if (!inFlight.isIdle()) {
       return Route.Wait.EARLIER;
     }
+    Route route = toQueuedKeys(transaction, slot, facts);
+    return route instanceof Route.Forward && session.outbox().holdsData()
+        ? Route.Wait.COMMIT
+        : behindCommits(route);
+  }
+
+  private Route toQueuedKeys(Transaction transaction, int slot, ClusterFacts facts) {
     int forwarded = inFlight.watchedShard();
     if (slot == KeySlot.NONE && forwarded == NO_SHARD && !needsData(transaction)) {
       return withoutData(transaction);
@@ -218,7 +288,7 @@ final class NodePortRules {
           case KeySlot.NONE -> watched == NO_SHARD ? anyShard(facts) : facts.shard(watched);
           default -> facts.ofSlot(slot);
         };
-    return shard == null ? crossShard() : transactionOn(shard, transaction, forwarded);
+    return shard == null ? crossShard() : transactionOn(shard, facts, forwarded);
   }
 
   /// Only the member that watches keys can tell whether they have changed.
@@ -227,11 +297,12 @@ final class NodePortRules {
       return home();
     }
     LocalMember watching = members.of(transaction.watchedShard());
-    return watching == null ? watchedKeysChanged() : watching.route();
+    return watching == null ? watchedKeysChanged() : to(watching);
   }
 
   /// @param forwarded the shard to which the client's WATCH was forwarded, or 0
-  private Route transactionOn(ShardFacts shard, Transaction transaction, int forwarded) {
+  private Route transactionOn(ShardFacts shard, ClusterFacts facts, int forwarded) {
+    Transaction transaction = session.transaction();
     written.set(shard.number());
     if ((forwarded != NO_SHARD && forwarded != shard.number()) || watchesOtherThan(shard)) {
       return crossShard();
@@ -248,7 +319,7 @@ final class NodePortRules {
       return unroutable(new CommandError(ErrorText.NOT_FORWARDED_IN_MULTI, bound.name()));
     }
     return forwarded == NO_SHARD || inFlight.isIdle()
-        ? new Route.Forward(Route.Forward.Kind.TRANSACTION, shard)
+        ? new Route.Forward(Route.Forward.Kind.TRANSACTION, facts, shard)
         : Route.Wait.EARLIER;
   }
 
@@ -261,19 +332,23 @@ final class NodePortRules {
   }
 
   /// SCRIPT LOAD and EXISTS do with one shard: the others get a script when they need it.
-  private boolean needsAllShards(Transaction transaction) {
+  static boolean needsAllShards(Transaction transaction, Function<CommandSpec, Reach> reach) {
     return transaction.queued().stream()
         .map(Transaction.Queued::spec)
         .filter(spec -> !spec.has(CommandFlag.BRINGS_SCRIPT))
         .filter(spec -> !spec.has(CommandFlag.NAMES_SCRIPTS))
-        .anyMatch(spec -> members.reach(spec) == Reach.EVERYTHING);
+        .anyMatch(spec -> reach.apply(spec) == Reach.EVERYTHING);
   }
 
   /// Whether a queued command publishes, or concerns all keys.
   private boolean reachesOthers(Transaction transaction) {
-    return transaction.queued().stream()
-        .map(queued -> members.reach(queued.spec()))
-        .anyMatch(reach -> reach == Reach.LISTENERS || reach == Reach.EVERYTHING);
+    for (Transaction.Queued queued : transaction.queued()) {
+      Reach reach = members.reach(queued.spec());
+      if (reach == Reach.LISTENERS || reach == Reach.EVERYTHING) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// A queued command that would do its work on the session of another member; null if there is
@@ -293,7 +368,7 @@ final class NodePortRules {
     return new Route.Refuse.Unroutable(Reply.absentArray());
   }
 
-  private static Route crossShard() {
+  static Route crossShard() {
     return unroutable(new CommandError(ErrorText.CROSS_SHARD));
   }
 

@@ -6,6 +6,8 @@ import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.trivet.server.commit.ReplyGate;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The replies of one connection, in order, in batches that each wait for a sequence.
@@ -15,11 +17,12 @@ import org.jspecify.annotations.Nullable;
 /// all before it has left. Replies that other nodes give come later: a [Place] keeps their place.
 /// What has passed and stands behind one is the client's, whatever becomes of this member.
 ///
+/// On the node port, commands run on several members, each with its own gate and sequences.
+///
 /// Threads: the connection's event loop. Invariants: bytes leave in the order they were put (I29),
-/// never before their sequence is committed (I21). Batches pass in order; the gate holds this for
-/// the first that has not.
-public final class Outbox implements ReplyGate.Held {
-
+/// never before their sequence is committed (I21). The batches of one gate pass in order, and
+/// whatever other gates do.
+public final class Outbox {
   /// Takes the bytes that may leave.
   public interface Sender {
     /// Sends a buffer, which the sender now owns.
@@ -32,10 +35,12 @@ public final class Outbox implements ReplyGate.Held {
   /// Replies of this node.
   private static final class Batch implements Waiting {
     private final ByteBuf bytes;
+    private final Gated gated;
     private long sequence; // 0 when it has passed the gate
     private long asked;
 
-    Batch(ByteBuf bytes, long sequence, long asked) {
+    Batch(ByteBuf bytes, Gated gated, long sequence, long asked) {
+      this.gated = gated;
       this.bytes = bytes;
       this.sequence = sequence;
       this.asked = asked;
@@ -44,7 +49,7 @@ public final class Outbox implements ReplyGate.Held {
     /// Takes the bytes of the next one, if they have room and need not wait longer than its own.
     boolean takes(Batch next) {
       boolean isTaken =
-          (sequence > 0 || next.sequence == 0)
+          (next.sequence == 0 || (sequence > 0 && gated.equals(next.gated)))
               && bytes.writableBytes() >= next.bytes.readableBytes();
       if (isTaken) {
         bytes.writeBytes(next.bytes);
@@ -64,16 +69,19 @@ public final class Outbox implements ReplyGate.Held {
   /// Where more batches wait, small ones are put together, and leave with the last of them.
   private static final int SEPARATE_BATCHES = 64;
 
+  /// Batches of different gates cannot be put together: with so many, the client should wait (I36).
+  private static final int BACKLOG_BATCHES = 256;
+
   private final ByteBufAllocator allocator;
-  private final ReplyGate gate;
+
   private final Sender sender;
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(0);
-  private final ArrayDeque<Awaited> actions = new ArrayDeque<>(0);
-  private @Nullable Batch atGate; // the first that has not passed
+  private final List<Gated> gates = new ArrayList<>(1);
+  private Gated current;
   private @Nullable ByteBuf open;
   private @Nullable ByteBuf leaving; // while a release is at work
   private long neededByOpen;
-  private long highestSealed;
+
   private long heldBytes;
   private long askedBytes;
   private int lastBatchBytes = FIRST_BYTES;
@@ -81,11 +89,104 @@ public final class Outbox implements ReplyGate.Held {
   private boolean isClosed;
   private boolean joinsWrites;
   private @Nullable Runnable whenEmpty;
+  private @Nullable Runnable whenPassed;
 
   public Outbox(ByteBufAllocator allocator, ReplyGate gate, Sender sender) {
     this.allocator = allocator;
-    this.gate = gate;
     this.sender = sender;
+    this.current = new Gated(gate);
+    gates.add(current);
+  }
+
+  /// What waits for the commits of one member.
+  private final class Gated implements ReplyGate.Held {
+    private final ReplyGate gate;
+    private final ArrayDeque<Awaited> actions = new ArrayDeque<>(0);
+    private @Nullable Batch atGate; // the first that has not passed
+    private long highestSealed;
+
+    Gated(ReplyGate gate) {
+      this.gate = gate;
+    }
+
+    boolean holdsData() {
+      return atGate != null || !actions.isEmpty() || (neededByOpen > 0 && equals(current));
+    }
+
+    @Override
+    public long neededSequence() {
+      Batch first = atGate;
+      return first == null ? 0 : first.sequence;
+    }
+
+    @Override
+    public long asked() {
+      Batch first = atGate;
+      return first == null ? 0 : first.asked;
+    }
+
+    /// The gate is open for the first batch that waits there.
+    @Override
+    public void release() {
+      atGate = null;
+      for (Waiting each : waiting) {
+        if (each instanceof Batch batch && equals(batch.gated) && !passes(batch)) {
+          atGate = batch;
+          gate.hold(this);
+          break;
+        }
+      }
+      sendPassed();
+      tellIfPassed();
+    }
+
+    private boolean passes(Batch batch) {
+      boolean isOpen = gate.isOpen(batch.sequence, batch.asked);
+      if (isOpen) {
+        batch.sequence = 0;
+      }
+      return isOpen;
+    }
+  }
+
+  /// From now on, sequences are those of the member that has this gate. Replies that may leave
+  /// already stay in the open buffer, so that a pipeline over several members takes one write.
+  public void use(ReplyGate gate) {
+    long needed = neededByOpen;
+    if (needed > 0) {
+      if (current.atGate == null && current.gate.isOpen(needed, current.gate.ask(needed))) {
+        current.highestSealed = Math.max(current.highestSealed, needed);
+        neededByOpen = 0;
+      } else {
+        seal();
+      }
+    }
+    Gated next = find(gate);
+    if (next == null) {
+      next = new Gated(gate);
+      gates.add(next);
+    }
+    current = next;
+  }
+
+  private @Nullable Gated find(ReplyGate gate) {
+    for (int i = 0; i < gates.size(); i++) {
+      if (gates.get(i).gate.equals(gate)) {
+        return gates.get(i);
+      }
+    }
+    return null;
+  }
+
+  /// The sequences seen at a gate mean nothing any more: its member has stepped down or stopped.
+  /// Nothing may wait there.
+  public void forget(ReplyGate gate) {
+    Gated gated = find(gate);
+    if (current.equals(gated)) {
+      current.highestSealed = 0;
+    } else if (gated != null) {
+      gates.remove(gated);
+    }
   }
 
   /// The buffer to put replies into until the next [#seal].
@@ -105,9 +206,9 @@ public final class Outbox implements ReplyGate.Held {
     }
   }
 
-  /// The highest sequence that anything put so far depends on.
+  /// The highest sequence that anything put so far depends on, at the present gate.
   public long highestNeeded() {
-    return Math.max(highestSealed, neededByOpen);
+    return Math.max(current.highestSealed, neededByOpen);
   }
 
   /// Bytes that were put since the last seal.
@@ -140,9 +241,10 @@ public final class Outbox implements ReplyGate.Held {
   /// the same; never if the client is gone by then. Actions run in the order in which they are
   /// given, so their sequences must not fall.
   public void whenCommitted(long sequence, Runnable action) {
+    ReplyGate gate = current.gate;
     long asked = gate.ask(sequence);
-    Awaited awaited = new Awaited(sequence, asked, action);
-    actions.add(awaited);
+    Awaited awaited = new Awaited(current, sequence, asked, action);
+    current.actions.add(awaited);
     if (gate.isOpen(sequence, asked)) {
       awaited.release();
     } else {
@@ -151,12 +253,14 @@ public final class Outbox implements ReplyGate.Held {
   }
 
   private final class Awaited implements ReplyGate.Held {
+    private final Gated gated;
     private final long sequence;
     private final long asked;
     private final Runnable action;
     private boolean isOver;
 
-    Awaited(long sequence, long asked, Runnable action) {
+    Awaited(Gated gated, long sequence, long asked, Runnable action) {
+      this.gated = gated;
       this.sequence = sequence;
       this.asked = asked;
       this.action = action;
@@ -175,19 +279,55 @@ public final class Outbox implements ReplyGate.Held {
     @Override
     public void release() {
       while (!isOver) { // the commit may have come after the gate looked at earlier ones
-        Awaited first = actions.remove();
+        Awaited first = gated.actions.remove();
         first.isOver = true;
         if (!isClosed) {
           first.action.run();
         }
       }
       tellIfEmpty();
+      tellIfPassed();
     }
   }
 
-  /// Whether anything depends on data and has not passed the gate.
+  /// Whether anything depends on data and has not passed its gate.
   public boolean holdsData() {
-    return neededByOpen > 0 || !actions.isEmpty() || atGate != null;
+    return current.holdsData() || holdsDataElsewhere();
+  }
+
+  /// The same for one gate.
+  public boolean holdsData(ReplyGate gate) {
+    Gated gated = find(gate);
+    return gated != null && gated.holdsData();
+  }
+
+  /// The same for all gates but the present one.
+  boolean holdsDataElsewhere() {
+    for (int i = 0; i < gates.size(); i++) {
+      if (!gates.get(i).equals(current) && gates.get(i).holdsData()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Whether so many batches wait that the client should not change to another gate.
+  boolean isBacklogged() {
+    return waiting.size() >= BACKLOG_BATCHES && holdsData();
+  }
+
+  /// Runs an action once, when [#holdsData] is false; it must not use the outbox.
+  public void whenPassed(Runnable action) {
+    whenPassed = action;
+    tellIfPassed();
+  }
+
+  private void tellIfPassed() {
+    Runnable action = whenPassed;
+    if (action != null && !holdsData()) {
+      whenPassed = null;
+      action.run();
+    }
   }
 
   /// Whether what was sent may end within a reply, so that nothing may bypass the rest.
@@ -208,20 +348,22 @@ public final class Outbox implements ReplyGate.Held {
     open = null;
     long needed = neededByOpen;
     neededByOpen = 0;
-    highestSealed = Math.max(highestSealed, needed);
+    Gated gated = current;
+    gated.highestSealed = Math.max(gated.highestSealed, needed);
     if (isClosed || (!buffer.isReadable() && needed == 0)) {
       buffer.release();
       return;
     }
     lastBatchBytes =
         Math.clamp(Integer.highestOneBit(buffer.readableBytes()) * 2L, FIRST_BYTES, 1 << 16);
-    long asked = gate.ask(needed);
-    boolean passes = atGate == null && gate.isOpen(needed, asked);
+    long asked = gated.gate.ask(needed);
+    boolean passes = gated.atGate == null && gated.gate.isOpen(needed, asked);
     if (passes && waiting.isEmpty()) {
       sender.send(buffer);
     } else {
-      hold(new Batch(buffer, passes ? 0 : needed, asked));
+      hold(new Batch(buffer, gated, passes ? 0 : needed, asked));
     }
+    tellIfPassed();
   }
 
   /// From now on, small buffers that are released together leave in one write, even if the first
@@ -241,9 +383,10 @@ public final class Outbox implements ReplyGate.Held {
       joinLast();
     }
     waiting.add(batch);
-    if (atGate == null && batch.sequence > 0) {
-      atGate = batch;
-      gate.hold(this);
+    Gated gated = batch.gated;
+    if (gated.atGate == null && batch.sequence > 0) {
+      gated.atGate = batch;
+      gated.gate.hold(gated);
     }
   }
 
@@ -254,40 +397,6 @@ public final class Outbox implements ReplyGate.Held {
         && before.takes(batch))) {
       waiting.add(last);
     }
-  }
-
-  @Override
-  public long neededSequence() {
-    Batch first = atGate;
-    return first == null ? 0 : first.sequence;
-  }
-
-  @Override
-  public long asked() {
-    Batch first = atGate;
-    return first == null ? 0 : first.asked;
-  }
-
-  /// The gate is open for the first batch that waits there.
-  @Override
-  public void release() {
-    atGate = null;
-    for (Waiting each : waiting) {
-      if (each instanceof Batch batch && !passes(batch)) {
-        atGate = batch;
-        gate.hold(this);
-        break;
-      }
-    }
-    sendPassed();
-  }
-
-  private boolean passes(Batch batch) {
-    boolean isOpen = gate.isOpen(batch.sequence, batch.asked);
-    if (isOpen) {
-      batch.sequence = 0;
-    }
-    return isOpen;
   }
 
   /// Sends what has passed the gate, or come from elsewhere, up to the first that has not.
@@ -310,7 +419,9 @@ public final class Outbox implements ReplyGate.Held {
 
   private void tellIfEmpty() {
     Runnable action = whenEmpty;
-    if (action != null && waiting.isEmpty() && (isClosed || actions.isEmpty())) {
+    if (action != null
+        && waiting.isEmpty()
+        && (isClosed || gates.stream().allMatch(each -> each.actions.isEmpty()))) {
       whenEmpty = null;
       action.run();
     }
@@ -380,7 +491,17 @@ public final class Outbox implements ReplyGate.Held {
   public void end() {
     seal();
     isClosed = true;
-    while (atGate != null) {
+    while (gates.stream().anyMatch(each -> each.atGate != null)) {
+      dropLast();
+    }
+  }
+
+  /// The same for one gate. Earlier batches of other gates leave when they are committed.
+  public void end(ReplyGate gate) {
+    seal();
+    isClosed = true;
+    Gated gated = find(gate);
+    while (gated != null && gated.atGate != null) {
       dropLast();
     }
   }
@@ -403,7 +524,9 @@ public final class Outbox implements ReplyGate.Held {
       case Batch batch -> {
         heldBytes -= batch.bytes.readableBytes();
         batch.bytes.release();
-        atGate = batch == atGate ? null : atGate;
+        if (batch.equals(batch.gated.atGate)) {
+          batch.gated.atGate = null;
+        }
       }
       case Place place -> place.drop();
     }

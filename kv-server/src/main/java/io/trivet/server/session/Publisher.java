@@ -19,7 +19,7 @@ final class Publisher {
   /// a turn, so that those who flood do not keep others out.
   private static final int PENDING_BYTES = 4 << 20;
 
-  private final ServerAccess server;
+  private final Session session;
   private final ClientLink link;
   private final Outbox outbox;
   private final Transaction transaction;
@@ -29,8 +29,8 @@ final class Publisher {
   private boolean hasPublishedInTurn;
   private boolean runsScript;
 
-  Publisher(ServerAccess server, ClientLink link, Outbox outbox, Transaction transaction) {
-    this.server = server;
+  Publisher(Session session, ClientLink link, Outbox outbox, Transaction transaction) {
+    this.session = session;
     this.link = link;
     this.outbox = outbox;
     this.transaction = transaction;
@@ -45,7 +45,7 @@ final class Publisher {
   boolean isAheadOfDelivery() {
     long mostBytes = hasPublishedInTurn ? PENDING_BYTES / 2 : PENDING_BYTES;
     return uncommittedBytes > UNCOMMITTED_BYTES
-        || server.channels().pendingBytes(!isRelaying()) > mostBytes;
+        || session.server().channels().pendingBytes(!isRelaying()) > mostBytes;
   }
 
   /// Whether what it publishes was published on another node. The messages of a transaction or a
@@ -95,7 +95,8 @@ final class Publisher {
   /// The clients of other members of the node, and other nodes, know nothing of this log: they are
   /// told when it is committed, and the publisher is answered then.
   private void deliver(long sequence) {
-    long known = Math.max(sequence, server.saves().appendedSequence());
+    ServerAccess server = session.server();
+    long known = Math.max(sequence, mayKnow(server));
     if (server.cluster() == null) {
       publications.forEach(publication -> publication.deliver(link.loop(), known));
     } else {
@@ -107,6 +108,15 @@ final class Publisher {
       outbox.whenCommitted(known, () -> all.forEach(this::deliverCommitted));
     }
     drop();
+  }
+
+  /// On the node port only the client's own uncommitted replies count. Its member may be a standby,
+  /// whose log says nothing about the client and may never be committed.
+  private long mayKnow(ServerAccess server) {
+    if (link.entrance() != Entrance.NODE) {
+      return server.saves().appendedSequence();
+    }
+    return outbox.holdsData() ? outbox.highestNeeded() : 0;
   }
 
   private void deliverCommitted(Publication publication) {

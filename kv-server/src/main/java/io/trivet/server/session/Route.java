@@ -17,7 +17,9 @@ public sealed interface Route {
   record Local(int shard) implements Route {}
 
   /// The primary of one shard executes the request for a client of the node port.
-  record Forward(Forward.Kind kind, ShardFacts shard) implements Route {
+  ///
+  /// @param facts by which the shard was chosen
+  record Forward(Forward.Kind kind, ClusterFacts facts, ShardFacts shard) implements Route {
     /// What is sent.
     public enum Kind {
       /// A command that may share a connection with those of other clients.

@@ -48,6 +48,11 @@ public final class Router {
     nodePort = new NodePortRules(session, members, inFlight);
   }
 
+  /// A request of the node port's client has written to a shard that [#route] did not name.
+  public void wroteTo(int shard) {
+    Objects.requireNonNull(nodePort).wroteTo(shard);
+  }
+
   /// The route of a request that the session is allowed to run. After [Route.Wait] the same request
   /// must be routed again.
   public Route route(CommandSpec spec, Request request) {

@@ -45,4 +45,30 @@ public record ServerParts(
     GroupAccess group,
     @Nullable ClusterAccess cluster,
     DebugControl debugging)
-    implements ServerAccess {}
+    implements ServerAccess {
+
+  /// The same server with other clients.
+  static ServerParts withClients(ServerAccess server, ClientDirectory clients) {
+    return new ServerParts(
+        server.config(),
+        server.clock(),
+        server.facts(),
+        server.storage(),
+        server.traffic(),
+        server.statistics(),
+        server.access(),
+        clients,
+        server.pauses(),
+        server.channels(),
+        server.scripts(),
+        server.slowCommands(),
+        server.latencies(),
+        server.background(),
+        server.saves(),
+        server.backups(),
+        server.stops(),
+        server.group(),
+        server.cluster(),
+        server.debugging());
+  }
+}

@@ -1,5 +1,6 @@
 package io.trivet.server.session;
 
+import io.trivet.raft.SlotRange;
 import io.trivet.server.acl.Account;
 import io.trivet.server.acl.User;
 import io.trivet.server.command.CommandFlag;
@@ -106,7 +107,7 @@ public final class Session implements SessionAccess, Subscriber {
     this.isAuthenticated = isTrusted();
     this.connectedAtNs = server.clock().monotonicNs();
     this.subscriptions = new Subscriptions(server.channels(), this);
-    this.publisher = new Publisher(server, link, outbox, transaction);
+    this.publisher = new Publisher(this, link, outbox, transaction);
     this.activity = new SessionActivity(connectedAtNs);
     this.buffers =
         new SessionBuffers(this, link, outbox, publisher, activity, clientMemory.newPart());
@@ -130,6 +131,16 @@ public final class Session implements SessionAccess, Subscriber {
   /// The member that executes its present command, or executed its last one.
   public LocalMember member() {
     return member;
+  }
+
+  /// The next command of this client of the node port runs on another member.
+  public void moveTo(LocalMember next) {
+    member = next;
+  }
+
+  /// The slots that another node assumes this member to have; null if it names none.
+  @Nullable SlotRange assumedSlots() {
+    return link.assumedSlots();
   }
 
   /// Decides where its requests are executed.
@@ -634,7 +645,8 @@ public final class Session implements SessionAccess, Subscriber {
   /// Puts a line of MONITOR that has reached the loop.
   void putMonitorLine(byte[] line) {
     if (isMonitor && !isGone) {
-      buffers.put(line[0], line, server().saves().appendedSequence());
+      // On the node port, lines come from several members, whose sequences differ.
+      buffers.put(line[0], line, isOnOwnPort() ? 0 : server().saves().appendedSequence());
     }
   }
 
@@ -735,7 +747,7 @@ public final class Session implements SessionAccess, Subscriber {
   /// Whether it may be closed for doing nothing. The copy of a backup waits for its turn, and has a
   /// bound of its own.
   boolean mayIdle() {
-    return !isMonitor && kind() == ClientKind.NORMAL && !server().backups().hasCopy(id);
+    return !isMonitor && kind() == ClientKind.NORMAL && !server().backups().hasCopy(idAtMember());
   }
 
   /// Closes the client if it does nothing for longer than this, and waits for nothing.

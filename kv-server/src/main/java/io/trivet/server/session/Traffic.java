@@ -24,6 +24,7 @@ public final class Traffic implements TrafficFacts {
   private final LongAdder closedForOutput = new LongAdder();
   private final LongAdder closedForInput = new LongAdder();
   private final LongAdder evicted = new LongAdder();
+  private final LongAdder multiSlot = new LongAdder();
 
   @GuardedBy("this")
   private final long[] timesNs = new long[SAMPLES];
@@ -76,6 +77,11 @@ public final class Traffic implements TrafficFacts {
   /// Counts a turn of an event loop.
   public void turned(long durationNs) {
     loops.countTurn(durationNs);
+  }
+
+  /// Counts a request that works only while its slots are in one shard.
+  public void countMultiSlot() {
+    multiSlot.increment();
   }
 
   void countAccepted() {
@@ -214,6 +220,11 @@ public final class Traffic implements TrafficFacts {
   @Override
   public long evictedClients() {
     return evicted.sum() - atReset.evicted();
+  }
+
+  @Override
+  public long multiSlotRequests() {
+    return multiSlot.sum();
   }
 
   @Override

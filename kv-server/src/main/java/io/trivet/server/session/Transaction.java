@@ -163,6 +163,11 @@ public final class Transaction {
     isWatchLost |= !watched.isEmpty();
   }
 
+  /// The same for keys that another node watches.
+  public void loseWatch() {
+    isWatchLost = true;
+  }
+
   /// A WATCH was refused for its size. The client may have sent its transaction behind it, which
   /// must not run unguarded: the next one is broken from the start, unless UNWATCH comes first.
   public void refuseWatch() {

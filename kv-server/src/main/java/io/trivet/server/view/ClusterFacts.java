@@ -22,6 +22,8 @@ public final class ClusterFacts {
   private final @Nullable ClusterMap map;
   private final List<ShardFacts> shards;
   private final Set<NodeId> heard;
+  private final int layout;
+  private final boolean coversAllSlots;
   private final @Nullable ShardFacts[] ofSlot = new ShardFacts[SlotRange.SLOTS];
 
   /// @param shards one for each shard of the map, in its order
@@ -36,6 +38,23 @@ public final class ClusterFacts {
         Arrays.fill(ofSlot, range.first(), range.last() + 1, facts);
       }
     }
+    this.layout = shards.stream().map(each -> each.shard().slots()).toList().hashCode();
+    this.coversAllSlots =
+        shards.stream()
+                .flatMap(each -> each.shard().slots().stream())
+                .mapToInt(SlotRange::count)
+                .sum()
+            == SlotRange.SLOTS;
+  }
+
+  /// A hash of how the slots are divided among the shards. A split changes it.
+  public int layout() {
+    return layout;
+  }
+
+  /// Whether each slot has one shard, as commands for all shards need (E11).
+  public boolean coversAllSlots() {
+    return coversAllSlots;
   }
 
   /// The newest map; null if the node has none yet.

@@ -3,6 +3,7 @@ package io.trivet.server.view;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.QuorumRecovery;
+import io.trivet.raft.SlotRange;
 import io.trivet.server.commit.StandbyCopies;
 import io.trivet.server.replication.JoinCounts;
 import java.util.List;
@@ -42,6 +43,12 @@ public interface GroupAccess {
   /// newest.
   default int peerVersion() {
     return PeerVersions.KNOWN.newest();
+  }
+
+  /// The slots that the group has committed to serving, which outrank the map's (E9); null while it
+  /// has no roster. Asked for each command, so it only reads fields.
+  default @Nullable SlotRange range() {
+    return null;
   }
 
   /// Whether this member's vote counts in its group; a single node needs none.

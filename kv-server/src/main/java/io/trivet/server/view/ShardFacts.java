@@ -1,6 +1,7 @@
 package io.trivet.server.view;
 
 import io.trivet.raft.NodeAddress;
+import io.trivet.raft.SlotRange;
 import io.trivet.raft.map.MapShard;
 import java.util.List;
 
@@ -37,6 +38,11 @@ public record ShardFacts(
   /// The number of the shard.
   public int number() {
     return shard.number();
+  }
+
+  /// Its slots. Allocates nothing for a shard with one range.
+  public SlotRange range() {
+    return shard.slots().size() == 1 ? shard.slots().getFirst() : shard.range();
   }
 
   /// Whether a client that goes to the primary itself is served there.

@@ -37,6 +37,10 @@ public interface TrafficFacts {
   /// Clients closed because all together took too much memory, since the last reset.
   long evictedClients();
 
+  /// Requests since the member's start that used several of its slots as a whole, so that a split
+  /// could turn them into CROSSSLOT. A request that had to wait may count more than once.
+  long multiSlotRequests();
+
   /// What the event loops did.
   LoopFacts loops();
 }

@@ -80,7 +80,7 @@ final class EndOfServiceTest {
   void aWaitHereGoesOnWhereTheShardIsServedNext() throws IOException {
     members.silence(2, 2);
     send("GET " + there, "INCR " + here, "BLPOP " + list + " 0", "PING");
-    await(() -> members.member(1, 1).node().access().clients().blockedCount() == 1);
+    await(() -> members.waitingFor(1) == 1);
     members.move(1, 2);
     members.move(2, 3);
     assertThat(client.next()).isEqualTo("(nil)");
@@ -96,10 +96,10 @@ final class EndOfServiceTest {
   void theEndOfAStreamStaysWhatItWasWhenTheWaitBegan() throws IOException {
     for (int shard = 1; shard <= 2; shard++) {
       String key = shard == 1 ? here : there;
-      NodeFixture first = members.member(shard, shard).node();
+      int first = shard;
       assertThat(client.ask("XADD", key, "1", "f", "v")).isEqualTo("1-0");
       send("XREAD BLOCK 0 STREAMS " + key + " $");
-      await(() -> first.access().clients().blockedCount() == 1);
+      await(() -> members.waitingFor(first) == 1);
       members.member(shard + 1, shard).node().connect().ask("XADD", key, "2", "f", "w");
       members.move(shard, shard + 1);
       assertThat(client.next()).isEqualTo("[[" + key + ", [[2-0, [f, w]]]]]");
@@ -110,7 +110,7 @@ final class EndOfServiceTest {
   void aWaitForCopiesGoesOnWhereTheShardIsServedNext() throws IOException {
     assertThat(client.ask("INCR", here)).isEqualTo("1");
     send("WAIT 1 0", "PING");
-    await(() -> members.member(1, 1).node().access().clients().blockedCount() == 2);
+    await(() -> members.member(1, 1).node().access().clients().blockedCount() == 1);
     members.move(1, 2);
     members.member(2, 1).node().group().acknowledge("n3", Long.MAX_VALUE, true);
     assertThat(client.next()).isEqualTo("1");
@@ -127,9 +127,9 @@ final class EndOfServiceTest {
     long before = member.node().access().saves().appendedSequence();
     send("INCR " + here);
     await(() -> member.node().access().saves().appendedSequence() > before);
-    Thread stop = Thread.ofPlatform().start(member.listener()::close);
+    Thread stop = Thread.ofPlatform().start(members.port().listener()::close);
     await(() ->
-        member.node().access().clients().all().stream()
+        members.port().node().access().clients().all().stream()
             .allMatch(each -> each.flags().contains("c")));
     member.node().releaseLog();
     members.move(2, 3);
@@ -140,21 +140,21 @@ final class EndOfServiceTest {
   @Test
   void aStopEndsAWaitHere() throws Exception {
     send("INCR " + here, "BLPOP list{" + here + "} 0");
-    await(() -> members.member(1, 1).node().access().clients().blockedCount() == 1);
-    members.member(1, 1).listener().close();
+    await(() -> members.waitingFor(1) == 1);
+    members.port().listener().close();
     assertThat(client.rest(5_000)).isEqualTo(":1\r\n<closed>");
   }
 
   @Test
   void aStopLetsAnElementArriveThatWasTakenElsewhere() throws Exception {
-    LiveMembers.Member member = members.member(1, 1);
+    LiveMembers.Member member = members.port();
     NodeFixture other = members.member(2, 2).node();
     assertThat(client.ask("RPUSH", there, "a")).isEqualTo("1");
     other.holdLog();
     long before = other.access().saves().appendedSequence();
     send("BLPOP " + there + " 0");
     await(() -> other.access().saves().appendedSequence() > before);
-    Thread stop = Thread.ofPlatform().start(member.listener()::close);
+    Thread stop = Thread.ofPlatform().start(members.port().listener()::close);
     await(() -> stop.getState() == Thread.State.TIMED_WAITING || !stop.isAlive());
     member.listener().passLoops().join();
     other.releaseLog();

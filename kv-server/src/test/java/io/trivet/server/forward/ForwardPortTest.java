@@ -3,9 +3,12 @@ package io.trivet.server.forward;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.trivet.raft.PeerVersions;
+import io.trivet.raft.SlotRange;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -25,9 +28,34 @@ final class ForwardPortTest {
   void greetingInAVersionThatItDoesNotKnowIsRefusedInWords(int version, String answer) {
     EmbeddedChannel channel = new EmbeddedChannel();
     new ForwardPort(new PeerVersions(2, 3)).protocol().acceptor().accept(channel);
-    channel.writeInbound(new Greeting(version, Greeting.NODE, 2).encode());
+    channel.writeInbound(new Greeting(version, Greeting.NODE, 2, null).encode());
     ByteBuf said = channel.readOutbound();
     assertThat(said.toString(StandardCharsets.US_ASCII)).startsWith(answer);
+    assertThat(channel.isOpen()).isFalse();
+  }
+
+  @Test
+  void slotsAreDeclaredFromVersion3On() {
+    SlotRange slots = new SlotRange(5, 16_383);
+    ByteBuf old = new Greeting(2, Greeting.NODE, 2, slots).encode();
+    ByteBuf bytes = new Greeting(3, Greeting.NODE, 2, slots).encode();
+
+    assertThat(old.readableBytes()).isEqualTo(46);
+    assertThat(Greeting.decode(old)).isEqualTo(new Greeting(2, Greeting.NODE, 2, null));
+    assertThat(ByteBufUtil.hexDump(bytes, 46, 4)).isEqualTo("00053fff");
+    assertThat(Greeting.decode(bytes.slice(0, 49))).isNull();
+    assertThat(Greeting.decode(bytes)).isEqualTo(new Greeting(3, Greeting.NODE, 2, slots));
+  }
+
+  @Test
+  void slotsThatAreNoRangeAreRefused() {
+    EmbeddedChannel channel = new EmbeddedChannel();
+    new ForwardPort(PeerVersions.KNOWN).protocol().acceptor().accept(channel);
+
+    channel.writeInbound(new Greeting(3, Greeting.NODE, 2, null).encode().setShort(48, 7));
+
+    ByteBuf said = channel.readOutbound();
+    assertThat(said.toString(StandardCharsets.US_ASCII)).startsWith("-ERR invalid forwarding");
     assertThat(channel.isOpen()).isFalse();
   }
 }

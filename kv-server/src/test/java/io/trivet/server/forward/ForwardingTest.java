@@ -196,7 +196,7 @@ final class ForwardingTest {
     String key = members.key(2, 1);
     assertThat(client.ask("MULTI")).isEqualTo("OK");
     assertThat(client.ask("SET", key, "v".repeat(1 << 20))).isEqualTo("QUEUED");
-    Session session = members.member(1, 1).node().lastAccepted();
+    Session session = members.port().node().lastAccepted();
     Transaction transaction = session.transaction();
     Runnable more =
         () ->

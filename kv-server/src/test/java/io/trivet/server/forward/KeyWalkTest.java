@@ -47,7 +47,7 @@ final class KeyWalkTest {
   }
 
   private static void check(ClusterFacts facts, SplittableRandom random) {
-    KeyWalk walk = new KeyWalk(new Nobody(), facts);
+    KeyWalk walk = new KeyWalk(new Nobody(), facts, facts.shards());
     List<Integer> walked = new ArrayList<>();
     long cursor = 0;
     do {
@@ -79,7 +79,8 @@ final class KeyWalkTest {
 
   private static final class Nobody implements Asker {
     @Override
-    public void ask(int shard, Request request, boolean isWrite, Consumer<WholeReply> answered) {
+    public void ask(
+        ShardFacts shard, Request request, boolean isWrite, Consumer<WholeReply> answered) {
       throw new AssertionError("nobody is asked");
     }
 

@@ -4,7 +4,10 @@ import io.netty.channel.EventLoopGroup;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
+import io.trivet.raft.SlotRange;
+import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
+import io.trivet.raft.map.MapShard;
 import io.trivet.raft.peer.PeerPort;
 import io.trivet.raft.peer.PeerTls;
 import io.trivet.raft.peer.PeerTransport;
@@ -17,16 +20,19 @@ import io.trivet.server.config.Transport;
 import io.trivet.server.net.IoTransport;
 import io.trivet.server.net.ListenAddress;
 import io.trivet.server.net.Listener;
+import io.trivet.server.net.NodePortMembers;
 import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeFixture;
 import io.trivet.server.redis.RedisTalk;
 import io.trivet.server.view.ClusterAccess;
+import io.trivet.server.view.HexId;
 import io.trivet.server.view.ServingState;
 import io.trivet.server.view.ShardFacts;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.time.SystemClock;
+import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -50,6 +56,7 @@ final class LiveMembers implements AutoCloseable {
   static final int PATIENCE_MS = 5_000;
 
   private static final int NODES = 3;
+  private static final int CHILD = 4;
 
   private final IoTransport io = IoTransport.of(Transport.AUTO);
   private final EventLoopGroup loops = io.eventLoops(2, Thread::new);
@@ -62,7 +69,8 @@ final class LiveMembers implements AutoCloseable {
   private final Map<Integer, Integer> homes = new HashMap<>();
   private final ScarceBuffers buffers = new ScarceBuffers();
   private final AtomicLong skippedNs = new AtomicLong();
-  private final int port;
+  private final Member port;
+  private final NodePortMembers attached;
   private int epoch = 1;
 
   /// A member and the sockets of its clients.
@@ -104,6 +112,10 @@ final class LiveMembers implements AutoCloseable {
       table.adopt(Maps.of(Maps.CLUSTER, 1, nodes, shards));
       tables.add(table);
     }
+    port = open(new NodeFixture(AllCommands.declared(), view(1, 0), new SettableClock()));
+    attached = port.listener().asNodePort(port.node().member());
+    attached.prefer(1);
+    ports.getFirst().openForNode(port.listener()::take);
     for (int i = 1; i <= shards; i++) {
       add(i, i);
     }
@@ -115,7 +127,7 @@ final class LiveMembers implements AutoCloseable {
     hear(1, 1, 1);
     hear(2, 1, 2);
     hear(3, 1, 3);
-    port = listen();
+    listen();
     relayFrom(1, 1);
   }
 
@@ -138,31 +150,110 @@ final class LiveMembers implements AutoCloseable {
     }
   }
 
-  private void add(int node, int shard) {
+  private Member add(int node, int shard) {
+    return add(node, shard, ServingState.SERVING);
+  }
+
+  private Member add(int node, int shard, ServingState state) {
     NodeFixture made =
-        new NodeFixture(AllCommands.declared(), view(node, shard), new SettableClock());
-    Listener listener = made.listener(io, loops);
-    members.put(node + "/" + shard, new Member(made, listener));
-    ports.get(node - 1).open(shard(shard).id(), listener::take);
-    if (shard == 1) {
-      ports.get(node - 1).openForNode(listener::take);
+        node == 1
+            ? port.node().sibling(view(node, shard))
+            : new NodeFixture(AllCommands.declared(), view(node, shard), new SettableClock());
+    made.group().serving(state);
+    Member member = open(made);
+    members.put(node + "/" + shard, member);
+    ports.get(node - 1).open(HexId.ofShard(Maps.CLUSTER, shard), member.listener()::take);
+    if (node == 1) {
+      member.listener().attachTo(attached, made.shareWith(port.node()));
+    } else if (shard == 1) {
+      ports.get(node - 1).openForNode(member.listener()::take);
     }
+    return member;
+  }
+
+  private Member open(NodeFixture made) {
+    Listener listener = made.listener(io, loops);
     closings.add(made::close);
     closings.add(listener::close);
+    return new Member(made, listener);
+  }
+
+  /// Starts an empty member that does not serve yet.
+  void start(int node, int shard) {
+    add(node, shard, new ServingState.Unsettled());
+  }
+
+  /// Stops a member, as for a full resync or after a move.
+  void stop(int node, int shard) {
+    Member member = member(node, shard);
+    member.listener().close();
+    member.listener().releaseLoops();
+  }
+
+  /// The member that owns the port of node 1.
+  Member port() {
+    return port;
+  }
+
+  /// How many clients of the node port wait at the first primary of a shard.
+  int waitingFor(int shard) {
+    return (shard == 1 ? port : member(shard, shard)).node().access().clients().blockedCount();
+  }
+
+  /// The first primary of a shard gives the upper half of its slots to an empty member of a new
+  /// shard on its node, which is returned. No node knows of that yet.
+  NodeFixture split(int shard) {
+    Member parent = member(shard, shard);
+    parent.node().group().range(half(shard, false));
+    parent.listener().closeClients().toCompletableFuture().join();
+    NodeFixture child = add(shard, CHILD).node();
+    child.group().range(half(shard, true));
+    return child;
+  }
+
+  /// All nodes learn of the [#split].
+  void announceSplit(int shard) {
+    MapShard parent = shard(shard).shard();
+    ClusterMap next =
+        Objects.requireNonNull(tables.getFirst().facts().map())
+            .edit()
+            .put(parent.withRange(half(shard, false)))
+            .put(MapShard.of(CHILD, List.of(half(shard, true)), parent.copies(), parent.voters()))
+            .build();
+    tables.forEach(table -> table.adopt(next));
+    hear(shard, 2, shard, CHILD);
+  }
+
+  private SlotRange half(int shard, boolean isUpper) {
+    SlotRange all = shard(shard).range();
+    int middle = all.first() + all.count() / 2;
+    return isUpper ? new SlotRange(middle, all.last()) : new SlotRange(all.first(), middle - 1);
+  }
+
+  /// A key in one half of a shard that has not been split.
+  String keyOfHalf(int shard, boolean isUpper) {
+    for (int i = 0; ; i++) {
+      if (half(shard, isUpper).contains(Slot.of(Bytes.utf8("key" + i).array()))) {
+        return "key" + i;
+      }
+    }
   }
 
   private ClusterAccess view(int node, int shard) {
     return tables.get(node - 1).seenFrom(shard, List::of, new FakeMaps());
   }
 
-  private int listen() throws IOException {
+  private void listen() throws IOException {
     Forwarding forwarding =
         new Forwarding(
-            transports.getFirst(), view(1, 1), () -> PATIENCE_MS, new SkippingClock(), buffers);
-    Listener listener = member(1, 1).listener();
+            transports.getFirst(),
+            view(1, 0),
+            port.node().commands(),
+            () -> PATIENCE_MS,
+            new SkippingClock(),
+            buffers);
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    listener.bind(new ListenAddress(any, false), 10, forwarding);
-    return listener.addresses().getFirst().getPort();
+    port.listener().bind(new ListenAddress(any, false), 10, forwarding);
   }
 
   /// The memory of the lanes.
@@ -272,7 +363,9 @@ final class LiveMembers implements AutoCloseable {
 
   /// A connection to the node port.
   Socket socket() throws IOException {
-    Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+    Socket socket =
+        new Socket(
+            InetAddress.getLoopbackAddress(), port.listener().addresses().getFirst().getPort());
     socket.setSoTimeout(4 * PATIENCE_MS);
     return socket;
   }
@@ -284,6 +377,7 @@ final class LiveMembers implements AutoCloseable {
 
   @Override
   public void close() {
+    port.listener().close(); // first, as a node does
     closings.reversed().forEach(Runnable::run);
     loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
   }

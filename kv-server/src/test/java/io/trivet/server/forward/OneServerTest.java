@@ -541,7 +541,7 @@ final class OneServerTest {
     NodeFixture first = members.member(shard, shard).node();
     assertThat(client.ask("DEL", key)).isEqualTo("0");
     send(line.replace("KEY", key));
-    await(() -> first.access().clients().blockedCount() == 1);
+    await(() -> members.waitingFor(shard) == 1);
     members.member(shard, shard).listener().passLoops().join();
     first.clock().advanceMs(999_990);
     members.skipMs(999_990);

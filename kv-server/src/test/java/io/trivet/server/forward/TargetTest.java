@@ -30,7 +30,7 @@ final class TargetTest {
   @Test
   void commandsGoToWhoeverServesTheirShard() {
     table.adopt(Maps.of(3, 3));
-    Target shard = new Target.Primary(1);
+    Target shard = new Target.Primary(1, null);
     assertThat(shard.find(table.facts())).isNull();
     hear("n2", new Tenure(1, 2));
     Target.Place place = shard.find(table.facts());

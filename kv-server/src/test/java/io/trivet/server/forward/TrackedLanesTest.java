@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A client of the node's own port is told of every change of what it has cached, or is closed.
+/// A client of the node's own port is told of every change of what it has cached, or to empty its
+/// cache.
 ///
 /// That nothing was pushed shows in what comes next from the same shard: a reply, or a later push.
 @Timeout(60)
@@ -189,7 +190,7 @@ final class TrackedLanesTest {
   }
 
   @Test
-  void aFailoverClosesTheClientAndWhoIsToldInItsPlace() throws IOException {
+  void aFailoverEmptiesTheCacheAndTrackingGoesOn() throws IOException {
     try (RedisTalk reader = members.talk();
         RedisTalk told = members.talk()) {
       String id = told.ask("CLIENT", "ID");
@@ -200,12 +201,38 @@ final class TrackedLanesTest {
       assertThat(told.next()).isEqualTo("[message, __redis__:invalidate, [" + there + "]]");
 
       members.move(2, 3);
-      assertThat(reader.rest(PATIENCE_MS)).isEqualTo("<closed>");
-      assertThat(told.rest(PATIENCE_MS)).isEqualTo("<closed>");
+      assertThat(told.next()).isEqualTo("[message, __redis__:invalidate, (nil)]");
+      assertThat(reader.ask("GET", there)).as("of a member without data").isEqualTo("(nil)");
+      writer.ask("INCR", there);
+      assertThat(told.next()).isEqualTo("[message, __redis__:invalidate, [" + there + "]]");
       assertThat(client.ask("PING")).isEqualTo("PONG");
       members.move(1, 2);
-      assertThat(client.rest(PATIENCE_MS)).isEqualTo(EMPTIED_AND_CLOSED);
+      assertThat(push()).isEmpty();
+      client.ask("GET", here);
+      writer.ask("INCR", here);
+      assertInvalidated(here);
     }
+  }
+
+  @Test
+  void aWatchEndsWithItsConnectionThoughTrackingGoesOn() throws IOException {
+    all("CLIENT TRACKING ON", "WATCH " + there);
+    members.move(2, 3);
+    assertThat(push()).isEmpty();
+
+    assertThat(all("MULTI", "INCR " + there, "EXEC")).containsExactly("OK", "QUEUED", "");
+    assertThat(client.ask("INCR", there)).isEqualTo("1");
+  }
+
+  @Test
+  void aClientIsClosedIfNoPrimaryTracksAgain() throws IOException {
+    all("CLIENT TRACKING ON", "GET " + there);
+    members.hear(2, 2);
+    assertThat(push()).isEmpty();
+
+    members.skipMs(LiveMembers.PATIENCE_MS + 1);
+    members.hear(3, 2, 3); // any news makes the lane look at the time
+    assertThat(client.rest(PATIENCE_MS)).isEqualTo(EMPTIED_AND_CLOSED);
   }
 
   @Test
@@ -217,7 +244,7 @@ final class TrackedLanesTest {
   @Test
   void aStoppingNodeTellsTheClientToEmptyItsCache() throws IOException {
     all("CLIENT TRACKING ON", "GET " + there);
-    members.member(1, 1).listener().close();
+    members.port().listener().close();
     assertThat(client.rest(PATIENCE_MS)).isEqualTo(EMPTIED_AND_CLOSED);
   }
 
@@ -230,7 +257,7 @@ final class TrackedLanesTest {
       slow.ask("CLIENT", "TRACKING", "ON");
       slow.send(("GET " + there + "\r\n").getBytes(StandardCharsets.US_ASCII));
       assertThat(socket.getInputStream().read()).isEqualTo('$');
-      Listener listener = members.member(1, 1).listener();
+      Listener listener = members.port().listener();
       Thread stop = Thread.ofPlatform().start(listener::close);
       while (stop.isAlive() && stop.getState() != Thread.State.TIMED_WAITING) {
         Thread.yield(); // until it waits for the last replies
@@ -276,10 +303,13 @@ final class TrackedLanesTest {
   }
 
   @Test
-  void aPrimaryThatIsReplacedWithoutAWordClosesTheClient() throws IOException {
+  void aPrimaryThatIsReplacedWithoutAWordEmptiesTheCache() throws IOException {
     all("CLIENT TRACKING ON", "GET " + there);
     members.hear(3, 2, 2, 3);
-    assertThat(client.rest(PATIENCE_MS)).isEqualTo(EMPTIED_AND_CLOSED);
+    assertThat(push()).isEmpty();
+    client.ask("GET", there);
+    writer.ask("INCR", there);
+    assertInvalidated(there);
   }
 
   @Test
@@ -309,10 +339,11 @@ final class TrackedLanesTest {
     try (Socket socket = members.socket();
         RedisTalk cache = new RedisTalk(socket)) {
       speakResp3(cache);
+      String id = cache.ask("CLIENT", "ID");
       cache.ask("CLIENT", "TRACKING", "ON");
       cache.send(("GET " + there + "\r\n").repeat(2).getBytes(StandardCharsets.US_ASCII));
       assertThat(socket.getInputStream().read()).isEqualTo('$');
-      members.hear(3, 2, 2, 3);
+      writer.ask("CLIENT", "KILL", "ID", id);
       String rest = cache.rest(PATIENCE_MS).replaceAll("v{2,}", "VALUE");
       assertThat(rest).endsWith("<closed>").doesNotContain("VALUE>");
     }

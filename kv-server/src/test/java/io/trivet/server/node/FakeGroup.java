@@ -3,6 +3,7 @@ package io.trivet.server.node;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
+import io.trivet.raft.SlotRange;
 import io.trivet.server.commit.StandbyCopies;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.GroupMember;
@@ -36,6 +37,7 @@ public final class FakeGroup implements GroupAccess, FailoverControl {
   private final List<Request> requests = new ArrayList<>();
   private volatile ServingState serving = ServingState.SERVING;
   private @Nullable List<Runnable> held;
+  private volatile @Nullable SlotRange range;
   private Role role = Role.PRIMARY;
   private int epoch;
   private int peerVersion = PeerVersions.KNOWN.newest();
@@ -178,6 +180,16 @@ public final class FakeGroup implements GroupAccess, FailoverControl {
   /// The failovers that were asked for; one from anywhere has neither target nor timeout.
   public List<Request> requests() {
     return requests;
+  }
+
+  /// The group has committed to these slots.
+  public void range(SlotRange committed) {
+    range = committed;
+  }
+
+  @Override
+  public @Nullable SlotRange range() {
+    return range;
   }
 
   /// The group has agreed on this peer version.

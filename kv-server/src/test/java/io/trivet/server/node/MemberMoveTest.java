@@ -51,6 +51,10 @@ final class MemberMoveTest {
         RunningServer.await(() -> Files.exists(record));
       }
 
+      RunningServer.await(() -> answer(second.port(), "GET", "key").equals("value"));
+      RedisTalk ofPrimary = kept(first);
+      RedisTalk ofStandby = kept(second);
+
       ClusterMap moving = Maps.exchanged(Maps.active(founding), 1, id(2), id(4));
       tell(moving, () -> inSync(fourth, "n1,n4") && !Files.exists(data(2).resolve("shard-1/wal")));
       assertThat(second.page("/ready")).startsWith("200");
@@ -71,7 +75,18 @@ final class MemberMoveTest {
           converting,
           () -> inSync(third, "n3,n4") && !Files.exists(data(1).resolve("shard-1/wal")));
       RunningServer.await(() -> answer(first.port(), "GET", "key").equals("value"));
+      for (RedisTalk client : List.of(ofPrimary, ofStandby)) {
+        assertThat(client.ask("EXEC")).as("queued before the moves").isEqualTo("[value]");
+        client.close();
+      }
     }
+  }
+
+  /// A client of the node port with an open transaction.
+  private static RedisTalk kept(RunningServer node) throws IOException {
+    RedisTalk client = node.talk();
+    assertThat(client.askAll(List.of("MULTI", "GET key"))).containsExactly("OK", "QUEUED");
+    return client;
   }
 
   private ClusterMap first() {

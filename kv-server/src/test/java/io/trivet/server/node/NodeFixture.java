@@ -39,6 +39,7 @@ import io.trivet.server.session.ClientPause;
 import io.trivet.server.session.ClientRegistry;
 import io.trivet.server.session.Entrance;
 import io.trivet.server.session.LatencyMonitor;
+import io.trivet.server.session.LocalMember;
 import io.trivet.server.session.Monitors;
 import io.trivet.server.session.Outbox;
 import io.trivet.server.session.ServerParts;
@@ -132,6 +133,27 @@ public final class NodeFixture implements AutoCloseable {
       SettableClock clock,
       ClientMemory clientMemory,
       String... directives) {
+    this(commands, cluster, clock, clientMemory, (ServerAccess) null, directives);
+  }
+
+  /// Another member of the same node, with the same users and channels.
+  public NodeFixture sibling(ClusterAccess cluster) {
+    return new NodeFixture(
+        AllCommands.declared(),
+        cluster,
+        new SettableClock(),
+        new ClientMemory(CLIENT_BYTES),
+        access,
+        new String[0]);
+  }
+
+  private NodeFixture(
+      List<CommandSpec> commands,
+      @Nullable ClusterAccess cluster,
+      SettableClock clock,
+      ClientMemory clientMemory,
+      @Nullable ServerAccess sibling,
+      String[] directives) {
     this.clock = clock;
     loop = new SteppedLoop(clock);
     config = config(directives);
@@ -152,9 +174,8 @@ public final class NodeFixture implements AutoCloseable {
             table, clock, slowLog, latencies, monitors, new UsageRecorder(config, clock));
     Traffic traffic = new Traffic(recorder::executed);
     ErrorMetrics errors = new ErrorMetrics();
-    RespEncoder encoder = new RespEncoder();
     ClientPause pause = new ClientPause(clock);
-    clients = new ClientRegistry(traffic, monitors, encoder, clientMemory);
+    clients = new ClientRegistry(traffic, monitors, new RespEncoder(), clientMemory);
     workers = new WorkerPool(1, Thread::new, () -> keyspace.transaction(log.appender()));
     access =
         new ServerParts(
@@ -164,10 +185,10 @@ public final class NodeFixture implements AutoCloseable {
             new FakeStorage(keyspace, log, watermark, isMemoryFull),
             traffic,
             statistics(recorder, errors, traffic),
-            users(commands),
+            users(commands, sibling),
             clients,
             pause,
-            new Channels(),
+            sibling == null ? new Channels() : sibling.channels(),
             new Scripts(config, clock),
             slowLog,
             latencies,
@@ -201,9 +222,12 @@ public final class NodeFixture implements AutoCloseable {
     keyListeners.endTenure();
   }
 
-  private AccessControl users(List<CommandSpec> commands) {
+  private AccessControl users(List<CommandSpec> commands, @Nullable ServerAccess sibling) {
     try {
-      AccessControl users = AccessControl.open(config, Demands.catalog(commands), clock);
+      AccessControl users =
+          sibling != null
+              ? sibling.access()
+              : AccessControl.open(config, Demands.catalog(commands), clock);
       users.listen(clients::usersChanged);
       return users;
     } catch (IOException e) {
@@ -281,6 +305,21 @@ public final class NodeFixture implements AutoCloseable {
         this::writeLog,
         (outbox, client) -> lastAccepted = clients.open(access, outbox, client),
         () -> new ConnectionLimits(requestLimits, inputBytes, 0, mostClients));
+  }
+
+  /// This member as its own clients see it.
+  public LocalMember member() {
+    return clients.member(access);
+  }
+
+  /// This member as the clients of a node port see it.
+  public LocalMember shareWith(NodeFixture port) {
+    return clients.shareWith(port.clients, port.access, access);
+  }
+
+  /// The commands that it serves.
+  public CommandTable commands() {
+    return shared.commands();
   }
 
   /// Lets so many be connected to its [#listener].

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.SlotRange;
 import io.trivet.server.cluster.ClusterTable;
 import io.trivet.server.cluster.FakeMaps;
 import io.trivet.server.cluster.Maps;
@@ -166,6 +167,26 @@ final class RouterTest {
     assertThat(route(nodePort(), lines)).isEqualTo(expected);
   }
 
+  /// Shard 1 has given slots from 5000 on, among them that of `bar`, to a shard that is not known
+  /// yet.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          MEMBER | GET hello      | local 1
+          MEMBER | GET bar        | wait Primary
+          PEER   | GET bar        | refuse CLUSTERDOWN
+          PEER   | MGET hello bar | refuse CROSSSLOT
+          NODE   | GET bar        | forward COMMAND 1
+          """)
+  void memberServesByItsCommittedRange(Entrance entrance, String lines, String expected) {
+    first.range = new SlotRange(0, 4_999);
+
+    assertThat(route(entrance == Entrance.NODE ? nodePort() : port(1, first, entrance), lines))
+        .isEqualTo(expected);
+  }
+
   @Test
   void waitForAPrimaryCountsFromItsBeginning() {
     first.become("unsettled");
@@ -180,6 +201,7 @@ final class RouterTest {
 
   @Test
   void localRouteAllocatesNothing() {
+    first.range = Objects.requireNonNull(table.facts().shard(1)).range();
     Request request = Request.of("SET", "bar", "1");
     CommandSpec spec = Objects.requireNonNull(COMMANDS.find(request));
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -259,6 +281,7 @@ final class RouterTest {
 
     private ServingState serving = ServingState.SERVING;
     private long unsettledMs = Long.MAX_VALUE;
+    private @Nullable SlotRange range;
 
     void become(String role) {
       unsettledMs = role.equals("changing") ? 0 : Long.MAX_VALUE;
@@ -275,6 +298,11 @@ final class RouterTest {
     @Override
     public ServingState serving() {
       return serving;
+    }
+
+    @Override
+    public @Nullable SlotRange range() {
+      return range;
     }
 
     @Override

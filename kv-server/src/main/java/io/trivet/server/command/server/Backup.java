@@ -102,7 +102,11 @@ final class Backup {
             (call, session, answer) -> {
               BackupControl.Step step = reading.of(call, session);
               var _ =
-                  session.server().backups().submit(session.id(), step).thenAccept(answer::give);
+                  session
+                      .server()
+                      .backups()
+                      .submit(session.idAtMember(), step)
+                      .thenAccept(answer::give);
               return null;
             },
             (_, _) -> Reply.error(ErrorText.NOT_IN_MULTI));
@@ -160,7 +164,7 @@ final class Backup {
   }
 
   private static BackupControl.Step open(Call call, SessionAccess session) {
-    session.server().backups().begin(session.id());
+    session.server().backups().begin(session.idAtMember());
     return copy -> bulk(copy.open().encode().array());
   }
 

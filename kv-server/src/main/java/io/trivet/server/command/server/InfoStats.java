@@ -84,6 +84,9 @@ final class InfoStats {
     text.field("acl_access_denied_key", denials.count(Denial.Reason.KEY));
     text.field("acl_access_denied_channel", denials.count(Denial.Reason.CHANNEL));
     text.field("acl_access_denied_db", denials.count(Denial.Reason.DATABASE));
+    if (server.cluster() != null) {
+      text.field("trivet_multi_slot_requests", traffic.multiSlotRequests());
+    }
   }
 
   private static void eventLoops(InfoText text, LoopFacts loops, ServerAccess server) {

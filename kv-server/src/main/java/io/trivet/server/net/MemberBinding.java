@@ -1,0 +1,119 @@
+package io.trivet.server.net;
+
+import io.trivet.server.command.Answer;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.reply.Reply;
+import io.trivet.server.session.BlockedCall;
+import io.trivet.server.session.LocalMember;
+import io.trivet.server.session.Outbox;
+import io.trivet.server.session.Session;
+import io.trivet.server.view.ClusterAccess;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Binds a connection of the node port to the member that executes its commands, and frees it when
+/// that member steps down or stops (ADR 0064).
+///
+/// Threads: the connection's event loop.
+final class MemberBinding {
+  private final Connection connection;
+  private final MemberLoops members;
+
+  /// Through which the present command will be answered, if it is a deferred one.
+  private @Nullable Answer deferred;
+
+  MemberBinding(Connection connection, MemberLoops members) {
+    this.connection = connection;
+    this.members = members;
+  }
+
+  /// The member that executes commands without keys.
+  LocalMember home() {
+    return members.shards().home();
+  }
+
+  /// @param answer null when the command is over
+  void deferred(@Nullable Answer answer) {
+    deferred = answer;
+  }
+
+  /// The connection is gone.
+  void disconnected() {
+    members.remove(this);
+  }
+
+  /// The next commands run on the member of a shard, which must be attached.
+  void moveTo(int shard) {
+    LocalMember next = Objects.requireNonNull(members.shards().of(shard));
+    connection.session().moveTo(next);
+    connection.use(members.loopOf(next));
+  }
+
+  /// Takes an idle client from the port's own member to the home member, which may be back.
+  void returnHome() {
+    boolean isAtPort = connection.session().member().shard() == ClusterAccess.NO_SHARD;
+    if (isAtPort && !connection.isParked() && !connection.isClosing()) {
+      moveTo(home().shard());
+    }
+  }
+
+  /// The member of a shard steps down or stops. The client loses what it watches there, and its
+  /// blocking command is routed again with the rest of its timeout.
+  void endWaitsAt(int shard, CommandLoop ended) {
+    Session session = connection.session();
+    if (session.transaction().watchedShard() == shard) {
+      session.transaction().endTenure();
+    }
+    BlockedCall wait = session.blockedCall();
+    if (isAt(ended) && wait != null && ended.dispatcher().endWait(connection)) {
+      connection.routeAgain(wait.restAt(session.server().clock().monotonicNs()));
+    }
+  }
+
+  /// Whether a member still owes the client a reply.
+  boolean awaits(CommandLoop member) {
+    return connection.channel().isActive()
+        && (connection.outbox().holdsData(member.gate()) || isExecutingAt(member));
+  }
+
+  /// If the client awaits a reply that a member may not give any more, it gets those before that
+  /// one, and its connection ends (I27). A deferred reply depends on no data.
+  void closeIfInDoubt(CommandLoop ended) {
+    Outbox outbox = connection.outbox();
+    if (outbox.holdsData(ended.gate())) {
+      outbox.seal(); // it may be committed
+    }
+    if (outbox.holdsData(ended.gate()) || (isExecutingAt(ended) && deferred == null)) {
+      outbox.end(ended.gate());
+      connection.closeInDoubt();
+    } else {
+      outbox.forget(ended.gate());
+    }
+  }
+
+  /// Unbinds from a member that stops. A request that waited there without being executed is routed
+  /// again.
+  void leave(CommandLoop ended) {
+    closeIfInDoubt(ended);
+    if (!isAt(ended) || connection.isClosing()) {
+      return;
+    }
+    if (deferred != null) {
+      deferred.give(Reply.error(ErrorText.MEMBER_STOPPED));
+    }
+    ended.dispatcher().disconnected(connection);
+    moveTo(home().shard());
+    connection.outbox().forget(ended.gate());
+    if (connection.isParked()) {
+      connection.retry();
+    }
+  }
+
+  private boolean isAt(CommandLoop member) {
+    return connection.member().equals(member);
+  }
+
+  private boolean isExecutingAt(CommandLoop member) {
+    return isAt(member) && connection.isExecutingHere();
+  }
+}
