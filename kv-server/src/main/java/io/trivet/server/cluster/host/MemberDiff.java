@@ -60,11 +60,13 @@ final class MemberDiff {
     if (shard != null) {
       return new MemberDiff(map, shard, self, state).next();
     }
-    // A child leaves the map only after its parent has committed the abort; no other shard does.
-    StoredMember stored = state.stored();
-    return stored != null && map.isElastic() && number <= map.lastShard()
-        ? new MemberStep.Retire(null, 0, stored.data() != Data.NONE)
-        : REST;
+    // A child leaves the map when its parent has committed the abort, and never had a roster or
+    // data. A member with either belongs to a shard that a recovery of the map has lost.
+    boolean isAborted =
+        map.isElastic()
+            && number <= map.lastShard()
+            && StoredMember.unrecorded(false).equals(state.stored());
+    return isAborted ? new MemberStep.Retire(null, 0, false) : REST;
   }
 
   private MemberStep next() {

@@ -15,10 +15,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapShard;
 import io.trivet.raft.map.MemberRole;
 import io.trivet.server.cluster.Maps;
 import io.trivet.server.cluster.host.StoredMember.Data;
 import io.trivet.server.config.GroupSettings.Bootstrap;
+import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -133,6 +136,18 @@ final class MemberDiffTest {
     var state = new MemberDiff.State(FOUNDER, null, GroupConfig.NONE, false);
     assertThat(MemberDiff.next(ACTIVE, N1, 2, state)).isEqualTo(REST);
     assertThat(stopped(FIRST, N4, StoredMember.unrecorded(true))).isEqualTo(REST);
+  }
+
+  @Test
+  void abortedChildGoesButAShardThatARecoveryHasLostStays() {
+    MapShard later = MapShard.of(3, FIRST.shard(1).slots(), List.of(N1), List.of(N2, N3));
+    ClusterMap map = ACTIVE.edit().put(later).build();
+    Function<StoredMember, MemberStep> next =
+        stored -> MemberDiff.next(map, N1, 2, new MemberDiff.State(stored, null, GroupConfig.NONE, false));
+    assertThat(next.apply(StoredMember.unrecorded(false)))
+        .isEqualTo(new MemberStep.Retire(null, 0, false));
+    assertThat(next.apply(StoredMember.unrecorded(true))).isEqualTo(REST);
+    assertThat(next.apply(VOTER)).isEqualTo(REST);
   }
 
   private static MemberStep stopped(ClusterMap map, NodeId node, @Nullable StoredMember stored) {
