@@ -4,21 +4,27 @@ import static io.trivet.raft.agent.SimWorld.MS;
 import static io.trivet.server.failover.SimWatch.check;
 
 import io.trivet.raft.NodeId;
-import io.trivet.raft.Roster;
-import io.trivet.raft.RosterEntry;
-import io.trivet.raft.ShardIntent;
+import io.trivet.raft.PeerVersions;
 import io.trivet.raft.agent.RosterStatus;
 import io.trivet.raft.agent.SimWorld;
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapLeader;
 import io.trivet.raft.map.MapMachine;
+import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapShard;
 import io.trivet.raft.map.MemberRole;
+import io.trivet.raft.map.NodeStatus;
+import io.trivet.raft.map.Observations;
+import io.trivet.raft.map.ShardStatus;
 import io.trivet.server.cluster.Maps;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Stands in for the map's leader and an operator: it records what the shards report, and changes
-/// their members while there are faults. Everything from the changed map on is real.
+/// Runs the real steps of the map's leader on what the hosts report, and stands in for an operator
+/// who changes the members of shards while there are faults.
 final class SimMoves {
   private final SimulatedCluster cluster;
   private final SimWorld world;
@@ -67,20 +73,21 @@ final class SimMoves {
     ClusterMap next = leader == null ? null : next(Objects.requireNonNull(leader.facts().map()));
     if (next != null) {
       String refusal = MapMachine.refusal(leader.facts().map(), next);
-      check(refusal == null, "the stand-in proposes a map that breaks a rule: %s", refusal);
+      check(refusal == null, "a proposed map breaks a rule: %s", refusal);
       cluster.keepers.propose(leader.machine, next);
     }
     world.after(world.between(20 * MS, 100 * MS), this::lead);
   }
 
   private @Nullable ClusterMap next(ClusterMap map) {
-    if (!map.isElastic()) {
-      return map.edit().elastic().build();
+    ClusterMap led = MapLeader.step(map, observe(map), Long.MAX_VALUE, 0).next();
+    if (led != null || !map.isElastic()) {
+      return led;
     }
     MapShard shard = map.shards().get(world.random.nextInt(map.shards().size()));
-    Roster carriedOut = shard.isSettled() ? null : report(map, shard);
-    if (carriedOut != null) {
-      return Maps.reported(map, shard.number(), carriedOut.version());
+    if (cluster.plant == SimPlant.MOVE_IS_REPORTED_BEFORE_IT_IS_DONE && !shard.isSettled()) {
+      long version = cluster.groups.get(shard.number() - 1).quorum.newest().at().version();
+      return Maps.reported(map, shard.number(), version);
     }
     boolean changes = isChanging && !cluster.machines.areFaultsOver();
     if (!changes || !world.chance(shard.isSettled() ? 40 : 3)) {
@@ -95,25 +102,27 @@ final class SimMoves {
     return next != null && next.shard(shard.number()).isCopy(shard.preferred()) ? next : null;
   }
 
-  /// The settled roster that a primary reports for the shard's newest intent; null if none does.
-  private @Nullable Roster report(ClusterMap map, MapShard shard) {
-    ShardIntent intent = Objects.requireNonNull(map.intent(shard));
-    for (SimMachine machine : cluster.machines.all()) {
-      SimNode node = cluster.awake(machine.id);
-      RosterStatus status = node == null ? null : node.host.rosterStatuses().get(shard.number());
-      Roster roster = status == null ? null : status.shard().roster();
-      if (roster != null && roster.mapVersion() == intent.mapVersion()) {
-        boolean isDone =
-            status.isSettled()
-                && roster.entries().stream()
-                    .map(RosterEntry::member)
-                    .toList()
-                    .equals(intent.members());
-        if (isDone || cluster.plant == SimPlant.MOVE_IS_REPORTED_BEFORE_IT_IS_DONE) {
-          return roster;
-        }
+  private Observations observe(ClusterMap map) {
+    Map<NodeId, NodeStatus> nodes = new HashMap<>();
+    Map<Integer, ShardStatus> shards = new HashMap<>();
+    for (MapNode place : map.nodes()) {
+      SimNode node = cluster.awake(place.id());
+      if (node != null) {
+        nodes.put(
+            place.id(),
+            new NodeStatus.Up(
+                place.client(), place.peerAddress(), 0, 1L << 40, 16, PeerVersions.KNOWN));
+        node.host
+            .rosterStatuses()
+            .forEach((shard, status) -> shards.put(shard, status(node, shard, status)));
       }
     }
-    return null;
+    return new Observations(nodes, shards, map.keepers(), false);
+  }
+
+  private static ShardStatus status(SimNode node, int shard, RosterStatus status) {
+    Set<NodeId> inSync = Set.copyOf(node.members.get(shard).group().facts().inSync());
+    return new ShardStatus(
+        node.machine.id, status.shard(), status.isSettled(), inSync, 1, 0, Map.of(), 0);
   }
 }

@@ -185,7 +185,9 @@ final class Simulation {
   void await(long lookNs, long limitNs, BooleanSupplier isReached, Supplier<String> what) {
     long endNs = world.nowNs() + limitNs;
     while (!isReached.getAsBoolean()) {
-      SimWatch.check(world.nowNs() < endNs, "%s", what.get());
+      if (world.nowNs() >= endNs) {
+        throw new AssertionError(what.get());
+      }
       pass(lookNs);
     }
   }

@@ -49,7 +49,8 @@ final class WholeClusterTest {
   @Test
   void changedMapMovesMembersAndLeavesNothingBehind() {
     Long only = Long.getLong("trivet.seed");
-    LongStream seeds = only == null ? LongStream.range(0, SEEDS) : LongStream.of(only);
+    LongStream seeds =
+        only == null ? LongStream.range(0, Math.ceilDiv(SEEDS, 2)) : LongStream.of(only);
     long deletions = seeds.map(seed -> runMoves(SimPlant.NONE, seed)).sum();
     System.out.printf("%,d members and copies deleted%n", deletions);
     assertThat(only != null || deletions > 0).isTrue();

@@ -143,7 +143,9 @@ final class MemberDiffTest {
     MapShard later = MapShard.of(3, FIRST.shard(1).slots(), List.of(N1), List.of(N2, N3));
     ClusterMap map = ACTIVE.edit().put(later).build();
     Function<StoredMember, MemberStep> next =
-        stored -> MemberDiff.next(map, N1, 2, new MemberDiff.State(stored, null, GroupConfig.NONE, false));
+        stored ->
+            MemberDiff.next(
+                map, N1, 2, new MemberDiff.State(stored, null, GroupConfig.NONE, false));
     assertThat(next.apply(StoredMember.unrecorded(false)))
         .isEqualTo(new MemberStep.Retire(null, 0, false));
     assertThat(next.apply(StoredMember.unrecorded(true))).isEqualTo(REST);
