@@ -101,6 +101,7 @@ record Peering(@Nullable GroupTls tls, @Nullable PeerGuard guard, KnownPeers kno
               tombstones,
               others);
       all.forEach(member -> lookUp(side, guard, member));
+      side.transfers().limit(() -> config.get(GroupOptions.TRANSFER_RATE));
       GroupMetrics.bindVotes(node.metrics(), side.raft().votes());
       return new Peering(tls, guard, known, side);
     } catch (IOException e) {
