@@ -285,7 +285,8 @@ public final class MetricSpecs {
     GROUP("Of a member of a group."),
     GROUP_DATA("Of a member of a group that keeps data."),
     CLUSTER(
-        "Of a node of a cluster. There the metrics of each of its members have the label `shard`.");
+        "Of a node of a cluster. There the metrics of each of its members have the label `shard`."
+            + " Connections to the node port have `shard=\"0\"`.");
 
     private final String sentence;
 
