@@ -1,5 +1,6 @@
 package io.trivet.cli.backup;
 
+import io.trivet.cli.node.AtExit;
 import io.trivet.cli.node.Printing;
 import io.trivet.server.BackupPlace;
 import io.trivet.storage.repository.Pruning;

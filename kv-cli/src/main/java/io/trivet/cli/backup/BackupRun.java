@@ -1,5 +1,6 @@
 package io.trivet.cli.backup;
 
+import io.trivet.cli.node.AtExit;
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.SideBySide;
 import io.trivet.server.BackupPlace;

@@ -47,7 +47,9 @@ final class Pouring implements Listener {
   /// @return what the target has now, in words
   /// @throws IOException also if the target has not exactly the data afterwards
   String run(List<? extends ShardCopy> source, Path scratchParent) throws IOException {
-    try (TargetWriter writer = new TargetWriter(Shards.of(target), null, patienceMs, this);
+    // A cluster splits no shard while a client of this name is connected.
+    ClientPort named = new ClientPort(target.address(), target.login().named("kv-import"));
+    try (TargetWriter writer = new TargetWriter(Shards.of(named), null, patienceMs, this);
         SnapshotFolder scratch = new SnapshotFolder(scratchParent)) {
       requireEmpty(writer);
       // Who may not compare is told so before anything is written.

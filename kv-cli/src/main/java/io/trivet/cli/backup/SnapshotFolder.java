@@ -1,5 +1,6 @@
 package io.trivet.cli.backup;
 
+import io.trivet.cli.node.AtExit;
 import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.repository.ShardCopy;
 import io.trivet.storage.snapshot.Snapshot;

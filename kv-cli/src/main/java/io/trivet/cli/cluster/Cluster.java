@@ -2,7 +2,7 @@ package io.trivet.cli.cluster;
 
 import picocli.CommandLine.Command;
 
-/// `kv cluster`: makes, starts, shows and stops a cluster.
+/// `kv cluster`: makes, starts, shows, changes and stops a cluster.
 @Command(
     name = "cluster",
     mixinStandardHelpOptions = true,
@@ -13,6 +13,14 @@ import picocli.CommandLine.Command;
       ClusterStatus.class,
       ClusterStop.class,
       ClusterCreate.class,
+      ClusterAddNode.class,
+      ClusterRebalance.class,
+      ClusterRemoveNode.class,
+      ClusterReplaceNode.class,
+      ClusterReshard.class,
+      ClusterSetCopies.class,
+      ClusterWait.class,
+      ClusterCancel.class,
       ClusterFailover.class,
       ClusterCall.class,
       ClusterRecover.class,

@@ -2,16 +2,14 @@ package io.trivet.cli.cluster;
 
 import io.trivet.cli.node.AddressOptions;
 import io.trivet.cli.node.ClientPort;
+import io.trivet.cli.node.Confirmation;
 import io.trivet.cli.node.LoginOptions;
 import io.trivet.cli.node.Printing;
 import io.trivet.cli.node.WaitOptions;
 import io.trivet.storage.disk.FileFailure;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -52,6 +50,12 @@ final class ClusterCreate implements Callable<Integer> {
       description = "Number of shards; one per node by default.")
   private @Nullable Integer shards;
 
+  @Option(
+      names = "--copies",
+      paramLabel = "N",
+      description = "Copies of each shard: 1, 2 or 3 (default: 2).")
+  private @Nullable Integer copies;
+
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean isAgreed;
 
@@ -78,7 +82,7 @@ final class ClusterCreate implements Callable<Integer> {
       out.println("This cluster already exists: nodes that lack its map get it now.");
     } else {
       SharedSettings.overruled(founding.founders()).forEach(out::println);
-      if (!isAgreed && !isAgreedNow(out)) {
+      if (!isAgreed && !Confirmation.ask("Create this cluster?", answers, out)) {
         out.println("Nothing has been changed.");
         return ExitCode.SOFTWARE;
       }
@@ -99,17 +103,9 @@ final class ClusterCreate implements Callable<Integer> {
       for (String address : addresses) {
         ports.add(server.port(server.parse(address), login));
       }
-      return Founding.of(ports, shards);
+      return Founding.of(ports, shards, copies);
     } catch (IOException | IllegalArgumentException e) {
       throw new IOException(FileFailure.text(e) + "\nNothing has been changed.", e);
     }
-  }
-
-  private boolean isAgreedNow(PrintWriter out) throws IOException {
-    out.print("Create this cluster? (yes/no) ");
-    out.flush();
-    String answer =
-        new BufferedReader(new InputStreamReader(answers, StandardCharsets.UTF_8)).readLine();
-    return answer != null && (answer.strip().equals("yes") || answer.strip().equals("y"));
   }
 }

@@ -4,6 +4,10 @@ import io.trivet.cli.node.LocalNode;
 import io.trivet.cli.node.LocalNodes;
 import io.trivet.cli.node.LocalPorts;
 import io.trivet.cli.resp.ServerAddress;
+import io.trivet.raft.NodeId;
+import io.trivet.raft.jraft.MapFile;
+import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapNode;
 import io.trivet.server.ConfiguredDir;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +15,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration files of a cluster of this machine, one for each node, `n1.conf` and so on in
@@ -122,6 +129,32 @@ final class ClusterFiles {
       }
     }
     return false;
+  }
+
+  /// The newest map that one of the nodes has stored; null if none has one.
+  static @Nullable ClusterMap newestMap(Path folder) throws IOException {
+    return IntStream.range(0, read(folder).size())
+        .mapToObj(index -> storedMap(folder, LocalNodes.id(index)))
+        .filter(Objects::nonNull)
+        .max(Comparator.comparingLong(ClusterMap::version))
+        .orElse(null);
+  }
+
+  /// Whether the cluster has removed a node, which would exit again if it were started. An empty
+  /// node of the same name does not count.
+  static boolean isRemoved(Path folder, String id, @Nullable ClusterMap newest) {
+    ClusterMap own = storedMap(folder, id);
+    MapNode node = own == null ? null : own.node(new NodeId(id));
+    return node != null && newest != null && newest.hasRemoved(node);
+  }
+
+  private static @Nullable ClusterMap storedMap(Path folder, String id) {
+    try {
+      Path named = ConfiguredDir.of(LocalNode.configFile(folder, id));
+      return named == null ? null : new MapFile(named.resolve(MAP)).read();
+    } catch (IOException theNodeRepairsOrReportsIt) {
+      return null;
+    }
   }
 
   private static Path data(Path folder, String id) {

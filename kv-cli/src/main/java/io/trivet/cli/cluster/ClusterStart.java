@@ -8,6 +8,9 @@ import io.trivet.cli.node.Polling;
 import io.trivet.cli.node.Printing;
 import io.trivet.cli.node.SideBySide;
 import io.trivet.cli.node.WaitOptions;
+import io.trivet.raft.NodeId;
+import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapShard;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -70,6 +73,12 @@ final class ClusterStart implements Callable<Integer> {
   private @Nullable Integer shards;
 
   @Option(
+      names = "--copies",
+      paramLabel = "N",
+      description = "Copies of each shard: 1, 2 or 3 (default: 2).")
+  private @Nullable Integer copies;
+
+  @Option(
       names = "--set",
       paramLabel = "DIRECTIVE=VALUE",
       description = "A directive for the new configuration files; may be repeated.")
@@ -82,6 +91,9 @@ final class ClusterStart implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     PrintWriter out = Printing.out(spec);
+    if (copies != null && (copies < 1 || copies > MapShard.MEMBERS)) {
+      throw new IOException("a shard has from 1 to 3 copies, not " + copies);
+    }
     makeFiles();
     LocalCluster cluster = LocalCluster.open(dir, login);
     List<LocalNode> started = cluster.nodes().start();
@@ -91,10 +103,11 @@ final class ClusterStart implements Callable<Integer> {
     }
     out.flush();
     awaitAnswers(cluster, started);
-    Founding founding = Founding.of(cluster.ports(), shards);
+    List<ClientPort> members = members(cluster, out);
+    Founding founding = Founding.of(members, shards, copies);
     founding.adopt();
     founding.awaitServed(timeout.seconds());
-    int port = cluster.ports().getFirst().address().port();
+    int port = members.getFirst().address().port();
     int count = founding.map().shards().size();
     out.printf(
         "%d %s on %d nodes %s all slots. Connect with%n"
@@ -102,11 +115,28 @@ final class ClusterStart implements Callable<Integer> {
             + "  redis-cli -c -p %d    Redis Cluster clients, which connect to each shard directly%n",
         count,
         count == 1 ? "shard" : "shards",
-        cluster.ports().size(),
+        founding.map().nodes().size(),
         count == 1 ? "serves" : "serve",
         port,
         port);
     return ExitCode.OK;
+  }
+
+  /// The nodes that the cluster has or is to be created from. Others must be added on purpose.
+  private List<ClientPort> members(LocalCluster cluster, PrintWriter out) throws IOException {
+    ClusterMap map = ClusterFiles.newestMap(LocalNodes.full(dir));
+    List<ClientPort> members = new ArrayList<>();
+    for (ClientPort port : cluster.ports()) {
+      NodeId id = Founder.ask(port).node().id();
+      if (map == null || map.node(id) != null) {
+        members.add(port);
+      } else {
+        out.printf(
+            "%s is not in the cluster. To add it: kv cluster add-node %s --dir %s%n",
+            id, port.address(), dir);
+      }
+    }
+    return members;
   }
 
   /// Makes the files if there are none; else what is asked for must be what they say. Files with

@@ -20,17 +20,20 @@ import io.trivet.raft.map.MapShard;
 import io.trivet.raft.map.Placement;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What all nodes of a cluster say of it.
 ///
 /// @param nodes on their own ports, in the order of the map
-/// @param shards in the order of the map
-public record ClusterSurvey(ClusterMap map, List<NodeInfo> nodes, List<ShardView> shards) {
+/// @param shards in the order of the map, and then the children of open splits that already serve
+public record ClusterSurvey(
+    ClusterMap map, List<NodeInfo> nodes, List<ShardView> shards, Activity activity) {
   /// Ends the problem of a node that has no map.
   static final String NO_MAP =
       " has lost its data and has no cluster map. If shards are down, run kv cluster recover."
@@ -41,17 +44,53 @@ public record ClusterSurvey(ClusterMap map, List<NodeInfo> nodes, List<ShardView
     shards = List.copyOf(shards);
   }
 
+  /// One that knows of the cluster's activity only what the map tells.
+  public ClusterSurvey(ClusterMap map, List<NodeInfo> nodes, List<ShardView> shards) {
+    this(map, nodes, shards, Activity.of(map));
+  }
+
   /// Asks the nodes of a map.
   ///
+  /// @param source the port that told the map
   /// @param ports of the nodes, in the order of the map
   /// @param login how the tools log in to each
-  static ClusterSurvey of(ClusterMap map, List<ClientPort> ports, Function<NodeId, Login> login) {
+  static ClusterSurvey of(
+      ClusterMap map, ClientPort source, List<ClientPort> ports, Function<NodeId, Login> login) {
     List<NodeInfo> nodes = SideBySide.ask(ports, ClusterSurvey::ask);
     List<ShardView> shards =
         SideBySide.ask(
-            map.shards(),
+            map.allShards(),
             shard -> new ShardView(shard, GroupSurvey.of(ShardView.copies(map, shard, login))));
-    return new ClusterSurvey(map, nodes, shards);
+    boolean isQuiet = map.isSettled() && nodes.stream().allMatch(node -> node.problem().isEmpty());
+    Activity activity = map.isElastic() && !isQuiet ? Activity.ask(source, map) : Activity.of(map);
+    return new ClusterSurvey(map, nodes, owners(shards), activity);
+  }
+
+  /// The child of a split owns its slots as soon as it serves, before the map says so.
+  static List<ShardView> owners(List<ShardView> all) {
+    List<ShardView> owners =
+        all.stream()
+            .filter(view -> !view.shard().isChild() || view.group().primary() != null)
+            .toList();
+    return owners.stream().map(view -> withoutChild(view, owners)).toList();
+  }
+
+  private static ShardView withoutChild(ShardView parent, List<ShardView> owners) {
+    MapShard shard = parent.shard();
+    for (ShardView child : owners) {
+      if (child.shard().parent() == shard.number()) {
+        SlotRange kept = new SlotRange(shard.range().first(), child.shard().range().first() - 1);
+        return new ShardView(shard.withRange(kept), parent.group());
+      }
+    }
+    return parent;
+  }
+
+  /// Whether shards are being moved, split or repaired, or are about to be.
+  public boolean isChanging() {
+    return map.openOperation() != null
+        || !map.pending().isEmpty()
+        || shards.stream().anyMatch(ShardView::isChanging);
   }
 
   /// The node port of a node.
@@ -70,7 +109,7 @@ public record ClusterSurvey(ClusterMap map, List<NodeInfo> nodes, List<ShardView
     return new Overview(
         views,
         shards.stream()
-            .map(view -> new Overview.Part(view.shard().number(), view.group(), view.voters()))
+            .map(view -> view.part(view.shard().isChild() || map.childOf(view.shard().number()) != null))
             .toList(),
         map.keepers().stream().map(NodeId::text).toList(),
         map.peerVersion(),
@@ -78,9 +117,9 @@ public record ClusterSurvey(ClusterMap map, List<NodeInfo> nodes, List<ShardView
   }
 
   /// Whether all slots are served, each standby is in sync, each member has its vote, and no copy
-  /// is corrupt.
+  /// is corrupt. Members that a change is adding or removing do not count.
   boolean isWhole() {
-    return shards.stream().allMatch(shard -> shard.group().isWhole()) && problems().isEmpty();
+    return shards.stream().allMatch(ShardView::isWhole) && problems().isEmpty();
   }
 
   private List<String> problems() {
@@ -111,7 +150,6 @@ public record ClusterSurvey(ClusterMap map, List<NodeInfo> nodes, List<ShardView
 
   /// The cluster as `kv cluster status` draws it.
   String picture() {
-    long whole = shards.stream().filter(shard -> shard.group().isWhole()).count();
     StringBuilder text = new StringBuilder();
     text.append(
         "cluster %s, map %d%n%d of %d slots served, %d of %d standbys in sync%n%n"
@@ -120,26 +158,29 @@ public record ClusterSurvey(ClusterMap map, List<NodeInfo> nodes, List<ShardView
                 map.version(),
                 servedSlots(),
                 SlotRange.SLOTS,
-                whole,
-                shards.size()));
+                shards.stream().mapToInt(ShardView::standbysInSync).sum(),
+                shards.stream().mapToInt(shard -> shard.requiredCopies() - 1).sum()));
     if (shards.stream().anyMatch(shard -> shard.group().hidesPrimary())) {
       text.append("That is what this user sees: nodes that refuse it may serve more.\n\n");
     }
     text.append(nodeTable()).append('\n').append(shardTable());
+    activity.lines().forEach(line -> text.append('\n').append(line));
     notes().forEach(line -> text.append('\n').append(line));
     return text.toString().stripTrailing() + "\n";
   }
 
   /// The same for `--json`.
   JsonObject json() {
-    return new JsonObject()
+    JsonObject result = new JsonObject()
         .with("healthy", isWhole())
         .with("cluster_id", map.clusterId())
         .with("map_version", map.version())
         .with("slots_served", servedSlots())
+        .with("copies", map.copies())
         .with("nodes", IntStream.range(0, nodes.size()).mapToObj(this::nodeJson).toList())
         .with("shards", shards.stream().map(ShardView::json).toList())
         .with("problems", notes());
+    return activity.addTo(result);
   }
 
   private JsonObject nodeJson(int index) {
@@ -150,6 +191,7 @@ public record ClusterSurvey(ClusterMap map, List<NodeInfo> nodes, List<ShardView
         .with("address", node.client().toString())
         .withText("zone", node.zone())
         .with("state", info.isAnswer() ? "up" : info.absence())
+        .with("draining", node.isDraining())
         .withText("version", info.field("trivet_version"))
         .withNumber("process_id", info.field("process_id"))
         .withText("problem", info.problem());
@@ -235,18 +277,28 @@ public record ClusterSurvey(ClusterMap map, List<NodeInfo> nodes, List<ShardView
     lines.add(List.of("shard", "slots", "epoch", "primary", "standby", "in sync", "lag"));
     for (ShardView shard : shards) {
       MemberView primary = shard.group().primary();
-      MemberView standby = shard.standby();
-      lines.add(
+      List<String> head =
           List.of(
               Integer.toString(shard.shard().number()),
               PlanText.slots(shard.shard()),
               primary == null ? "-" : primary.field("epoch"),
-              place(primary),
-              place(standby),
-              standby == null ? "-" : shard.group().inSync(standby),
-              standby == null ? "-" : shard.group().lag(standby)));
+              place(primary));
+      for (List<String> standby : standbyCells(shard)) {
+        lines.add(Stream.concat(head.stream(), standby.stream()).toList());
+        head = Collections.nCopies(head.size(), "");
+      }
     }
     return Columns.render(lines);
+  }
+
+  /// The ends of a shard's lines: one line for each standby, and one if it has none.
+  private static List<List<String>> standbyCells(ShardView shard) {
+    GroupSurvey group = shard.group();
+    return shard.standbys().isEmpty()
+        ? List.of(List.of(place(null), "-", "-"))
+        : shard.standbys().stream()
+            .map(standby -> List.of(place(standby), group.inSync(standby), group.lag(standby)))
+            .toList();
   }
 
   private static String place(@Nullable MemberView view) {

@@ -60,6 +60,21 @@ record Founder(
     return reply;
   }
 
+  /// As it will stand in the map, with its `shard-ports`. They are 0 if it sets none or does not
+  /// tell; the cluster then learns them from the node.
+  MapNode nodeWithPorts() {
+    try {
+      return port.call(TIMEOUT_MS, "CONFIG", "GET", "shard-ports")
+                  instanceof RespValue.Array(List<RespValue> pair)
+              && pair.size() == 2
+              && pair.getLast().text().matches("\\d{1,5}")
+          ? node.withShardPorts(Integer.parseInt(pair.getLast().text()))
+          : node;
+    } catch (IOException notAllowed) {
+      return node;
+    }
+  }
+
   /// Whether it says that all slots are served.
   boolean servesAll() {
     try {

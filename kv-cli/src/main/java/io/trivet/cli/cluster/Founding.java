@@ -6,10 +6,9 @@ import io.trivet.cli.node.Polling;
 import io.trivet.cli.node.SideBySide;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.FirstMap;
 import io.trivet.raft.map.MapMachine;
 import io.trivet.raft.map.MapNode;
-import io.trivet.raft.map.MapShard;
-import io.trivet.raft.map.Placement;
 import io.trivet.raft.map.PlacementException;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -37,15 +36,17 @@ record Founding(List<Founder> founders, ClusterMap map) {
   /// Asks the nodes and makes a plan.
   ///
   /// @param shards null for as many as nodes
+  /// @param copies of each shard; null for the default
   /// @throws IOException if these nodes are not free to make a cluster; each that does not answer
   ///   is named
-  static Founding of(List<ClientPort> ports, @Nullable Integer shards) throws IOException {
+  static Founding of(List<ClientPort> ports, @Nullable Integer shards, @Nullable Integer copies)
+      throws IOException {
     List<Founder> founders = SideBySide.require(ports, Founder::ask);
     requireDistinctNames(founders);
     ClusterMap begun = begun(founders);
     if (begun == null) {
       requireTlsPortsAlike(founders);
-      return new Founding(founders, plan(founders, shards));
+      return new Founding(founders, plan(founders, shards, copies));
     }
     if (shards != null && shards != begun.shards().size()) {
       throw new IOException(
@@ -55,6 +56,11 @@ record Founding(List<Founder> founders, ClusterMap map) {
                   begun.shards().size(),
                   begun.shards().size() == 1 ? "" : "s",
                   shards));
+    }
+    if (copies != null && copies != begun.copies()) {
+      throw new IOException(
+          "these nodes are cluster %s already, with --copies %d. To change that, run kv cluster set-copies"
+              .formatted(begun.clusterId(), begun.copies()));
     }
     return new Founding(founders, begun);
   }
@@ -128,9 +134,8 @@ record Founding(List<Founder> founders, ClusterMap map) {
 
   /// The newest map that some of the nodes have; null if none has one.
   ///
-  /// @throws IOException if it is not the map of exactly these nodes
+  /// @throws IOException if it is not the map of these nodes
   private static @Nullable ClusterMap begun(List<Founder> founders) throws IOException {
-    List<NodeId> ids = founders.stream().map(founder -> founder.node().id()).sorted().toList();
     ClusterMap newest = null;
     for (Founder founder : founders) {
       ClusterMap map = founder.map();
@@ -138,9 +143,9 @@ record Founding(List<Founder> founders, ClusterMap map) {
         continue;
       }
       boolean isOfOthers = newest != null && !newest.clusterId().equals(map.clusterId());
-      if (isOfOthers || !map.nodes().stream().map(MapNode::id).sorted().toList().equals(ids)) {
+      if (isOfOthers || !isOf(founders, map)) {
         throw new IOException(
-            "%s is in a cluster already, %s of %s"
+            "%s is in a cluster already, %s of %s. To extend it, run kv cluster add-node"
                 .formatted(
                     founder.port().address(),
                     map.clusterId(),
@@ -156,40 +161,45 @@ record Founding(List<Founder> founders, ClusterMap map) {
     return newest;
   }
 
+  /// A cluster may have grown since its first map, and scripts still repeat the command that
+  /// created it.
+  private static boolean isOf(List<Founder> founders, ClusterMap map) {
+    boolean mayHaveGrown = map.isElastic() && map.version() > 1;
+    return founders.stream().allMatch(founder -> map.node(founder.node().id()) != null)
+        && (mayHaveGrown || founders.size() == map.nodes().size());
+  }
+
   /// So that no other machine of the same name gets into a cluster that was begun.
   private static void requireSameAddresses(List<Founder> founders, ClusterMap map)
       throws IOException {
     for (Founder founder : founders) {
       MapNode now = founder.node();
       MapNode then = Objects.requireNonNull(map.node(now.id()));
-      if (founder.map() == null
-          && !(now.client().equals(then.client()) && now.peer().equals(then.peer()))) {
+      boolean hasPeer = now.peer().equals(then.peer()) || now.peer().equals(then.peerAddress());
+      if (founder.map() == null && !(now.client().equals(then.client()) && hasPeer)) {
         throw new IOException(
             "%s is at %s and %s in the map that others have already, not at %s and %s"
-                .formatted(now.id(), then.client(), then.peer(), now.client(), now.peer()));
+                .formatted(now.id(), then.client(), then.peerAddress(), now.client(), now.peer()));
       }
     }
   }
 
-  private static ClusterMap plan(List<Founder> founders, @Nullable Integer shards)
+  private static ClusterMap plan(
+      List<Founder> founders, @Nullable Integer shards, @Nullable Integer copies)
       throws IOException {
-    List<MapNode> nodes = founders.stream().map(Founder::node).toList();
-    List<MapShard> placed;
+    List<MapNode> nodes = SideBySide.ask(founders, Founder::nodeWithPorts);
+    byte[] id = new byte[ID_BYTES];
+    new SecureRandom().nextBytes(id);
+    ClusterMap map;
     try {
-      placed = Placement.of(nodes, Objects.requireNonNullElse(shards, nodes.size()));
+      map =
+          new FirstMap(HexFormat.of().formatHex(id), nodes, SharedSettings.of(founders))
+              .empty(
+                  Objects.requireNonNullElse(shards, nodes.size()),
+                  Objects.requireNonNullElse(copies, ClusterMap.DEFAULT_COPIES));
     } catch (PlacementException e) {
       throw new IOException(e.getMessage(), e);
     }
-    byte[] id = new byte[ID_BYTES];
-    new SecureRandom().nextBytes(id);
-    ClusterMap map =
-        new ClusterMap(
-            HexFormat.of().formatHex(id),
-            1,
-            Placement.keepers(nodes),
-            nodes,
-            placed,
-            SharedSettings.of(founders));
     String refusal = MapMachine.refusal(null, map);
     if (refusal == null) {
       refusal = Ports.conflict(map);

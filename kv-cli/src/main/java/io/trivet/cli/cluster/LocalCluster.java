@@ -8,6 +8,7 @@ import io.trivet.cli.node.LocalNodes;
 import io.trivet.cli.node.Login;
 import io.trivet.cli.node.LoginOptions;
 import io.trivet.cli.resp.ServerAddress;
+import io.trivet.raft.map.ClusterMap;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ import java.util.Map;
 /// A cluster of this machine.
 ///
 /// @param ports on which its nodes serve everybody
-/// @param nodes their processes, in the same order
+/// @param nodes their processes, in the same order; without nodes that the cluster has removed
 public record LocalCluster(List<ClientPort> ports, LocalNodes nodes) {
   /// The folder of a cluster, unless another one is named.
   public static final String FOLDER = "kv-cluster";
@@ -61,19 +62,27 @@ public record LocalCluster(List<ClientPort> ports, LocalNodes nodes) {
     List<ClientPort> ports = new ArrayList<>();
     List<LocalNode> nodes = new ArrayList<>();
     List<String> memory = LocalNodes.memoryShare(addresses.size());
-    for (ServerAddress address : addresses) {
-      LocalNode node = new LocalNode(full, LocalNodes.id(nodes.size()), memory);
-      nodes.add(node);
-      ports.add(new ClientPort(address, node.login(login.login())));
+    ClusterMap newest = ClusterFiles.newestMap(full);
+    for (int i = 0; i < addresses.size(); i++) {
+      LocalNode node = new LocalNode(full, LocalNodes.id(i), memory);
+      if (!ClusterFiles.isRemoved(full, node.id(), newest) || node.process() != null) {
+        nodes.add(node);
+        ports.add(new ClientPort(addresses.get(i), node.login(login.login())));
+      }
     }
     return new LocalCluster(ports, new LocalNodes(nodes));
   }
 
-  /// Its shards.
+  /// Its shards, for work that needs them to stay as they are.
   ///
-  /// @throws IOException if no node tells
+  /// @throws IOException if no node tells, or if shards are being moved, split or repaired
   public List<Shard> shards() throws IOException {
-    return lookout().look().shards().stream()
+    ClusterSurvey survey = lookout().look();
+    if (survey.isChanging()) {
+      throw new IOException(
+          "shards are being moved, split or repaired. Try again when kv cluster status shows none");
+    }
+    return survey.shards().stream()
         .map(view ->
             new Shard(
                 "shard " + view.shard().number(),
@@ -88,7 +97,7 @@ public record LocalCluster(List<ClientPort> ports, LocalNodes nodes) {
     for (int i = 0; i < ports.size(); i++) {
       logins.put(nodes.all().get(i).id(), ports.get(i).login());
     }
-    Login stranger = Login.NONE.over(ports.getFirst().login().tls());
-    return new Lookout(ports, id -> logins.getOrDefault(id.text(), stranger));
+    Login ofAddedNodes = ports.getFirst().login();
+    return new Lookout(ports, id -> logins.getOrDefault(id.text(), ofAddedNodes));
   }
 }

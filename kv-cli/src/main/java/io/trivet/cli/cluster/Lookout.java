@@ -43,11 +43,19 @@ public final class Lookout {
   ///
   /// @throws IOException if no node has ever told who the nodes are, or only a clone has
   public ClusterSurvey look() throws IOException {
+    ClusterMap map = map();
+    return ClusterSurvey.of(map, ports.getFirst(), nodes(map), this::login);
+  }
+
+  /// The map of the first node that answers, or else the last one seen.
+  ///
+  /// @throws IOException as [#look] does
+  ClusterMap map() throws IOException {
     String problem = "";
     for (ClientPort port : ports) {
       try {
         ClusterMap map = Founder.map(port);
-        if (map != null) {
+        if (map != null && (known == null || known.clusterId().equals(map.clusterId()))) {
           if (port.login().tls() != null && !teller.isAnswer()) {
             teller = NodeInfo.ask(port);
           }
@@ -69,12 +77,22 @@ public final class Lookout {
     if (map == null) {
       throw new IOException(problem);
     }
-    return ClusterSurvey.of(map, nodes(map), this::login);
+    return map;
+  }
+
+  /// The ports that it knows, beginning with the one that told the map.
+  List<ClientPort> ports() {
+    return ports;
   }
 
   /// The same, as what a cluster has in common with a group.
   public Overview overview() throws IOException {
-    return look().overview(this::login);
+    return overview(look());
+  }
+
+  /// One of its surveys, as what a cluster has in common with a group.
+  public Overview overview(ClusterSurvey survey) {
+    return survey.overview(this::login);
   }
 
   /// Refuses a restored or cloned node. Its map names the nodes of the original cluster, so a
@@ -117,7 +135,8 @@ public final class Lookout {
         && !port.field("run_id").equals(nodePort.field("run_id"));
   }
 
-  private List<ClientPort> nodes(ClusterMap map) {
+  /// The node ports of a map, with their logins.
+  List<ClientPort> nodes(ClusterMap map) {
     return map.nodes().stream().map(node -> ClusterSurvey.port(node, login(node.id()))).toList();
   }
 

@@ -7,6 +7,7 @@ import io.trivet.raft.map.MapShard;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -16,10 +17,16 @@ final class Ports {
 
   /// A sentence on the first thing that is wrong; null if nothing is.
   static @Nullable String conflict(ClusterMap map) {
+    String loopback = loopbackConflict(map.nodes());
+    return loopback == null ? overlap(map) : loopback;
+  }
+
+  /// A sentence if some nodes have a loopback address and others do not; else null.
+  static @Nullable String loopbackConflict(List<MapNode> nodes) {
     MapNode local = null;
     MapNode remote = null;
-    for (MapNode node : map.nodes()) {
-      if (isLoopback(node.peer().host())) {
+    for (MapNode node : nodes) {
+      if (isLoopback(node.peerAddress().host())) {
         local = node;
       } else {
         remote = node;
@@ -27,9 +34,9 @@ final class Ports {
     }
     if (local != null && remote != null) {
       return "%s would be %s to %s, which is elsewhere: name it by an address that all reach"
-          .formatted(local.id(), local.peer(), remote.id());
+          .formatted(local.id(), local.peerAddress(), remote.id());
     }
-    return overlap(map);
+    return null;
   }
 
   /// Every node serves its members on the ports that follow its own.
@@ -37,19 +44,23 @@ final class Ports {
     Map<NodeAddress, String> uses = new HashMap<>();
     for (MapNode node : map.nodes()) {
       uses.put(node.client(), node.id() + " has its node port");
-      uses.put(node.peer(), node.id() + " has its peer port");
+      uses.put(node.peerAddress(), node.id() + " has its peer port");
     }
     for (MapNode node : map.nodes()) {
-      for (MapShard shard : map.shards()) {
+      for (MapShard shard : map.isElastic() ? map.shardsOf(node.id()) : map.shards()) {
         String use = node.id() + " serves shard " + shard.number();
         String other = uses.put(node.client(shard), use);
         if (other != null) {
           return "on %s %s, and %s: nodes on one machine need ports at least %d apart"
-              .formatted(node.client(shard), other, use, map.shards().getLast().number() + 1);
+              .formatted(node.client(shard), other, use, block(map, node) + 1);
         }
       }
     }
     return null;
+  }
+
+  private static int block(ClusterMap map, MapNode node) {
+    return map.isElastic() ? node.shardPorts() : map.lastShard();
   }
 
   private static boolean isLoopback(String host) {

@@ -3,14 +3,17 @@ package io.trivet.cli.cluster;
 import io.trivet.cli.group.GroupMember;
 import io.trivet.cli.group.GroupSurvey;
 import io.trivet.cli.group.MemberView;
+import io.trivet.cli.group.Overview;
 import io.trivet.cli.node.JsonObject;
 import io.trivet.cli.node.Login;
 import io.trivet.cli.resp.ServerAddress;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapMember;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapShard;
+import io.trivet.raft.map.MemberRole;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -40,6 +43,47 @@ public record ShardView(MapShard shard, GroupSurvey group) {
     return shard.voters().stream().map(NodeId::text).toList();
   }
 
+  /// How many copies it has when nothing has failed. During a change that is the lower of the
+  /// numbers before and after, since a new copy joins before an old one leaves.
+  public int requiredCopies() {
+    long reported =
+        shard.placement().stream().filter(member -> member.reported() == MemberRole.COPY).count();
+    return (int) Math.min(reported, shard.wantedCopies().size());
+  }
+
+  /// Whether a member is joining, leaving, or gaining or losing its copy.
+  boolean isChanging() {
+    return shard.placement().stream()
+        .anyMatch(member -> member.wanted() != member.reported() || isInTransit(member));
+  }
+
+  /// The same, as what a shard has in common with a group.
+  ///
+  /// @param isSplitting whether it is the parent or the child of an open split
+  Overview.Part part(boolean isSplitting) {
+    List<String> inTransit =
+        shard.placement().stream()
+            .filter(ShardView::isInTransit)
+            .map(member -> member.node().text())
+            .toList();
+    return new Overview.Part(
+        shard.number(), group, voters(), requiredCopies(), inTransit, isSplitting || isChanging());
+  }
+
+  private static boolean isInTransit(MapMember member) {
+    return member.wanted() == MemberRole.NONE || member.reported() == MemberRole.NONE;
+  }
+
+  /// How many of the standbys that it needs are in sync.
+  int standbysInSync() {
+    return Math.max(0, Math.min(requiredCopies(), group.copiesInSync()) - 1);
+  }
+
+  /// Whether a primary serves, and as many copies are in sync as it needs.
+  boolean isWhole() {
+    return part(false).isWhole();
+  }
+
   /// Whether that node's copy serves.
   boolean isPrimary(MapNode node) {
     MemberView primary = group.primary();
@@ -48,16 +92,16 @@ public record ShardView(MapShard shard, GroupSurvey group) {
 
   /// Whether that node's copy follows.
   boolean isStandby(MapNode node) {
-    MemberView standby = standby();
-    return standby != null && standby.answers() && standby.member().id().equals(node.id().text());
+    return standbys().stream()
+        .anyMatch(standby -> standby.answers() && standby.member().id().equals(node.id().text()));
   }
 
-  /// The copy that does not serve; null while none does.
-  @Nullable MemberView standby() {
+  /// The copies that do not serve; none while none does.
+  List<MemberView> standbys() {
     MemberView primary = group.primary();
     return primary == null
-        ? null
-        : group.members().stream().filter(each -> !each.equals(primary)).findFirst().orElse(null);
+        ? List.of()
+        : group.members().stream().filter(each -> !each.equals(primary)).toList();
   }
 
   /// The copy in the role of primary, even if it does not serve yet; null if there is none.
@@ -79,8 +123,10 @@ public record ShardView(MapShard shard, GroupSurvey group) {
             "slots",
             shard.slots().stream().map(range -> List.of(range.first(), range.last())).toList())
         .withText("primary", group.primaryId())
-        .with("voter", String.join(",", voters()))
-        .with("in_sync", group.isWhole())
+        .with("preferred_primary", shard.preferred().text())
+        .with("voter", voters().isEmpty() ? null : voters().getFirst())
+        .with("voters", voters())
+        .with("in_sync", isWhole())
         .with("members", group.membersJson());
   }
 

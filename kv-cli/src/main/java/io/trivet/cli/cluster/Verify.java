@@ -23,12 +23,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `kv verify`: compares the two copies of a group, or of every shard of a cluster.
+/// `kv verify`: compares the copies of a group, or of every shard of a cluster.
 @Command(
     name = "verify",
     mixinStandardHelpOptions = true,
     description = {
-      "Compares the two copies of a group or of each shard, slot by slot, while they serve.",
+      "Compares the copies of a group or of each shard, slot by slot, while they serve.",
       "Given a cluster's node port or directory, it compares every shard.",
       "Exit code 0: all copies are equal. 1: a slot differs, or a shard could not be" + " compared."
     })
@@ -104,6 +104,10 @@ public final class Verify implements Callable<Integer> {
       List<ShardView> shards, CopyComparison comparison, PrintWriter out) {
     int equal = 0;
     for (ShardView shard : shards) {
+      if (shard.group().members().size() == 1) {
+        comparison.skip(shard.shard().number(), "it has only one copy");
+        continue;
+      }
       try {
         equal += comparison.run(shard.group()) ? 1 : 0;
       } catch (IOException e) {

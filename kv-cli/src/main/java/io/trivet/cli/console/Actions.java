@@ -1,6 +1,7 @@
 package io.trivet.cli.console;
 
 import io.trivet.cli.backup.BackupRun;
+import io.trivet.cli.cluster.Activity;
 import io.trivet.cli.drill.HandOverDrill;
 import io.trivet.cli.group.HandOver;
 import io.trivet.cli.group.MemberView;
@@ -47,6 +48,11 @@ final class Actions {
   /// Hands each shard over and back, under writes.
   void drill(Viewer viewer) throws IOException, Refusal {
     Picture picture = viewer.look();
+    Activity activity = picture.activity();
+    if (activity != null && (activity.openOperation() != null || !activity.repairs().isEmpty())) {
+      throw new Refusal(
+          Refusal.CONFLICT, "Shards are being moved, split or repaired. Try again afterwards.");
+    }
     List<Shard> shards = new ArrayList<>();
     for (Picture.Part part : picture.shards()) {
       requireWhole(picture, part);
@@ -75,9 +81,9 @@ final class Actions {
   private static void requireWhole(Picture picture, Picture.Part part) throws Refusal {
     if (part.copies().size() < 2 || !part.group().isWhole()) {
       String name = picture.name(part);
-      throw new Refusal(
-          Refusal.CONFLICT,
-          "No standby is in sync" + (name.isEmpty() ? "." : " for " + name + "."));
+      String what =
+          part.group().copiesInSync() > 1 ? "Not every standby is in sync" : "No standby is in sync";
+      throw new Refusal(Refusal.CONFLICT, what + (name.isEmpty() ? "." : " for " + name + "."));
     }
   }
 }

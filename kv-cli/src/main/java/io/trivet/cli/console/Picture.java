@@ -1,5 +1,6 @@
 package io.trivet.cli.console;
 
+import io.trivet.cli.cluster.Activity;
 import io.trivet.cli.cluster.ClusterSurvey;
 import io.trivet.cli.group.GroupMember;
 import io.trivet.cli.group.GroupSurvey;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// What the nodes say at one moment, in one form for a single node, a group and a cluster.
 ///
 /// @param kind `single`, `group` or `cluster`
-record Picture(String kind, List<Node> nodes, List<Part> shards) {
+/// @param activity null without a cluster
+record Picture(String kind, List<Node> nodes, List<Part> shards, @Nullable Activity activity) {
   private static final List<SlotRange> ALL_SLOTS = List.of(new SlotRange(0, SlotRange.SLOTS - 1));
 
   /// A process.
@@ -26,14 +28,16 @@ record Picture(String kind, List<Node> nodes, List<Part> shards) {
   ///
   /// @param group its members that have a port
   /// @param primary null while none serves
-  /// @param voter the node that votes; empty if none does
+  /// @param voters the nodes that only vote
+  /// @param requiredCopies how many are in sync when nothing has failed
   /// @param advice what to do if none serves; may be empty
   record Part(
       int number,
       List<SlotRange> slots,
       GroupSurvey group,
       @Nullable MemberView primary,
-      String voter,
+      List<String> voters,
+      int requiredCopies,
       String advice) {
 
     /// The members with data.
@@ -44,20 +48,20 @@ record Picture(String kind, List<Node> nodes, List<Part> shards) {
 
   static Picture ofSingle(GroupSurvey alone) {
     MemberView only = alone.members().getFirst();
-    Part part = new Part(1, ALL_SLOTS, alone, only.answers() ? only : null, "", "");
-    return new Picture("single", nodes(alone), List.of(part));
+    Part part = new Part(1, ALL_SLOTS, alone, only.answers() ? only : null, List.of(), 1, "");
+    return new Picture("single", nodes(alone), List.of(part), null);
   }
 
   static Picture ofGroup(GroupSurvey group) {
-    String voter =
+    List<String> voters =
         group.members().stream()
             .map(MemberView::member)
             .filter(GroupMember::isVoter)
             .map(GroupMember::id)
-            .findFirst()
-            .orElse("");
-    return new Picture(
-        "group", nodes(group), List.of(new Part(1, ALL_SLOTS, group, group.primary(), voter, "")));
+            .toList();
+    int copies = group.members().size() - voters.size();
+    Part part = new Part(1, ALL_SLOTS, group, group.primary(), voters, copies, "");
+    return new Picture("group", nodes(group), List.of(part), null);
   }
 
   static Picture ofCluster(ClusterSurvey survey) {
@@ -78,10 +82,11 @@ record Picture(String kind, List<Node> nodes, List<Part> shards) {
                     view.shard().slots(),
                     view.group(),
                     view.group().primary(),
-                    view.voters().stream().findFirst().orElse(""),
+                    view.voters(),
+                    view.requiredCopies(),
                     view.wayOut()))
             .toList();
-    return new Picture("cluster", nodes, parts);
+    return new Picture("cluster", nodes, parts, survey.activity());
   }
 
   /// A shard as people call it; empty if there can be no other.

@@ -1,11 +1,15 @@
 package io.trivet.cli.console;
 
+import io.trivet.cli.cluster.Activity;
+import io.trivet.cli.cluster.MoveStatus;
+import io.trivet.cli.cluster.OperationStatus;
 import io.trivet.cli.group.MemberView;
 import io.trivet.cli.node.NodeInfo;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// A [Picture] as the page gets it. Only what is named here leaves the node, for a guest sees it
 /// too: no key, no value, no path.
@@ -16,11 +20,29 @@ final class PictureJson {
   static Map<String, Object> of(Picture picture, List<Map<String, Object>> times) {
     return Map.of(
         "kind", picture.kind(),
+        "activity", activity(picture.activity()),
         "nodes", picture.nodes().stream().map(PictureJson::node).toList(),
         "shards",
             IntStream.range(0, times.size())
                 .mapToObj(i -> shard(picture.shards().get(i), times.get(i)))
                 .toList());
+  }
+
+  /// Without the name and address of the user who requested the operation.
+  private static Map<String, Object> activity(@Nullable Activity activity) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    if (activity == null) {
+      return json;
+    }
+    OperationStatus open = activity.openOperation();
+    if (open != null) {
+      json.put("operation", open.summary());
+      json.put("moves", open.running().stream().map(MoveStatus::text).toList());
+    }
+    json.put("repairs", activity.repairs().stream().map(MoveStatus::text).toList());
+    json.put("repairsDue", activity.repairsDue());
+    json.put("obstacles", activity.obstacles());
+    return json;
   }
 
   private static Map<String, Object> node(Picture.Node node) {
@@ -49,7 +71,9 @@ final class PictureJson {
     json.put(
         "slots", part.slots().stream().map(range -> List.of(range.first(), range.last())).toList());
     json.put("copies", part.copies().stream().map(view -> copy(part, view, times)).toList());
-    json.put("voter", part.voter());
+    json.put("requiredCopies", part.requiredCopies());
+    json.put("voter", part.voters().isEmpty() ? "" : part.voters().getFirst());
+    json.put("voters", part.voters());
     json.put("advice", part.advice());
     return json;
   }

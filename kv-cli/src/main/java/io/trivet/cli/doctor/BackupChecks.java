@@ -1,6 +1,7 @@
 package io.trivet.cli.doctor;
 
 import io.trivet.cli.group.Overview;
+import io.trivet.cli.node.Amounts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,9 @@
 package io.trivet.cli.doctor;
 
-import static io.trivet.cli.doctor.Amounts.bytes;
-import static io.trivet.cli.doctor.Amounts.time;
+import static io.trivet.cli.node.Amounts.bytes;
+import static io.trivet.cli.node.Amounts.time;
 
+import io.trivet.cli.cluster.Activity;
 import io.trivet.cli.group.Overview;
 import io.trivet.cli.node.Columns;
 import io.trivet.cli.node.JsonObject;
@@ -20,14 +21,32 @@ import org.jspecify.annotations.Nullable;
 /// @param title what was examined
 /// @param view of the groups; null for a single node, and for files
 /// @param unseen what could not be examined, for the page; empty if all could
+/// @param activity null unless a running cluster was examined
 record Checkup(
-    String title, List<Patient> nodes, @Nullable Overview view, String unseen, long nowSeconds) {
+    String title,
+    List<Patient> nodes,
+    @Nullable Overview view,
+    String unseen,
+    long nowSeconds,
+    @Nullable Activity activity) {
+
+  /// Of anything but a running cluster.
+  Checkup(
+      String title, List<Patient> nodes, @Nullable Overview view, String unseen, long nowSeconds) {
+    this(title, nodes, view, unseen, nowSeconds, null);
+  }
+
+  /// The same with what a cluster is changing.
+  Checkup with(Activity ofCluster) {
+    return new Checkup(title, nodes, view, unseen, nowSeconds, ofCluster);
+  }
 
   /// Problems first.
   List<Finding> findings() {
     return Stream.of(
             nodes.stream().flatMap(node -> node.found().stream()).toList(),
             view == null ? List.<Finding>of() : GroupChecks.of(view),
+            activity == null ? List.<Finding>of() : ActivityChecks.of(activity),
             nodes.stream().flatMap(node -> NodeChecks.of(node).stream()).toList(),
             ClockChecks.of(nodes),
             SettingChecks.of(nodes),

@@ -1,5 +1,6 @@
 package io.trivet.cli.doctor;
 
+import io.trivet.cli.node.Amounts;
 import java.util.Comparator;
 import java.util.List;
 

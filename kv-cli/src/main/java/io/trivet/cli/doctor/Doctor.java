@@ -115,7 +115,7 @@ public final class Doctor implements Callable<Integer> {
       LocalCluster cluster = LocalCluster.open(folder, login);
       nodes = cluster.nodes();
       if (nodes.isAnyRunning()) {
-        return LiveExam.of(cluster.lookout().overview());
+        return LiveExam.of(cluster.lookout());
       }
     } else {
       LocalGroup group = LocalGroup.open(folder, login);

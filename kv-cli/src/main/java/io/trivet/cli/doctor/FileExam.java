@@ -1,5 +1,6 @@
 package io.trivet.cli.doctor;
 
+import io.trivet.cli.node.Amounts;
 import io.trivet.raft.jraft.MapFile;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapShard;
@@ -180,7 +181,7 @@ final class FileExam {
     }
     for (MapShard shard : map.shards()) {
       List<String> hosts =
-          shard.members().stream()
+          shard.wanted().stream()
               .map(member -> Objects.requireNonNull(map.node(member)).peerAddress().host())
               .toList();
       found.addAll(GroupChecks.ofHosts("shard " + shard.number(), hosts));
@@ -216,6 +217,12 @@ final class FileExam {
           segments.stream()
               .mapToLong(file -> file.toFile().lastModified())
               .reduce(newestMs, Math::max);
+    }
+    for (Path aside : list(dir, "set-aside-shard-.*")) {
+      warning(
+          "files",
+          "has set aside a copy that may hold writes which no other copy has",
+          "See them with kv log show " + aside + ", then delete that directory.");
     }
     sample("trivet_rocksdb_files_bytes", (double) tableBytes);
     if (newestMs - nowMs > CLOCK_SLACK_MS) {

@@ -3,6 +3,9 @@ package io.trivet.cli.doctor;
 import io.trivet.cli.group.MemberView;
 import io.trivet.cli.group.NodeView;
 import io.trivet.cli.group.Overview;
+import io.trivet.cli.node.Amounts;
+import io.trivet.cli.resp.ServerAddress;
+import io.trivet.raft.PeerVersions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -33,6 +36,7 @@ final class GroupChecks {
     checks.versions();
     checks.nodes();
     checks.keepers();
+    checks.copies();
     view.parts().forEach(checks::part);
     return checks.found;
   }
@@ -113,15 +117,60 @@ final class GroupChecks {
               "zone %s has a majority of the map's voters (%s)"
                   .formatted(view.keeperZone(), String.join(", ", view.keepers())),
               "If that zone fails, shards keep serving but users cannot be changed until it returns."
-                  + " The voters are fixed: to spread them, restore a backup into a new cluster."));
+                  + " The cluster spreads them once all nodes run and peer version 3 is in force."));
     }
+  }
+
+  private void copies() {
+    String single =
+        view.parts().stream()
+            .filter(part -> part.requiredCopies() == 1 && !part.isChanging())
+            .map(Overview.Part::name)
+            .collect(Collectors.joining(", "));
+    if (!single.isEmpty()) {
+      found.add(
+          Finding.warning(
+              "placement",
+              "no standby is configured for " + single,
+              "Such a shard is down while its node is, and a lost disk loses its data. To add a copy: kv cluster set-copies %s 2"
+                  .formatted(anyAddress())));
+    }
+    boolean hasMoreToGive = view.nodes().stream().anyMatch(node -> copiesOn(node) > 1);
+    boolean isChanging = view.parts().stream().anyMatch(Overview.Part::isChanging);
+    for (NodeView node : up) {
+      if (hasMoreToGive && !isChanging && canRebalance() && copiesOn(node) == 0) {
+        found.add(
+            Finding.warning(
+                "placement",
+                node.id() + " has no copy of any shard",
+                "To use it: kv cluster rebalance " + anyAddress()));
+      }
+    }
+  }
+
+  private long copiesOn(NodeView node) {
+    return view.parts().stream()
+        .flatMap(part -> part.copies().stream())
+        .filter(copy -> copy.member().id().equals(node.id()))
+        .count();
+  }
+
+  private boolean canRebalance() {
+    return !view.keepers().isEmpty() && view.mapPeerVersion() >= PeerVersions.WITH_ROSTER;
+  }
+
+  private ServerAddress anyAddress() {
+    return (up.isEmpty() ? view.nodes() : up).getFirst().port().address();
   }
 
   private void part(Overview.Part part) {
     found.addAll(
         ofHosts(
             part.name(),
-            part.members().stream().map(id -> view.node(id).port().address().host()).toList()));
+            part.members().stream()
+                .filter(id -> !part.inTransit().contains(id))
+                .map(id -> view.node(id).port().address().host())
+                .toList()));
     if (part.survey().hidesPrimary()) {
       return; // that a node refuses the user is a finding of its own
     }
@@ -147,11 +196,17 @@ final class GroupChecks {
   private void standby(Overview.Part part, MemberView primary, MemberView standby) {
     String id = standby.member().id();
     String primaryId = primary.member().id();
-    if (!primary.inSync().contains(id)) {
+    boolean isInSync = primary.inSync().contains(id);
+    if (!isInSync && part.isWhole()) {
+      return; // a move is filling or dropping it
+    }
+    if (!isInSync) {
+      int count = part.survey().copiesInSync();
       found.add(
           Finding.problem(
               "placement",
-              "%s has one copy: the copy on %s is not in sync".formatted(part.name(), id),
+              "%s has %s: the copy on %s is not in sync"
+                  .formatted(part.name(), count > 1 ? count + " copies" : "one copy", id),
               "Do not stop %s. Start %s, or wait while it catches up.".formatted(primaryId, id)));
     } else if (view.ledBy(primaryId).size() > view.ledBy(id).size() + 1
         && burdened.add(primaryId)) {
@@ -160,8 +215,11 @@ final class GroupChecks {
               "placement",
               "%s has %d primaries, and %s has %d"
                   .formatted(primaryId, view.ledBy(primaryId).size(), id, view.ledBy(id).size()),
-              "To rebalance: kv cluster failover %s --shard %d"
-                  .formatted(view.node(primaryId).port().address(), part.number())));
+              canRebalance()
+                  ? "Primaries return a minute after their preferred node is in sync. Otherwise: kv cluster rebalance "
+                      + anyAddress()
+                  : "To rebalance: kv cluster failover %s --shard %d"
+                      .formatted(view.node(primaryId).port().address(), part.number())));
     }
     double lagMs = Patient.number(part.survey().ofStandby(standby, "lag_ms"));
     if (lagMs > LAG_MS) {

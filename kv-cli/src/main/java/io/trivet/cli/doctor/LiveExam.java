@@ -1,5 +1,6 @@
 package io.trivet.cli.doctor;
 
+import io.trivet.cli.cluster.ClusterSurvey;
 import io.trivet.cli.cluster.Lookout;
 import io.trivet.cli.group.GroupSurvey;
 import io.trivet.cli.group.NodeView;
@@ -31,12 +32,18 @@ final class LiveExam {
       throw new IOException(port.address() + " is not a Trivet server");
     }
     if (info.field("cluster_enabled").equals("1")) {
-      return of(new Lookout(List.of(port), _ -> port.login()).overview());
+      return of(Lookout.through(port));
     }
     if (!info.field("group_id").isEmpty()) {
       return of(Overview.of(GroupSurvey.around(port.address(), port.login())));
     }
     return checkup("a single node", List.of(new NodeView("the node", port, info)), null);
+  }
+
+  /// A cluster.
+  static Checkup of(Lookout lookout) throws IOException {
+    ClusterSurvey survey = lookout.look();
+    return of(lookout.overview(survey)).with(survey.activity());
   }
 
   static Checkup of(Overview view) {

@@ -1,7 +1,7 @@
 package io.trivet.cli.doctor;
 
-import static io.trivet.cli.doctor.Amounts.bytes;
-import static io.trivet.cli.doctor.Amounts.time;
+import static io.trivet.cli.node.Amounts.bytes;
+import static io.trivet.cli.node.Amounts.time;
 import static io.trivet.cli.doctor.Patient.number;
 
 import java.time.Duration;

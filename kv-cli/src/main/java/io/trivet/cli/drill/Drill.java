@@ -3,6 +3,7 @@ package io.trivet.cli.drill;
 import io.trivet.cli.cluster.LocalCluster;
 import io.trivet.cli.group.GroupSurvey;
 import io.trivet.cli.group.MemberView;
+import io.trivet.cli.group.Shard;
 import io.trivet.cli.node.LocalNode;
 import io.trivet.cli.node.LoginOptions;
 import io.trivet.cli.node.Printing;
@@ -81,6 +82,12 @@ public final class Drill implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     DrillGround ground = DrillGround.open(dir, login);
+    for (Shard shard : ground.shards()) {
+      if (shard.copies().size() < 2) {
+        throw new IOException(
+            shard.name() + " has one copy, so it cannot fail over. Run kv cluster set-copies first");
+      }
+    }
     DrillRun run = new DrillRun(ground, connections, Printing.out(spec));
     run.writeDuring((ledger, report) -> rounds(ground, ledger, report));
     return run.check() ? ExitCode.OK : ExitCode.SOFTWARE;

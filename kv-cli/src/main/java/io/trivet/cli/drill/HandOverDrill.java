@@ -44,7 +44,7 @@ public final class HandOverDrill {
     DrillRun run = new DrillRun(ground, 1, new PrintWriter(sums));
     IOException failure = null;
     try {
-      run.writeDuring((ledger, _) -> rounds(ledger));
+      run.writeDuring((ledger, _) -> rounds(ledger, primaries));
     } catch (IOException e) {
       failure = e;
     }
@@ -76,15 +76,17 @@ public final class HandOverDrill {
     }
   }
 
-  private void rounds(DrillLedger ledger) throws IOException {
+  /// @param first the primaries at the start. With three copies, the way back must name them
+  private void rounds(DrillLedger ledger, List<GroupMember> first) throws IOException {
     for (int round = 1; round <= ROUNDS; round++) {
       for (int i = 0; i < ground.shards().size(); i++) {
         Shard shard = ground.shards().get(i);
         GroupMember from = ground.whole().get(i);
         awaitWrite(ledger, i);
         ledger.takeLongestPauseNs(i);
+        GroupMember to = shard.copies().size() > 2 && !from.equals(first.get(i)) ? first.get(i) : null;
         HandOver made =
-            HandOver.make(GroupSurvey.of(shard.copies()), null, HandOver.TIMEOUT_SECONDS);
+            HandOver.make(GroupSurvey.of(shard.copies()), to, HandOver.TIMEOUT_SECONDS);
         awaitWrite(ledger, i);
         out.accept(
             "round %d  %s%s to %s  writes waited %d ms at most"

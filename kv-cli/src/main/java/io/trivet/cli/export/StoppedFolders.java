@@ -47,7 +47,7 @@ final class StoppedFolders {
 
   private StoppedFolders() {}
 
-  /// Snapshots of all that is there; of a shard with two copies, of the one that is further.
+  /// Snapshots of all that is there; of a shard with several copies, of the furthest.
   ///
   /// @param acceptsStale whether the folder of a data member may be missing
   /// @param lines hears which folders are taken
@@ -251,7 +251,7 @@ final class StoppedFolders {
         Files.find(
             folder,
             DEPTH,
-            (path, file) -> file.isDirectory() && isMember(path),
+            (path, file) -> file.isDirectory() && !isLeftover(path) && isMember(path),
             FileVisitOption.FOLLOW_LINKS)) {
       List<Path> members = below.sorted().toList();
       if (members.isEmpty() && !isOfClusterNode(folder)) {
@@ -279,10 +279,20 @@ final class StoppedFolders {
     }
   }
 
+  /// A cluster node's directory that holds data but is no copy: one that it has set aside or is
+  /// deleting, or the clone for a split.
+  private static boolean isLeftover(Path folder) {
+    String name = String.valueOf(folder.getFileName());
+    String parent = String.valueOf(folder.toAbsolutePath().resolve("..").normalize().getFileName());
+    return name.matches("(set-aside|deleted)-shard-.*")
+        || (name.equals("clone") && parent.matches("(.*-)?shard-\\d.*"));
+  }
+
   private static boolean isMember(Path folder) {
     return DataDirectory.hasData(folder) || SecondCopy.awaitsData(folder);
   }
 
+  /// The newest of their maps: a node that was down or has been removed has an older one.
   private static ClusterMap map(List<MemberFolder> members) throws IOException {
     ClusterMap last = null;
     for (Path member : paths(members)) {
@@ -291,7 +301,7 @@ final class StoppedFolders {
         throw new IOException(
             member + " is not stored with the map of the other directories' cluster");
       }
-      last = map;
+      last = last == null || map.version() > last.version() ? map : last;
     }
     return Objects.requireNonNull(last);
   }

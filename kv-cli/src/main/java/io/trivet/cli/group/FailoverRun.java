@@ -140,7 +140,7 @@ public final class FailoverRun {
         members.stream().filter(member -> !member.isVoter()).map(GroupMember::id).toList();
     throw new IOException(
         "%s has no copy to promote; the copies are on %s"
-            .formatted(to, String.join(" and ", copies)));
+            .formatted(to, String.join(copies.size() > 2 ? ", " : " and ", copies)));
   }
 
   private static JsonObject result(MemberView primary, boolean isChanged) {

@@ -83,6 +83,11 @@ public record GroupSurvey(List<MemberView> members) {
             .allMatch(member -> primary.inSync().contains(member.member().id()));
   }
 
+  /// How many members are in sync, the primary included; 0 if no primary serves.
+  public int copiesInSync() {
+    return (int) members.stream().filter(member -> inSync(member).equals("yes")).count();
+  }
+
   /// Whether the copy of a member counts: `yes`, `no`, or `?` while no primary tells.
   public String inSync(MemberView view) {
     MemberView primary = primary();

@@ -29,7 +29,33 @@ public record Overview(
   ///
   /// @param number of its shard; 0 without a cluster
   /// @param voters the names of the nodes that only vote
-  public record Part(int number, GroupSurvey survey, List<String> voters) {
+  /// @param requiredCopies how many copies are in sync when nothing has failed
+  /// @param inTransit the members that are joining or leaving, and so need not have a vote
+  /// @param isChanging whether it is being moved, split or repaired
+  public record Part(
+      int number,
+      GroupSurvey survey,
+      List<String> voters,
+      int requiredCopies,
+      List<String> inTransit,
+      boolean isChanging) {
+
+    /// One whose members are not changing.
+    public Part(int number, GroupSurvey survey, List<String> voters) {
+      this(
+          number,
+          survey,
+          voters,
+          (int) survey.members().stream().filter(view -> !view.member().isVoter()).count(),
+          List.of(),
+          false);
+    }
+
+    /// Whether a primary serves, and as many copies are in sync as it needs.
+    public boolean isWhole() {
+      return survey.primary() != null && survey.copiesInSync() >= requiredCopies;
+    }
+
     /// For people.
     public String name() {
       return number == 0 ? "the group" : "shard " + number;
@@ -101,6 +127,7 @@ public record Overview(
     Stream<String> shards =
         parts.stream()
             .filter(part -> part.members().contains(node.id()))
+            .filter(part -> !part.inTransit().contains(node.id()))
             .filter(part -> !node.votesIn(Integer.toString(part.number())))
             .map(Part::name);
     boolean lacksMap = keepers.contains(node.id()) && !node.votesIn("map");

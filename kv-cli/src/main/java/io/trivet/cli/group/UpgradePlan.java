@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// A node may be stopped if each of its groups has a primary, and without it still has two votes
 /// that hear each other and as many copies in sync as it needs; and if most keepers of the map are
 /// left. No node may be stopped while another one runs without one of its votes, or while a copy is
-/// corrupt.
+/// corrupt. Nor may a member of a shard that is changing, whose majority may need every vote.
 record UpgradePlan(Overview view) {
 
   /// Why a node must not be stopped now, even after a hand-over; a sentence each.
@@ -47,6 +47,9 @@ record UpgradePlan(Overview view) {
   }
 
   private String lack(Part part, String node) {
+    if (part.isChanging()) {
+      return "is being moved, split or repaired: see kv cluster status";
+    }
     List<NodeView> others =
         part.members().stream().filter(id -> !id.equals(node)).map(view::node).toList();
     for (NodeView other : others) {
@@ -79,17 +82,23 @@ record UpgradePlan(Overview view) {
   }
 
   private static String lackOfCopies(Part part, MemberView primary, String node) {
-    for (MemberView copy : part.copies()) {
-      String id = copy.member().id();
-      boolean follows =
-          primary.inSync().contains(id) && copy.field("master_link_status").equals("up");
-      if (part.isPrimary(node) && !id.equals(node) && !follows) {
-        return "would have no copy: the copy on " + id + " is not in sync";
-      }
+    List<MemberView> others =
+        part.copies().stream().filter(copy -> !copy.member().id().equals(node)).toList();
+    if (others.isEmpty()) {
+      return "would have no copy: it has only one. Run kv cluster set-copies first";
     }
-    return primary.field("min_in_sync").equals("2")
+    long left = others.stream().filter(copy -> copy.equals(primary) || follows(copy, primary)).count();
+    if (left == 0) {
+      return "would have no copy: the copy on " + others.getFirst().member().id() + " is not in sync";
+    }
+    return left == 1 && primary.field("min_in_sync").equals("2")
         ? "would refuse writes: CONFIG SET min-in-sync 1 during the upgrade"
         : "";
+  }
+
+  private static boolean follows(MemberView copy, MemberView primary) {
+    return primary.inSync().contains(copy.member().id())
+        && copy.field("master_link_status").equals("up");
   }
 
   /// What [#obstacles] takes for granted, as a sentence; empty if nothing.

@@ -116,9 +116,11 @@ final class Evictions {
       if (part.survey().primary() == null) {
         found.put(UNSEEN, 0L);
       }
-      for (MemberView copy : part.copies().stream().filter(MemberView::answers).toList()) {
-        found.put(
-            part.number() + "/" + copy.field("run_id"), Long.valueOf(copy.field("evicted_keys")));
+      for (MemberView copy : part.copies()) {
+        String evicted = copy.field("evicted_keys");
+        if (!evicted.isEmpty()) {
+          found.put(part.number() + "/" + copy.field("run_id"), Long.valueOf(evicted));
+        }
       }
     }
     // Behind a tunnel the addresses that the target announces lead to others, or nowhere.

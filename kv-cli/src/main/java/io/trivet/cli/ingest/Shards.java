@@ -14,6 +14,8 @@ import io.trivet.raft.map.MalformedMapException;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapShard;
 import io.trivet.raft.map.MapText;
+import io.trivet.raft.map.Move;
+import io.trivet.raft.map.Operation;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
@@ -47,6 +49,10 @@ public final class Shards {
 
   private final ClientPort entry;
   private final List<List<Way>> ways = new ArrayList<>();
+
+  /// The node ports of a cluster, which all forward to any shard; none without a cluster.
+  private final List<ClientPort> nodes = new ArrayList<>();
+
   private final int[] shardOfSlot = new int[Slot.COUNT];
   private final boolean isCluster;
   private final String identity;
@@ -156,7 +162,23 @@ public final class Shards {
         // The next one may answer.
       }
     }
-    return entry.connect(ANSWER_TIMEOUT_MS);
+    try {
+      return entry.connect(ANSWER_TIMEOUT_MS);
+    } catch (IOException e) {
+      return connectToOtherNode(e);
+    }
+  }
+
+  /// The shard's copies may have moved, and the node that was asked may have been removed.
+  private RespClient connectToOtherNode(IOException ofEntry) throws IOException {
+    for (ClientPort node : nodes) {
+      try {
+        return connectIfOurs(node);
+      } catch (IOException _) {
+        // The next one may answer.
+      }
+    }
+    throw ofEntry;
   }
 
   private RespClient connectIfOurs(ClientPort port) throws IOException {
@@ -203,7 +225,17 @@ public final class Shards {
     }
   }
 
-  private void readMap(ClusterMap map, Login login) {
+  /// @throws IOException during a split, which would divide the keys of a transaction
+  private void readMap(ClusterMap map, Login login) throws IOException {
+    Operation open = map.openOperation();
+    if (!map.pending().isEmpty()
+        || (open != null && open.queued().stream().anyMatch(Move.Split.class::isInstance))) {
+      throw new IOException(
+          "the cluster is splitting shards. Try again after kv cluster wait " + entry.address());
+    }
+    for (MapNode node : map.nodes()) {
+      nodes.add(new ClientPort(ServerAddress.parse(node.client().toString()), login));
+    }
     for (MapShard shard : map.shards()) {
       for (SlotRange range : shard.slots()) {
         Arrays.fill(shardOfSlot, range.first(), range.last() + 1, ways.size());

@@ -13,6 +13,7 @@ import picocli.CommandLine.TypeConversionException;
 /// passes it to [LoginOptions], which applies it to every connect and reply.
 public final class TimeoutOption {
   private static final int PER_REQUEST = -1;
+  private static final int UNLIMITED = Integer.MAX_VALUE;
 
   @Option(
       names = "--timeout",
@@ -31,11 +32,20 @@ public final class TimeoutOption {
     limit = new Limit(defaultSeconds, false);
   }
 
+  /// For a subcommand that waits for an event which may take hours.
+  public static TimeoutOption unlimited() {
+    return new TimeoutOption(UNLIMITED);
+  }
+
   /// The value of the flag. The help shows its text as the default.
   record Limit(int seconds, boolean isGiven) {
     @Override
     public String toString() {
-      return seconds == PER_REQUEST ? "depends on the request" : Integer.toString(seconds);
+      return switch (seconds) {
+        case PER_REQUEST -> "depends on the request";
+        case UNLIMITED -> "no limit";
+        default -> Integer.toString(seconds);
+      };
     }
   }
 

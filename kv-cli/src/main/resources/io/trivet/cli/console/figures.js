@@ -2,7 +2,7 @@
 
 import {el} from './dom.js';
 import {bytes, count, duration, percent, sum, time} from './format.js';
-import {lag, load, past, primaryOf, sparkline, standbyOf} from './series.js';
+import {lag, load, past, primaryOf, sparkline, standbysOf} from './series.js';
 
 const NONE = '–';
 const DISK_WARNING = 0.85;
@@ -86,9 +86,10 @@ function backup({nodes, shards}) {
 }
 
 function replicationLag(shards) {
-  const lags = shards.map(standbyOf).map((copy) => copy?.lagMs).filter((ms) => ms !== undefined);
+  const lags = shards.flatMap(standbysOf).map((copy) => copy.lagMs).filter((ms) => ms !== undefined);
+  const missing = sum(shards, (shard) => shard.requiredCopies - 1) - lags.length;
   return figure('Replication lag', lags.length ? lag(Math.max(...lags)) : NONE,
-    lags.length < shards.length && el('small', `${count(shards.length - lags.length)} disconnected`));
+    missing > 0 && el('small', `${count(missing)} disconnected`));
 }
 
 /** The copies on a node share its limit: each tells what the others leave of it. */

@@ -3,15 +3,20 @@
 import {byId, el, patch} from './dom.js';
 import {figures} from './figures.js';
 import {bytes, count, duration, percent, some, sum} from './format.js';
-import {lag, load, past, primaryOf, remember, sparkline, standbyOf} from './series.js';
+import {lag, load, past, primaryOf, remember, sparkline, standbysOf} from './series.js';
 
 const KINDS = {single: 'Single node', group: 'Group', cluster: 'Cluster'};
 const SLOTS = 16384;
 const COLUMN_PX = 165;
 
-const isWhole = (shard) => standbyOf(shard)?.role === 'standby' && standbyOf(shard).isInSync;
+const isFollowing = (copy) => copy.role === 'standby' && copy.isInSync;
+const canFailOver = (shard) => standbysOf(shard).length > 0 && standbysOf(shard).every(isFollowing);
 const isUnknown = (shard) => !primaryOf(shard) && shard.copies.some((copy) => copy.role === 'unknown');
-const isBehind = (shard) => primaryOf(shard) && (standbyOf(shard).role === 'down' || !standbyOf(shard).isInSync);
+
+/** How many standbys a shard lacks. A copy that a move is still filling is not needed yet. */
+const lacking = (shard) => (primaryOf(shard)
+  ? Math.max(0, shard.requiredCopies - 1 - standbysOf(shard).filter((copy) => copy.role !== 'down' && copy.isInSync).length)
+  : 0);
 
 export function drawPicture(picture) {
   remember(picture);
@@ -33,9 +38,20 @@ export function drawPicture(picture) {
       el('div.nodes', nodes.map(nodeCard)),
       shards.map((shard) => shardRow(picture, shard))));
   patch(byId('troubles'),
+    changes(picture.activity),
     writeRefusals(kind, shards).map((refusal) => el('p.note.bad', refusal)),
     nodes.filter((node) => node.problem).map((node) => el(`p.note.${node.refusesUser ? 'warn' : 'bad'}`, el('b', node.id), ' ', node.problem)),
     shards.filter((shard) => shard.advice).map((shard) => el('p.note.warn', shard.advice)));
+}
+
+/** The running operation and the repairs of a cluster. */
+function changes({operation, moves = [], repairs = [], repairsDue = [], obstacles = []}) {
+  return [
+    operation && el('div.note.operation', el('p', el('b', 'Running'), ` ${operation}`), moves.map((move) => el('p.quiet', move))),
+    repairs.map((repair) => el('p.note.warn', el('b', 'Repairing'), ` ${repair}`)),
+    repairsDue.map((due) => el('p.note.warn', due)),
+    obstacles.map((obstacle) => el('p.note.bad', el('b', 'Paused:'), ` ${obstacle}`)),
+  ];
 }
 
 function verdict({kind, nodes, shards}) {
@@ -49,7 +65,7 @@ function verdict({kind, nodes, shards}) {
   if (refusals.length) return ['bad', refusals[0] + (refusals.length > 1 ? `; ${count(refusals.length - 1)} more below` : '')];
   const down = nodes.filter((node) => !node.isUp && !node.refusesUser).map((node) => node.id);
   const closed = nodes.filter((node) => node.refusesUser).map((node) => node.id);
-  const behind = kind !== 'single' && shards.filter(isBehind).length;
+  const behind = sum(shards, lacking);
   const worries = [
     down.length && `${down.join(', ')} ${down.length === 1 ? 'is' : 'are'} down`,
     closed.length && `${closed.join(', ')} ${closed.length === 1 ? 'refuses' : 'refuse'} this user`,
@@ -57,6 +73,7 @@ function verdict({kind, nodes, shards}) {
   ].filter(Boolean).join(' and ');
   if (shards.some(isUnknown)) return ['warn', `Status incomplete${worries && `: ${worries}`}`];
   if (worries) return ['warn', `Serving, but ${worries}`];
+  if (kind === 'cluster' && shards.every((shard) => shard.requiredCopies === 1)) return ['good', 'All slots served, without standbys'];
   return ['good', {single: 'Serving', group: 'Serving, standby in sync', cluster: 'All slots served, all standbys in sync'}[kind]];
 }
 
@@ -68,7 +85,7 @@ function writeRefusals(kind, shards) {
 
 function actions(picture) {
   return [
-    picture.kind !== 'single' && button(picture, 'Drill', picture.shards.every(isWhole), {
+    picture.kind !== 'single' && button(picture, 'Drill', picture.shards.every(canFailOver), {
       path: 'drill',
       question: 'Run a drill?',
       consequence: 'Each shard fails over to its standby and back while the console writes test keys. '
@@ -91,7 +108,7 @@ function button(picture, text, isPossible, {path, question, consequence, label =
     'data-consequence': consequence,
     'aria-label': label,
     'aria-disabled': (isBusy || !isPossible) && 'true',
-    title: isBusy ? 'Another action is running' : !isPossible && 'Requires an in-sync standby',
+    title: isBusy ? 'Another action is running' : !isPossible && 'Requires standbys that are all in sync',
   }, text);
 }
 
@@ -117,22 +134,26 @@ function coresUsed(node) {
 function shardRow(picture, shard) {
   const column = (id) => picture.nodes.findIndex((node) => node.id === id);
   const place = (id) => ({style: `--column: ${column(id)}`, 'data-node': id});
-  const [primary, standby] = [primaryOf(shard), standbyOf(shard)];
-  const [first, second] = primary ? [primary, standby] : shard.copies;
-  const voter = picture.nodes[column(shard.voter)];
-  const isVoterUp = voter?.isUp || voter?.refusesUser;
-  return el('div.shard', {'data-shard': shard.number},
+  const primary = primaryOf(shard);
+  const box = (copy) => member(copy, place(copy.node), shard);
+  const isPair = shard.copies.length === 2 && shard.voters.length === 1;
+  return el(`div.shard.${isPair ? 'pair' : ''}`, {'data-shard': shard.number},
     shardHead(picture, shard),
-    member(first, place(first.node), shard),
-    standby && link(standby, column(primary.node), column(standby.node)),
-    second && member(second, place(second.node), shard),
-    shard.voter && el(`div.member.${isVoterUp ? 'voter' : 'down'}`, place(shard.voter),
-      role(isVoterUp ? 'voter' : 'down', shard.voter), el('p.quiet', isVoterUp ? 'witness, stores no data' : 'voter, unreachable')));
+    primary ? box(primary) : shard.copies.map(box),
+    standbysOf(shard).map((standby, i) => [link(standby, column(primary.node), column(standby.node), i), box(standby)]),
+    shard.voters.map((id) => voter(picture.nodes[column(id)], id, place(id))));
+}
+
+function voter(node, id, attributes) {
+  const isUp = node?.isUp || node?.refusesUser;
+  return el(`div.member.${isUp ? 'voter' : 'down'}`, attributes,
+    role(isUp ? 'voter' : 'down', id), el('p.quiet', isUp ? 'witness, stores no data' : 'voter, unreachable'));
 }
 
 function shardHead(picture, shard) {
   const name = picture.kind === 'cluster' ? `Shard ${shard.number}` : 'All keys';
-  const [primary, standby] = [primaryOf(shard), standbyOf(shard)];
+  const primary = primaryOf(shard);
+  const successor = standbysOf(shard).map((standby) => standby.node).join(' or ');
   const whose = picture.kind === 'cluster' ? `shard ${shard.number}` : 'the group';
   return el('div.head',
     el('h3', name),
@@ -141,11 +162,11 @@ function shardHead(picture, shard) {
       el('div.slots', shard.slots.map(([first, last]) =>
         el('i', {style: `left: ${(100 * first) / SLOTS}%; width: ${(100 * (last - first + 1)) / SLOTS}%`}))),
     ],
-    picture.user && picture.kind !== 'single' && button(picture, 'Fail over', isWhole(shard), {
+    picture.user && picture.kind !== 'single' && button(picture, 'Fail over', canFailOver(shard), {
       label: `Fail over ${whose}`,
       path: `hand-over/${shard.number}/${primary?.node}`,
       question: `Fail over ${whose}?`,
-      consequence: `${standby?.node} replaces ${primary?.node} as primary. Writes pause briefly and none is lost. `
+      consequence: `${successor} replaces ${primary?.node} as primary. Writes pause briefly and none is lost. `
         + 'Clients connected directly to the primary must reconnect.',
     }));
 }
@@ -174,11 +195,11 @@ function role(name, node) {
   return el('p.role', el('b', name), el('span.on', ` on ${node}`));
 }
 
-/** The arrow from a primary to its standby. */
-function link(standby, from, to) {
+/** The arrow from a primary to one of its standbys, each on a line of its own. */
+function link(standby, from, to, line) {
   const isFlowing = standby.role !== 'down' && standby.lagBytes !== undefined;
   const tone = !isFlowing ? 'bad' : standby.isInSync ? 'good' : 'warn';
   return el(`div.link.${tone}.${from < to ? 'right' : 'left'}`,
-    {style: `--from: ${Math.min(from, to)}; --to: ${Math.max(from, to)}`},
+    {style: `--from: ${Math.min(from, to)}; --to: ${Math.max(from, to)}; --line-index: ${line}`},
     el('span', isFlowing ? `lag ${lag(standby.lagMs)} · ${bytes(standby.lagBytes)}` : 'disconnected'));
 }

@@ -8,7 +8,7 @@ export const past = [];
 const PAST = 60;
 
 export const primaryOf = (shard) => shard.copies.find((copy) => copy.role === 'primary');
-export const standbyOf = (shard) => primaryOf(shard) && shard.copies.find((copy) => copy.role !== 'primary');
+export const standbysOf = (shard) => (primaryOf(shard) ? shard.copies.filter((copy) => copy.role !== 'primary') : []);
 export const lag = (ms) => (ms === 0 ? '0 ms' : duration(ms / 1000));
 export const load = (shards) => sum(shards.flatMap((shard) => shard.copies), (copy) => copy.commandsPerSecond);
 

@@ -7,6 +7,7 @@ import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.Login;
 import io.trivet.cli.resp.ServerAddress;
 import io.trivet.raft.NodeAddress;
+import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
 import java.io.ByteArrayInputStream;
@@ -81,6 +82,39 @@ final class ClusterCreateTest {
   }
 
   @Test
+  void copiesNeedPeerVersion3AndCannotChangeByCreatingAgain() throws Exception {
+    three();
+    assertThat(create("", "--yes", "--copies", "3")).isOne();
+    assertThat(printed.toString()).contains("--copies needs peer version 3");
+    close();
+    nodes.clear();
+    threeOfVersion3();
+
+    assertThat(create("", "--yes", "--copies", "3")).isZero();
+    assertThat(nodes.getFirst().map().shards()).allMatch(shard -> shard.copies().size() == 3);
+    assertThat(create("", "--yes", "--copies", "1")).isOne();
+    assertThat(printed.toString()).contains("with --copies 3", "kv cluster set-copies");
+  }
+
+  /// As `docker compose up` does at every start.
+  @Test
+  void firstCommandMayBeRepeatedAfterTheClusterHasGrown() throws Exception {
+    threeOfVersion3();
+    assertThat(create("", "--yes")).isZero();
+    MapNode added =
+        new MapNode(
+            new NodeId("n4"),
+            "",
+            new NodeAddress("127.0.0.1", 7300),
+            new NodeAddress("127.0.0.1", 17_300));
+    ClusterMap grown = nodes.getFirst().map().edit().put(added.withShardPorts(16)).build();
+    nodes.forEach(node -> node.having(grown));
+
+    assertThat(create("")).isZero();
+    assertThat(nodes).allSatisfy(node -> assertThat(node.adoptions()).isOne());
+  }
+
+  @Test
   void nothingChangesUntilTheUserAgrees() throws IOException {
     three();
     for (String answer : List.of("no\n", "\n", "")) {
@@ -129,8 +163,8 @@ final class ClusterCreateTest {
         nodes.reversed().stream()
             .map(node -> new ClientPort(ServerAddress.parse(node.address()), Login.NONE))
             .toList();
-    Founding late = Founding.of(ports, null);
-    ClusterMap map = Founding.of(ports, null).map();
+    Founding late = Founding.of(ports, null, null);
+    ClusterMap map = Founding.of(ports, null, null).map();
     nodes.getFirst().having(map); // and no other yet
     assertThatThrownBy(late::adopt).hasMessageContaining("this node is in another cluster");
     assertThat(nodes.get(1).adoptions() + nodes.get(2).adoptions()).isZero();
@@ -215,6 +249,12 @@ final class ClusterCreateTest {
     add("n1 *:7000 *:17000");
     add("n2 *:7100 *:17100");
     add("n3 10.0.0.3:7200 *:17200");
+  }
+
+  private void threeOfVersion3() throws IOException {
+    for (int i = 0; i < 3; i++) {
+      add("n%d *:7%d00 *:17%d00\npeer-version 3".formatted(i + 1, i, i));
+    }
   }
 
   private void add(String self) throws IOException {

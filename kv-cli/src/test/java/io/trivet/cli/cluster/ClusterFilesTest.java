@@ -6,6 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.trivet.cli.node.LocalNode;
 import io.trivet.cli.node.LoginOptions;
 import io.trivet.cli.resp.ServerAddress;
+import io.trivet.raft.NodeAddress;
+import io.trivet.raft.NodeId;
+import io.trivet.raft.jraft.MapFile;
+import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.FirstMap;
+import io.trivet.raft.map.MapNode;
+import io.trivet.raft.map.MapText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -13,7 +20,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -123,6 +133,36 @@ final class ClusterFilesTest {
     write(4);
     write(3);
     assertThat(ClusterFiles.read(folder)).hasSize(3);
+  }
+
+  @Test
+  void removedNodeIsLeftOutUntilItsDirectoryIsEmptied() throws Exception {
+    write(4);
+    List<MapNode> nodes = new ArrayList<>();
+    for (int i = 1; i <= 4; i++) {
+      NodeAddress client = new NodeAddress("h" + i, 7000);
+      nodes.add(new MapNode(new NodeId("n" + i), "", client, client.above(10_000)));
+    }
+    ClusterMap before =
+        new FirstMap("0".repeat(40), nodes, new TreeMap<>(Map.of(ClusterMap.PEER_VERSION, "3")))
+            .empty(1, 2);
+    String text = MapText.encode(before.withVersion(2));
+    store("n4", before);
+    store("n2", MapText.decode(text.replaceFirst("node n4 .*", "removed n4 h4:17000")));
+
+    assertThat(localNodes()).containsExactly("n1", "n2", "n3");
+    Files.delete(folder.resolve("n4/data/map"));
+    assertThat(localNodes()).containsExactly("n1", "n2", "n3", "n4");
+  }
+
+  private void store(String id, ClusterMap map) throws IOException {
+    new MapFile(Files.createDirectories(folder.resolve(id + "/data")).resolve("map")).write(map);
+  }
+
+  private List<String> localNodes() throws IOException {
+    return LocalCluster.open(folder, new LoginOptions()).nodes().all().stream()
+        .map(LocalNode::id)
+        .toList();
   }
 
   /// Where ports are free.

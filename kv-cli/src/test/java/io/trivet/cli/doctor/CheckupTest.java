@@ -2,6 +2,7 @@ package io.trivet.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.cli.cluster.Activity;
 import io.trivet.cli.doctor.Patient.ClockOffset;
 import io.trivet.cli.group.FakeOverview;
 import java.util.ArrayList;
@@ -220,6 +221,23 @@ final class CheckupTest {
     cluster.serve(1, "n2", "n1");
     expectOnly(
         "warning  placement: n2 has 2 primaries, and n1 has 0\n         To rebalance: kv cluster failover host2.invalid:7000 --shard 1");
+  }
+
+  @Test
+  void copiesAreCountedAsConfigured() {
+    cluster.copies(3);
+    expectSilence();
+    cluster.member(1, "n1", "in_sync", "n1,n2");
+    expectOnly("PROBLEM  placement: shard 1 has 2 copies: the copy on n3 is not in sync");
+    cluster.copies(1);
+    expectOnly("warning  placement: no standby is configured for shard 1, shard 2, shard 3");
+  }
+
+  @Test
+  void pausedRepairIsAProblem() {
+    Activity paused = new Activity(7, true, null, List.of(), List.of(), List.of("no room on n2"));
+    assertThat(checkup().with(paused).page())
+        .contains("PROBLEM  operation: paused: no room on n2", "1 problem, no warnings");
   }
 
   private void change(String where, String name, String value) {

@@ -18,6 +18,8 @@ public final class FakeOverview {
   private final Map<String, String> hosts = new HashMap<>();
   private final Map<String, String> problems = new HashMap<>();
   private final int shards;
+  private int copies = 2;
+  private boolean isChanging;
   private int mapPeerVersion = 2;
   private String keeperZone = "";
 
@@ -61,6 +63,22 @@ public final class FakeOverview {
     return this;
   }
 
+  /// Gives each shard so many copies, all in sync.
+  public FakeOverview copies(int count) {
+    copies = count;
+    for (int shard = 1; shard <= shards; shard++) {
+      serve(shard, id(shard), id(shard + 2));
+      member(shard, id(shard), "in_sync", String.join(",", ids(shard).subList(0, count)));
+    }
+    return this;
+  }
+
+  /// Lets all shards be in a split.
+  public FakeOverview changing() {
+    isChanging = true;
+    return this;
+  }
+
   public FakeOverview down(String id) {
     nodes.get(id).clear();
     return this;
@@ -88,9 +106,12 @@ public final class FakeOverview {
   public Overview view() {
     List<Overview.Part> parts = new ArrayList<>();
     for (int shard = 1; shard <= shards; shard++) {
-      GroupSurvey copies =
-          new GroupSurvey(List.of(copy(shard, id(shard)), copy(shard, id(shard + 1))));
-      parts.add(new Overview.Part(shard, copies, List.of(id(shard + 2))));
+      int number = shard;
+      List<String> ids = ids(shard);
+      GroupSurvey survey =
+          new GroupSurvey(ids.stream().limit(copies).map(id -> copy(number, id)).toList());
+      parts.add(
+          new Overview.Part(shard, survey, ids.subList(copies, 3), copies, List.of(), isChanging));
     }
     List<NodeView> all =
         nodes.keySet().stream()
@@ -115,6 +136,10 @@ public final class FakeOverview {
 
   private String problem(String id) {
     return nodes.get(id).isEmpty() ? problems.getOrDefault(id, "does not answer") : "";
+  }
+
+  private List<String> ids(int shard) {
+    return List.of(id(shard), id(shard + 1), id(shard + 2));
   }
 
   private String id(int number) {

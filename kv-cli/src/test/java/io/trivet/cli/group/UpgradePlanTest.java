@@ -23,6 +23,27 @@ final class UpgradePlanTest {
   }
 
   @Test
+  void soleCopyAndMembersOfAChangingShardMustNotStop() {
+    UpgradePlan single = new UpgradePlan(new FakeOverview(3, 1).copies(1).view());
+    assertThat(single.obstacles("n1")).singleElement().asString().contains("it has only one");
+    assertThat(single.obstacles("n2")).isEmpty();
+
+    UpgradePlan changing = new UpgradePlan(new FakeOverview(4, 1).changing().view());
+    assertThat(changing.obstacles("n3")).singleElement().asString().contains("is being moved");
+    assertThat(changing.obstacles("n4")).isEmpty();
+  }
+
+  @Test
+  void thirdCopyMayStopIfMinInSyncCopiesRemain() {
+    FakeOverview three = new FakeOverview(3, 1).copies(3).member(1, "n1", "min_in_sync", "2");
+    assertThat(new UpgradePlan(three.view()).isClear()).isTrue();
+
+    UpgradePlan lagging = new UpgradePlan(three.member(1, "n1", "in_sync", "n1,n2").view());
+    assertThat(lagging.obstacles("n2")).singleElement().asString().contains("refuse writes");
+    assertThat(lagging.obstacles("n3")).isEmpty();
+  }
+
+  @Test
   void pictureHasVersionsVerdictsAndTheOrder() {
     cluster.node("n1", "trivet_version", "1.10.0").serve(1, "n2", "n1");
     assertThat(plan().isClear()).isTrue();

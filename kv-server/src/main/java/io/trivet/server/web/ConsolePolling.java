@@ -21,6 +21,7 @@ public final class ConsolePolling {
           "hello", Pattern.compile("(?s)2 .*"),
           "info", Pattern.compile("(commandstats)?"),
           "cluster|map", Pattern.compile("MAP"),
+          "cluster|progress", Pattern.compile("PROGRESS"),
           "cluster|self", Pattern.compile("SELF"),
           "config|get", Pattern.compile("GET group-member"),
           "slowlog|get", Pattern.compile("GET \\d\\d"),

@@ -26,7 +26,7 @@ public record InfoFields(Map<String, String> fields) {
   }
 
   /// Reads lines of `name:value`; others are passed over.
-  static InfoFields parse(String text) {
+  public static InfoFields parse(String text) {
     Map<String, String> fields = new LinkedHashMap<>();
     text.lines()
         .forEach(line -> {

@@ -1,22 +1,23 @@
-package io.trivet.cli.backup;
+package io.trivet.cli.node;
 
 import java.io.Closeable;
 import java.io.IOException;
 
 /// Clears something away should the process be told to end, by Ctrl-C or SIGTERM, before this is
 /// closed.
-final class AtExit implements AutoCloseable {
+public final class AtExit implements AutoCloseable {
   private static final long BRIEF_MS = 5_000;
 
   private final Thread hook;
 
-  AtExit(Closeable left) {
+  /// @param left is closed by a thread of the JVM
+  public AtExit(Closeable left) {
     hook = new Thread(() -> clear(left), "at-exit");
     Runtime.getRuntime().addShutdownHook(hook);
   }
 
   /// The same for some seconds at most: a store that hangs is a reason to press Ctrl-C.
-  static AtExit briefly(Closeable left) {
+  public static AtExit briefly(Closeable left) {
     return new AtExit(() -> {
       try {
         Thread.ofPlatform().daemon().start(() -> clear(left)).join(BRIEF_MS);

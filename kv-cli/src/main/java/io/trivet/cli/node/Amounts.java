@@ -1,16 +1,17 @@
-package io.trivet.cli.doctor;
+package io.trivet.cli.node;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
 /// Sizes and times for people; `-` for what is not known, which is NaN.
-final class Amounts {
+public final class Amounts {
   private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
 
   private Amounts() {}
 
-  static String bytes(double bytes) {
+  /// In binary units.
+  public static String bytes(double bytes) {
     if (Double.isNaN(bytes)) {
       return "-";
     }
@@ -25,7 +26,7 @@ final class Amounts {
   }
 
   /// In the largest unit of which there are two.
-  static String time(double seconds) {
+  public static String time(double seconds) {
     if (Double.isNaN(seconds)) {
       return "-";
     }
