@@ -1,8 +1,8 @@
 # A cluster on one machine: three nodes, three shards. docs/operate/docker.md
 #
-# Node 1 serves all keys on port 7000, and its members of the shards 1, 2 and 3 on the ports that
-# follow; so do node 2 from 7100 and node 3 from 7200 on. Cluster clients are sent to 127.0.0.1 and
-# these ports, so each is published under its own number. The console is on http://localhost:10000/.
+# Node 1 serves all keys on port 7000, and its shards on the 16 ports that follow (shard-ports); so
+# do node 2 from 7100 and node 3 from 7200 on. Cluster clients are sent to 127.0.0.1 and these ports,
+# so each is published under its own number. The console is on http://localhost:10000/.
 
 x-trivet: &trivet
   # Built once, by n1.
@@ -14,7 +14,7 @@ x-trivet: &trivet
 
 # Inside a container 127.0.0.1 is that container, so the console and the tools need the nodes' names.
 x-addresses: &addresses
-  KV_ADDRESS_MAP: 127.0.0.1:7000-7099=n1,127.0.0.1:7100-7199=n2,127.0.0.1:7200-7299=n3
+  KV_ADDRESS_MAP: 127.0.0.1:7000-7099=n1,127.0.0.1:7100-7199=n2,127.0.0.1:7200-7299=n3,127.0.0.1:7300-7399=n4
 
 x-node: &node
   <<: *trivet
@@ -49,6 +49,7 @@ services:
     command:
       - --node-id=n1
       - --port=7000
+      - --shard-ports=16
       - --cluster-enabled=yes
       - --cluster-announce-ip=127.0.0.1
       - --protected-mode=no
@@ -56,7 +57,7 @@ services:
       - --metrics-bind=0.0.0.0
       - --backup-to=/backups
       - --archive-log=${TRIVET_ARCHIVE_LOG:-no}
-    ports: ["127.0.0.1:7000-7003:7000-7003", "127.0.0.1:10000:9379"]
+    ports: ["127.0.0.1:7000-7016:7000-7016", "127.0.0.1:10000:9379"]
     volumes: ["n1:/data", "backups:/backups"]
 
   n2:
@@ -64,6 +65,7 @@ services:
     command:
       - --node-id=n2
       - --port=7100
+      - --shard-ports=16
       - --cluster-enabled=yes
       - --cluster-announce-ip=127.0.0.1
       - --protected-mode=no
@@ -71,7 +73,7 @@ services:
       - --metrics-bind=0.0.0.0
       - --backup-to=/backups
       - --archive-log=${TRIVET_ARCHIVE_LOG:-no}
-    ports: ["127.0.0.1:7100-7103:7100-7103", "127.0.0.1:10100:9379"]
+    ports: ["127.0.0.1:7100-7116:7100-7116", "127.0.0.1:10100:9379"]
     volumes: ["n2:/data", "backups:/backups"]
 
   n3:
@@ -79,6 +81,7 @@ services:
     command:
       - --node-id=n3
       - --port=7200
+      - --shard-ports=16
       - --cluster-enabled=yes
       - --cluster-announce-ip=127.0.0.1
       - --protected-mode=no
@@ -86,8 +89,28 @@ services:
       - --metrics-bind=0.0.0.0
       - --backup-to=/backups
       - --archive-log=${TRIVET_ARCHIVE_LOG:-no}
-    ports: ["127.0.0.1:7200-7203:7200-7203", "127.0.0.1:10200:9379"]
+    ports: ["127.0.0.1:7200-7216:7200-7216", "127.0.0.1:10200:9379"]
     volumes: ["n3:/data", "backups:/backups"]
+
+  # A fourth node, which runs with COMPOSE_PROFILES=n4 in .env. To have it join:
+  #   docker compose run --rm kv cluster add-node n4:7300 n1:7000
+  #   docker compose run --rm kv cluster rebalance n1:7000
+  n4:
+    <<: *node
+    profiles: [n4]
+    command:
+      - --node-id=n4
+      - --port=7300
+      - --shard-ports=16
+      - --cluster-enabled=yes
+      - --cluster-announce-ip=127.0.0.1
+      - --protected-mode=no
+      - --requirepass=${TRIVET_PASSWORD:-}
+      - --metrics-bind=0.0.0.0
+      - --backup-to=/backups
+      - --archive-log=${TRIVET_ARCHIVE_LOG:-no}
+    ports: ["127.0.0.1:7300-7316:7300-7316", "127.0.0.1:10300:9379"]
+    volumes: ["n4:/data", "backups:/backups"]
 
   # Forms the cluster and exits; it changes nothing if the cluster exists.
   create:
@@ -136,5 +159,6 @@ volumes:
   n1:
   n2:
   n3:
+  n4:
   backups:
   prometheus:

@@ -76,7 +76,8 @@ final class ChangeRun {
   /// Cancels the open operation, and returns the exit code.
   int cancel(LeaderClient cluster) throws IOException {
     OperationStatus open = Activity.of(cluster.map()).openOperation();
-    return run(cluster, "cancel " + (open == null ? "the operation" : open.command()), CANCEL, null);
+    return run(
+        cluster, "cancel " + (open == null ? "the operation" : open.command()), CANCEL, null);
   }
 
   private int carryOut(

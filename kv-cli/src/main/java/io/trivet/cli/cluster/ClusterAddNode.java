@@ -26,7 +26,9 @@ final class ClusterAddNode implements Callable<Integer> {
       arity = "1..*",
       paramLabel = "NEW_ADDRESS ADDRESS",
       hideParamSyntax = true,
-      description = "The address or URL of the new node, then that of any node of the cluster." + ClusterOptions.INSTEAD)
+      description =
+          "The address or URL of the new node, then that of any node of the cluster."
+              + ClusterOptions.INSTEAD)
   private List<String> arguments = List.of();
 
   @Override

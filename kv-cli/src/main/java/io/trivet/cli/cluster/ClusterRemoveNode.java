@@ -25,7 +25,9 @@ final class ClusterRemoveNode implements Callable<Integer> {
       arity = "1..*",
       paramLabel = "ADDRESS NODE_ID",
       hideParamSyntax = true,
-      description = "The address or URL of any node, then the ID of the node to remove." + ClusterOptions.INSTEAD)
+      description =
+          "The address or URL of any node, then the ID of the node to remove."
+              + ClusterOptions.INSTEAD)
   private List<String> arguments = List.of();
 
   @Override

@@ -9,8 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/// `kv cluster replace-node`: adds a node, gives it the members of another, and removes
-/// that one.
+/// `kv cluster replace-node`: adds a node, gives it the members of another, and removes that one.
 @Command(
     name = "replace-node",
     mixinStandardHelpOptions = true,
@@ -27,7 +26,10 @@ final class ClusterReplaceNode implements Callable<Integer> {
       arity = "1..*",
       paramLabel = "ADDRESS NODE_ID NEW_ADDRESS",
       hideParamSyntax = true,
-      description = "The address or URL of any node, the ID of the node to replace, and the address or URL" + " of the new node." + ClusterOptions.INSTEAD)
+      description =
+          "The address or URL of any node, the ID of the node to replace, and the address or URL"
+              + " of the new node."
+              + ClusterOptions.INSTEAD)
   private List<String> arguments = List.of();
 
   @Override

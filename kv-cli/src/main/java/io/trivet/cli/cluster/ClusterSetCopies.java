@@ -25,7 +25,8 @@ final class ClusterSetCopies implements Callable<Integer> {
       arity = "1..*",
       paramLabel = "ADDRESS N",
       hideParamSyntax = true,
-      description = "The address or URL of any node, then the number of copies." + ClusterOptions.INSTEAD)
+      description =
+          "The address or URL of any node, then the number of copies." + ClusterOptions.INSTEAD)
   private List<String> arguments = List.of();
 
   @Override

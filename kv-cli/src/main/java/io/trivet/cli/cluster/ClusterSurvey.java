@@ -109,7 +109,8 @@ public record ClusterSurvey(
     return new Overview(
         views,
         shards.stream()
-            .map(view -> view.part(view.shard().isChild() || map.childOf(view.shard().number()) != null))
+            .map(view ->
+                view.part(view.shard().isChild() || map.childOf(view.shard().number()) != null))
             .toList(),
         map.keepers().stream().map(NodeId::text).toList(),
         map.peerVersion(),
@@ -171,15 +172,16 @@ public record ClusterSurvey(
 
   /// The same for `--json`.
   JsonObject json() {
-    JsonObject result = new JsonObject()
-        .with("healthy", isWhole())
-        .with("cluster_id", map.clusterId())
-        .with("map_version", map.version())
-        .with("slots_served", servedSlots())
-        .with("copies", map.copies())
-        .with("nodes", IntStream.range(0, nodes.size()).mapToObj(this::nodeJson).toList())
-        .with("shards", shards.stream().map(ShardView::json).toList())
-        .with("problems", notes());
+    JsonObject result =
+        new JsonObject()
+            .with("healthy", isWhole())
+            .with("cluster_id", map.clusterId())
+            .with("map_version", map.version())
+            .with("slots_served", servedSlots())
+            .with("copies", map.copies())
+            .with("nodes", IntStream.range(0, nodes.size()).mapToObj(this::nodeJson).toList())
+            .with("shards", shards.stream().map(ShardView::json).toList())
+            .with("problems", notes());
     return activity.addTo(result);
   }
 

@@ -36,7 +36,8 @@ public record MoveStatus(
       case Move.AddCopy add -> of(move, "add-copy", "", add.node().text());
       case Move.DropCopy drop -> of(move, "drop-copy", drop.node().text(), "");
       case Move.Primary primary -> of(move, "primary", "", primary.node().text());
-      case Move.Split split -> new MoveStatus(SPLIT, split.shard(), "", "", split.firstSlot(), 0, 0);
+      case Move.Split split ->
+          new MoveStatus(SPLIT, split.shard(), "", "", split.firstSlot(), 0, 0);
     };
   }
 

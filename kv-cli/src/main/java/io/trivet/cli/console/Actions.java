@@ -82,7 +82,9 @@ final class Actions {
     if (part.copies().size() < 2 || !part.group().isWhole()) {
       String name = picture.name(part);
       String what =
-          part.group().copiesInSync() > 1 ? "Not every standby is in sync" : "No standby is in sync";
+          part.group().copiesInSync() > 1
+              ? "Not every standby is in sync"
+              : "No standby is in sync";
       throw new Refusal(Refusal.CONFLICT, what + (name.isEmpty() ? "." : " for " + name + "."));
     }
   }

@@ -1,8 +1,8 @@
 package io.trivet.cli.doctor;
 
+import static io.trivet.cli.doctor.Patient.number;
 import static io.trivet.cli.node.Amounts.bytes;
 import static io.trivet.cli.node.Amounts.time;
-import static io.trivet.cli.doctor.Patient.number;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -85,7 +85,8 @@ public final class Drill implements Callable<Integer> {
     for (Shard shard : ground.shards()) {
       if (shard.copies().size() < 2) {
         throw new IOException(
-            shard.name() + " has one copy, so it cannot fail over. Run kv cluster set-copies first");
+            shard.name()
+                + " has one copy, so it cannot fail over. Run kv cluster set-copies first");
       }
     }
     DrillRun run = new DrillRun(ground, connections, Printing.out(spec));

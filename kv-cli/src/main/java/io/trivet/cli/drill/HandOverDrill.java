@@ -84,9 +84,9 @@ public final class HandOverDrill {
         GroupMember from = ground.whole().get(i);
         awaitWrite(ledger, i);
         ledger.takeLongestPauseNs(i);
-        GroupMember to = shard.copies().size() > 2 && !from.equals(first.get(i)) ? first.get(i) : null;
-        HandOver made =
-            HandOver.make(GroupSurvey.of(shard.copies()), to, HandOver.TIMEOUT_SECONDS);
+        GroupMember to =
+            shard.copies().size() > 2 && !from.equals(first.get(i)) ? first.get(i) : null;
+        HandOver made = HandOver.make(GroupSurvey.of(shard.copies()), to, HandOver.TIMEOUT_SECONDS);
         awaitWrite(ledger, i);
         out.accept(
             "round %d  %s%s to %s  writes waited %d ms at most"

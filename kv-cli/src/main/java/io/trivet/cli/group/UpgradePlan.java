@@ -87,9 +87,12 @@ record UpgradePlan(Overview view) {
     if (others.isEmpty()) {
       return "would have no copy: it has only one. Run kv cluster set-copies first";
     }
-    long left = others.stream().filter(copy -> copy.equals(primary) || follows(copy, primary)).count();
+    long left =
+        others.stream().filter(copy -> copy.equals(primary) || follows(copy, primary)).count();
     if (left == 0) {
-      return "would have no copy: the copy on " + others.getFirst().member().id() + " is not in sync";
+      return "would have no copy: the copy on "
+          + others.getFirst().member().id()
+          + " is not in sync";
     }
     return left == 1 && primary.field("min_in_sync").equals("2")
         ? "would refuse writes: CONFIG SET min-in-sync 1 during the upgrade"

@@ -126,7 +126,7 @@ public final class ClusterOptions {
           .byDefault(false)
           .means(
               "Prevents the standbys on this cluster node from replacing a failed primary. A"
-                  + " shard has one standby, so it is down until its primary returns with all its"
+                  + " shard with no other standby is down until its primary returns with all its"
                   + " data, or this is set to no. Planned failovers, such as CLUSTER FAILOVER,"
                   + " still work.");
   public static final Option<Integer> FORWARD_TIMEOUT_MS =

@@ -10,7 +10,8 @@ import java.util.List;
 
 /// The directives of Redis Cluster that have no effect here, each with what holds instead.
 final class RedisClusterOptions {
-  private static final String MEMBERS_STAY = "Each shard keeps the standby that the map gives it.";
+  private static final String MEMBERS_STAY =
+      "The cluster rebuilds a missing copy after repair-after.";
 
   private RedisClusterOptions() {}
 
