@@ -120,10 +120,13 @@ public final class MapUsers implements UserKeeper {
       if (sent.settings().equals(map.settings())) {
         report.run();
       }
-    } else if (sent != null && Objects.equals(text, sent.settings().get(SETTING))) {
+    } else if (sent != null
+        && (Objects.equals(text, sent.settings().get(SETTING))
+            || UserChanges.wasCommitted(sent, map))) {
       changes.remove().done().accept(null);
     } else if (sent != null
         && map.version() > sent.version() // one between was not seen
+        && !UserChanges.isCovered(sent, map)
         && !ConfiguredUsers.explainsAll(Objects.requireNonNull(before), map)) {
       changes.remove().done().accept(new CommandError(ErrorText.ACL_IN_DOUBT));
     }
@@ -182,7 +185,7 @@ public final class MapUsers implements UserKeeper {
     if (text.length() > MOST_BYTES) {
       throw new CommandError(ErrorText.ACL_MAP_FULL, MOST_BYTES);
     }
-    return map.nextWith(SETTING, text);
+    return UserChanges.next(map, text);
   }
 
   /// An older node stops serving at a rule that it cannot read. A map that was created with such a

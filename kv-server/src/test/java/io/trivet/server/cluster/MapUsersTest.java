@@ -81,6 +81,40 @@ final class MapUsersTest {
   }
 
   @Test
+  void aChangeIsProposedAgainIfTheMapsThatWereNotSeenOnlyMovedMembers() throws IOException {
+    ClusterMap upgraded = map(2, Map.of(ClusterMap.PEER_VERSION, "3"));
+    users.follow(upgraded);
+    client.send("ACL", "SETUSER", "mine");
+    users.follow(upgraded.withVersion(40));
+    assertThat(client.take()).isEmpty();
+    assertThat(proposals.getLast().version()).isEqualTo(41);
+
+    users.follow(proposals.getLast().withVersion(50));
+    assertThat(client.take()).isEqualTo("+OK\r\n");
+  }
+
+  @Test
+  void aChangeThatAnUnseenMapCommittedIsNotRepeatedAfterLaterOnes() throws IOException {
+    users.follow(map(2, Map.of(ClusterMap.PEER_VERSION, "3")));
+    client.send("ACL", "SETUSER", "mine");
+    users.follow(UserChanges.next(proposals.getLast(), encoded("theirs on")));
+    assertThat(client.take()).isEqualTo("+OK\r\n");
+    assertThat(proposals.getLast().settings()).containsEntry(MapUsers.SETTING, encoded("theirs on"));
+  }
+
+  @Test
+  void aChangeIsInDoubtAfterMoreUnseenChangesThanTheMapRemembers() throws IOException {
+    users.follow(map(2, Map.of(ClusterMap.PEER_VERSION, "3")));
+    client.send("ACL", "SETUSER", "mine");
+    ClusterMap later = proposals.getLast();
+    for (int i = 0; i < 40; i++) {
+      later = UserChanges.next(later, encoded("theirs" + i + " on"));
+    }
+    users.follow(later);
+    assertThat(client.take()).contains("may or may not");
+  }
+
+  @Test
   void whatTheMapCannotTakeIsRefused() throws IOException {
     String pattern = "~" + "k".repeat(60_000);
     assertThat(client.ask("ACL", "SETUSER", "u", pattern + 1, pattern + 2, pattern + 3))
