@@ -24,6 +24,8 @@ COPY deploy/docker/kv.conf /etc/trivet/
 COPY deploy/docker/bin /usr/local/bin
 
 ENV PATH=/opt/trivet:$PATH
+# A node that its cluster has removed must not exit, or a restart policy starts it again for ever.
+ENV KV_IDLE_IF_REMOVED=yes
 
 # The modes must not depend on the clone's umask. With AOTMode=on kv fails unless its class cache is valid.
 RUN chmod 644 /etc/trivet/kv.conf && cd /usr/local/bin && chmod 755 . docker-entrypoint.sh redis-server && \

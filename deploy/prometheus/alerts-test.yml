@@ -64,6 +64,22 @@ tests:
           - {value: 1, labels: '{alertname="TrivetMetadataRepaired", job="trivet", instance="n2"}'}
           - {value: 1, labels: '{alertname="TrivetMemberWithoutVote", job="trivet", instance="n3"}'}
 
+  - name: a repair is blocked while the map's leader changes, and later a rebalance stalls
+    interval: 1m
+    input_series:
+      - *scraped
+      - {series: 'trivet_cluster_repairs_blocked{job="trivet", instance="n1"}', values: 0 2 2 2 0x5}
+      - {series: 'trivet_cluster_repairs_blocked{job="trivet", instance="n2"}', values: 0 0 0 0 2 2 2 0 0}
+      - {series: 'trivet_cluster_operation_stalled_seconds{job="trivet", instance="n2"}', values: 540+60x8}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 5m}
+      - expr: *firing
+        eval_time: 6m
+        exp_samples: [{value: 1, labels: '{alertname="TrivetRepairBlocked", job="trivet"}'}]
+      - expr: *firing
+        eval_time: 7m
+        exp_samples: [{value: 1, labels: '{alertname="TrivetOperationStuck", job="trivet"}'}]
+
   - name: n1 and n2 were down for over an hour, and repair their files before the first scrape
     interval: 1m
     input_series:

@@ -114,6 +114,25 @@ groups:
             Its log names the files. Test the disk, unless it was restored from a snapshot.
             docs/runbooks/corruption.md
 
+      - alert: TrivetRepairBlocked
+        expr: max by (job) (trivet_cluster_repairs_blocked) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The cluster cannot replace the members of a node that has been missing for repair-after.
+          description: >-
+            The next failure can stop a shard. CLUSTER PROGRESS gives the reason; start the node, or add one.
+            docs/runbooks/troubleshooting.md#a-repair-or-an-operation-waits
+
+      - alert: TrivetOperationStuck
+        expr: max by (job) (trivet_cluster_operation_stalled_seconds) > 900
+        labels: {severity: warning}
+        annotations:
+          summary: A change of the cluster has made no progress for {{ $value | humanizeDuration }}.
+          description: >-
+            CLUSTER PROGRESS gives the reason. Remove the cause, or run kv cluster cancel.
+            docs/runbooks/troubleshooting.md#a-repair-or-an-operation-waits
+
       - alert: TrivetStandbyBehind
         expr: trivet_group_lag_seconds > 5
         for: 5m

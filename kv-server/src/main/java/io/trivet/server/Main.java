@@ -17,13 +17,18 @@ import io.trivet.storage.platform.SystemCalls;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /// Runs one node until it is told to stop: `[FILE] [--directive value]...`, as redis-server takes
 /// it.
 public final class Main {
+  /// Set in the container image. A restart policy that survives a reboot restarts a process
+  /// whatever its exit code, so a removed node must not exit there.
+  private static final String IDLE_IF_REMOVED = "KV_IDLE_IF_REMOVED";
 
   private Main() {}
 
@@ -49,11 +54,25 @@ public final class Main {
       Server server = start(source, console);
       running.set(server);
       server.awaitStop();
+      if (server.isRemoved() && "yes".equals(System.getenv(IDLE_IF_REMOVED))) {
+        idle();
+      }
       if (!server.isStoppedWell()) {
         throw new IOException("the server did not stop cleanly; see its log");
       }
     } finally {
       forget(stopper);
+    }
+  }
+
+  /// Waits for the signal that ends the process.
+  private static void idle() {
+    LoggerFactory.getLogger(Main.class)
+        .warn("this removed node stays idle, with all ports closed; remove its container");
+    try {
+      new CountDownLatch(1).await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 

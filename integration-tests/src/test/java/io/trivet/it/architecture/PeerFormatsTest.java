@@ -25,7 +25,8 @@ final class PeerFormatsTest {
           Map.entry("raft.jraft.JoinRequest", 7),
           Map.entry("server.replication.LinkMessage", 19),
           Map.entry("server.replication.LinkRefusal", 6),
-          Map.entry("server.cluster.TalkMessage", 10));
+          Map.entry("server.cluster.leader.ControlMessage", 4),
+          Map.entry("server.cluster.TalkMessage", 11));
 
   @Test
   void whatAnOlderNodeCannotReadComesWithANewPeerVersion() throws ClassNotFoundException {

@@ -84,6 +84,9 @@ final class LeftOut {
     because(
         "is a command of ours; ClusterRecoverTest has it",
         "cluster|quorums cluster|rebuild-quorum");
+    because(
+        "is a command of ours; ClusterChangeTest has it",
+        "cluster|apply cluster|join cluster|plan cluster|progress");
     because("is a command of ours; ClusterEventsTest has it", "pubsub|event");
     because("answers with the server's own sentences", "xgroup|help xinfo|help");
     because("waits for replicas; conversations test it", "wait waitaof");

@@ -196,7 +196,9 @@ public final class Import implements Callable<Integer> {
       throws IOException {
     Target.Mode mode = flushes ? Target.Mode.FLUSH : merges ? Target.Mode.MERGE : Target.Mode.EMPTY;
     long patienceMs = 1000L * timeout.secondsOr(patienceSeconds);
-    try (Target into = new Target(Shards.of(target), mode, map, patienceMs, progress)) {
+    // A cluster splits no shard while a client of this name is connected.
+    ClientPort named = new ClientPort(target.address(), target.login().named("kv-import"));
+    try (Target into = new Target(Shards.of(named), mode, map, patienceMs, progress)) {
       Evictions evictions = new Evictions(target, into, workDir.resolve("evictions"), progress);
       Preflight preflight = new Preflight(map, into.shards().databases(), rejects, progress);
       if (files != null) {

@@ -19,7 +19,8 @@ public final class MapLeader {
   ///
   /// @param next to be proposed; null if nothing is due
   /// @param obstacles for the cluster's status; they are not stored in the map
-  public record Step(@Nullable ClusterMap next, List<Obstacle> obstacles) {
+  /// @param blockedRepairs how many of them hold up a repair
+  public record Step(@Nullable ClusterMap next, List<Obstacle> obstacles, int blockedRepairs) {
     public Step {
       obstacles = List.copyOf(obstacles);
     }
@@ -33,7 +34,7 @@ public final class MapLeader {
   /// @param nowEpochMs the wall clock, which only times the quarantine of ports
   public static Step step(ClusterMap map, Observations seen, long repairAfterMs, long nowEpochMs) {
     if (!map.isElastic()) {
-      return new Step(upgrade(map, seen, nowEpochMs), List.of());
+      return new Step(upgrade(map, seen, nowEpochMs), List.of(), 0);
     }
     MapEdit edit = map.edit();
     List<Obstacle> obstacles = new ArrayList<>();
@@ -52,10 +53,12 @@ public final class MapLeader {
     repairs.withdraw();
     NodeLoads loads = new NodeLoads(edit, seen);
     repairs.start(loads);
+    int blockedRepairs = obstacles.size();
     operation.advance(loads);
 
     ClusterMap next = edit.build();
-    return new Step(next.withVersion(map.version()).equals(map) ? null : next, obstacles);
+    return new Step(
+        next.withVersion(map.version()).equals(map) ? null : next, obstacles, blockedRepairs);
   }
 
   /// Format 2 follows the peer version and every shard's first roster; null until then.

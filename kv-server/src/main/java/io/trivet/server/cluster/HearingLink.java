@@ -10,20 +10,28 @@ import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MalformedMapException;
 import io.trivet.raft.map.MapText;
 import io.trivet.server.view.NodeLinkFacts;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A connection over which another node says what it serves. It is closed when anything else comes,
 /// or nothing for a while.
 ///
-/// Threads: its event loop; [#facts] and [#close] are for any.
+/// Threads: its event loop; [#facts], [#settled] and [#close] are for any.
 final class HearingLink extends SimpleChannelInboundHandler<TalkMessage> {
+  /// For which a node with an older map is left to ask for the newer one.
+  private static final long LAG_NS = TimeUnit.SECONDS.toNanos(2);
+
   private final Channel channel;
   private final TalkDecoder decoder;
   private final NodeTalk talk;
   private final boolean isMember;
   private final long sinceMs;
   private @Nullable NodeId node;
-  private int settled = PeerVersions.NONE;
+  private volatile int settled = PeerVersions.NONE;
+
+  /// Since when the other node's map has been older; null while it is not.
+  private @Nullable Long behindSinceNs;
 
   HearingLink(Channel channel, TalkDecoder decoder, NodeTalk talk, boolean isMember) {
     this.channel = channel;
@@ -57,12 +65,13 @@ final class HearingLink extends SimpleChannelInboundHandler<TalkMessage> {
       case TalkMessage.Seek(NodeId seeker) when speaker == null -> answer(seeker);
       case TalkMessage.State state when speaker != null -> {
         talk.heard(speaker, state);
-        compareMaps(state.mapVersion());
+        compareMaps(speaker, state.mapVersion());
       }
       case TalkMessage.Beat beat when speaker != null -> talk.beaten(speaker, beat);
       case TalkMessage.Versions(PeerVersions told) when speaker != null -> settle(told);
       case TalkMessage.Newest(String text) when speaker != null -> take(text);
       case TalkMessage.Proposal(String text) when speaker != null -> propose(text);
+      case TalkMessage.Control(String text) when speaker != null -> talk.control(speaker, text);
       default -> close("it sent an unexpected message");
     }
   }
@@ -94,11 +103,21 @@ final class HearingLink extends SimpleChannelInboundHandler<TalkMessage> {
         .addListener(ChannelFutureListener.CLOSE);
   }
 
-  private void compareMaps(long theirs) {
+  /// Maps change often from peer version 3 on, and all nodes hear of each at once. So a node asks
+  /// one other for it, and is sent it unasked only if it stays behind.
+  private void compareMaps(NodeId speaker, long theirs) {
     ClusterMap map = talk.table().facts().map();
-    if (map == null || map.version() < theirs) {
-      TalkDecoder.send(channel, new TalkMessage.Want());
-    } else if (map.version() > theirs) {
+    long nowNs = talk.clock().monotonicNs();
+    if (map == null || map.version() <= theirs) {
+      behindSinceNs = null;
+      if (map == null || (map.version() < theirs && talk.mayAskFor(theirs))) {
+        TalkDecoder.send(channel, new TalkMessage.Want());
+      }
+      return;
+    }
+    long sinceNs = Objects.requireNonNullElse(behindSinceNs, nowNs);
+    behindSinceNs = sinceNs;
+    if (nowNs - sinceNs > LAG_NS || !talk.isSparse() || !talk.reaches(speaker)) {
       TalkDecoder.send(channel, new TalkMessage.Newest(MapText.encode(map)));
     }
   }

@@ -1,10 +1,16 @@
 package io.trivet.server.cluster;
 
 import io.trivet.raft.NodeAddress;
+import io.trivet.raft.NodeId;
+import io.trivet.raft.PeerVersions;
+import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapNode;
 import io.trivet.raft.peer.PeerPulse;
 import io.trivet.raft.peer.PeerPulse.State;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /// Tells from their beats which nodes are there ([PeerPulse]).
 ///
@@ -18,23 +24,40 @@ final class NodeBeats {
   /// Own beats without one of the other node, after which it is gone.
   private static final int SILENT_BEATS = 3;
 
+  /// The same for a node that does not beat, but sends its state each second.
+  private static final int SILENT_STATE_BEATS = ClusterTable.FRESH_MS / BEAT_MS;
+
   private final PeerPulse pulse;
 
-  /// Own beats since the last one of each node that was heard.
-  private final Map<NodeAddress, Integer> silence = new HashMap<>();
+  /// Own beats for which each node that was heard may yet be silent; negative once it is gone.
+  private final Map<NodeAddress, Integer> patience = new HashMap<>();
 
   NodeBeats(PeerPulse pulse) {
     this.pulse = pulse;
     pulse.keep();
   }
 
+  /// The nodes for which one node beats: from peer version 3 on those with which it shares a
+  /// quorum, because only Raft members and leases need to notice a failure that soon.
+  static Set<NodeId> partners(ClusterMap map, NodeId self) {
+    Set<NodeId> partners = new HashSet<>();
+    for (MapNode node : map.nodes()) {
+      if (map.peerVersion() < PeerVersions.WITH_ROSTER
+          || (map.runsKeeper(self) && map.runsKeeper(node.id()))) {
+        partners.add(node.id());
+      }
+    }
+    map.shardsOf(self).forEach(shard -> partners.addAll(shard.members()));
+    return partners;
+  }
+
   /// This node beats. Others that should have been heard by now are gone.
   void beat() {
-    silence.replaceAll((node, beats) -> {
-      if (beats == SILENT_BEATS) {
+    patience.replaceAll((node, beats) -> {
+      if (beats == 0) {
         pulse.set(node, State.GONE);
       }
-      return beats + 1;
+      return Math.max(-1, beats - 1);
     });
   }
 
@@ -43,15 +66,17 @@ final class NodeBeats {
     return pulse.of(node) == State.BEATS;
   }
 
-  /// A node has beaten.
-  void heard(NodeAddress node) {
-    silence.put(node, 0);
+  /// A node was heard.
+  ///
+  /// @param isPartner whether it beats for this one
+  void heard(NodeAddress node, boolean isPartner) {
+    patience.put(node, isPartner ? SILENT_BEATS : SILENT_STATE_BEATS);
     pulse.set(node, State.BEATS);
   }
 
   /// The connection over which a node beat has ended.
   void lost(NodeAddress node) {
-    if (silence.remove(node) != null) {
+    if (patience.remove(node) != null) {
       pulse.set(node, State.GONE);
     }
   }

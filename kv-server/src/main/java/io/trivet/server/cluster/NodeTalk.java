@@ -26,10 +26,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,11 +45,14 @@ import org.slf4j.LoggerFactory;
 /// hears of a newer map asks for it. What is said goes into the [ClusterTable]; nothing is decided
 /// here. The words are those of [TalkMessage].
 ///
-/// Threads: all happens on the one event loop of the peer port; [#tell], [#propose], [#links] and
-/// [#close] are for any.
+/// From peer version 3 on the gossip is sparse: a node beats only for those with which it shares a
+/// quorum, and reports on third nodes only when asked (ADR 0071).
+///
+/// Threads: all happens on the one event loop of the peer port; the public methods are for any.
 public final class NodeTalk implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeTalk.class);
   private static final int TELL_MS = 1_000;
+  private static final long ASK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final int BEATS_PER_REPORT = TELL_MS / NodeBeats.BEAT_MS;
 
   /// Outside of the heap, so that a socket takes it as it is.
@@ -73,6 +79,13 @@ public final class NodeTalk implements AutoCloseable {
   private final AddressWatch addresses;
   private final BooleanSupplier isWell;
   private @Nullable ClusterMap followed;
+  private Set<NodeId> partners = Set.of();
+  private volatile BiConsumer<NodeId, String> controlPlane = (_, _) -> {};
+
+  /// The newest version of the map that was asked for, and when.
+  private long askedVersion;
+
+  private long askedNs;
   private volatile boolean isClosed;
   private String lastReason = "";
   private long beatCount;
@@ -166,6 +179,35 @@ public final class NodeTalk implements AutoCloseable {
     return quorum != null;
   }
 
+  /// Passes the control messages of other nodes to a listener, which must not block.
+  public void onControl(BiConsumer<NodeId, String> listener) {
+    controlPlane = listener;
+  }
+
+  /// Sends a control message, which is lost if there is no connection. It needs peer version 3.
+  public void sendControl(NodeId to, String text) {
+    SpeakingLink link = spoken.get(to);
+    if (link != null && !isClosed) {
+      loop.execute(() -> link.say(TalkDecoder.encode(new TalkMessage.Control(text))));
+    }
+  }
+
+  void control(NodeId from, String text) {
+    controlPlane.accept(from, text);
+  }
+
+  /// The peer versions that a node, which may be this one, shares with this one; null if it is not
+  /// heard.
+  public @Nullable PeerVersions versionsOf(NodeId node) {
+    if (node.equals(table.self())) {
+      return transport.greetings().own();
+    }
+    HearingLink link = heard.get(node);
+    return link == null
+        ? null
+        : new PeerVersions(PeerVersions.FIRST, Math.max(PeerVersions.FIRST, link.settled()));
+  }
+
   /// All connections with other nodes, those that this one made first.
   public List<NodeLinkFacts> links() {
     List<NodeLinkFacts> all = new ArrayList<>();
@@ -209,6 +251,29 @@ public final class NodeTalk implements AutoCloseable {
     return Contact.NONE;
   }
 
+  /// Whether all nodes have peer version 3.
+  boolean isSparse() {
+    ClusterMap map = table.facts().map();
+    return map != null && map.peerVersion() >= PeerVersions.WITH_ROSTER;
+  }
+
+  /// Whether this node has a connection over which it speaks to that one.
+  boolean reaches(NodeId node) {
+    SpeakingLink link = spoken.get(node);
+    return link != null && link.isUp();
+  }
+
+  /// Whether to ask for a newer map now; not if another node has just been asked for it.
+  boolean mayAskFor(long version) {
+    long nowNs = clock.monotonicNs();
+    if (isSparse() && version <= askedVersion && nowNs - askedNs < ASK_AGAIN_NS) {
+      return false;
+    }
+    askedVersion = version;
+    askedNs = nowNs;
+    return true;
+  }
+
   PeerTransport transport() {
     return transport;
   }
@@ -246,7 +311,10 @@ public final class NodeTalk implements AutoCloseable {
     if (before != null) {
       before.close();
     }
-    say(); // it may have begun just now, and know nothing: this connects, too
+    SpeakingLink back = spoken.get(node);
+    if (back != null && !isClosed) { // it may have begun just now; this connects, too
+      back.say(TalkDecoder.encode(state()));
+    }
   }
 
   /// A connection over which a node spoke is gone; unless there is a newer one, the node is silent.
@@ -267,7 +335,7 @@ public final class NodeTalk implements AutoCloseable {
     beat.reports().forEach(report -> table.reported(report.node(), report.tenure()));
     SpeakingLink there = spoken.get(node);
     if (there != null) {
-      beats.heard(there.node().peer());
+      beats.heard(there.node().peer(), partners.contains(node));
     }
   }
 
@@ -276,6 +344,16 @@ public final class NodeTalk implements AutoCloseable {
     table.heard(node, state.served());
     ports.heard(node, state.unreached());
     addresses.heard(node, state.moved());
+    SpeakingLink there = spoken.get(node);
+    if (there != null && !partners.contains(node)) {
+      beats.heard(there.node().peer(), false);
+    }
+    if (there != null && !state.unheard().isEmpty() && isWell.getAsBoolean()) {
+      TalkMessage.Beat asked = reports(Set.copyOf(state.unheard())::contains);
+      if (!asked.reports().isEmpty()) {
+        there.say(TalkDecoder.encode(asked));
+      }
+    }
   }
 
   /// Another node has sent its map. A node that has none takes one that names it.
@@ -313,6 +391,7 @@ public final class NodeTalk implements AutoCloseable {
       return;
     }
     followed = map;
+    partners = NodeBeats.partners(map, table.self());
     for (SpeakingLink link : List.copyOf(spoken.values())) {
       MapNode now = map.node(link.node().id());
       if (now == null || !now.peer().equals(link.node().peer())) {
@@ -351,16 +430,22 @@ public final class NodeTalk implements AutoCloseable {
   private void beat() {
     beats.beat();
     if (isWell.getAsBoolean()) {
-      ByteBuf beat = beatCount++ % BEATS_PER_REPORT == 0 ? TalkDecoder.encode(reports()) : BEAT;
-      spoken.values().forEach(link -> link.beat(beat));
+      boolean hasReports = beatCount++ % BEATS_PER_REPORT == 0 && !isSparse();
+      ByteBuf beat = hasReports ? TalkDecoder.encode(reports(_ -> true)) : BEAT;
+      spoken.forEach((node, link) -> {
+        if (partners.contains(node)) {
+          link.beat(beat);
+        }
+      });
       beat.release();
     }
   }
 
   /// Only what was heard at first hand, so that no report outlives its primary.
-  private TalkMessage reports() {
+  private TalkMessage.Beat reports(Predicate<NodeId> isWanted) {
     return new TalkMessage.Beat(
         table.facts().shards().stream()
+            .filter(shard -> isWanted.test(shard.primary().node().id()))
             .filter(shard -> shard.isServed() && beats.isThere(shard.primary().node().peer()))
             .map(shard ->
                 new TalkMessage.Report(
@@ -383,7 +468,11 @@ public final class NodeTalk implements AutoCloseable {
 
   private TalkMessage state(Served own) {
     ClusterMap map = table.facts().map();
+    List<NodeId> unheard =
+        isSparse()
+            ? spoken.keySet().stream().filter(id -> !table.facts().isHeard(id)).sorted().toList()
+            : List.of();
     return new TalkMessage.State(
-        map == null ? 0 : map.version(), own, ports.unreached(), addresses.moved());
+        map == null ? 0 : map.version(), own, ports.unreached(), unheard, addresses.moved());
   }
 }

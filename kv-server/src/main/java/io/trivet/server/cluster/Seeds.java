@@ -16,6 +16,7 @@ import io.trivet.raft.peer.SeedHandshake;
 import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.GroupOptions;
+import io.trivet.server.config.TlsOptions;
 import io.trivet.server.tls.SocketTls;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -104,6 +105,27 @@ public final class Seeds {
             return Stream.empty();
           }
         });
+  }
+
+  /// Checks that a node of a cluster answers, and accepts this one's password. Under TLS it accepts
+  /// no certificate before its map lists the node, so then this only connects.
+  ///
+  /// @throws IOException if it does not
+  public void greet(NodeAddress seed) throws IOException {
+    try (Socket plain = new Socket()) {
+      if (config.get(TlsOptions.TLS_REPLICATION)) {
+        plain.connect(new InetSocketAddress(seed.host(), seed.port()), PATIENCE_MS);
+      } else {
+        var _ = SeedHandshake.run(connect(plain, seed), secrets.get(), random);
+      }
+    }
+  }
+
+  /// The map of a node of peer version 3, if it lists this node's name, at any address.
+  ///
+  /// @throws IOException if it gives none; the message says why
+  public ClusterMap mapOf(NodeAddress seed) throws IOException, MalformedMapException {
+    return ask(seed, secrets.get());
   }
 
   /// This node's map, as one seed has it.

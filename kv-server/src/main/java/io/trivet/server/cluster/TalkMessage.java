@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// | `hello FORMAT CLUSTER NODE` | who connected | first, once |
 /// | `want 1-2` | the other one | at once, with its peer versions. A node of version 1 does not say it, and takes it for `want` |
 /// | `versions 1-2` | who connected | after that, with its own: both go on in the highest that they share |
-/// | `state VERSION SHARD:EPOCH... SHARD... ^SHARD... !SHARD:EPOCH... @HOST:PORT` | who connected | at once, at each change, and each second |
-/// | `beat NODE=SHARD:EPOCH...` | the same | every 125 ms; each second with the tenures that others tell it |
+/// | `state VERSION SHARD:EPOCH... SHARD... ^SHARD... !SHARD:EPOCH... ?NODE... @HOST:PORT` | who connected | at once, at each change, and each second |
+/// | `beat NODE=SHARD:EPOCH...` | the same | every 125 ms; each second with the tenures that others tell it. From peer version 3 on only to nodes that share a quorum, and tenures only in answer to `?NODE` |
+/// | `control`, a line end, a text | the same | from peer version 3 on, between the map's leader and the nodes |
 /// | `want` | the other one | after `state`, if its map is older than that VERSION |
 /// | `map`, a line end, the text of the map | who connected | after `want` |
 /// | the same | the other one | after `state`, if its map is newer than that VERSION |
@@ -44,6 +45,9 @@ sealed interface TalkMessage {
   /// Before a shard whose primary the sender asks for.
   String WANTED = "^";
 
+  /// Before a node that the sender does not hear, and whose tenures it asks for.
+  String UNHEARD = "?";
+
   /// Before the address at which clients reach the sender.
   String MOVED = "@";
 
@@ -58,10 +62,23 @@ sealed interface TalkMessage {
 
   /// The version of the sender's map, all that it serves, whose ports it does not reach, and where
   /// clients reach it; null if the map is right.
-  record State(long mapVersion, Served served, List<Tenure> unreached, @Nullable NodeAddress moved)
+  ///
+  /// @param unheard empty below peer version 3
+  record State(
+      long mapVersion,
+      Served served,
+      List<Tenure> unreached,
+      List<NodeId> unheard,
+      @Nullable NodeAddress moved)
       implements TalkMessage {
     public State {
       unreached = List.copyOf(unreached);
+      unheard = List.copyOf(unheard);
+    }
+
+    /// Of a node that asks for no reports.
+    State(long mapVersion, Served served, List<Tenure> unreached, @Nullable NodeAddress moved) {
+      this(mapVersion, served, unreached, List.of(), moved);
     }
   }
 
@@ -86,6 +103,9 @@ sealed interface TalkMessage {
   /// What the sender would have the next map be.
   record Proposal(String text) implements TalkMessage {}
 
+  /// A message of the control plane, which the gossip only carries.
+  record Control(String text) implements TalkMessage {}
+
   /// Who asks for the map, because it has none.
   record Seek(NodeId node) implements TalkMessage {}
 
@@ -97,12 +117,13 @@ sealed interface TalkMessage {
     return switch (message) {
       case Hello(String clusterId, NodeId node) ->
           String.join(" ", "hello", Integer.toString(FORMAT), clusterId, node.text());
-      case State(long mapVersion, Served served, List<Tenure> unreached, var moved) ->
+      case State(long mapVersion, Served served, List<Tenure> unreached, var unheard, var moved) ->
           Stream.of(
                   served.tenures().stream().map(TalkMessage::word),
                   served.copies().stream().map(shard -> Integer.toString(shard)),
                   served.wanted().stream().map(shard -> WANTED + shard),
                   unreached.stream().map(tenure -> UNREACHED + word(tenure)),
+                  unheard.stream().map(node -> UNHEARD + node),
                   Stream.ofNullable(moved).map(client -> MOVED + client))
               .flatMap(words -> words)
               .map(" "::concat)
@@ -117,6 +138,7 @@ sealed interface TalkMessage {
       case Seek(NodeId node) -> "seek " + FORMAT + " " + node.text();
       case Withheld(String reason) -> "withheld " + reason;
       case Proposal(String text) -> "propose\n" + text;
+      case Control(String text) -> "control\n" + text;
       case Newest(String text) -> "map\n" + text;
     };
   }
@@ -130,6 +152,9 @@ sealed interface TalkMessage {
     }
     if (text.startsWith("propose\n")) {
       return new Proposal(text.substring("propose\n".length()));
+    }
+    if (text.startsWith("control\n")) {
+      return new Control(text.substring("control\n".length()));
     }
     List<String> words = Arrays.asList(text.split(" ", -1));
     return switch (words.getFirst()) {
@@ -158,12 +183,15 @@ sealed interface TalkMessage {
     List<Integer> copies = new ArrayList<>();
     List<Integer> wanted = new ArrayList<>();
     List<Tenure> unreached = new ArrayList<>();
+    List<NodeId> unheard = new ArrayList<>();
     NodeAddress moved = null;
     for (String word : words) {
       if (word.startsWith(UNREACHED)) {
         unreached.add(tenure(word.substring(UNREACHED.length())));
       } else if (word.startsWith(WANTED)) {
         wanted.add(positive(word.substring(WANTED.length())));
+      } else if (word.startsWith(UNHEARD)) {
+        unheard.add(new NodeId(word.substring(UNHEARD.length())));
       } else if (word.startsWith(MOVED)) {
         moved = NodeAddress.parse(word.substring(MOVED.length()));
         require(moved != null, word);
@@ -173,7 +201,7 @@ sealed interface TalkMessage {
         tenures.add(tenure(word));
       }
     }
-    return new State(mapVersion, new Served(tenures, copies, wanted), unreached, moved);
+    return new State(mapVersion, new Served(tenures, copies, wanted), unreached, unheard, moved);
   }
 
   private static PeerVersions versions(String word) {

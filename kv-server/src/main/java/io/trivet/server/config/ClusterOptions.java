@@ -193,6 +193,11 @@ public final class ClusterOptions {
     return configured > 0 ? configured : present > 0 ? present : MapNode.DEFAULT_SHARD_PORTS;
   }
 
+  /// The value of `shard-ports`; 0 if it is not set.
+  public static int configuredShardPorts(Config node) {
+    return node.get(SHARD_PORTS);
+  }
+
   /// For how long a node may be missing before its copies are rebuilt elsewhere.
   public static long repairAfterMs(Config node) {
     return TimeUnit.SECONDS.toMillis(node.get(REPAIR_AFTER));

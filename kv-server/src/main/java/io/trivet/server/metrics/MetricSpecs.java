@@ -269,6 +269,28 @@ public final class MetricSpecs {
       counter(
           "trivet_cluster_map_repairs_total",
           "Files of the map that were corrupt, missing or out of date when this node started.");
+  public static final MetricSpec MAP_LEADER =
+      gauge(
+          "trivet_cluster_map_leader",
+          "1 on the node that runs the cluster's operations and repairs, else 0.");
+  public static final MetricSpec REPAIRS_RUNNING =
+      gauge(
+          "trivet_cluster_repairs_running",
+          "Missing members that are being replaced; 0 except on the map's leader.");
+  public static final MetricSpec REPAIRS_BLOCKED =
+      gauge(
+          "trivet_cluster_repairs_blocked",
+          "Repairs that are due and cannot start, 1 if all are paused; 0 except on the map's"
+              + " leader.");
+  public static final MetricSpec OPERATION_MOVES_LEFT =
+      gauge(
+          "trivet_cluster_operation_moves_left",
+          "Running and queued moves of the open operation; 0 except on the map's leader.");
+  public static final MetricSpec OPERATION_STALLED =
+      gauge(
+          "trivet_cluster_operation_stalled_seconds",
+          "Time since the open operation completed a move or sent data; 0 except on the map's"
+              + " leader.");
   public static final MetricSpec SHARD_SLOTS =
       gauge("trivet_cluster_shard_slots", "Slots of each shard of the map, wherever it is.")
           .by("shard");
@@ -377,7 +399,17 @@ public final class MetricSpecs {
                 GROUP_STANDBY_LAG,
                 GROUP_LAG_BYTES,
                 GROUP_LAG)),
-        new Section("Cluster", Scope.CLUSTER, List.of(SHARD_SLOTS, MAP_REPAIRS)),
+        new Section(
+            "Cluster",
+            Scope.CLUSTER,
+            List.of(
+                SHARD_SLOTS,
+                MAP_REPAIRS,
+                MAP_LEADER,
+                REPAIRS_RUNNING,
+                REPAIRS_BLOCKED,
+                OPERATION_MOVES_LEFT,
+                OPERATION_STALLED)),
         new Section("Health", Scope.ALL, List.of(READY, MEMORY_RESIDENT)));
     return all;
   }

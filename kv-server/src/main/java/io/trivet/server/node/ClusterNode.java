@@ -5,6 +5,7 @@ import io.trivet.raft.QuorumRecovery;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapText;
 import io.trivet.server.cluster.ClusterTable;
+import io.trivet.server.cluster.NodeTalk;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupOptions;
@@ -13,6 +14,7 @@ import io.trivet.server.forward.MessageRelay;
 import io.trivet.server.metrics.Health;
 import io.trivet.server.process.Probe;
 import io.trivet.server.view.ClusterAccess;
+import io.trivet.server.view.ClusterChanges;
 import io.trivet.server.view.MapAccess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -48,6 +50,7 @@ final class ClusterNode implements ServingPart, MapAccess {
   private final MapKeeper keeper;
   private final NodePort port;
   private final ShardMembers members;
+  private final NodeControl control;
   private volatile boolean isLeaving;
 
   private ClusterNode(Node node, Config config, Health health) {
@@ -60,6 +63,8 @@ final class ClusterNode implements ServingPart, MapAccess {
     this.keeper = new MapKeeper(config, table, peers.unlessRemoved(maps::follow));
     this.port = new NodePort(node, config, table, this::seenFrom);
     this.members = new ShardMembers(node, config, table, health, port, this::seenFrom, peers::tell);
+    Joining joining = new Joining(node, config, table, addresses, maps);
+    this.control = new NodeControl(node, config, table, members, keeper, joining);
   }
 
   /// Opens the node, with all its members if it has a map.
@@ -121,8 +126,9 @@ final class ClusterNode implements ServingPart, MapAccess {
     }
     table.adopt(map);
     slots.follow(map);
+    control.stopJoining();
     Peering peering = peers.open(map, port.protocol());
-    peers.gossip(members, keeper, peers.unlessRemoved(maps::follow));
+    NodeTalk talk = peers.gossip(members, keeper, peers.unlessRemoved(maps::follow));
     node.channels()
         .relayTo(
             new MessageRelay(
@@ -132,6 +138,7 @@ final class ClusterNode implements ServingPart, MapAccess {
                 node.clock()));
     keeper.begin(peering.side());
     members.begin(map, peering);
+    control.begin(talk);
   }
 
   private ClusterAccess seenFrom(int shard) {
@@ -198,6 +205,7 @@ final class ClusterNode implements ServingPart, MapAccess {
     synchronized (this) {
       isLeaving = true;
     }
+    control.close();
     keeper.stopStarting();
     members.stopStarting();
     port.leave();
@@ -248,6 +256,16 @@ final class ClusterNode implements ServingPart, MapAccess {
   public QuorumRecovery quorums() {
     PeerSide side = peers.side();
     return side == null ? QuorumRecovery.NONE : side.raft().recovery();
+  }
+
+  @Override
+  public ClusterChanges changes() {
+    return control;
+  }
+
+  /// Whether the cluster has removed this node.
+  boolean isRemoved() {
+    return peers.isRemoved();
   }
 
   @Override

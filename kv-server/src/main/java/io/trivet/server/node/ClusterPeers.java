@@ -25,11 +25,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A cluster node's connections to the other nodes: the peer port, and the gossip on it.
 ///
 /// Threads: opened and closed by one at a time; everything else on any.
 final class ClusterPeers implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterPeers.class);
+
   /// Between two questions to the seeds while no other node is heard.
   private static final int SEEK_SECONDS = 10;
 
@@ -83,7 +87,7 @@ final class ClusterPeers implements AutoCloseable {
   /// Starts the gossip, after [#open].
   ///
   /// @param offered given each newer map that another node has; must not block
-  void gossip(ShardMembers members, MapKeeper keeper, Consumer<ClusterMap> offered) {
+  NodeTalk gossip(ShardMembers members, MapKeeper keeper, Consumer<ClusterMap> offered) {
     Peering open = Objects.requireNonNull(peering);
     NodeTalk begun =
         new NodeTalk(
@@ -118,6 +122,7 @@ final class ClusterPeers implements AutoCloseable {
               SEEK_SECONDS,
               TimeUnit.SECONDS);
     }
+    return begun;
   }
 
   /// All the nodes of this node's map may have been replaced while it was down. It accepts none of
@@ -157,15 +162,21 @@ final class ClusterPeers implements AutoCloseable {
     };
   }
 
-  /// Does not block, because the peer port calls it.
+  /// A clean stop, which a service manager does not restart. Does not block, because the peer port
+  /// calls it.
   private void stopAsRemoved() {
     if (isRemoved.compareAndSet(false, true)) {
-      IOException removed =
-          new IOException(
-              "node %s was removed from the cluster, so it stops. To add it again, start it with an empty dir"
-                  .formatted(table.self()));
-      var _ = Server.startThread("removed", () -> node.fail().accept(removed));
+      LOG.warn(
+          "node {} was removed from the cluster, so it stops. Disable its service; to add it again,"
+              + " start it with an empty dir",
+          table.self());
+      node.stop().stop(false, true);
     }
+  }
+
+  /// Whether the cluster has removed this node.
+  boolean isRemoved() {
+    return isRemoved.get();
   }
 
   /// The peer port; null before [#open].

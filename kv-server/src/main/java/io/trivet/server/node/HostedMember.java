@@ -6,6 +6,7 @@ import io.trivet.raft.NodeId;
 import io.trivet.raft.agent.RosterStatus;
 import io.trivet.raft.map.MemberRole;
 import io.trivet.server.cluster.host.MemberSpec;
+import io.trivet.server.cluster.leader.LocalNode;
 import io.trivet.server.failover.CopyHealth;
 import io.trivet.server.failover.PeerSide;
 import io.trivet.server.failover.QuorumMember;
@@ -315,6 +316,12 @@ final class HostedMember implements ServingPart {
         present.follow(spec);
       }
     }
+  }
+
+  /// See [MemberRun#primary].
+  LocalNode.@Nullable Primary primary() {
+    MemberRun present = run;
+    return present == null ? null : present.primary();
   }
 
   /// Whether its disk answers.

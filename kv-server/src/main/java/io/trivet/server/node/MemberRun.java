@@ -8,6 +8,7 @@ import io.trivet.raft.map.MapText;
 import io.trivet.server.backup.MemberBackups;
 import io.trivet.server.backup.Primacy;
 import io.trivet.server.cluster.host.MemberSpec;
+import io.trivet.server.cluster.leader.LocalNode;
 import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
@@ -39,6 +40,7 @@ import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.ServingState;
 import io.trivet.server.view.SingleNode;
+import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -60,6 +62,9 @@ import org.slf4j.LoggerFactory;
 final class MemberRun {
 
   private static final Logger LOG = LoggerFactory.getLogger(MemberRun.class);
+
+  /// The name of the connections of `kv import`.
+  private static final Bytes IMPORT_CLIENT = Bytes.utf8("kv-import");
 
   private final Node node;
   private final MemberPlan plan;
@@ -391,6 +396,25 @@ final class MemberRun {
   @Nullable RosterStatus rosterStatus() {
     GroupNode joined = group;
     return joined == null ? null : joined.rosterStatus();
+  }
+
+  /// What the map's leader is told of it; null unless it is the primary of a shard with a roster.
+  LocalNode.@Nullable Primary primary() {
+    RosterStatus roster = rosterStatus();
+    GroupAccess access = group();
+    GroupFacts facts = roster == null || access == null ? null : access.facts();
+    if (roster == null || facts == null || !(data instanceof StoredData stored)) {
+      return null;
+    }
+    long unsavedBytes = Math.max(0, stored.appendedSequence() - stored.storage().redoSequence());
+    return new LocalNode.Primary(
+        plan.shard(),
+        roster,
+        facts,
+        config.get(GroupOptions.MIN_IN_SYNC),
+        stored.storage().storeFigures().fileBytes() + unsavedBytes,
+        services.traffic().multiSlotRequests(),
+        services.clients().hasNamed(IMPORT_CLIENT));
   }
 
   /// Whether its vote counts in its group.

@@ -9,6 +9,7 @@ import io.trivet.raft.peer.Discovery;
 import io.trivet.server.cluster.ClusterTable;
 import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.config.Config;
+import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,6 +41,18 @@ final class NodeAddresses {
     return "%s %s%s *:%s %s"
         .formatted(table.self(), client, announced(), peerPort(), config.get(ClusterOptions.ZONE))
         .strip();
+  }
+
+  /// The peer address of this node, if the others reach it at that host.
+  ///
+  /// @throws IOException if it is no host
+  NodeAddress peerAt(String host) throws IOException {
+    boolean isBare = host.contains(":") && !host.startsWith("[");
+    NodeAddress peer = NodeAddress.parse((isBare ? "[" + host + "]" : host) + ":" + peerPort());
+    if (peer == null) {
+      throw new IOException("name this node by an address or a host name that all nodes reach");
+    }
+    return peer;
   }
 
   /// Where clients reach this node now, given where other nodes do: at the same host, unless the

@@ -356,6 +356,11 @@ public final class Server {
     return isStoppedWell;
   }
 
+  /// Whether its cluster has removed it, which stops it.
+  public boolean isRemoved() {
+    return serving instanceof ClusterNode cluster && cluster.isRemoved();
+  }
+
   private CommandTable commands() throws IOException {
     List<CommandSpec> declared = NativeCommands.bind(AllCommands.declared());
     try {

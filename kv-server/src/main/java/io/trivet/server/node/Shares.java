@@ -12,6 +12,7 @@ import io.trivet.storage.store.BlockCache;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// How the copies on one node divide its memory, file descriptors and volume, each as much as the
@@ -28,6 +29,7 @@ final class Shares {
   private final Config config;
   private final DescriptorLimit descriptors;
   private final MemoryBudget memory;
+  private final long machineBytes = Machine.memoryBytes();
   private final AllCheckpoints checkpoints = new AllCheckpoints();
   private volatile Share share;
 
@@ -119,6 +121,19 @@ final class Shares {
         + (toOpen + running.size()) * share.writeBufferBytes();
   }
 
+  /// How many copies leave half of the machine for keys and values, each with the least that it
+  /// needs for its caches and write buffers.
+  int maxCopies() {
+    long eachBytes =
+        Stream.of(
+                DurabilityOptions.LOG_RING_SIZE,
+                DurabilityOptions.ROCKSDB_BLOCK_CACHE_SIZE,
+                DurabilityOptions.ROCKSDB_WRITE_BUFFER_SIZE)
+            .mapToLong(option -> part(option, 1, Integer.MAX_VALUE))
+            .sum();
+    return Math.clamp(machineBytes / 2 / eachBytes, 1, Short.MAX_VALUE);
+  }
+
   private void reserve() {
     memory.reserve(reservedBytes());
   }
@@ -143,7 +158,7 @@ final class Shares {
   private long part(Option<Long> option, int ofMachine, int copies) {
     long bytes = config.get(option);
     return bytes == option.defaultValue()
-        ? Math.max(LEAST_BYTES, Math.min(Machine.memoryBytes() / ofMachine, bytes) / copies)
+        ? Math.max(LEAST_BYTES, Math.min(machineBytes / ofMachine, bytes) / copies)
         : bytes;
   }
 }

@@ -116,9 +116,15 @@ public enum ErrorText {
   UNKNOWN_NODE("ERR Unknown node %s"),
   NOT_A_MASTER("ERR The specified node is not a master"),
   NO_MAP("ERR the node is in no cluster yet: make one with kv cluster create"),
-  MAP_DECIDES("ERR %s is not served: nodes, shards and slots stay as kv cluster create made them"),
+  MAP_DECIDES("ERR %s is not served: nodes, shards and slots change with kv cluster"),
   QUORUM_NOT_REBUILT("ERR the quorum is not rebuilt: %s"),
   MAP_REFUSED("ERR the map is not taken: %s"),
+  CHANGE_INVALID("ERR syntax error: %s"),
+  CHANGE_REFUSED("ERR cannot change the cluster: %s"),
+  CHANGE_NOT_NOW("TRYAGAIN %s"),
+  CHANGE_IN_DOUBT(
+      "INDOUBT %s: the request may have been applied, or not. Send it again with the same AFTER"),
+  JOIN_REFUSED("ERR cannot join the cluster: %s"),
   FAILOVER_TO_MASTER("ERR You should send CLUSTER FAILOVER to a replica"),
   FAILOVER_BY_ITSELF(
       "ERR a shard without its primary fails over automatically, unless"

@@ -13,6 +13,7 @@ import io.trivet.server.view.ClientFacts;
 import io.trivet.server.view.ClientKind;
 import io.trivet.server.view.ClientLoad;
 import io.trivet.server.view.ServerAccess;
+import io.trivet.storage.value.Bytes;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -99,6 +100,11 @@ public final class ClientRegistry implements ClientDirectory {
   @Override
   public List<ClientFacts> all() {
     return sessions.values().stream().map(Session::facts).toList();
+  }
+
+  /// Whether a client has given itself this name.
+  public boolean hasNamed(Bytes name) {
+    return sessions.values().stream().anyMatch(session -> session.traits().name().equals(name));
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.trivet.raft.NodeAddress;
+import io.trivet.raft.NodeId;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.server.config.TlsOptions;
@@ -41,6 +42,60 @@ public final class SocketTls {
       return secure;
     } catch (CertificateParsingException e) {
       throw new IOException("the names of its certificate are ill-formed", e);
+    }
+  }
+
+  /// The same for the peer port of a node that is to join, whose certificate must also have its id.
+  public static Socket toNewNode(Config config, Socket plain, NodeId node, NodeAddress peer)
+      throws IOException {
+    Socket socket = toSeed(config, plain, peer);
+    if (socket instanceof SSLSocket secure) {
+      requireOf((X509Certificate) secure.getSession().getPeerCertificates()[0], node, peer.host());
+    }
+    return socket;
+  }
+
+  /// The other end of [#toNewNode]: it takes any certificate of a trusted authority.
+  public static Socket fromPeer(Config config, Socket plain) throws IOException {
+    if (!config.get(TlsOptions.TLS_REPLICATION)) {
+      return plain;
+    }
+    TlsFiles files = TlsFiles.read(config);
+    SslContextBuilder builder =
+        SslContextBuilder.forServer(files.server().key(), files.server().chain())
+            .sslProvider(SslProvider.JDK)
+            .trustManager(files.authorities());
+    SSLContext context = ((JdkSslContext) builder.build()).context();
+    var secure = (SSLSocket) context.getSocketFactory().createSocket(plain, null, true);
+    secure.setEnabledProtocols(files.protocols().toArray(String[]::new));
+    secure.setNeedClientAuth(true);
+    secure.startHandshake();
+    return secure;
+  }
+
+  /// Checks that other nodes would take this node's certificates for its own, if peers use TLS.
+  ///
+  /// @param host of its peer address
+  /// @throws IOException if they would not, or a file cannot be used
+  public static void requireOwn(Config config, NodeId self, String host) throws IOException {
+    if (config.get(TlsOptions.TLS_REPLICATION)) {
+      TlsFiles files = TlsFiles.read(config);
+      requireOf(files.server().certificate(), self, host);
+      requireOf(files.client().certificate(), self, host);
+    }
+  }
+
+  private static void requireOf(X509Certificate certificate, NodeId node, String host)
+      throws IOException {
+    try {
+      CertificateNames names = CertificateNames.of(certificate);
+      if (!names.hasId(node) || !names.hasHost(host)) {
+        throw new IOException(
+            "the certificate's subject alternative names need %s and %s, and are %s"
+                .formatted(node, host, names));
+      }
+    } catch (CertificateParsingException e) {
+      throw new IOException("the names of the certificate are ill-formed", e);
     }
   }
 

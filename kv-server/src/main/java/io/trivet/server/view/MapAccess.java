@@ -30,6 +30,9 @@ public interface MapAccess {
     return QuorumRecovery.NONE;
   }
 
+  /// Changes the nodes, shards and copies of the cluster.
+  ClusterChanges changes();
+
   /// Takes a first map, which names this node. May wait for the disk.
   ///
   /// @return why not, as a sentence; null if it has been taken, now or before

@@ -1,5 +1,6 @@
 package io.trivet.server.cluster;
 
+import io.trivet.server.view.ClusterChanges;
 import io.trivet.server.view.MapAccess;
 import java.util.List;
 import java.util.SortedMap;
@@ -37,5 +38,10 @@ public final class FakeMaps implements MapAccess {
   @Override
   public SortedMap<Integer, String> corruptCopies() {
     return new TreeMap<>();
+  }
+
+  @Override
+  public ClusterChanges changes() {
+    throw new UnsupportedOperationException();
   }
 }

@@ -99,7 +99,8 @@ final class MapUsersTest {
     client.send("ACL", "SETUSER", "mine");
     users.follow(UserChanges.next(proposals.getLast(), encoded("theirs on")));
     assertThat(client.take()).isEqualTo("+OK\r\n");
-    assertThat(proposals.getLast().settings()).containsEntry(MapUsers.SETTING, encoded("theirs on"));
+    assertThat(proposals.getLast().settings())
+        .containsEntry(MapUsers.SETTING, encoded("theirs on"));
   }
 
   @Test

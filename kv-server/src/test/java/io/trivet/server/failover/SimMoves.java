@@ -4,27 +4,16 @@ import static io.trivet.raft.agent.SimWorld.MS;
 import static io.trivet.server.failover.SimWatch.check;
 
 import io.trivet.raft.NodeId;
-import io.trivet.raft.PeerVersions;
-import io.trivet.raft.agent.RosterStatus;
 import io.trivet.raft.agent.SimWorld;
 import io.trivet.raft.map.ClusterMap;
-import io.trivet.raft.map.MapLeader;
 import io.trivet.raft.map.MapMachine;
-import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapShard;
 import io.trivet.raft.map.MemberRole;
-import io.trivet.raft.map.NodeStatus;
-import io.trivet.raft.map.Observations;
-import io.trivet.raft.map.ShardStatus;
 import io.trivet.server.cluster.Maps;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the real steps of the map's leader on what the hosts report, and stands in for an operator
-/// who changes the members of shards while there are faults.
+/// Stands in for an operator who changes the members of shards while there are faults.
 final class SimMoves {
   private final SimulatedCluster cluster;
   private final SimWorld world;
@@ -33,7 +22,7 @@ final class SimMoves {
   SimMoves(SimulatedCluster cluster) {
     this.cluster = cluster;
     this.world = cluster.world;
-    world.after(0, this::lead);
+    world.after(0, this::operate);
   }
 
   /// From now on members are moved and converted, and moves redirected or cancelled.
@@ -68,21 +57,20 @@ final class SimMoves {
     return "";
   }
 
-  private void lead() {
-    SimNode leader = cluster.awake(cluster.machines.any().id);
-    ClusterMap next = leader == null ? null : next(Objects.requireNonNull(leader.facts().map()));
+  private void operate() {
+    SimNode asked = cluster.awake(cluster.machines.any().id);
+    ClusterMap next = asked == null ? null : next(Objects.requireNonNull(asked.facts().map()));
     if (next != null) {
-      String refusal = MapMachine.refusal(leader.facts().map(), next);
+      String refusal = MapMachine.refusal(asked.facts().map(), next);
       check(refusal == null, "a proposed map breaks a rule: %s", refusal);
-      cluster.keepers.propose(leader.machine, next);
+      cluster.keepers.propose(asked.machine, next);
     }
-    world.after(world.between(20 * MS, 100 * MS), this::lead);
+    world.after(world.between(20 * MS, 100 * MS), this::operate);
   }
 
   private @Nullable ClusterMap next(ClusterMap map) {
-    ClusterMap led = MapLeader.step(map, observe(map), Long.MAX_VALUE, 0).next();
-    if (led != null || !map.isElastic()) {
-      return led;
+    if (!map.isElastic()) {
+      return null;
     }
     MapShard shard = map.shards().get(world.random.nextInt(map.shards().size()));
     if (cluster.plant == SimPlant.MOVE_IS_REPORTED_BEFORE_IT_IS_DONE && !shard.isSettled()) {
@@ -100,29 +88,5 @@ final class SimMoves {
             ? null
             : Maps.exchanged(map, shard.number(), one, other);
     return next != null && next.shard(shard.number()).isCopy(shard.preferred()) ? next : null;
-  }
-
-  private Observations observe(ClusterMap map) {
-    Map<NodeId, NodeStatus> nodes = new HashMap<>();
-    Map<Integer, ShardStatus> shards = new HashMap<>();
-    for (MapNode place : map.nodes()) {
-      SimNode node = cluster.awake(place.id());
-      if (node != null) {
-        nodes.put(
-            place.id(),
-            new NodeStatus.Up(
-                place.client(), place.peerAddress(), 0, 1L << 40, 16, PeerVersions.KNOWN));
-        node.host
-            .rosterStatuses()
-            .forEach((shard, status) -> shards.put(shard, status(node, shard, status)));
-      }
-    }
-    return new Observations(nodes, shards, map.keepers(), false);
-  }
-
-  private static ShardStatus status(SimNode node, int shard, RosterStatus status) {
-    Set<NodeId> inSync = Set.copyOf(node.members.get(shard).group().facts().inSync());
-    return new ShardStatus(
-        node.machine.id, status.shard(), status.isSettled(), inSync, 1, 0, Map.of(), 0);
   }
 }

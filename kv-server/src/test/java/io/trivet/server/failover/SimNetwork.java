@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Connections between machines. Bytes of one direction stay in order; a cut holds them up, as TCP
 /// does, until whoever waits gives up.
 final class SimNetwork {
-  private static final int MACHINES = 4;
+  private static final int MACHINES = 100;
 
   /// Who listens on a port shares it with others: each has what begins with its own words.
   private record Door(int port, String words) {}

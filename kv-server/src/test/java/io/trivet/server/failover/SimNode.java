@@ -21,6 +21,7 @@ import io.trivet.server.cluster.Tenure;
 import io.trivet.server.cluster.host.MemberHost;
 import io.trivet.server.cluster.host.MemberRunner;
 import io.trivet.server.cluster.host.MemberSpec;
+import io.trivet.server.cluster.leader.ControlPlane;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
@@ -53,6 +54,7 @@ final class SimNode implements MemberRunner {
   final SimLoop loop;
   final ClusterTable table;
   final MemberHost host;
+  final ControlPlane control;
   final SimPorts ports = new SimPorts(this);
 
   /// By shard, until they have stopped.
@@ -90,6 +92,8 @@ final class SimNode implements MemberRunner {
         };
     cluster.keepers.watch(run, maps::follow);
     host.begin();
+    this.control = new ControlPlane(table, talk, new SimControl(this), run.scheduler(), machine);
+    control.begin();
   }
 
   private static Config config() {

@@ -45,6 +45,10 @@ final class SimulatedCluster {
   final List<SimulatedGroup> groups = new ArrayList<>();
   final List<SimVotes> votes = new ArrayList<>();
   final SimPlant plant;
+
+  /// By default no node is ever missing for long enough.
+  long repairAfterMs = Long.MAX_VALUE;
+
   private final ClusterMap first;
   private final List<SimNodePart> nodes;
   private final Simulation simulation;

@@ -22,14 +22,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Whole nodes follow maps that move and convert members while they run (E7, E12). A map reaches
-/// them as the file of n5, which has no member, and passes it on when it starts.
+/// them as the file of n5, which has no member, and passes it on when it starts. The other metadata
+/// voters never run, so the map has no leader that would change it (E1).
 @Timeout(30)
 @Tag("servers")
 final class MemberMoveTest {
   private static final String HOST = "127.0.0.1";
 
   private final List<MapNode> nodes =
-      IntStream.rangeClosed(1, 5)
+      IntStream.rangeClosed(1, 7)
           .mapToObj(i -> new MapNode(id(i), "", freeAddress(), freeAddress()))
           .toList();
 
@@ -92,7 +93,9 @@ final class MemberMoveTest {
   private ClusterMap first() {
     ClusterMap map = Maps.of(Maps.CLUSTER, 1, nodes, 1);
     MapShard shard = MapShard.of(1, map.shard(1).slots(), List.of(id(1), id(2)), List.of(id(3)));
-    return Maps.upgraded(map.edit().put(shard).build().withVersion(1));
+    List<NodeId> keepers = List.of(id(5), id(6), id(7));
+    return Maps.upgraded(
+        map.edit().put(shard).keepers(keepers).wantedKeepers(keepers).build().withVersion(1));
   }
 
   private void tell(ClusterMap map, RunningServer.Condition isFollowed) throws IOException {

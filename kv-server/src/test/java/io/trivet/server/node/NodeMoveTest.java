@@ -65,7 +65,10 @@ final class NodeMoveTest {
     start(1, map(5, 3));
     start(4, before);
 
-    running.remove(4).awaitStop();
+    RunningServer removed = running.remove(4);
+    removed.awaitStop();
+    assertThat(removed.server().isRemoved()).isTrue();
+    assertThat(removed.server().isStoppedWell()).as("or systemd restarts it").isTrue();
     assertThat(new MapFile(data(4).resolve("map")).read()).isEqualTo(before);
     assertThat(ask(1, "PING")).isEqualTo("PONG");
   }

@@ -58,6 +58,9 @@ final class Cluster {
                   .secrets((_, word) -> word > 1)
                   .workingHandler(
                       ClusterMaps::adopt, (call, session) -> Reply.error(ErrorText.NOT_IN_MULTI)),
+              request("APPLY", "Starts a change of the nodes, shards or copies, for `kv cluster`.")
+                  .arguments(ClusterRequests.REQUEST, ClusterRequests.ARGUMENTS)
+                  .workingHandler(ClusterRequests::apply, Cluster::notInMulti),
               changing("BUMPEPOCH", "3.0.0"),
               changing("CANCELSLOTMIGRATIONS", "9.0.0"),
               subcommand("COUNT-FAILURE-REPORTS", "3.0.0")
@@ -108,6 +111,10 @@ final class Cluster {
                   .hints(NONDETERMINISTIC)
                   .summary("Tells whether all slots are served.")
                   .handler(inGroupToo(ClusterTopology::info, GroupTopology::info)),
+              request("JOIN", "Checks that this empty node can join a cluster, and describes it.")
+                  .arguments(ClusterRequests.HOST, ClusterRequests.MAP, ClusterRequests.DRY_RUN)
+                  .secrets((_, word) -> word == 3)
+                  .workingHandler(ClusterRequests::join, Cluster::notInMulti),
               subcommand("KEYSLOT", "3.0.0")
                   .summary("Tells which slot a key is in.")
                   .arguments(SlotKeys.KEY)
@@ -134,6 +141,11 @@ final class Cluster {
                   .hints(NONDETERMINISTIC)
                   .summary("Lists the members of all shards, a line each.")
                   .handler(ClusterTopology::nodes),
+              request("PLAN", "Shows the moves of a request to APPLY, and changes nothing.")
+                  .arguments(ClusterRequests.REQUEST, ClusterRequests.ARGUMENTS)
+                  .workingHandler(ClusterRequests::plan, Cluster::notInMulti),
+              request("PROGRESS", "Shows the newest operation, the repairs, and why they wait.")
+                  .workingHandler(ClusterRequests::progress, Cluster::notInMulti),
               subcommand("QUORUMS", "7.2.0")
                   .hints(NONDETERMINISTIC)
                   .summary("Tells for each quorum of this node whether it has a majority.")
@@ -215,6 +227,14 @@ final class Cluster {
     return refused(name, since, arguments)
         .flags(CommandFlag.NO_ASYNC_LOADING, CommandFlag.ADMIN)
         .handler(Cluster::refuse);
+  }
+
+  private static CommandSpec.Builder request(String name, String summary) {
+    return subcommand(name, "7.2.0").summary(summary).flags(CommandFlag.ADMIN, CommandFlag.LOADING);
+  }
+
+  private static Reply notInMulti(Call call, SessionAccess session) {
+    return Reply.error(ErrorText.NOT_IN_MULTI);
   }
 
   private static CommandSpec reset() {
