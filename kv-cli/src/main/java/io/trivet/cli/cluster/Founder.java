@@ -1,6 +1,7 @@
 package io.trivet.cli.cluster;
 
 import io.trivet.cli.node.ClientPort;
+import io.trivet.cli.node.NodeInfo;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
@@ -60,19 +61,31 @@ record Founder(
     return reply;
   }
 
-  /// As it will stand in the map, with its `shard-ports`. They are 0 if it sets none or does not
-  /// tell; the cluster then learns them from the node.
+  /// As it will stand in the map, with its block of shard ports; 0 stands for the default.
   MapNode nodeWithPorts() {
+    int configured = configuredShardPorts();
+    return node.withShardPorts(configured > 0 ? configured : portsBelowTls());
+  }
+
+  /// 0 if it sets none or does not tell; the cluster then learns them from the node.
+  private int configuredShardPorts() {
     try {
       return port.call(TIMEOUT_MS, "CONFIG", "GET", "shard-ports")
                   instanceof RespValue.Array(List<RespValue> pair)
               && pair.size() == 2
               && pair.getLast().text().matches("\\d{1,5}")
-          ? node.withShardPorts(Integer.parseInt(pair.getLast().text()))
-          : node;
+          ? Integer.parseInt(pair.getLast().text())
+          : 0;
     } catch (IOException notAllowed) {
-      return node;
+      return 0;
     }
+  }
+
+  /// The ports between `port` and `tls-port` if the default block does not fit there; else 0.
+  private int portsBelowTls() {
+    String text = NodeInfo.ask(port).field(NodeInfo.TLS_DISTANCE);
+    int distance = text.matches("-?\\d{1,5}") ? Math.abs(Integer.parseInt(text)) : 0;
+    return distance > 1 && distance <= MapNode.DEFAULT_SHARD_PORTS ? distance - 1 : 0;
   }
 
   /// Whether it says that all slots are served.

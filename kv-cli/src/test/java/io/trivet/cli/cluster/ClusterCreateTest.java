@@ -96,6 +96,15 @@ final class ClusterCreateTest {
     assertThat(printed.toString()).contains("with --copies 3", "kv cluster set-copies");
   }
 
+  @Test
+  void defaultBlockOfShardPortsEndsBelowANearbyTlsPort() throws Exception {
+    threeOfVersion3();
+    nodes.forEach(node -> node.tlsDistance(10));
+
+    assertThat(create("", "--yes")).isZero();
+    assertThat(nodes.getFirst().map().nodes()).extracting(MapNode::shardPorts).containsOnly(9);
+  }
+
   /// As `docker compose up` does at every start.
   @Test
   void firstCommandMayBeRepeatedAfterTheClusterHasGrown() throws Exception {
