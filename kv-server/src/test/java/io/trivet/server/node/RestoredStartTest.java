@@ -98,7 +98,7 @@ final class RestoredStartTest {
   /// What copies say of each other before their group has begun.
   private static final class Answers extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     private final Logger logger =
-        (Logger) LoggerFactory.getLogger("io.trivet.server.failover.Following");
+        (Logger) LoggerFactory.getLogger("io.trivet.server.failover.BootstrapProbe");
     private final Set<String> lines = ConcurrentHashMap.newKeySet();
 
     Answers() {
