@@ -87,6 +87,9 @@ final class LeftOut {
     because(
         "is a command of ours; ClusterChangeTest has it",
         "cluster|apply cluster|join cluster|plan cluster|progress");
+    because(
+        "is a command of ours; ConversionTest has it",
+        "cluster|conversion cluster|prepare-conversion cluster|cancel-conversion");
     because("is a command of ours; ClusterEventsTest has it", "pubsub|event");
     because("answers with the server's own sentences", "xgroup|help xinfo|help");
     because("waits for replicas; conversations test it", "wait waitaof");

@@ -8,6 +8,7 @@ import io.trivet.server.acl.Configured;
 import io.trivet.server.acl.User;
 import io.trivet.server.acl.Users;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,9 +46,19 @@ public final class ConfiguredUsers {
     this.isDiskEmpty = isDiskEmpty;
   }
 
-  /// This node's part of the setting [#USERS] in a new map.
-  String wish() {
-    return EditHistory.parse(null).with(self, access.configured().usersFingerprint(), true).text();
+  /// The settings with which a new map carries a node's users; none if it defines no users.
+  public static Map<String, String> ofNewMap(AccessControl access, NodeId self) {
+    Users own = access.defined();
+    EditHistory history =
+        EditHistory.parse(null).with(self, access.configured().usersFingerprint(), true);
+    return own.all().isEmpty()
+        ? Map.of()
+        : Map.of(MapUsers.SETTING, own.encode(), USERS, history.text());
+  }
+
+  /// The same for this node.
+  Map<String, String> wishes() {
+    return ofNewMap(access, self);
   }
 
   /// What records the next part of this node's configuration, and applies it if it was edited; null

@@ -90,10 +90,7 @@ public final class MapUsers implements UserKeeper {
 
   /// What this node would have a new map say; nothing if it defines no users.
   public Map<String, String> wishes() {
-    Users own = access.defined();
-    return own.all().isEmpty()
-        ? Map.of()
-        : Map.of(SETTING, own.encode(), ConfiguredUsers.USERS, configured.wish());
+    return configured.wishes();
   }
 
   /// Goes by a map, unless it has seen a later one.

@@ -89,7 +89,8 @@ final class BootstrapProbe {
     if (awaitsData.getAsBoolean() && areAllOthersEmpty()) {
       LOG.error(
           "the other copy was left out of the restore, and the group waits for its data. Stop"
-              + " that node, empty its dir, and restore there too");
+              + " that node, empty its dir, and restore there too. After kv cluster create"
+              + " --from, start the converted node with its original dir instead");
     }
   }
 

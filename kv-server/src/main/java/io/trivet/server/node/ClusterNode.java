@@ -7,7 +7,6 @@ import io.trivet.raft.map.MapText;
 import io.trivet.server.cluster.ClusterTable;
 import io.trivet.server.cluster.NodeTalk;
 import io.trivet.server.config.Config;
-import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupOptions;
 import io.trivet.server.failover.PeerSide;
 import io.trivet.server.forward.MessageRelay;
@@ -73,13 +72,7 @@ final class ClusterNode implements ServingPart, MapAccess {
   /// @throws IOException if the map is not readable, the directory is another node's, or an address
   ///   is not available
   static ClusterNode open(Node node, Config config, Health health) throws IOException {
-    Path directory = config.get(DurabilityOptions.DIR);
-    if (!NodeMap.isIn(directory) && new DataFiles(directory).areThere()) {
-      throw new IOException(
-          "dir: %s has the keys of a node without cluster-enabled yes, and a cluster would not show"
-                  .formatted(directory.toAbsolutePath())
-              + " them: give it a dir of its own");
-    }
+    ConversionStart.ofClusterNode(config);
     ClusterNode opened = new ClusterNode(node, config, health);
     health.addReady("cluster", opened::absence);
     new ClusterReadiness(opened.table, config, node.clock())

@@ -197,7 +197,6 @@ final class MemberRun {
       throws IOException {
     if (!isInGroup) {
       GroupNode.requireNoMember(config.get(DurabilityOptions.DIR));
-      ClusterNode.requireNoNode(config.get(DurabilityOptions.DIR));
     }
     metrics.bind(MetricSpecs.COPY_CORRUPT, () -> copy.state() == CopyHealth.State.SOUND ? 0 : 1);
     metrics.bind(MetricSpecs.CORRUPTIONS, copy::corruptions);

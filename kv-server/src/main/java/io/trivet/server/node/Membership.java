@@ -7,6 +7,7 @@ import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.jraft.KnownPeersFile;
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.ConvertedFrom;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.peer.Discovery;
 import io.trivet.raft.peer.KnownPeers.Stage;
@@ -15,6 +16,7 @@ import io.trivet.server.config.GroupSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -32,13 +34,13 @@ record Membership(
     Stage stage,
     @Nullable Discovery discovery) {
 
-  /// Of a cluster's node.
+  /// Of a cluster's node. A converted group keeps its identity, and with it its members' keys.
   ///
   /// @param maps the newest map
   static Membership ofCluster(Supplier<ClusterMap> maps, Discovery discovery) {
     ClusterMap map = maps.get();
     return new Membership(
-        map.clusterId(),
+        Objects.requireNonNullElse(ConvertedFrom.groupIdentity(map), map.clusterId()),
         () -> maps.get().nodes().stream().collect(Collectors.toMap(MapNode::id, MapNode::peer)),
         map.peerVersion() < PeerVersions.WITH_RECOVERY ? Stage.UPGRADING : Stage.UPGRADED,
         discovery);

@@ -79,7 +79,7 @@ final class NodeMap implements AutoCloseable {
     this.table = table;
     this.listener = listener;
     this.follower = new MapFollower(table, maps, this::store, this::followed);
-    this.file = new MapFile(directory.resolve(FILE));
+    this.file = fileIn(directory);
     this.formerPeers = FormerPeers.in(directory);
     this.users =
         new MapUsers(
@@ -93,7 +93,12 @@ final class NodeMap implements AutoCloseable {
 
   /// Whether a directory has a map, and so belongs to a cluster node.
   static boolean isIn(Path directory) {
-    return new MapFile(directory.resolve(FILE)).exists();
+    return fileIn(directory).exists();
+  }
+
+  /// The file of the map in a node's `dir`.
+  static MapFile fileIn(Path directory) {
+    return new MapFile(directory.resolve(FILE));
   }
 
   /// Reads the stored map and applies its users; null if there is none.

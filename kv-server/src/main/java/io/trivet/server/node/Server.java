@@ -200,6 +200,7 @@ public final class Server {
 
   /// Serves as a single node, or as the member of the group that the configuration names.
   private void serveAlone(Node node) throws IOException {
+    ConversionStart.ofStandaloneNode(config);
     GroupSettings group = GroupSettings.of(config);
     if (group != null) {
       NodeAddress address = group.self().peer();

@@ -153,6 +153,7 @@ final class Services implements AutoCloseable {
             data.saves(),
             backups,
             stops,
+            new Conversions(config, users),
             group,
             cluster,
             data.debugging());

@@ -182,7 +182,11 @@ final class Settings {
   ///
   /// @throws IOException if not, on an address that is not optional
   static void requireFreePort(Config config) throws IOException {
-    int port = NetworkOptions.mainPort(config);
+    requireFreePort(config, NetworkOptions.mainPort(config));
+  }
+
+  /// The same for another port on the addresses of `bind`.
+  static void requireFreePort(Config config, int port) throws IOException {
     for (ListenAddress each : addresses(config.get(NetworkOptions.BIND), port, "bind")) {
       try (ServerSocket socket = new ServerSocket()) {
         socket.bind(each.address());

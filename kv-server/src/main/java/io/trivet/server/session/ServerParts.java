@@ -7,6 +7,7 @@ import io.trivet.server.script.Scripts;
 import io.trivet.server.view.BackupControl;
 import io.trivet.server.view.ClientDirectory;
 import io.trivet.server.view.ClusterAccess;
+import io.trivet.server.view.ConversionControl;
 import io.trivet.server.view.DebugControl;
 import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.LatencyEvents;
@@ -42,6 +43,7 @@ public record ServerParts(
     SaveControl saves,
     BackupControl backups,
     StopControl stops,
+    ConversionControl conversions,
     GroupAccess group,
     @Nullable ClusterAccess cluster,
     DebugControl debugging)
@@ -67,6 +69,7 @@ public record ServerParts(
         server.saves(),
         server.backups(),
         server.stops(),
+        server.conversions(),
         server.group(),
         server.cluster(),
         server.debugging());

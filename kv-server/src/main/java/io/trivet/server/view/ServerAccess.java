@@ -61,6 +61,9 @@ public interface ServerAccess {
   /// The end of the server.
   StopControl stops();
 
+  /// The conversion into a cluster.
+  ConversionControl conversions();
+
   /// The replication group.
   GroupAccess group();
 

@@ -177,6 +177,7 @@ public final class NodeFixture implements AutoCloseable {
     ClientPause pause = new ClientPause(clock);
     clients = new ClientRegistry(traffic, monitors, new RespEncoder(), clientMemory);
     workers = new WorkerPool(1, Thread::new, () -> keyspace.transaction(log.appender()));
+    AccessControl users = users(commands, sibling);
     access =
         new ServerParts(
             config,
@@ -185,7 +186,7 @@ public final class NodeFixture implements AutoCloseable {
             new FakeStorage(keyspace, log, watermark, isMemoryFull),
             traffic,
             statistics(recorder, errors, traffic),
-            users(commands, sibling),
+            users,
             clients,
             pause,
             sibling == null ? new Channels() : sibling.channels(),
@@ -196,6 +197,7 @@ public final class NodeFixture implements AutoCloseable {
             saves,
             BackupControl.ABSENT,
             new FakeStops(),
+            new Conversions(config, users),
             group,
             cluster,
             new FakeDebug(clock));

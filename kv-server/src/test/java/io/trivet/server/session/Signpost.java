@@ -70,6 +70,7 @@ public final class Signpost {
             unasked(),
             unasked(),
             unasked(),
+            unasked(),
             group,
             cluster,
             unasked());

@@ -3,6 +3,7 @@ package io.trivet.server.cluster.host;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.ShardIntent;
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.ConvertedFrom;
 import io.trivet.raft.map.MapMember;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapShard;
@@ -42,13 +43,15 @@ public record MemberSpec(
   static MemberSpec of(ClusterMap map, MapShard shard, NodeId node, StoredMember stored) {
     MapMember place = shard.member(node);
     int portOffset = place == null ? 0 : place.portOffset();
-    GroupMember self = member(map, node, portOffset, stored.hasCopy());
+    // Clients are sent to node ports, which a member has both before and after its conversion.
+    boolean isConverting = ConvertedFrom.mayHaveStandaloneMembers(map, shard);
+    GroupMember self = member(map, node, isConverting ? 0 : portOffset, stored.hasCopy());
     List<GroupMember> members = new ArrayList<>();
     for (MapMember each : shard.placement()) {
       members.add(
           each.node().equals(node)
               ? self
-              : member(map, each.node(), each.portOffset(), each.isCopy()));
+              : member(map, each.node(), isConverting ? 0 : each.portOffset(), each.isCopy()));
     }
     if (place == null) {
       members.add(self);

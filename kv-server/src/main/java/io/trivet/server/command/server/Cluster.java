@@ -62,7 +62,9 @@ final class Cluster {
                   .arguments(ClusterRequests.REQUEST, ClusterRequests.ARGUMENTS)
                   .workingHandler(ClusterRequests::apply, Cluster::notInMulti),
               changing("BUMPEPOCH", "3.0.0"),
+              ClusterConversions.CANCEL,
               changing("CANCELSLOTMIGRATIONS", "9.0.0"),
+              ClusterConversions.DESCRIBE,
               subcommand("COUNT-FAILURE-REPORTS", "3.0.0")
                   .hints(NONDETERMINISTIC)
                   .summary("Tells whether this node has not heard a member for a while.")
@@ -144,6 +146,7 @@ final class Cluster {
               request("PLAN", "Shows the moves of a request to APPLY, and changes nothing.")
                   .arguments(ClusterRequests.REQUEST, ClusterRequests.ARGUMENTS)
                   .workingHandler(ClusterRequests::plan, Cluster::notInMulti),
+              ClusterConversions.PREPARE,
               request("PROGRESS", "Shows the newest operation, the repairs, and why they wait.")
                   .workingHandler(ClusterRequests::progress, Cluster::notInMulti),
               subcommand("QUORUMS", "7.2.0")
