@@ -82,7 +82,6 @@ final class GrammarTest {
       Set.of(
           "aot-training",
           "backup prune",
-          "cluster create",
           "cluster start",
           "cluster stop",
           "completion",

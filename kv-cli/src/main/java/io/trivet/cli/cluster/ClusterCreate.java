@@ -3,8 +3,9 @@ package io.trivet.cli.cluster;
 import io.trivet.cli.node.AddressOptions;
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.Confirmation;
+import io.trivet.cli.node.JsonObject;
+import io.trivet.cli.node.JsonOption;
 import io.trivet.cli.node.LoginOptions;
-import io.trivet.cli.node.Printing;
 import io.trivet.cli.node.WaitOptions;
 import io.trivet.storage.disk.FileFailure;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -19,6 +21,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -27,7 +30,8 @@ import picocli.CommandLine.Spec;
     name = "create",
     mixinStandardHelpOptions = true,
     description = {
-      "Creates a cluster from running nodes that have cluster-enabled yes.",
+      "Creates a cluster from running nodes that have cluster-enabled yes. With --from, a single"
+          + " node or a standalone group becomes part of it, with its data.",
       "It shows the shard placement and asks for confirmation. If it is interrupted, run it"
           + " again."
     })
@@ -37,11 +41,12 @@ final class ClusterCreate implements Callable<Integer> {
   @Spec private @Nullable CommandSpec spec;
 
   @Parameters(
-      arity = "1..*",
+      arity = "0..*",
       paramLabel = "HOST:PORT",
       description =
           "Address or URL of every node, at least three. The nodes must reach each other at"
-              + " these addresses. -h, -p or -u name one more, the first.")
+              + " these addresses. -h, -p or -u name one more, the first. With --from, only the"
+              + " new nodes.")
   private List<String> addresses = List.of();
 
   @Option(
@@ -59,6 +64,11 @@ final class ClusterCreate implements Callable<Integer> {
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean isAgreed;
 
+  @Option(names = "--dry-run", description = "Print the plan, and change nothing.")
+  private boolean isDryRun;
+
+  @Mixin private ConversionOptions conversion = new ConversionOptions();
+  @Mixin private JsonOption json = new JsonOption();
   @Mixin private WaitOptions timeout = new WaitOptions(60);
 
   @Mixin private AddressOptions server = new AddressOptions();
@@ -75,37 +85,80 @@ final class ClusterCreate implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    PrintWriter out = Printing.out(spec);
+    String from = conversion.from();
+    if (from != null) {
+      return convert(from);
+    }
+    if (conversion.needsFrom()) {
+      throw misuse("--zones and --cancel need --from");
+    }
+    if (addresses.isEmpty()) {
+      throw misuse("Missing required parameter: 'HOST:PORT'");
+    }
+    return create();
+  }
+
+  private int create() throws IOException {
+    PrintWriter out = json.text();
     Founding founding = plan();
+    JsonObject result = PlanText.json(founding.map());
     out.println(PlanText.of(founding.map()));
     if (founding.isBegun()) {
       out.println("This cluster already exists: nodes that lack its map get it now.");
     } else {
       SharedSettings.overruled(founding.founders()).forEach(out::println);
-      if (!isAgreed && !Confirmation.ask("Create this cluster?", answers, out)) {
-        out.println("Nothing has been changed.");
-        return ExitCode.SOFTWARE;
-      }
+    }
+    if (isDryRun || !(founding.isBegun() || agrees())) {
+      out.println("Nothing has been changed.");
+      json.print(result.with("result", isDryRun ? "planned" : "declined"));
+      return isDryRun ? ExitCode.OK : ExitCode.SOFTWARE;
     }
     founding.adopt();
     founding.awaitServed(timeout.seconds());
     out.println("Cluster " + founding.map().clusterId() + " serves all slots.");
+    json.print(result.with("result", "done"));
     return ExitCode.OK;
   }
 
   private Founding plan() throws IOException {
     try {
-
-      List<ClientPort> ports = new ArrayList<>();
-      if (server.isGiven()) {
-        ports.add(server.port(server.server(null), login));
-      }
-      for (String address : addresses) {
-        ports.add(server.port(server.parse(address), login));
-      }
-      return Founding.of(ports, shards, copies);
+      return Founding.of(ports(), shards, copies);
     } catch (IOException | IllegalArgumentException e) {
       throw new IOException(FileFailure.text(e) + "\nNothing has been changed.", e);
     }
+  }
+
+  private int convert(String from) throws IOException {
+    if (shards != null && shards != 1) {
+      throw misuse("--from makes one shard: run kv cluster reshard afterwards");
+    }
+    Conversion run =
+        new Conversion(server.port(server.parse(from), login), ports(), isDryRun, json);
+    return conversion.isCancel()
+        ? run.cancel()
+        : run.create(
+            copies,
+            conversion.zones(),
+            this::agrees,
+            timeout.secondsOr(Conversion.TIMEOUT_SECONDS));
+  }
+
+  private List<ClientPort> ports() throws IOException {
+    List<ClientPort> ports = new ArrayList<>();
+    if (server.isGiven()) {
+      ports.add(server.port(server.server(null), login));
+    }
+    for (String address : addresses) {
+      ports.add(server.port(server.parse(address), login));
+    }
+    return ports;
+  }
+
+  private boolean agrees() throws IOException {
+    return isAgreed || Confirmation.ask("Create this cluster?", answers, json.text());
+  }
+
+  private ParameterException misuse(String text) {
+    return new ParameterException(Objects.requireNonNull(spec).commandLine(), text);
   }
 }

@@ -1,6 +1,7 @@
 package io.trivet.cli.cluster;
 
 import io.trivet.cli.node.Columns;
+import io.trivet.cli.node.JsonObject;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.map.ClusterMap;
@@ -41,6 +42,31 @@ final class PlanText {
               names(shard.voters())));
     }
     return Columns.render(nodes) + "\n" + Columns.render(shards);
+  }
+
+  /// The same for `--json`.
+  static JsonObject json(ClusterMap map) {
+    return new JsonObject()
+        .with("cluster_id", map.clusterId())
+        .with("copies", map.copies())
+        .with("nodes", map.nodes().stream().map(PlanText::json).toList())
+        .with("shards", map.shards().stream().map(PlanText::json).toList());
+  }
+
+  private static JsonObject json(MapNode node) {
+    return new JsonObject()
+        .with("id", node.id().text())
+        .with("address", node.client().toString())
+        .withText("zone", node.zone());
+  }
+
+  private static JsonObject json(MapShard shard) {
+    return new JsonObject()
+        .with("shard", shard.number())
+        .with("slots", slots(shard))
+        .with("primary", shard.preferred().text())
+        .with("standbys", standbys(shard).stream().map(NodeId::text).toList())
+        .with("voters", shard.voters().stream().map(NodeId::text).toList());
   }
 
   /// The slots of a shard.

@@ -141,13 +141,17 @@ final class FileExam {
   private void kind() {
     boolean isOfCluster = Files.exists(dir.resolve("map"));
     boolean wantsCluster = setting("cluster-enabled").equals("yes");
+    if (wantsCluster && Files.exists(dir.resolve("conversion"))) {
+      return; // its next start converts the directory
+    }
     if (isOfCluster && !wantsCluster) {
       problem("files", "has the dir of a node of a cluster", "Put cluster-enabled yes back.");
     } else if (!isOfCluster && wantsCluster && Files.exists(dir.resolve("wal"))) {
       problem(
           "files",
           "has cluster-enabled yes, but the data of a standalone node",
-          "Remove that directive, or give the cluster a separate dir.");
+          "Remove that directive, or give the cluster a separate dir. To keep the data, use kv"
+              + " cluster create --from.");
     } else if (Files.exists(dir.resolve("group")) && setting("group-member").isEmpty()) {
       problem("files", "has the dir of a member of a group", "Put its group-member lines back.");
     }

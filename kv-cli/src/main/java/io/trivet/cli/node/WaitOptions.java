@@ -14,10 +14,13 @@ public final class WaitOptions {
       description = "Earlier name of --timeout (default: ${DEFAULT-VALUE}).")
   private int waitSeconds;
 
+  private final int defaultSeconds;
+
   /// @param defaultSeconds applies if neither flag is given
   public WaitOptions(int defaultSeconds) {
     timeout = new TimeoutOption(defaultSeconds);
     waitSeconds = defaultSeconds;
+    this.defaultSeconds = defaultSeconds;
   }
 
   /// How long to wait.
@@ -25,7 +28,12 @@ public final class WaitOptions {
     return timeout.secondsOr(waitSeconds);
   }
 
-  /// The same in milliseconds.
+  /// The same for a mode of the subcommand that has another default.
+  public int secondsOr(int otherDefault) {
+    return timeout.secondsOr(waitSeconds == defaultSeconds ? otherDefault : waitSeconds);
+  }
+
+  /// [#seconds] in milliseconds.
   public long ms() {
     return TimeUnit.SECONDS.toMillis(seconds());
   }

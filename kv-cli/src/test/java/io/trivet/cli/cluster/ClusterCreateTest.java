@@ -58,6 +58,14 @@ final class ClusterCreateTest {
   }
 
   @Test
+  void aDryRunGivesNoNodeAMap() throws Exception {
+    three();
+    assertThat(create("", "--dry-run", "--json")).isZero();
+    assertThat(printed.toString()).contains("\"planned\"", "\"0-5460\"");
+    assertThat(nodes).allMatch(node -> node.adoptions() == 0);
+  }
+
+  @Test
   void whereNodesDifferTheMapHasWhatPromisesMost() throws Exception {
     add("n1 *:7000 *:17000\nappendfsync no\ndatabases 2\nmin-in-sync 1\nwrite-policy primary");
     add("n2 *:7100 *:17100\nappendfsync always\ndatabases 16\nmin-in-sync 1\nwrite-policy primary");

@@ -94,8 +94,8 @@ final class ConversionStart {
   }
 
   /// Finds what would stop the node afterwards while the operator can still go back.
-  private static void requireConvertible(
-      Config config, ConversionLayout layout, ClusterMap map) throws IOException {
+  private static void requireConvertible(Config config, ConversionLayout layout, ClusterMap map)
+      throws IOException {
     try {
       MapNode self = self(config, map);
       Settings.requireFreePort(config); // a voter that still runs does not hold the lock

@@ -195,7 +195,8 @@ final class Conversions implements ConversionControl {
     }
   }
 
-  /// Refuses a node that lacks the peer version, the shard's ports or a `dir` that can be converted.
+  /// Refuses a node that lacks the peer version, the shard's ports or a `dir` that can be
+  /// converted.
   ///
   /// @throws IOException with the remedy
   static void requireRoom(Config config, ConversionLayout layout) throws IOException {
