@@ -116,6 +116,17 @@ public record GroupConfig(
     return inSync.size() == 1 ? AckLevel.SYNCED : policy.ackLevel();
   }
 
+  /// Whether the shard is to have one copy. While that copy moves, two are in sync; the primary then
+  /// still fsyncs every write, and the other copy must hold it whatever the write policy.
+  public boolean wantsSoleCopy() {
+    return shard != null && shard.roster().wantedCopies() == 1;
+  }
+
+  /// How firmly the primary holds a write before it is acknowledged.
+  public AckLevel primaryAckLevel() {
+    return wantsSoleCopy() ? AckLevel.SYNCED : ackLevel();
+  }
+
   /// Whether this member, as it now is, still holds everything that was acknowledged under this
   /// configuration (I4, I6): it is in the in-sync set, on the same disk, and on the same boot
   /// unless acknowledgements were synced.

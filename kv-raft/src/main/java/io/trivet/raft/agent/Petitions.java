@@ -306,6 +306,12 @@ final class Petitions {
   ///
   /// @param done told once
   void changePolicy(CommitPolicy policy, Consumer<PolicyOutcome> done) {
+    Roster members = config.roster();
+    if (members != null
+        && policy.minInSync() > Math.max(members.wantedCopies(), config.policy().minInSync())) {
+      done.accept(PolicyOutcome.TOO_FEW_COPIES);
+      return;
+    }
     answerPolicy(PolicyOutcome.REPLACED);
     wanted = new WantedPolicy(policy, done);
     commitPoint.awaitLevel(policy.ackLevel());

@@ -145,6 +145,10 @@ public record PrimaryTenure(
       // block each other's removal.
       return true;
     }
+    if (next.wantsSoleCopy() && !config.wantsSoleCopy()) {
+      // The stricter rule is for later writes. Under load, earlier ones would never satisfy it.
+      return true;
+    }
     return held(next, progress) >= Math.max(committedSequence, tailSequence)
         && isDurableEnough(proposal, next, progress);
   }
@@ -209,7 +213,9 @@ public record PrimaryTenure(
     List<Member> members = acting.inSync().members();
     for (int i = 0; i < members.size(); i++) {
       Member member = members.get(i);
-      if (acting.policy().writePolicy() == WritePolicy.IN_SYNC || member.node().equals(self)) {
+      if (member.node().equals(self)) {
+        sequence = Math.min(sequence, progress.heldSequence(member, acting.primaryAckLevel()));
+      } else if (acting.policy().writePolicy() == WritePolicy.IN_SYNC || acting.wantsSoleCopy()) {
         sequence = Math.min(sequence, progress.heldSequence(member, acting.ackLevel()));
       }
     }

@@ -1,5 +1,6 @@
 package io.trivet.raft.agent;
 
+import io.trivet.raft.Shards;
 import static io.trivet.raft.Configs.A;
 import static io.trivet.raft.Configs.B;
 import static io.trivet.raft.Configs.member;
@@ -250,6 +251,21 @@ final class PetitionsTest {
     tickAfter(20);
     assertThat(told).containsExactly(PolicyOutcome.REPLACED, PolicyOutcome.COMMITTED);
     assertThat(quorum.proposals).isEmpty();
+  }
+
+  @Test
+  void minInSyncAboveTheShardsCopiesIsRefused() {
+    CommitPolicy strict = new CommitPolicy(WritePolicy.IN_SYNC, AckLevel.WRITTEN, 2);
+    List<PolicyOutcome> told = new ArrayList<>();
+    GroupConfig sole = Shards.wanting(Shards.PAIR, 1);
+
+    petitions.observed(sole);
+    petitions.changePolicy(strict, told::add);
+    assertThat(told).containsExactly(PolicyOutcome.TOO_FEW_COPIES);
+
+    petitions.observed(Shards.wanting(sole, 2));
+    petitions.changePolicy(strict, told::add);
+    assertThat(told).as("it waits for the quorum").hasSize(1);
   }
 
   /// The other copy may be fenced by a forced promotion that got no answer.

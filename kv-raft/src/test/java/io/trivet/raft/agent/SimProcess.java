@@ -292,7 +292,8 @@ final class SimProcess implements AgentScheduler, LocalReplica, AgentListener {
   }
 
   private void written() {
-    if (group.policy.ackLevel() == AckLevel.SYNCED) {
+    if (group.policy.ackLevel() == AckLevel.SYNCED
+        || (reignEpoch != 0 && agent.status().config().wantsSoleCopy())) {
       syncBehind();
     }
   }

@@ -1,5 +1,7 @@
 package io.trivet.raft.group;
 
+import io.trivet.raft.Shards;
+import io.trivet.raft.RosterChange;
 import static io.trivet.raft.Configs.A;
 import static io.trivet.raft.Configs.B;
 import static io.trivet.raft.Configs.V;
@@ -57,6 +59,29 @@ final class ShardTenureTest {
     Proposal shrink = new Proposal.Shrink(config.at(), A, B, config.floor());
     assertThat(mayPropose(config, shrink, (member, _) -> member.node().equals(A) ? END : 0))
         .isTrue();
+  }
+
+  @Test
+  void soleCopyThatMovesCommitsOnlyWhatItHasSyncedAndTheNewCopyHolds() {
+    GroupConfig moving = Shards.wanting(PAIR, 1);
+
+    assertThat(committed(moving, syncedOn(A, END - 7))).isEqualTo(END - 7);
+    assertThat(committed(moving, syncedOn(B, 0))).isEqualTo(END);
+    assertThat(committed(moving.withPolicy(LAX), (member, _) -> member.node().equals(A) ? END : 9))
+        .isEqualTo(9);
+    assertThat(committed(PAIR, syncedOn(A, 0))).isEqualTo(END);
+  }
+
+  @Test
+  void goesDownToOneCopyThoughItsFsyncLagsBehindTheWrites() {
+    Proposal follow =
+        new Proposal.ChangeRoster(PAIR.at(), A, 6, new RosterChange.FollowMap(1), PAIR.floor());
+
+    assertThat(mayPropose(PAIR, follow, syncedOn(A, 0))).isTrue();
+  }
+
+  private static long committed(GroupConfig config, Progress progress) {
+    return PrimaryTenure.begin(config, true, 0).committedSequence(progress);
   }
 
   private static boolean mayPropose(GroupConfig config, Proposal proposal, Progress progress) {

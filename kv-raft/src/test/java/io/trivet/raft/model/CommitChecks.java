@@ -34,7 +34,7 @@ final class CommitChecks {
       case Resume _ -> resumes(state, group, proposer);
       default -> {}
     }
-    if (proposal instanceof Force || isAsynchronousFailover(before, proposal)) {
+    if (proposal instanceof Force || (isAsynchronousFailover(before, proposal) && !group.hasSoleCopy)) {
       group.acknowledged = group.acknowledged.commonPrefix(proposer.log);
     }
   }

@@ -100,15 +100,18 @@ final class FaultSteps {
     return config.inSync().size() == 1 && config.inSync().contains(node.id);
   }
 
-  /// A cut of all power may lose whatever some in-sync member has not fsynced.
+  /// A cut of all power may lose whatever some in-sync member has not fsynced, except while a sole
+  /// copy moves.
   private static void cutPower(ShardModelState state, Sink<ShardModelState, ShardStep> out) {
     ShardModelState next = state.nextWithFault();
     next.hasLostData = true;
     for (ShardGroup group : next.groups) {
       for (Member member : group.newest().inSync().members()) {
         int synced = group.node(member.node()).synced;
-        group.acknowledged =
-            group.acknowledged.first(Math.min(group.acknowledged.length(), synced));
+        if (!group.hasSoleCopy) {
+          group.acknowledged =
+              group.acknowledged.first(Math.min(group.acknowledged.length(), synced));
+        }
       }
     }
     for (ShardNode node : state.parent().nodes) {

@@ -75,6 +75,17 @@ final class MoveModelTest {
         .contains(RELEASE, DIE, POWER_CUT);
   }
 
+  /// The shard loses no write before and after the move, whatever its policy, so it must lose none
+  /// in between.
+  @Test
+  @Tag("model")
+  void movesASoleCopyWithoutLossUnderWritePolicyPrimary() {
+    Scenario move =
+        Scenario.of(4, "Abc", "Dbc").withPolicy(WritePolicy.PRIMARY, AckLevel.WRITTEN, 1);
+
+    assertThat(exhaust(move.withWrites(1).withFaults(1, REBOOT, POWER_CUT))).contains(POWER_CUT);
+  }
+
   @Test
   @Tag("model")
   void losesNoWriteWhenANodeDiesWhileThePrimaryMoves() {

@@ -1,5 +1,6 @@
 package io.trivet.raft.model;
 
+import java.util.stream.Stream;
 import io.trivet.raft.AckLevel;
 import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.WritePolicy;
@@ -55,6 +56,12 @@ record Scenario(
     Set<ShardStep> steps = ShardStep.of(ShardStep.Kind.FAULT);
     steps.add(ShardStep.RETURN);
     return new Scenario(nodes, members, changes, policy, writes, 1, steps);
+  }
+
+  /// Whether every intent names its members, and has one copy.
+  boolean keepsSoleCopy() {
+    return Stream.concat(Stream.of(members), changes.stream())
+        .allMatch(intent -> intent.matches("[a-z]*[A-Z][a-z]*"));
   }
 
   @Override

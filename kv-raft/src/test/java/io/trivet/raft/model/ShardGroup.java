@@ -23,6 +23,9 @@ final class ShardGroup {
   /// What clients were told is committed, less what a fault was entitled to lose.
   ModelLog acknowledged = ModelLog.EMPTY;
 
+  /// Whether the shard is to have one copy throughout; no fault may then lose an acknowledged write.
+  boolean hasSoleCopy;
+
   ShardGroup(ShardNode[] nodes, List<Ref<GroupConfig>> history) {
     this.nodes = nodes;
     this.history = history;
@@ -35,6 +38,7 @@ final class ShardGroup {
     }
     ShardGroup copy = new ShardGroup(copies, history);
     copy.delayed = delayed;
+    copy.hasSoleCopy = hasSoleCopy;
     copy.acknowledged = acknowledged;
     return copy;
   }
@@ -83,7 +87,7 @@ final class ShardGroup {
   /// one has begun under `write-policy primary`.
   boolean isAbandoned(ShardNode primary) {
     GroupConfig newest = newest();
-    boolean isAsynchronous = newest.policy().writePolicy() == WritePolicy.PRIMARY;
+    boolean isAsynchronous = newest.policy().writePolicy() == WritePolicy.PRIMARY && !hasSoleCopy;
     return primary.epoch() < (isAsynchronous ? newest.epoch() : newest.forcedEpoch());
   }
 

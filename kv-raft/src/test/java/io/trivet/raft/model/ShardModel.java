@@ -95,6 +95,7 @@ final class ShardModel implements StateSpace<ShardModelState, ShardStep> {
             .withPeerVersion(PeerVersions.WITH_ROSTER)
             .withShard(ShardState.of(founders, WHOLE));
     parent.history = List.of(configs.of(first));
+    parent.hasSoleCopy = scenario.keepsSoleCopy();
     for (ShardNode node : parent.nodes) {
       node.view = parent.history.getFirst();
       node.fence = node.fence.observing(first);

@@ -211,7 +211,7 @@ final class PrimaryRole implements AgentListener, SessionListener {
 
   @Override
   public void config(GroupConfig config) {
-    storage.log().demandSync(config.ackLevel() == AckLevel.SYNCED);
+    storage.log().demandSync(config.primaryAckLevel() == AckLevel.SYNCED);
     sessions.primaryIs(config.epoch(), config.primary());
     if (config.isReleased()) {
       sessions.expectPromotion();

@@ -105,7 +105,7 @@ final class StandbyRemoval {
 
   private void end() {
     isActive = false;
-    log.demandSync(agent.status().config().ackLevel() == AckLevel.SYNCED);
+    log.demandSync(agent.status().config().primaryAckLevel() == AckLevel.SYNCED);
     if (isPaused && failover.stage() == GroupFacts.Failover.NONE) { // else the pause is its own
       clients.resume();
     }

@@ -146,8 +146,8 @@ public enum ErrorText {
       "INDOUBT The connection to the primary of this shard broke: the command may have been"
           + " executed, or not"),
   MEMBER_STOPPED(
-      "INDOUBT The shard member that ran this command has stopped: the command may have been"
-          + " executed, or not"),
+      "INDOUBT The shard member that ran this command has stopped or stepped down: the command may"
+          + " have been executed, or not"),
   SHARD_DOWN(
       "SHARDDOWN No primary serves shard %s at the moment: nothing of this command was executed"
           + " there"),
@@ -575,6 +575,9 @@ public enum ErrorText {
       "ERR CONFIG SET: appendfsync, write-policy and min-in-sync are set on all shards at once, and"
           + " neither together with other options nor in a transaction"),
   SHARDS_DIFFER("ERR the shards have different values, ask the primary of each: %s"),
+  POLICY_NEEDS_COPIES(
+      "ERR CONFIG SET: the shard has one copy, so min-in-sync 2 would refuse all writes. Add a copy"
+          + " first with kv cluster set-copies"),
   POLICY_REPLACED("ERR CONFIG SET: another change of the group's policy took its place"),
   POLICY_UNDECIDED(
       "ERR CONFIG SET: the group has not decided, it may still come into force. Look at CONFIG"

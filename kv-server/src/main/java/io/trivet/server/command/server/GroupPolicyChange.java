@@ -73,6 +73,7 @@ record GroupPolicyChange(ServerAccess server, PolicyControl control, CommitPolic
     return switch (outcome) {
       case COMMITTED -> set(settings, access);
       case NOT_PRIMARY -> Reply.error(ErrorText.POLICY_ELSEWHERE, "");
+      case TOO_FEW_COPIES -> Reply.error(ErrorText.POLICY_NEEDS_COPIES);
       case REPLACED -> Reply.error(ErrorText.POLICY_REPLACED);
       case UNDECIDED -> Reply.error(ErrorText.POLICY_UNDECIDED);
     };
