@@ -486,6 +486,9 @@ public final class Dispatcher implements AutoCloseable {
         && transaction.queued().stream().anyMatch(queued -> publishes(queued.spec()))) {
       return Backpressure.awaitDelivery(client);
     }
+    if (session.isOnOwnPort() && QueueExecution.queues(transaction, SessionHandler.class)) {
+      session.outbox().keepNextReply(); // after INDOUBT the client would not know its database
+    }
     if (QueueExecution.queues(transaction, ScriptHandler.class)
         || scripting.mustReadDiskItself(session, time.nowMs())) {
       return runScripts(client, call.spec(), call.request());

@@ -78,8 +78,9 @@ final class KeyedExecution {
       txn.commit();
       txn.unlock();
     }
-    session.outbox().replied(bytesBefore);
-    session.outbox().need(txn.observedSequence());
+    if (done) {
+      session.outbox().replied(bytesBefore, txn.observedSequence());
+    }
     return done;
   }
 

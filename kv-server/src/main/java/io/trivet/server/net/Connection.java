@@ -126,6 +126,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     } else {
       this.elsewhere = forwarding.of(this, loop.eventLoop(), members.shards());
       session.router().forNodePort(members.shards(), elsewhere);
+      outbox.noteDataReplies();
       members.add(binding);
     }
     decoder.authenticated(session.isAuthenticated());

@@ -1,5 +1,6 @@
 package io.trivet.server.net;
 
+import java.nio.charset.StandardCharsets;
 import io.trivet.server.command.Answer;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: the connection's event loop.
 final class MemberBinding {
+  private static final byte[] IN_DOUBT =
+      ("-" + ErrorText.MEMBER_STOPPED.text() + "\r\n").getBytes(StandardCharsets.US_ASCII);
+
   private final Connection connection;
   private final MemberLoops members;
 
@@ -76,18 +80,28 @@ final class MemberBinding {
         && (connection.outbox().holdsData(member.gate()) || isExecutingAt(member));
   }
 
-  /// If the client awaits a reply that a member may not give any more, it gets those before that
-  /// one, and its connection ends (I27). A deferred reply depends on no data.
+  /// The client gets `INDOUBT` for the replies that a member may not give any more (I27). Where no
+  /// error can stand for one, it gets those before it, and its connection ends. A deferred reply
+  /// depends on no data.
   void closeIfInDoubt(CommandLoop ended) {
     Outbox outbox = connection.outbox();
     if (outbox.holdsData(ended.gate())) {
       outbox.seal(); // it may be committed
+      replaceUncommitted(ended);
     }
     if (outbox.holdsData(ended.gate()) || (isExecutingAt(ended) && deferred == null)) {
       outbox.end(ended.gate());
       connection.closeInDoubt();
     } else {
       outbox.forget(ended.gate());
+    }
+  }
+
+  private void replaceUncommitted(CommandLoop ended) {
+    try {
+      connection.outbox().replaceUncommitted(ended.gate(), IN_DOUBT);
+    } catch (OutOfMemoryError e) {
+      connection.session().buffers().closeForBuffers(e);
     }
   }
 

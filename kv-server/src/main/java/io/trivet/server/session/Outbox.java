@@ -1,5 +1,6 @@
 package io.trivet.server.session;
 
+import java.util.Objects;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.CompositeByteBuf;
@@ -34,8 +35,9 @@ public final class Outbox {
 
   /// Replies of this node.
   private static final class Batch implements Waiting {
-    private final ByteBuf bytes;
+    private ByteBuf bytes;
     private final Gated gated;
+    private int @Nullable [] dataReplies; // null if they cannot be replaced
     private long sequence; // 0 when it has passed the gate
     private long asked;
 
@@ -52,6 +54,9 @@ public final class Outbox {
           (next.sequence == 0 || (sequence > 0 && gated.equals(next.gated)))
               && bytes.writableBytes() >= next.bytes.readableBytes();
       if (isTaken) {
+        if (next.sequence > 0) {
+          dataReplies = DataReplies.joined(dataReplies, next.dataReplies, bytes.readableBytes());
+        }
         bytes.writeBytes(next.bytes);
         next.bytes.release();
         sequence = Math.max(sequence, next.sequence);
@@ -72,6 +77,9 @@ public final class Outbox {
   /// Batches of different gates cannot be put together: with so many, the client should wait (I36).
   private static final int BACKLOG_BATCHES = 256;
 
+  /// An error is far longer than most replies, so no more are replaced (I36).
+  private static final int MOST_REPLACED_REPLIES = 1 << 16;
+
   private final ByteBufAllocator allocator;
 
   private final Sender sender;
@@ -80,6 +88,7 @@ public final class Outbox {
   private Gated current;
   private @Nullable ByteBuf open;
   private @Nullable ByteBuf leaving; // while a release is at work
+  private @Nullable DataReplies dataReplies; // of the open buffer; only on the node port
   private long neededByOpen;
 
   private long heldBytes;
@@ -157,6 +166,7 @@ public final class Outbox {
       if (current.atGate == null && current.gate.isOpen(needed, current.gate.ask(needed))) {
         current.highestSealed = Math.max(current.highestSealed, needed);
         neededByOpen = 0;
+        clearDataReplies();
       } else {
         seal();
       }
@@ -199,8 +209,29 @@ public final class Outbox {
     return buffer;
   }
 
-  /// What was put since the last seal depends on this sequence.
+  /// From now on, [#replaceUncommitted] is possible.
+  public void noteDataReplies() {
+    dataReplies = new DataReplies();
+  }
+
+  /// The next reply also reports a change of the connection's state, so no error may replace it.
+  public void keepNextReply() {
+    if (dataReplies != null) {
+      dataReplies.forbidNext();
+    }
+  }
+
+  private void clearDataReplies() {
+    if (dataReplies != null) {
+      dataReplies.clear();
+    }
+  }
+
+  /// What was put since the last seal depends on this sequence, other than by one of its replies.
   public void need(long sequence) {
+    if (dataReplies != null && sequence > 0) {
+      dataReplies.forbid();
+    }
     if (sequence > neededByOpen) {
       neededByOpen = sequence;
     }
@@ -217,9 +248,16 @@ public final class Outbox {
     return buffer == null ? 0 : buffer.readableBytes();
   }
 
-  /// A reply has been put, since [#openBytes] was `bytesBefore`.
-  public void replied(int bytesBefore) {
-    lastReplyBytes = openBytes() - bytesBefore;
+  /// A reply that depends on `sequence` has been put, since [#openBytes] was `bytesBefore`.
+  public void replied(int bytesBefore, long sequence) {
+    int bytesAfter = openBytes();
+    lastReplyBytes = bytesAfter - bytesBefore;
+    if (dataReplies != null && sequence > 0) {
+      dataReplies.add(bytesBefore, bytesAfter);
+    }
+    if (sequence > neededByOpen) {
+      neededByOpen = sequence;
+    }
   }
 
   /// The size of that reply.
@@ -359,9 +397,13 @@ public final class Outbox {
     long asked = gated.gate.ask(needed);
     boolean passes = gated.atGate == null && gated.gate.isOpen(needed, asked);
     if (passes && waiting.isEmpty()) {
+      clearDataReplies();
       sender.send(buffer);
     } else {
-      hold(new Batch(buffer, gated, passes ? 0 : needed, asked));
+      Batch batch = new Batch(buffer, gated, passes ? 0 : needed, asked);
+      batch.dataReplies = dataReplies == null || passes ? null : dataReplies.runs();
+      clearDataReplies();
+      hold(batch);
     }
     tellIfPassed();
   }
@@ -484,6 +526,40 @@ public final class Outbox {
   public void whenEmpty(Runnable action) {
     whenEmpty = action;
     tellIfEmpty();
+  }
+
+  /// The sealed batches at a gate will never pass it: puts `error` in the place of each of their
+  /// replies that depends on data, and lets them leave. If that is not possible for all of them,
+  /// they go on waiting.
+  public void replaceUncommitted(ReplyGate gate, byte[] error) {
+    Gated gated = find(gate);
+    if (gated == null || !gated.actions.isEmpty()) {
+      return;
+    }
+    List<Batch> held = new ArrayList<>();
+    long replies = 0;
+    for (Waiting each : waiting) {
+      if (each instanceof Batch batch && gated.equals(batch.gated) && batch.sequence > 0) {
+        held.add(batch);
+        replies +=
+            batch.dataReplies == null ? Integer.MAX_VALUE : DataReplies.count(batch.dataReplies);
+      }
+    }
+    if (replies <= MOST_REPLACED_REPLIES) {
+      held.forEach(batch -> replace(batch, error));
+      gated.release();
+    }
+  }
+
+  private void replace(Batch batch, byte[] error) {
+    int[] runs = Objects.requireNonNull(batch.dataReplies);
+    ByteBuf before = batch.bytes;
+    int mostBytes = before.readableBytes() + (int) DataReplies.count(runs) * error.length;
+    batch.bytes = allocator.directBuffer(mostBytes);
+    DataReplies.replace(before, runs, error, batch.bytes);
+    heldBytes += batch.bytes.readableBytes() - before.readableBytes();
+    before.release();
+    batch.sequence = 0;
   }
 
   /// Takes nothing more, and drops the first batch that has not passed the gate, with all behind

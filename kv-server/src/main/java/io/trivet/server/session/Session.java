@@ -503,8 +503,7 @@ public final class Session implements SessionAccess, Subscriber {
         buffers.closeForBuffers(e);
       }
     }
-    outbox.replied(bytesBefore);
-    outbox.need(sequence); // of an unwanted reply too: later ones and WAIT say that it is done
+    outbox.replied(bytesBefore, sequence); // if unwanted too: later ones and WAIT say it is done
     if (mode != ReplyMode.ON) {
       traits.replyMode(mode.afterReply());
     }

@@ -61,7 +61,7 @@ final class EndOfServiceTest {
   }
 
   @Test
-  void whatWasNotIsNeverAnswered() throws IOException {
+  void whatWasNotIsAnsweredInDoubt() throws IOException {
     members.silence(2, 2);
     send("GET " + there, "INCR " + here);
     awaitValue("1");
@@ -73,7 +73,9 @@ final class EndOfServiceTest {
     members.move(1, 2);
     node.releaseLog();
     members.move(2, 3);
-    assertThat(client.rest(5_000)).isEqualTo("$-1\r\n:1\r\n<closed>");
+    assertThat(List.of(client.next(), client.next())).containsExactly("(nil)", "1");
+    assertThat(client.next()).contains("INDOUBT");
+    assertThat(List.of(client.next(), client.next())).containsExactly("(nil)", "PONG");
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.trivet.server.forward;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.server.lua.Interpreter;
@@ -141,8 +143,40 @@ final class NodePortTest {
       Thread.yield();
     }
     first.releaseLog();
+    assertThat(client.next()).contains("INDOUBT");
+    assertThat(client.ask("PING")).isEqualTo("PONG");
+  }
 
-    assertThat(client.rest(5_000)).isEqualTo("<closed>");
+  @Test
+  void unplannedFailoverAnswersInDoubtForDataAndKeepsAllOtherReplies() throws IOException {
+    NodeFixture third = serveShard3Here();
+    String incr = "INCR " + beside;
+    NodeFixture first = members.member(1, 1).node();
+    long before = first.access().saves().appendedSequence();
+    sendUncommitted(third, incr, incr, "ECHO between", "MULTI", incr, "EXEC", "INCR " + here);
+    await(() -> first.access().saves().appendedSequence() > before);
+
+    members.move(3, 3);
+
+    List<String> replies = new ArrayList<>();
+    while (replies.size() < 7) {
+      replies.add(client.next().replaceAll(".*INDOUBT.*", "?"));
+    }
+    assertThat(replies).containsExactly("?", "?", "between", "OK", "QUEUED", "?", "1");
+    assertThat(client.ask("INCR", beside)).as("at the next primary").isEqualTo("1");
+    third.releaseLog();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"CLIENT REPLY SKIP,INCR %s", "MULTI,SELECT 0,INCR %s,EXEC"})
+  void unplannedFailoverClosesAClientThatAnErrorWouldMislead(String lines) throws IOException {
+    NodeFixture first = members.member(1, 1).node();
+    sendUncommitted(first, lines.formatted(here).split(",", -1));
+
+    members.move(1, 2);
+
+    assertThat(client.rest(5_000)).endsWith("<closed>").doesNotContain("INDOUBT", "*");
+    first.releaseLog();
   }
 
   /// The end of the pause comes when the client waits for something else, and must not resume it.

@@ -144,6 +144,32 @@ final class OutboxTest {
     assertThat(sent).hasToString("a<end>");
   }
 
+  /// With so many batches, the later ones are put together.
+  @Test
+  void errorsTakeThePlaceOfUncommittedRepliesAndOfNothingElse() {
+    outbox.noteDataReplies();
+    StringBuilder expected = new StringBuilder();
+    SplittableRandom random = new SplittableRandom(1);
+    for (int i = 0; i < 1_000; i++) {
+      boolean isData = random.nextBoolean();
+      int before = outbox.openBytes();
+      outbox.open().writeCharSequence("<" + i + ">", StandardCharsets.US_ASCII);
+      outbox.replied(before, isData ? 5 : 0);
+      expected.append(isData ? "?" : "<" + i + ">");
+      if (random.nextInt(4) == 0) {
+        outbox.seal();
+      }
+    }
+    outbox.seal();
+
+    outbox.replaceUncommitted(gate, new byte[] {'?'});
+
+    assertThat(sent).hasToString(expected.toString());
+    assertThat(outbox.holdsData()).isFalse();
+    assertThat(outbox.heldBytes()).isZero();
+    assertThat(allocator.metric().usedDirectMemory()).isZero();
+  }
+
   /// Against a list of all that was put, with what each part waits for.
   @ParameterizedTest
   @ValueSource(ints = {3, 40, 400})
