@@ -1,5 +1,6 @@
 package io.trivet.raft.jraft;
 
+import io.trivet.raft.peer.Origin;
 import io.trivet.raft.peer.KnownPeers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// reuse.
 ///
 /// It holds the node's private key, so only the owner may read it. An empty file beside it, with
-/// `-guarded` after the name, is the mark of [#markGuarded].
+/// `-guarded` after the name, is the mark of [#markGuarded]. Another, with `-origin`, tells
+/// the directory from its copies.
 ///
 /// Threads: one writer at a time.
 public final class KnownPeersFile implements KnownPeers.Store {
@@ -49,6 +51,23 @@ public final class KnownPeersFile implements KnownPeers.Store {
       SealedFile.createDirectoryOf(path);
       SealedFile.replace(mark(), ByteBuffer.allocate(0));
     }
+  }
+
+  @Override
+  public @Nullable Origin origin() throws IOException {
+    return Files.notExists(originFile())
+        ? null
+        : FileOrigins.of(originFile(), FileOrigins.BLOCK_DEVICES);
+  }
+
+  @Override
+  public void markOrigin() throws IOException {
+    SealedFile.createDirectoryOf(path);
+    SealedFile.replace(originFile(), ByteBuffer.allocate(0));
+  }
+
+  private Path originFile() {
+    return path.resolveSibling(path.getFileName() + "-origin");
   }
 
   /// Whether this node has ever saved a text or the mark.

@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
 /// address HOST IP         one line for each name
 /// at NODE HOST:PORT       one line for each node that has moved, this one included
 /// removed NODE PUBLIC VERSION   the key of a node that this version of the map no longer had
-/// duplicate               only if a peer found another process running as this node
+/// origin FILE VOLUME      of a cluster node's directory
+/// duplicate               only if the directory is a copy, or a peer found another process running as this node
 /// ```
 ///
 /// Changes take effect at once and are saved in the background. Losing them loses no data: the node
@@ -59,6 +60,14 @@ public final class KnownPeers implements PeerNames.Memory, AutoCloseable {
     /// Records durably, and apart from the text, that the node is not [Stage#UPGRADING], so that
     /// losing the text does not open its port.
     default void markGuarded() throws IOException {}
+
+    /// Of the mark that [#markOrigin] has made; null if there is none.
+    default @Nullable Origin origin() throws IOException {
+      return null;
+    }
+
+    /// Durably makes a mark that cannot be copied.
+    default void markOrigin() throws IOException {}
   }
 
   /// How far a node's cluster or group is on its way to peer version 3.
@@ -86,6 +95,7 @@ public final class KnownPeers implements PeerNames.Memory, AutoCloseable {
   private final AtomicBoolean isUnsaved = new AtomicBoolean();
   private final ThreadPoolExecutor saver = saver();
   private volatile Stage stage;
+  private volatile @Nullable Origin origin;
   private boolean isFailureLogged; // the saver's
 
   private KnownPeers(Store store, String cluster, NodeKey own, Stage stage) {
@@ -131,6 +141,8 @@ public final class KnownPeers implements PeerNames.Memory, AutoCloseable {
         known.locations.compute(new NodeId(words[1]), (_, _) -> NodeAddress.parse(words[2]));
       } else if (words.length == 4 && words[0].equals("removed")) {
         known.removed.put(new NodeId(words[1]), new Removed(words[2], Long.parseLong(words[3])));
+      } else if (words.length == 3 && words[0].equals("origin")) {
+        known.origin = new Origin(words[1], words[2]);
       } else if (words[0].equals("duplicate")) {
         known.isDuplicate.set(true);
       }
@@ -226,8 +238,36 @@ public final class KnownPeers implements PeerNames.Memory, AutoCloseable {
     saveIf(!Objects.equals(before, address));
   }
 
-  /// Whether a peer found another process running as this node, and none has reached this one
-  /// since.
+  /// Marks a copied directory as a duplicate, so that it cannot move its node while the original is
+  /// down or cut off (ADR 0075). An operator who deletes the mark declares it the original. Blocks
+  /// on the disk.
+  void checkOrigin() {
+    Origin recorded = origin;
+    try {
+      Origin found = store.origin();
+      if (found == null) {
+        store.markOrigin();
+        origin = store.origin();
+        isDuplicate.compareAndSet(recorded != null, false);
+      } else {
+        origin = found;
+        isDuplicate.compareAndSet(false, recorded != null && !found.isSameAs(recorded));
+      }
+    } catch (IOException e) {
+      LOG.warn("cannot tell whether the dir is a copy. Check the disk reason={}", e.toString());
+      isDuplicate.compareAndSet(false, recorded != null);
+    }
+    if (isDuplicate.get()) {
+      LOG.warn(
+          "the dir is a copy, so the other nodes accept this process only at the node's present"
+              + " address. To move the node here, stop the original for good, delete the file"
+              + " peers-origin in this dir and restart");
+    }
+    saveIf(hasPeers() && !Objects.equals(origin, recorded));
+  }
+
+  /// Whether the directory is a copy or a peer found another process running as this node, and no
+  /// peer has reached this one since.
   boolean isDuplicate() {
     return isDuplicate.get();
   }
@@ -319,6 +359,10 @@ public final class KnownPeers implements PeerNames.Memory, AutoCloseable {
     new TreeMap<>(removed)
         .forEach(
             (id, it) -> text.append("removed " + id + " " + it.key + " " + it.mapVersion + "\n"));
+    Origin here = origin;
+    if (here != null) {
+      text.append("origin %s %s\n".formatted(here.file(), here.volume()));
+    }
     return text.append(isDuplicate.get() ? "duplicate\n" : "").toString();
   }
 

@@ -76,6 +76,9 @@ public final class PeerGuard {
     this.process = Transcript.nonce(random);
     this.sharedWithSelf = warmUp(known);
     processes.put(self, process);
+    if (discovery != null) {
+      known.checkOrigin();
+    }
     known.recordIfUnknown();
   }
 

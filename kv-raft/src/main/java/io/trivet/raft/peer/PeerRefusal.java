@@ -30,7 +30,7 @@ public enum PeerRefusal {
   DUPLICATE(
       "another process with the same node-id runs at that node's address, so the connecting one is"
           + " a restored or cloned copy. Stop it, or run it in a network of its own. To move a node,"
-          + " stop it before you copy its dir"),
+          + " stop it, copy its dir and delete the file peers-origin in the copy"),
   UNREACHABLE(
       "the connecting node cannot be reached at its own peer address. If it has moved, update its"
           + " DNS record or cluster-announce-ip, and its firewall;"

@@ -1,5 +1,6 @@
 package io.trivet.raft.peer;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.netty.buffer.ByteBuf;
@@ -27,7 +28,10 @@ final class GuardedPeer implements AutoCloseable {
 
   /// What outlives a process.
   static final class Disk implements KnownPeers.Store {
+    private static final AtomicInteger FILES = new AtomicInteger();
+
     volatile @Nullable String text;
+    volatile @Nullable Origin origin;
 
     @Override
     public @Nullable String read() {
@@ -39,9 +43,28 @@ final class GuardedPeer implements AutoCloseable {
       text = written;
     }
 
+    @Override
+    public @Nullable Origin origin() {
+      return origin;
+    }
+
+    @Override
+    public void markOrigin() {
+      origin = new Origin("file-" + FILES.incrementAndGet(), Origin.UNKNOWN_VOLUME);
+    }
+
+    /// As of a snapshot of the volume, which nothing tells from the original.
     Disk copy() {
       Disk copy = new Disk();
       copy.text = text;
+      copy.origin = origin;
+      return copy;
+    }
+
+    /// As `cp -a` makes it.
+    Disk copyOfFiles() {
+      Disk copy = copy();
+      copy.markOrigin();
       return copy;
     }
   }

@@ -140,6 +140,34 @@ final class MovingPeersTest {
   }
 
   @Test
+  void aCopiedDirectoryCannotMoveTheNodeWhileTheOriginalIsDown() throws Exception {
+    Disk disk = n2.stop();
+    Started copy = new Started("n2", 5, disk.copyOfFiles());
+
+    assertThat(copy.ask("n1")).isEqualTo("unreachable");
+    assertThat(new Started("n2", 5, copy.stop()).ask("n1")).isEqualTo("unreachable");
+    assertThat(new Started("n2", 2, disk).ask("n1")).isEqualTo("n1");
+    assertThat(n1.finds("n2")).isEqualTo(2);
+  }
+
+  @Test
+  void aCopiedDirectoryMovesTheNodeOnceAnOperatorHasDeletedItsMark() throws Exception {
+    Disk refused = new Started("n2", 5, n2.stop().copyOfFiles()).stop();
+    refused.origin = null;
+
+    assertThat(new Started("n2", 5, refused).ask("n1")).isEqualTo("n1");
+    assertThat(n1.finds("n2")).isEqualTo(5);
+  }
+
+  @Test
+  void aCopiedDirectoryThatHasServedAtTheNodesAddressCanMoveLater() throws Exception {
+    n2 = new Started("n2", 2, n2.stop().copyOfFiles());
+    assertThat(List.of(n2.ask("n1"), n1.ask("n2"))).containsExactly("n1", "n2");
+
+    assertThat(new Started("n2", 5, n2.stop()).ask("n1")).isEqualTo("n1");
+  }
+
+  @Test
   void aRestoredNodeHasThePasswordButCannotMove() throws Exception {
     n2.stop();
     Started restored = new Started("n2", 5, new Disk());
