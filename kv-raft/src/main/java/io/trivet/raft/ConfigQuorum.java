@@ -43,6 +43,11 @@ public interface ConfigQuorum extends AutoCloseable {
     return RaftMembership.UNKNOWN;
   }
 
+  /// This member's vote belongs to the enlistment of that version, as its directory records. While
+  /// the roster has a later one for its node, the vote is about to be replaced, and so it does not
+  /// count as caught up.
+  default void enlisted(long enlistedVersion) {}
+
   /// Stops taking part. Proposals without an outcome answer [Outcome.Unknown].
   @Override
   void close();

@@ -116,8 +116,8 @@ public record GroupConfig(
     return inSync.size() == 1 ? AckLevel.SYNCED : policy.ackLevel();
   }
 
-  /// Whether the shard is to have one copy. While that copy moves, two are in sync; the primary then
-  /// still fsyncs every write, and the other copy must hold it whatever the write policy.
+  /// Whether the shard is to have one copy. While that copy moves, two are in sync; the primary
+  /// then still fsyncs every write, and the other copy must hold it whatever the write policy.
   public boolean wantsSoleCopy() {
     return shard != null && shard.roster().wantedCopies() == 1;
   }

@@ -4,6 +4,7 @@ import io.trivet.cli.group.RecoverySurvey.Copy;
 import io.trivet.cli.group.RecoverySurvey.Quorum;
 import io.trivet.cli.node.JsonObject;
 import io.trivet.raft.PeerVersions;
+import io.trivet.raft.Roster;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -12,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /// What a recovery will do, and what that loses. A function of one survey.
 ///
-/// A quorum counts as lost only when a majority of its members run and have lost their state. Nodes
-/// that are merely down may still serve somewhere else, so the plan asks for them to be started.
+/// A quorum counts as lost only when at least half of its voters run and have lost their state.
+/// Nodes that are merely down may still serve somewhere else, so the plan asks for them to be
+/// started.
 final class RecoveryPlan {
   /// Begins the name of the map's quorum, which can be rebuilt before its first decision too.
   private static final String MAP = "map-";
@@ -42,6 +44,13 @@ final class RecoveryPlan {
       planMap();
     }
     survey.overview().parts().forEach(this::plan);
+    survey.quorums().stream()
+        .filter(Quorum::isUnfinishedSplit)
+        .map(Quorum::shard)
+        .distinct()
+        .filter(shard -> survey.overview().parts().stream().noneMatch(it -> it.number() == shard))
+        .sorted()
+        .forEach(this::planSplit);
     if (hasWork()) {
       nodesWithoutMap().forEach(node -> lines.addFirst(node + ": is empty; give it the map"));
     }
@@ -93,7 +102,7 @@ final class RecoveryPlan {
   }
 
   private void planMap() {
-    List<Quorum> views = quorums(groupId -> groupId.startsWith(MAP));
+    List<Quorum> views = quorums(view -> view.groupId().startsWith(MAP));
     if (!lacksMajority(views)) {
       return;
     }
@@ -102,6 +111,13 @@ final class RecoveryPlan {
     if (!down(voters).isEmpty()) {
       noMajority("the map", voters, views);
       return;
+    }
+    // A majority of each shard's members has seen its moves and splits, and passes that map on.
+    for (Overview.Part part : survey.overview().parts()) {
+      if (2 * down(part.members()).size() >= part.members().size()) {
+        noMajority("the map", part.members(), views);
+        return;
+      }
     }
     Quorum survivor = survivor("the map", voters, views);
     if (survivor != null) {
@@ -113,14 +129,15 @@ final class RecoveryPlan {
 
   private void plan(Overview.Part part) {
     String prefix = part.number() == 0 ? "" : "shard-" + part.number() + "-";
-    List<Quorum> views = quorums(groupId -> groupId.startsWith(prefix));
+    List<Quorum> views =
+        quorums(view ->
+            view.shard() == 0 ? view.groupId().startsWith(prefix) : view.shard() == part.number());
     if (part.survey().primary() != null) {
       lines.add(part.name() + ": serves; no change");
     } else if (part.survey().hidesPrimary()) {
       obstacle(part.name(), "a member refuses this user; name another with --user");
-    } else if (survey.withoutMap().containsAll(part.members())) {
-      work(
-          part.name() + ": all its members are empty; bootstrap it again", "ALL ITS KEYS ARE LOST");
+    } else if (survey.withoutMap().containsAll(part.members()) || hasNoState(part, views)) {
+      planEmpty(part, views);
     } else if (lacksMajority(views)) {
       Quorum survivor = survivor(part.name(), part.members(), views);
       if (survivor != null) {
@@ -131,8 +148,61 @@ final class RecoveryPlan {
     }
   }
 
-  private List<Quorum> quorums(Predicate<String> isOfGroup) {
-    return survey.quorums().stream().filter(each -> isOfGroup.test(each.groupId())).toList();
+  /// Whether every member of a shard runs, and none has any Raft state.
+  private boolean hasNoState(Overview.Part part, List<Quorum> views) {
+    return hasRosters(part)
+        && views.stream().allMatch(view -> !view.hasMajority() && view.version() == 0)
+        && part.members().stream()
+            .allMatch(id ->
+                survey.withoutMap().contains(id)
+                    || views.stream().anyMatch(view -> view.node().equals(id)));
+  }
+
+  private boolean hasRosters(Overview.Part part) {
+    return part.number() > 0 && survey.overview().mapPeerVersion() >= PeerVersions.WITH_ROSTER;
+  }
+
+  /// Without a roster, empty members bootstrap the shard as soon as they have the map.
+  private void planEmpty(Overview.Part part, List<Quorum> views) {
+    if (hasRosters(part)) {
+      List<String> staying =
+          part.members().stream().filter(id -> !part.inTransit().contains(id)).toList();
+      String node = (staying.isEmpty() ? part.members() : staying).getFirst();
+      rebuilds.add(new Rebuild(part.name(), node, "shard:" + part.number()));
+      promotions.add(
+          new Promotion(
+              part.number(), staying.stream().filter(id -> !part.voters().contains(id)).toList()));
+    }
+    if (!views.isEmpty()) {
+      unsettled.add(part.name());
+    }
+    work(part.name() + ": all its members are empty; bootstrap it again", "ALL ITS KEYS ARE LOST");
+  }
+
+  /// A child that owns its slots is activated as soon as it has a primary. One that stays pending
+  /// has lost its copies or its quorum.
+  private void planSplit(int shard) {
+    String name = "shard " + shard;
+    Quorum newest =
+        quorums(view -> view.shard() == shard && view.isUnfinishedSplit()).stream()
+            .max(Comparator.comparingLong(Quorum::version))
+            .orElseThrow();
+    unsettled.add(name);
+    List<String> down = down(newest.copies());
+    if (!down.isEmpty()) {
+      obstacle(name, "its split is unfinished; start " + String.join(" and ", down) + START_THEM);
+      return;
+    }
+    rebuilds.add(new Rebuild(name, newest.node(), newest.groupId()));
+    promotions.add(new Promotion(shard, newest.copies()));
+    work(
+        name + ": finish the split that created it, and continue with its most complete copy",
+        "ALL ITS KEYS ARE LOST unless %s still has its data"
+            .formatted(String.join(" or ", newest.copies())));
+  }
+
+  private List<Quorum> quorums(Predicate<Quorum> isOfGroup) {
+    return survey.quorums().stream().filter(isOfGroup).toList();
   }
 
   private static boolean lacksMajority(List<Quorum> views) {
@@ -144,11 +214,12 @@ final class RecoveryPlan {
     long empty = members.stream().filter(survey.withoutMap()::contains).count();
     Quorum newest =
         views.stream()
-            .filter(view -> 2 * (view.rejoining() + empty) > members.size())
+            .filter(view -> 2 * (view.rejoining() + empty) >= voters(view, members))
             .filter(view -> view.version() > 0 || view.groupId().startsWith(MAP))
             .max(Comparator.comparingLong(Quorum::version))
             .orElse(null);
-    if (newest != null) {
+    // Of four voters two may survive, and the one that is down may have the newer state.
+    if (newest != null && (voters(newest, members) <= Roster.VOTES || down(members).isEmpty())) {
       rebuilds.add(new Rebuild(name, newest.node(), newest.groupId()));
       return newest;
     }
@@ -156,8 +227,15 @@ final class RecoveryPlan {
     return null;
   }
 
+  private static long voters(Quorum view, List<String> members) {
+    return view.voters() == 0 ? members.size() : view.voters();
+  }
+
   private List<String> down(List<String> nodes) {
-    return nodes.stream().filter(id -> !survey.overview().node(id).info().isAnswer()).toList();
+    List<NodeView> known = survey.overview().nodes();
+    return nodes.stream()
+        .filter(id -> known.stream().noneMatch(it -> it.id().equals(id) && it.info().isAnswer()))
+        .toList();
   }
 
   private void noMajority(String name, List<String> members, List<Quorum> views) {
@@ -180,18 +258,19 @@ final class RecoveryPlan {
     String node = survivor.node();
     String rebuild = "%s: rebuild its lost quorum from %s".formatted(part.name(), node);
     // A member that has lost only its Raft files shows its data once it is admitted.
-    List<String> both = part.copies().stream().map(copy -> copy.member().id()).toList();
-    promotions.add(new Promotion(part.number(), both));
-    if (part.voters().contains(node)) {
-      work(
-          rebuild + ", which only voted in it",
-          "ALL ITS KEYS ARE LOST if %s have empty disks".formatted(String.join(" and ", both)));
+    // One that the map is only adding may not be in the roster, and would never show it.
+    List<String> all =
+        part.copies().stream()
+            .map(copy -> copy.member().id())
+            .filter(id -> survivor.copies().isEmpty() || survivor.copies().contains(id))
+            .toList();
+    List<String> others = all.stream().filter(id -> !id.equals(node)).toList();
+    promotions.add(new Promotion(part.number(), all));
+    if (!all.contains(node) && !survivor.copies().contains(node)) {
+      work(rebuild + ", which only voted in it", lossWithout(others));
     } else if (copies(part).stream()
         .anyMatch(copy -> copy.node().equals(node) && (!copy.isWhole() || copy.sequence() == 0))) {
-      String other = both.stream().filter(id -> !id.equals(node)).findAny().orElseThrow();
-      work(
-          rebuild + ", whose copy is empty or in an unfinished resync",
-          "ALL ITS KEYS ARE LOST if %s has an empty disk".formatted(other));
+      work(rebuild + ", whose copy is empty or in an unfinished resync", lossWithout(others));
     } else {
       work(
           rebuild + " and continue with its copy",
@@ -201,6 +280,15 @@ final class RecoveryPlan {
                   .formatted(node)
               : "that copy was NOT in sync: all writes since it fell behind are lost");
     }
+  }
+
+  private static String lossWithout(List<String> copies) {
+    return switch (copies.size()) {
+      case 0 -> "ALL ITS KEYS ARE LOST";
+      case 1 -> "ALL ITS KEYS ARE LOST if %s has an empty disk".formatted(copies.getFirst());
+      default ->
+          "ALL ITS KEYS ARE LOST if %s have empty disks".formatted(String.join(" and ", copies));
+    };
   }
 
   private void planPromotion(Overview.Part part) {

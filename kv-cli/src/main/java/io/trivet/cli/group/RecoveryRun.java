@@ -170,7 +170,11 @@ public final class RecoveryRun {
   /// Returns what is still not served. With an obstacle only the planned shards are waited for.
   private static List<String> promote(RecoveryPlan plan, Target target) throws IOException {
     List<String> problems = new ArrayList<>();
-    for (Overview.Part part : target.look().parts()) {
+    List<Overview.Part> parts = target.look().parts();
+    plan.promotions().stream()
+        .filter(each -> parts.stream().noneMatch(part -> part.number() == each.shard()))
+        .forEach(each -> problems.add("shard " + each.shard() + ": not in the cluster map yet"));
+    for (Overview.Part part : parts) {
       Promotion planned =
           plan.promotions().stream()
               .filter(each -> each.shard() == part.number())

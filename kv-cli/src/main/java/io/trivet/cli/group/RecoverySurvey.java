@@ -23,13 +23,34 @@ public record RecoverySurvey(
   private static final int TIMEOUT_MS = 10_000;
 
   /// One line of a node's CLUSTER QUORUMS.
+  ///
+  /// @param voters 0 if the node does not tell
+  /// @param shard 0 for the map and for a standalone group
+  /// @param copies that a rebuilt quorum continues with; empty if the node does not tell
+  /// @param isUnfinishedSplit whether it is a split's child that owns its slots and is not active
   record Quorum(
       String node,
       String groupId,
       boolean hasMajority,
       long rejoining,
       long version,
-      List<String> inSync) {}
+      List<String> inSync,
+      long voters,
+      int shard,
+      List<String> copies,
+      boolean isUnfinishedSplit) {
+
+    /// Of a group with fixed members.
+    Quorum(
+        String node,
+        String groupId,
+        boolean hasMajority,
+        long rejoining,
+        long version,
+        List<String> inSync) {
+      this(node, groupId, hasMajority, rejoining, version, inSync, 0, 0, List.of(), false);
+    }
+  }
 
   /// What a data member answers to FAILOVER FORCE.
   ///
@@ -96,7 +117,11 @@ public record RecoverySurvey(
                 number(fields, "majority") == 1,
                 number(fields, "rejoining"),
                 number(fields, "version"),
-                List.of(fields.getOrDefault("in_sync", "").split(",", -1))));
+                names(fields, "in_sync"),
+                fields.containsKey("voters") ? number(fields, "voters") : 0,
+                fields.containsKey("shard") ? (int) number(fields, "shard") : 0,
+                names(fields, "copies"),
+                "1".equals(fields.get("unfinished_split"))));
       }
       return found;
     } catch (IOException goneOrOlder) {
@@ -147,6 +172,11 @@ public record RecoverySurvey(
       case RespValue.Failure(String message) -> throw new IOException(message);
       default -> throw new IOException("unexpected reply " + reply);
     };
+  }
+
+  private static List<String> names(Map<String, String> fields, String name) {
+    String text = fields.getOrDefault(name, "");
+    return text.isEmpty() ? List.of() : List.of(text.split(",", -1));
   }
 
   private static long number(Map<String, String> fields, String name) throws IOException {

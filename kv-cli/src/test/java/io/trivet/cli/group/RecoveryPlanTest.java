@@ -152,6 +152,84 @@ final class RecoveryPlanTest {
         .containsExactly(new Rebuild("the map", "n2", "map-1"));
   }
 
+  @Test
+  void mapIsNotRebuiltWhileTheNodesThatMayKnowOfASplitAreDown() {
+    Stream.of("n1", "n2", "n3").forEach(node -> infos.put(node, Map.of("epoch", "0")));
+    quorums.add(new Quorum("n2", "map-1", false, 2, 7, List.of()));
+
+    assertThat(planOfShard(List.of("n3", "n4"), "n5").rebuilds()).isEmpty();
+
+    infos.put("n4", Map.of("epoch", "0"));
+    assertThat(planOfShard(List.of("n3", "n4"), "n5").rebuilds())
+        .containsExactly(new Rebuild("the map", "n2", "map-1"));
+  }
+
+  /// The shard was a standalone group, and has kept its id.
+  @Test
+  void twoOfFourLostVotesAreRebuiltFromTheNewerSurvivorOnceBothRun() {
+    List<String> copies = List.of("n1", "n2", "n4");
+    Stream.of("n1", "n3", "n4").forEach(node -> infos.put(node, Map.of("epoch", "0")));
+    quorums.add(new Quorum("n1", "main", false, 2, 7, copies, 4, 1, copies, false));
+    assertThat(planOfShard(copies, "n3").text()).contains("no majority; start n2");
+
+    infos.put("n2", Map.of("epoch", "0"));
+    quorums.add(new Quorum("n2", "main", false, 2, 8, copies, 4, 1, copies, false));
+    assertThat(planOfShard(copies, "n3").rebuilds())
+        .containsExactly(new Rebuild("shard 1", "n2", "main"));
+  }
+
+  @Test
+  void soleCopyThatIsEmptyLosesAllKeysAndACopyOutsideTheRosterIsNotAwaited() {
+    Stream.of("n1", "n2", "n3", "n4").forEach(node -> infos.put(node, Map.of("epoch", "0")));
+    quorums.add(new Quorum("n1", "main", false, 2, 7, List.of("n1"), 3, 1, List.of("n1"), false));
+    copies.add(new Copy(1, "n1", 0, 0, 0, 0, true));
+
+    RecoveryPlan plan = planOfShard(List.of("n1", "n4"), "n2", "n3");
+
+    assertThat(plan.text()).endsWith("ALL ITS KEYS ARE LOST");
+    assertThat(plan.promotions()).containsExactly(new Promotion(1, List.of("n1")));
+  }
+
+  @Test
+  void splitIsFinishedOnlyWhileTheNodesOfItsClonesRun() {
+    infos.put("n1", Map.of("member_role", "primary", "primary_serves", "1"));
+    quorums.add(new Quorum("n1", "child", true, 0, 0, List.of(), 0, 2, List.of("n1", "n2"), true));
+    assertThat(planOfShard(List.of("n1", "n2"), "n3").text()).contains("unfinished; start n2");
+
+    infos.put("n2", Map.of("epoch", "0"));
+    RecoveryPlan plan = planOfShard(List.of("n1", "n2"), "n3");
+
+    assertThat(plan.isSettled()).as("a split in progress gets time to finish").isFalse();
+    assertThat(plan.rebuilds()).containsExactly(new Rebuild("shard 2", "n1", "child"));
+    assertThat(plan.promotions()).containsExactly(new Promotion(2, List.of("n1", "n2")));
+  }
+
+  @Test
+  void shardWhoseMembersAreAllEmptyIsRebuiltBecauseItNeverBootstrapsAgain() {
+    for (String node : List.of("n3", "n4", "n5")) {
+      infos.put(node, Map.of("epoch", "0"));
+      assertThat(planOfShard(List.of("n4", "n5"), "n3").rebuilds()).isEmpty();
+      quorums.add(new Quorum(node, "main", false, 2, 0, List.of(), 3, 1, List.of(), false));
+    }
+
+    RecoveryPlan plan = planOfShard(List.of("n4", "n5"), "n3");
+
+    assertThat(plan.rebuilds()).containsExactly(new Rebuild("shard 1", "n4", "shard:1"));
+    assertThat(plan.promotions()).containsExactly(new Promotion(1, List.of("n4", "n5")));
+    assertThat(plan.text()).contains("ALL ITS KEYS ARE LOST");
+  }
+
+  /// Of five nodes with one shard, whose metadata voters are n1 to n3.
+  private RecoveryPlan planOfShard(List<String> holders, String... voters) {
+    GroupSurvey all =
+        new GroupSurvey(Stream.of("n1", "n2", "n3", "n4", "n5").map(this::view).toList());
+    GroupSurvey shard = new GroupSurvey(holders.stream().map(id -> view(id, false)).toList());
+    List<Overview.Part> parts = List.of(new Overview.Part(1, shard, List.of(voters)));
+    Overview overview =
+        new Overview(Overview.of(all).nodes(), parts, List.of("n1", "n2", "n3"), 3, "");
+    return new RecoveryPlan(new RecoverySurvey(overview, List.of(), quorums, copies));
+  }
+
   private RecoveryPlan planOfFiveVoters() {
     List<String> voters = List.of("n1", "n2", "n3", "n4", "n5");
     GroupSurvey all = new GroupSurvey(voters.stream().map(this::view).toList());
@@ -189,8 +267,12 @@ final class RecoveryPlanTest {
   }
 
   private MemberView view(String node) {
+    return view(node, node.equals("n3"));
+  }
+
+  private MemberView view(String node, boolean isVoter) {
     ServerAddress address = new ServerAddress("127.0.0.1", 1);
-    GroupMember member = new GroupMember(node, node.equals("n3"), address, address);
+    GroupMember member = new GroupMember(node, isVoter, address, address);
     return infos.containsKey(node)
         ? new MemberView(member, infos.get(node), "")
         : new MemberView(member, Map.of(), "does not answer");

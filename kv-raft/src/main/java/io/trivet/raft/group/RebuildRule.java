@@ -1,7 +1,10 @@
 package io.trivet.raft.group;
 
+import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.ConfigVersion;
 import io.trivet.raft.GroupConfig;
+import io.trivet.raft.InSyncSet;
+import io.trivet.raft.LogPosition;
 import io.trivet.raft.NodeId;
 
 /// The configuration with which a lost quorum continues (I1, ADR 0042).
@@ -33,6 +36,17 @@ public final class RebuildRule {
       throw new IllegalArgumentException("a group that was never bootstrapped cannot be rebuilt");
     }
     return last.withEpoch(at, primary, last.inSync()).forced();
+  }
+
+  /// A stand-in for the last configuration, if no member has any.
+  ///
+  /// @param version the newest that the group is known to have reached
+  /// @param inSync members that no disk has
+  public static GroupConfig unknown(long version, InSyncSet inSync, CommitPolicy policy) {
+    int epoch = Math.toIntExact(1 + version / SKIPPED_VERSIONS * SKIPPED_EPOCHS);
+    ConfigVersion at = new ConfigVersion(epoch, version + 1);
+    return new GroupConfig(
+        at, inSync.nodes().getFirst(), false, inSync, policy, LogPosition.START, 0);
   }
 
   /// Whether the quorum was rebuilt between two versions. Ordinary changes would need more than a

@@ -32,6 +32,7 @@ final class AdmissionRequests {
 
   /// A member has asked.
   void note(PeerAddress member, long nowNs) {
+    newest.values().removeIf(request -> nowNs - request.atNs() >= freshNs);
     newest.put(member.node(), new Request(member, nowNs));
   }
 

@@ -6,6 +6,7 @@ import io.trivet.raft.MalformedConfigException;
 import io.trivet.raft.Outcome;
 import io.trivet.raft.ProposalCodec;
 import io.trivet.raft.Roster;
+import io.trivet.raft.RosterEntry;
 import io.trivet.raft.group.GroupConfigMachine;
 import io.trivet.raft.group.RebuildRule;
 import java.util.List;
@@ -63,6 +64,18 @@ record ConfigDecider() implements Decider<GroupConfig, Outcome> {
         .filter(entry -> entry.hasVote() == hasVote)
         .map(entry -> PeerAddress.of(entry.peer(), entry.hasCopy()))
         .toList();
+  }
+
+  @Override
+  public long enlistedVersion(GroupConfig config, PeerAddress member) {
+    Roster roster = config.roster();
+    return roster == null
+        ? 0
+        : roster.entries().stream()
+            .filter(entry -> entry.peer().equals(member.node()))
+            .mapToLong(RosterEntry::enlistedVersion)
+            .findAny()
+            .orElse(0);
   }
 
   @Override

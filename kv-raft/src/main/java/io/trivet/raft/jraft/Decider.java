@@ -37,6 +37,11 @@ interface Decider<S, O> {
   /// The members that a state asks for; null if the group keeps those that it was configured with.
   @Nullable TargetMembers target(S state);
 
+  /// The version of the state that enlisted a member's node; 0 for a founder or a stranger.
+  default long enlistedVersion(S state, PeerAddress member) {
+    return 0;
+  }
+
   /// The number of the state's format in a [SealedFile].
   int fileKind();
 

@@ -103,6 +103,11 @@ public final class JRaftConfigQuorum implements ConfigQuorum {
             .collect(Collectors.toSet()));
   }
 
+  @Override
+  public void enlisted(long enlistedVersion) {
+    raft.reconciler().enlisted(enlistedVersion);
+  }
+
   /// The node's map now names these members. This one contacts them until the group has accepted
   /// it.
   public void contact(List<PeerAddress> members) {

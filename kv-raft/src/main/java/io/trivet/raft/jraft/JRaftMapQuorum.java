@@ -220,7 +220,8 @@ public final class JRaftMapQuorum implements MapQuorum {
   @Override
   public @Nullable List<NodeId> actualKeepers() {
     RaftQuorum<ClusterMap, MapOutcome> raft = raft();
-    MemberSet members = raft == null ? null : raft.member().settled();
+    MemberSet members =
+        raft == null || raft.reconciler().isChanging() ? null : raft.member().settled();
     if (raft == null || members == null) {
       return null;
     }

@@ -1,7 +1,7 @@
 package io.trivet.raft.jraft;
 
-import io.trivet.raft.peer.Origin;
 import io.trivet.raft.peer.KnownPeers;
+import io.trivet.raft.peer.Origin;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// reuse.
 ///
 /// It holds the node's private key, so only the owner may read it. An empty file beside it, with
-/// `-guarded` after the name, is the mark of [#markGuarded]. Another, with `-origin`, tells
-/// the directory from its copies.
+/// `-guarded` after the name, is the mark of [#markGuarded]. Another, with `-origin`, tells the
+/// directory from its copies.
 ///
 /// Threads: one writer at a time.
 public final class KnownPeersFile implements KnownPeers.Store {

@@ -59,10 +59,7 @@ final class MemberDoor implements JoinProcessor.Door {
 
   @Override
   public void admit(PeerAddress member, Consumer<Status> done) {
-    if (requests.isConfigured(member)
-        || storage.memberships().newest().members().hasVoterAt(member)) {
-      requests.note(member, System.nanoTime());
-    }
+    requests.note(member, System.nanoTime()); // this member may have missed its enlistment
     if (member.generation() == 0) {
       done.accept(new Status(RaftError.EPERM, "generation 0 is for founders"));
     } else if (!isAdmitting.compareAndSet(false, true)) {

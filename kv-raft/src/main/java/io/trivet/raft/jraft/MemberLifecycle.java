@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,7 +46,13 @@ final class MemberLifecycle<S, O> implements ProgressExchange.Local, AutoCloseab
       RaftMember member,
       ProposalSender sender,
       Admission admission,
-      ElectionPace pace) {
+      ElectionPace pace,
+      Consumer<byte[]> proposer) {
+
+    /// The version that enlisted its node, by the state that is applied here.
+    long enlistedVersion() {
+      return machine.decider().enlistedVersion(machine.state(), self);
+    }
 
     /// Whether the committed membership has it as a voter, as far as it has seen.
     boolean isMember() {
@@ -166,18 +173,20 @@ final class MemberLifecycle<S, O> implements ProgressExchange.Local, AutoCloseab
 
   /// Continues as the only member of a new quorum, with the newest state in this member's files.
   ///
+  /// @param continuation makes the new quorum's first state of that one
   /// @throws IOException if the files could not be rewritten; the member runs again all the same
-  synchronized void rebuild() throws IOException {
+  synchronized void rebuild(UnaryOperator<S> continuation) throws IOException {
     Running<S, O> former = running;
     if (isClosed || former == null) {
       throw new IOException("this member is not running");
     }
     Decider<S, O> decider = former.machine().decider();
     Salvage<S> salvage = Salvage.read(storage, decider);
+    S rebuilt = continuation.apply(salvage.state());
     try {
       stop();
       PeerAddress next = settings.self().withNewGeneration(random);
-      Path aside = salvage.rebuild(settings.as(storage.self()), next, decider);
+      Path aside = salvage.rebuild(settings.as(storage.self()), next, decider, rebuilt);
       LOG.warn(
           "lost quorum rebuilt by an operator from this member alone; changes that it never"
               + " received are lost group={} version={} keptAs={}",

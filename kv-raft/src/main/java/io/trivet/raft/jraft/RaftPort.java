@@ -13,9 +13,11 @@ import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.netty.channel.Channel;
 import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.trivet.raft.NodeId;
 import io.trivet.raft.QuorumRecovery;
 import io.trivet.raft.jraft.JoinProcessor.Door;
 import io.trivet.raft.jraft.ProposeProcessor.LocalLog;
+import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.peer.PeerProtocol;
 import io.trivet.raft.peer.PeerPulse;
 import io.trivet.raft.peer.PeerTransport;
@@ -23,6 +25,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// Raft on a node's peer port, for all groups in which the node takes part.
 ///
@@ -101,6 +105,15 @@ public final class RaftPort implements AutoCloseable {
   /// What an operator can ask of the members on this port when a quorum may be lost.
   public QuorumRecovery recovery() {
     return lostQuorums;
+  }
+
+  /// The same on a cluster node.
+  ///
+  /// @param maps the newest that the node has
+  /// @param propose sends the next map to the metadata voters; must not block
+  public QuorumRecovery recovery(
+      NodeId self, Supplier<ClusterMap> maps, Consumer<ClusterMap> propose) {
+    return new ClusterRecovery(lostQuorums, self, maps, propose);
   }
 
   /// The groups from which this node has retired a member.

@@ -146,7 +146,8 @@ final class RaftQuorum<S, O> implements AutoCloseable {
         member,
         new ProposalSender(settings, machine, member, peers, callbacks),
         admission,
-        new ElectionPace(settings.electionTimeoutMs(), pulse, member::electionTimeout));
+        new ElectionPace(settings.electionTimeoutMs(), pulse, member::electionTimeout),
+        proposal -> propose(proposal, _ -> {}));
   }
 
   private Running<S, O> running() {
@@ -171,6 +172,11 @@ final class RaftQuorum<S, O> implements AutoCloseable {
   /// The other members.
   KnownMembers known() {
     return known;
+  }
+
+  /// What makes Raft's membership follow the state.
+  Reconciler reconciler() {
+    return reconciler;
   }
 
   /// See [Reconciler#report].

@@ -56,13 +56,14 @@ final class Reconciler implements AutoCloseable {
   private final AtomicBoolean isRefreshing = new AtomicBoolean();
   private volatile Fetched fetched = new Fetched(null, System.nanoTime() - REFRESH_NS);
   private volatile boolean isClosed;
+  private volatile boolean isChanging;
+  private volatile long enlistedVersion;
   private Future<?> nextRound = CompletableFuture.completedFuture(null);
   private @Nullable TargetMembers target;
   private long targetIndex;
   private long progressNs = System.nanoTime();
   private long demandNs = System.nanoTime() - ACTIVE_NS;
   private long retryNs = System.nanoTime();
-  private boolean isChanging;
   private @Nullable MembershipReport report;
 
   /// The leader's report, and when it was asked for.
@@ -98,11 +99,26 @@ final class Reconciler implements AutoCloseable {
     thread.execute(this::demand);
   }
 
+  /// See [io.trivet.raft.ConfigQuorum#enlisted].
+  void enlisted(long version) {
+    enlistedVersion = version;
+  }
+
+  /// Whether this member has begun a change. The library writes its first entry only after a new
+  /// voter has caught up, so the log may not show the change yet.
+  boolean isChanging() {
+    return isChanging;
+  }
+
   /// Answers the leader's poll.
   void answerPoll(Consumer<ErrorResponse> answer) {
     thread.execute(() -> {
       lifecycle.restartIfPromoted();
-      answer.accept(running().member().progress().encode());
+      Running<?, ?> running = running();
+      MemberProgress own = running.member().progress(); // first: the state is then no older
+      boolean isObsolete = running.enlistedVersion() > Math.max(0, enlistedVersion);
+      answer.accept(
+          (isObsolete ? new MemberProgress(own.generation(), own.term(), 0, 0) : own).encode());
     });
   }
 

@@ -66,14 +66,15 @@ record Salvage<S>(S state, long lastIndex, long term) {
   ///
   /// @param settings of the member under its present generation
   /// @param next the member under a generation that was never used
+  /// @param rebuilt the state with which the quorum continues
   /// @return where a copy of the old directory is kept
-  Path rebuild(QuorumSettings settings, PeerAddress next, Decider<S, ?> decider)
+  Path rebuild(QuorumSettings settings, PeerAddress next, Decider<S, ?> decider, S rebuilt)
       throws IOException {
     try (RaftDirectory directory =
         RaftDirectory.open(settings.directory(), settings.groupId(), settings.self())) {
       Path aside = directory.copyAside();
       directory.reassign(settings.groupId(), next, term + SKIPPED_TERMS);
-      writeSnapshot(directory.snapshots(), next, decider);
+      writeSnapshot(directory.snapshots(), next, decider, rebuilt);
       try (RaftLogFile log = directory.openLog()) {
         log.reset(lastIndex + 2);
       }
@@ -81,7 +82,7 @@ record Salvage<S>(S state, long lastIndex, long term) {
     }
   }
 
-  private void writeSnapshot(Path snapshots, PeerAddress only, Decider<S, ?> decider)
+  private void writeSnapshot(Path snapshots, PeerAddress only, Decider<S, ?> decider, S rebuilt)
       throws IOException {
     LocalSnapshotStorage storage =
         new LocalSnapshotStorage(snapshots.toString(), null, new RaftOptions());
@@ -90,7 +91,7 @@ record Salvage<S>(S state, long lastIndex, long term) {
       throw new IOException("no snapshot can be written in " + snapshots);
     }
     new SealedFile(Path.of(writer.getPath(), SnapshotFiles.STATE), decider.fileKind())
-        .replace(ByteBuffer.wrap(decider.encode(decider.rebuilt(state))));
+        .replace(ByteBuffer.wrap(decider.encode(rebuilt)));
     writer.addFile(SnapshotFiles.STATE);
     writer.saveMeta(
         SnapshotMeta.newBuilder()

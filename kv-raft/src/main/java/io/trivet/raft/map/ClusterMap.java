@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// @param clusterId names the cluster for all time: 40 hexadecimal digits
 /// @param version grows by one with each change, and jumps at a recovery ([#recovered])
 /// @param isElastic whether it has format 2. In format 1 nodes, members and slots never change
-/// @param keepers the nodes that vote on changes, as last recorded
+/// @param keepers the nodes that vote on changes, as last recorded, and those that were wanted
+///   until this version
 /// @param wantedKeepers those that should: an odd number
 /// @param nodes in the order in which they came
 /// @param removed former nodes

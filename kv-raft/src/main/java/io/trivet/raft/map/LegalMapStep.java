@@ -35,13 +35,17 @@ final class LegalMapStep {
         "peer version 3 must be committed before format 2");
     require(after.lastShard() >= before.lastShard(), "the last shard's number cannot fall");
     require(after.removed().containsAll(before.removed()), "a removed node stays removed");
+    require(
+        before.wantedKeepers().stream().allMatch(after::runsKeeper),
+        "a wanted metadata voter may have a vote, so it must be recorded before it leaves");
     before.nodes().forEach(this::checkNode);
     Map<Integer, MapShard> added = new HashMap<>();
     after.allShards().forEach(shard -> added.put(shard.number(), shard));
     before.allShards().forEach(shard -> checkShard(shard, added.remove(shard.number())));
     for (MapShard shard : added.values()) {
       require(
-          shard.state() == State.PENDING && shard.number() > before.lastShard(),
+          shard.state() == State.PENDING
+              && (shard.number() > before.lastShard() || before.recovery() > 0), // LostSplits
           "new shard " + shard.number() + " must be pending, with a number never used");
     }
     Operation open = before.openOperation();

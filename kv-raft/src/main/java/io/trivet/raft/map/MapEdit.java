@@ -1,6 +1,7 @@
 package io.trivet.raft.map;
 
 import io.trivet.raft.NodeId;
+import io.trivet.raft.SlotRange;
 import io.trivet.raft.map.MapShard.Versions;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -97,6 +98,13 @@ public final class MapEdit {
         shard.withVersions(new Versions(version, old.reported(), old.roster(), old.preferred())));
   }
 
+  /// Gives a child that is bootstrapped the slots that its parent has kept for it.
+  public MapEdit activate(MapShard child) {
+    MapShard parent = shard(child.parent());
+    SlotRange lower = new SlotRange(parent.range().first(), child.range().first() - 1);
+    return put(child.withState(MapShard.State.ACTIVE)).intend(parent.withRange(lower));
+  }
+
   /// Changes to format 2. A node that has no block of ports gets those that format 1 implies, since
   /// no others may be published.
   public MapEdit elastic() {
@@ -147,6 +155,10 @@ public final class MapEdit {
 
   MapShard shard(int number) {
     return Objects.requireNonNull(shards.get(number));
+  }
+
+  boolean hasShard(int number) {
+    return shards.containsKey(number);
   }
 
   /// Children included, by number.

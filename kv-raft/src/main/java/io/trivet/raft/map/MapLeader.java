@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What the leader of the map's quorum does next: a function of the committed map, its observations
@@ -48,6 +49,9 @@ public final class MapLeader {
     recordAddresses(edit, seen);
     PortBlocks.fit(edit, seen);
     ShardReports.record(edit, seen, nowEpochMs);
+    if (map.recovery() > 0) {
+      LostSplits.restore(edit, seen);
+    }
     operation.complete();
     moveKeepers(map, edit, seen, repairs.isPaused() ? Long.MAX_VALUE : repairAfterMs);
     repairs.withdraw();
@@ -99,9 +103,10 @@ public final class MapLeader {
     edit.wantedKeepers(wanted);
     List<NodeId> actual = seen.keepers();
     if (actual == null || actual.isEmpty() || !actual.stream().allMatch(edit::hasNode)) {
+      edit.keepers(withUnwanted(map.keepers(), map, wanted));
       return;
     }
-    edit.keepers(actual);
+    edit.keepers(withUnwanted(actual, map, wanted));
     Set<NodeId> stable = Set.copyOf(actual);
     if (stable.equals(Set.copyOf(wanted)) && stable.equals(Set.copyOf(map.wantedKeepers()))) {
       for (MapNode node : map.nodes()) {
@@ -110,5 +115,13 @@ public final class MapLeader {
         }
       }
     }
+  }
+
+  /// A node in neither list deletes its vote. Raft may be adding one that is no longer wanted, so
+  /// it counts as a keeper until a later observation shows that it is none.
+  private static List<NodeId> withUnwanted(
+      List<NodeId> keepers, ClusterMap map, List<NodeId> wanted) {
+    Stream<NodeId> unwanted = map.wantedKeepers().stream().filter(id -> !wanted.contains(id));
+    return Stream.concat(keepers.stream(), unwanted).toList();
   }
 }

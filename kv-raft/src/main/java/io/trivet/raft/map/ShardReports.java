@@ -2,7 +2,6 @@ package io.trivet.raft.map;
 
 import io.trivet.raft.NodeId;
 import io.trivet.raft.ShardState;
-import io.trivet.raft.SlotRange;
 import io.trivet.raft.map.MapShard.State;
 import java.util.List;
 
@@ -35,15 +34,16 @@ final class ShardReports {
     MapShard parent = edit.shard(child.parent());
     ShardStatus ofChild = seen.shard(child.number());
     ShardStatus ofParent = seen.shard(parent.number());
-    if (ofChild != null && ofChild.state().range().equals(child.range())) {
-      edit.put(child.withState(State.ACTIVE));
-      edit.intend(
-          parent.withRange(new SlotRange(parent.range().first(), child.range().first() - 1)));
-    } else if (child.state() == State.CANCELLED
-        && ofParent != null
-        && isAborted(ofParent.state(), parent, child)) {
-      edit.dropShard(child.number());
-      edit.intend(parent);
+    // A child of a map that was recovered may have split since.
+    if (ofChild != null && ofChild.state().range().first() == child.range().first()) {
+      edit.activate(child);
+    } else if (ofParent != null && isAborted(ofParent.state(), parent, child)) {
+      if (child.state() == State.CANCELLED) {
+        edit.dropShard(child.number());
+        edit.intend(parent);
+      } else {
+        Moves.cancelSplit(edit, parent); // the rebuild of the parent's quorum has barred it
+      }
     }
   }
 

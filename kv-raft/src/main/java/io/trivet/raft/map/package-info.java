@@ -8,6 +8,8 @@
 /// - A new cluster: [FirstMap] and [Placement].
 /// - Changes: [Planner] answers operators, and [MapLeader] runs their operations and all repairs,
 ///   both from [Observations].
+/// - After a lost quorum: [ShardRebuild] corrects a shard by the map, and [LostSplits] the map by
+///   the shards.
 ///
 /// Threads: public types are immutable, except for [MapEdit] and the quorum.
 @NullMarked

@@ -76,9 +76,8 @@ public final class PeerLocations {
     return peer != null && isBeating.test(peer);
   }
 
-  /// What this node says in a `hello`. A directory that was restored from a backup, or is a
-  /// copy of another, announces no new address: it would take over whenever the original
-  /// is down.
+  /// What this node says in a `hello`. A directory that was restored from a backup, or is a copy of
+  /// another, announces no new address: it would take over whenever the original is down.
   Announcement announcement(@Nullable NodeAddress dialed) {
     if (discovery == null) {
       return Announcement.NONE;

@@ -1,6 +1,5 @@
 package io.trivet.raft.agent;
 
-import io.trivet.raft.Shards;
 import static io.trivet.raft.Configs.A;
 import static io.trivet.raft.Configs.B;
 import static io.trivet.raft.Configs.member;
@@ -14,6 +13,7 @@ import io.trivet.raft.Configs;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.Outcome;
 import io.trivet.raft.Proposal;
+import io.trivet.raft.Shards;
 import io.trivet.raft.WritePolicy;
 import io.trivet.raft.group.GroupConfigMachine;
 import io.trivet.raft.group.Lineage;

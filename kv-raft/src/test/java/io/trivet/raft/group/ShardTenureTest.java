@@ -1,7 +1,5 @@
 package io.trivet.raft.group;
 
-import io.trivet.raft.Shards;
-import io.trivet.raft.RosterChange;
 import static io.trivet.raft.Configs.A;
 import static io.trivet.raft.Configs.B;
 import static io.trivet.raft.Configs.V;
@@ -20,9 +18,11 @@ import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.Proposal;
+import io.trivet.raft.RosterChange;
 import io.trivet.raft.RosterChange.GrantVote;
 import io.trivet.raft.RosterChange.Retire;
 import io.trivet.raft.RosterChange.SetCopy;
+import io.trivet.raft.Shards;
 import io.trivet.raft.WritePolicy;
 import org.junit.jupiter.api.Test;
 

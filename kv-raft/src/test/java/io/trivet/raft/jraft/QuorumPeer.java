@@ -76,6 +76,11 @@ final class QuorumPeer implements AutoCloseable {
     return port.raft.recovery();
   }
 
+  /// Its node's port, for the members of other groups.
+  RaftPort port() {
+    return port.raft;
+  }
+
   /// What the metrics of its node show.
   VoteHealth votes() {
     return port.raft.votes();

@@ -9,6 +9,7 @@ import io.trivet.raft.Proposal;
 import io.trivet.raft.QuorumRecovery;
 import io.trivet.raft.RaftMembership;
 import io.trivet.raft.Roster;
+import io.trivet.raft.RosterChange;
 import io.trivet.raft.RosterChange.GrantVote;
 import io.trivet.raft.RosterChange.Retire;
 import io.trivet.raft.RosterChange.RevokeVote;
@@ -145,6 +146,26 @@ final class ReconcilerTest {
     assertThat(peers.raft(0).member().members().learners()).hasSize(1);
 
     newcomer.hears(true);
+    Await.until("it votes", () -> peers.running.get(0).quorum.membership().matches(roster));
+  }
+
+  /// Its host is about to delete that vote, so the leader must not count on it.
+  @Test
+  void aNodeThatIsEnlistedAgainGetsNoVoteUnderItsFormerEnlistment() throws Exception {
+    peers.lead(0);
+    QuorumPeer former = peers.enlist(false);
+    peers.settle(new Retire(former.node), 0);
+    peers.change(new RosterChange.Enlist(peers.member(NEWCOMER, false)));
+    Roster roster = peers.change(new GrantVote(former.node));
+    Await.until("it has applied that", () -> roster.equals(peers.raft(NEWCOMER).state().roster()));
+    Await.until("the others have it", () -> isReported(roster, 0, 1, 2));
+
+    CompletableFuture<Object> polled = new CompletableFuture<>();
+    peers.raft(NEWCOMER).reconciler().answerPoll(polled::complete);
+    assertThat(MemberProgress.decode(polled.get(20, TimeUnit.SECONDS)).applied()).isZero();
+    assertThat(peers.raft(0).member().members().voters()).hasSize(3);
+
+    former.quorum.enlisted(roster.find(former.node).enlistedVersion());
     Await.until("it votes", () -> peers.running.get(0).quorum.membership().matches(roster));
   }
 

@@ -29,6 +29,10 @@ final class RosterPeers implements AutoCloseable {
   static final int NEWCOMER = 3;
 
   final Map<Integer, QuorumPeer> running = new ConcurrentSkipListMap<>();
+
+  /// What each member's host has recorded.
+  private final Map<Integer, Long> enlistments = new ConcurrentSkipListMap<>();
+
   private final List<PeerAddress> addresses = new ArrayList<>();
   private final Path parent;
   private final int electionTimeoutMs;
@@ -54,11 +58,11 @@ final class RosterPeers implements AutoCloseable {
     PeerAddress self =
         FreshMember.join(
             ThreePeers.GROUP, addresses.get(index), directory(index), ThreadLocalRandom.current());
-    List<PeerAddress> founders = addresses.subList(0, NEWCOMER);
     QuorumPeer peer =
         new QuorumPeer(
             new QuorumSettings(
-                ThreePeers.GROUP, self, founders, directory(index), electionTimeoutMs, 1_000));
+                ThreePeers.GROUP, self, founders(), directory(index), electionTimeoutMs, 1_000));
+    peer.quorum.enlisted(enlistments.getOrDefault(index, 0L));
     running.put(index, peer);
     return peer;
   }
@@ -86,6 +90,11 @@ final class RosterPeers implements AutoCloseable {
 
   ShardMember member(int index, boolean hasCopy) {
     return new ShardMember(node(index), addresses.get(index).node(), hasCopy);
+  }
+
+  /// The members that have bootstrapped the shard.
+  List<PeerAddress> founders() {
+    return addresses.subList(0, NEWCOMER);
   }
 
   RaftQuorum<GroupConfig, Outcome> raft(int index) {
@@ -130,7 +139,7 @@ final class RosterPeers implements AutoCloseable {
 
   /// Starts the newcomer and waits until it is a learner.
   QuorumPeer enlist(boolean hasCopy) throws Exception {
-    change(new RosterChange.Enlist(member(NEWCOMER, hasCopy)));
+    enlistments.put(NEWCOMER, change(new RosterChange.Enlist(member(NEWCOMER, hasCopy))).version());
     QuorumPeer peer = start(NEWCOMER);
     Await.until("it is a learner", peer.quorum::isAdmitted);
     return peer;

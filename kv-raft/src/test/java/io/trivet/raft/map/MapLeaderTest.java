@@ -197,4 +197,60 @@ final class MapLeaderTest {
     cluster.settle();
     assertThat(cluster.shards.get(1).config().roster().copies()).hasSize(2);
   }
+
+  /// Each shard has split twice since the recovered map.
+  @Test
+  void splitsThatOnlyALostMapKnewReturnFromTheReportsOfTheirChildren() throws PlacementException {
+    assertRecoversSplits(6, true);
+  }
+
+  @Test
+  void aLostChildThatDoesNotRunReturnsFromTheReportOfItsParent() throws PlacementException {
+    assertRecoversSplits(4, false);
+  }
+
+  private static void assertRecoversSplits(int shards, boolean childrenRun)
+      throws PlacementException {
+    SimCluster cluster = SimCluster.of(SampleMap.nodes(3), 2, 1);
+    ClusterMap survivors = cluster.map;
+    cluster.run(planner -> planner.reshard(shards));
+
+    cluster.runsUnlistedShards = childrenRun;
+    cluster.recover(survivors);
+    cluster.settle();
+
+    assertThat(cluster.map.shards()).hasSize(shards);
+  }
+
+  @Test
+  void aPendingChildThatItsParentHasBarredIsCancelledAndTheSplitRepeated()
+      throws PlacementException {
+    SimCluster cluster = SimCluster.of(SampleMap.nodes(3), 1, 1);
+    cluster.request(planner -> planner.reshard(2));
+    cluster.runUntil(() -> !cluster.map.pending().isEmpty());
+
+    cluster.shards.get(1).rebuild(cluster.map);
+    cluster.settle();
+
+    assertThat(cluster.map.shards()).extracting(MapShard::number).containsExactly(1, 3);
+  }
+
+  /// Raft may have added it by the time the new map is committed.
+  @Test
+  void aWantedKeeperThatIsDrainedKeepsItsVoteUntilRaftIsSeenWithoutIt() throws PlacementException {
+    SimCluster cluster = SimCluster.of(SampleMap.nodes(3), 1, 1);
+    cluster.add(4, "");
+    cluster.add(5, "");
+    Observations seen = cluster.observe();
+    cluster.commit(MapLeader.step(cluster.map, seen, REPAIR_AFTER_MS, 0).next());
+    assertThat(cluster.map.wantedKeepers()).contains(node(5));
+    cluster.request(planner -> planner.removeNode(node(5)));
+
+    cluster.commit(MapLeader.step(cluster.map, seen, REPAIR_AFTER_MS, 0).next());
+
+    assertThat(cluster.map.wantedKeepers()).doesNotContain(node(5));
+    assertThat(cluster.map.runsKeeper(node(5))).isTrue();
+    cluster.settle();
+    assertThat(cluster.map.node(node(5))).isNull();
+  }
 }

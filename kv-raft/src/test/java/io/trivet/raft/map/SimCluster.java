@@ -35,6 +35,9 @@ final class SimCluster {
   boolean isImporting;
   int minInSync = 1;
 
+  /// A node that restarts does not start the members of shards that its map lacks.
+  boolean runsUnlistedShards = true;
+
   /// A failover changes who sends, so transfers are only counted without further faults.
   boolean countsTransfers = true;
 
@@ -181,7 +184,7 @@ final class SimCluster {
       ClusterMap known = random.nextInt(4) == 0 && previous.shard(number) != null ? previous : map;
       SimShard shard = shards.get(number);
       MapShard listed = known.shard(number);
-      if (!shard.isIdle(listed, up)) {
+      if (listed != null && !shard.isIdle(listed, up)) {
         shard.tick(known.intent(listed), up, random);
       }
       SplitRecord split = shard.config().shard() == null ? null : shard.config().shard().split();
@@ -222,7 +225,8 @@ final class SimCluster {
     Map<Integer, ShardStatus> reports = new HashMap<>();
     shards.forEach((number, shard) -> {
       GroupConfig config = shard.config();
-      if (config.shard() != null && shard.hasPrimary(up)) {
+      boolean runs = runsUnlistedShards || map.shard(number) != null;
+      if (runs && config.shard() != null && shard.hasPrimary(up)) {
         reports.put(
             number,
             new ShardStatus(
@@ -252,7 +256,7 @@ final class SimCluster {
         }
       }
     }
-    assertThat(map.nodes().stream().map(MapNode::id).toList().containsAll(keepers)).isTrue();
+    assertThat(keepers).as("a keeper that is in neither list retires").allMatch(map::runsKeeper);
   }
 
   /// A transfer starts only between nodes that the leader saw idle.

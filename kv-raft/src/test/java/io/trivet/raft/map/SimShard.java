@@ -64,6 +64,11 @@ final class SimShard {
     return config;
   }
 
+  /// Its quorum is rebuilt, and a pending child was not bootstrapped.
+  void rebuild(ClusterMap map) {
+    config = new ShardRebuild(map, map.shard(1), config.primary()).rebuilt(config, false);
+  }
+
   List<NodeId> members() {
     return config.roster().entries().stream().map(RosterEntry::node).toList();
   }

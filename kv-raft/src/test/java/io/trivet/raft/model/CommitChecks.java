@@ -34,7 +34,8 @@ final class CommitChecks {
       case Resume _ -> resumes(state, group, proposer);
       default -> {}
     }
-    if (proposal instanceof Force || (isAsynchronousFailover(before, proposal) && !group.hasSoleCopy)) {
+    if (proposal instanceof Force
+        || (isAsynchronousFailover(before, proposal) && !group.hasSoleCopy)) {
       group.acknowledged = group.acknowledged.commonPrefix(proposer.log);
     }
   }

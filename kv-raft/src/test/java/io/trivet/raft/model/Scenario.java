@@ -1,12 +1,12 @@
 package io.trivet.raft.model;
 
-import java.util.stream.Stream;
 import io.trivet.raft.AckLevel;
 import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.WritePolicy;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// The bounds of one search of [ShardModel].
 ///

@@ -23,7 +23,8 @@ final class ShardGroup {
   /// What clients were told is committed, less what a fault was entitled to lose.
   ModelLog acknowledged = ModelLog.EMPTY;
 
-  /// Whether the shard is to have one copy throughout; no fault may then lose an acknowledged write.
+  /// Whether the shard is to have one copy throughout; no fault may then lose an acknowledged
+  /// write.
   boolean hasSoleCopy;
 
   ShardGroup(ShardNode[] nodes, List<Ref<GroupConfig>> history) {

@@ -90,6 +90,11 @@ final class SharedQuorum {
     }
 
     @Override
+    public void enlisted(long enlistedVersion) {
+      quorum.enlisted(enlistedVersion);
+    }
+
+    @Override
     public void close() {
       remove(own);
     }

@@ -1,6 +1,5 @@
 package io.trivet.server.net;
 
-import java.nio.charset.StandardCharsets;
 import io.trivet.server.command.Answer;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -9,6 +8,7 @@ import io.trivet.server.session.LocalMember;
 import io.trivet.server.session.Outbox;
 import io.trivet.server.session.Session;
 import io.trivet.server.view.ClusterAccess;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -20,6 +20,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -248,7 +249,11 @@ final class ClusterNode implements ServingPart, MapAccess {
   @Override
   public QuorumRecovery quorums() {
     PeerSide side = peers.side();
-    return side == null ? QuorumRecovery.NONE : side.raft().recovery();
+    return side == null
+        ? QuorumRecovery.NONE
+        : side.raft()
+            .recovery(
+                table.self(), () -> Objects.requireNonNull(table.facts().map()), peers::propose);
   }
 
   @Override

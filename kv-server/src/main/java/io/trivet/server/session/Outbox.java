@@ -1,6 +1,5 @@
 package io.trivet.server.session;
 
-import java.util.Objects;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.CompositeByteBuf;
@@ -9,6 +8,7 @@ import io.trivet.server.commit.ReplyGate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The replies of one connection, in order, in batches that each wait for a sequence.

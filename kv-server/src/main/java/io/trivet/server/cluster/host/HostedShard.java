@@ -60,6 +60,13 @@ final class HostedShard {
     return running == null ? null : running.rosterStatus();
   }
 
+  /// Tells the vote which enlistment the directory records.
+  void tellEnlistment() {
+    if (quorum != null && stored != null) {
+      quorum.enlisted(stored.enlistedVersion());
+    }
+  }
+
   /// Notes a committed configuration, unless a newer one is known.
   void observed(GroupConfig config) {
     if (config.at().isAfter(committed.at())) {

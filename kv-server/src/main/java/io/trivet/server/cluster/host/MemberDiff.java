@@ -126,8 +126,14 @@ final class MemberDiff {
         stored.data() == Data.DOUBTFUL
             || (stored.hasCopy()
                 && (RetentionRule.ofCopy(roster, self, stored.copyVersion()) != Retention.DELETE
-                    || isInSyncSince(roster)));
+                    || isInSyncSince(roster)
+                    || mayBeNewerThanTheMap(stored)));
     return new MemberStep.Retire(map.groupId(shard), roster.version(), keepsData);
+  }
+
+  /// A copy without a record may come from a move that a recovery of the map has lost.
+  private boolean mayBeNewerThanTheMap(StoredMember stored) {
+    return !stored.isEnlisted() && map.recovery() > 0;
   }
 
   private boolean isInSyncSince(Roster roster) {

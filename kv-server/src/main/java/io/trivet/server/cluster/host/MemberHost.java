@@ -300,6 +300,7 @@ public final class MemberHost {
 
   private void stored(HostedShard shard, StoredMember next) {
     shard.stored = next;
+    shard.tellEnlistment();
     shard.failures = 0;
     finish(shard);
   }
@@ -369,6 +370,7 @@ public final class MemberHost {
   private void watch(HostedShard shard, ConfigQuorum quorum) {
     if (shard.member != null) {
       shard.quorum = quorum;
+      shard.tellEnlistment();
       quorum.watch(config -> onThread(() -> observed(shard, config)));
     }
   }

@@ -44,6 +44,7 @@ final class ClusterQuorums {
   }
 
   private static Reply of(QuorumRecovery.Status status) {
+    QuorumRecovery.Shard shard = status.shard();
     return Reply.map(
         List.of(
             Reply.bulk("group"),
@@ -55,8 +56,19 @@ final class ClusterQuorums {
             Reply.bulk("version"),
             Reply.integer(status.version()),
             Reply.bulk("in_sync"),
-            Reply.bulk(
-                status.inSync().stream().map(NodeId::text).collect(Collectors.joining(",")))));
+            names(status.inSync()),
+            Reply.bulk("voters"),
+            Reply.integer(status.voters()),
+            Reply.bulk("shard"),
+            Reply.integer(shard == null ? 0 : shard.number()),
+            Reply.bulk("copies"),
+            names(shard == null ? List.of() : shard.copies()),
+            Reply.bulk("unfinished_split"),
+            Reply.oneIf(shard != null && shard.isUnfinishedSplit())));
+  }
+
+  private static Reply names(List<NodeId> nodes) {
+    return Reply.bulk(nodes.stream().map(NodeId::text).collect(Collectors.joining(",")));
   }
 
   private static Reply outcome(@Nullable String refusal) {

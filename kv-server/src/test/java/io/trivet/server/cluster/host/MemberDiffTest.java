@@ -123,6 +123,12 @@ final class MemberDiffTest {
   }
 
   @Test
+  void copyWithoutARecordThatARecoveredMapLacksIsSetAside() {
+    assertThat(stopped(MOVED.recovered(), N2, StoredMember.unrecorded(true)))
+        .isEqualTo(new MemberStep.Retire(GROUP, 9, true));
+  }
+
+  @Test
   void copyThatARebuiltQuorumDropsIsSetAside() {
     long rebuilt = 1_000_000_009;
     assertThat(running(MOVING, N2, FOUNDER, config(moved(rebuilt), N1)))

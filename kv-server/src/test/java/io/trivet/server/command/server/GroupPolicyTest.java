@@ -42,7 +42,10 @@ final class GroupPolicyTest {
   void optionStaysAsItIsWhenTheGroupDoesNotFollow() {
     for (PolicyOutcome outcome :
         new PolicyOutcome[] {
-          PolicyOutcome.NOT_PRIMARY, PolicyOutcome.TOO_FEW_COPIES, PolicyOutcome.REPLACED, PolicyOutcome.UNDECIDED
+          PolicyOutcome.NOT_PRIMARY,
+          PolicyOutcome.TOO_FEW_COPIES,
+          PolicyOutcome.REPLACED,
+          PolicyOutcome.UNDECIDED
         }) {
       node.group().policyControl().answer(outcome);
       assertThat(client.ask("CONFIG", "SET", "write-policy", "primary"))
