@@ -6,6 +6,7 @@ import io.trivet.raft.PeerVersions;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.ConvertedFrom;
 import io.trivet.raft.map.MalformedMapException;
+import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapText;
 import io.trivet.server.acl.AccessControl;
 import io.trivet.server.cluster.ConfiguredUsers;
@@ -62,7 +63,7 @@ final class Conversions implements ConversionControl {
       add(fields, "tls-distance", ClusterOptions.tlsDistance(config));
     }
     add(fields, "free-bytes", freeBytes());
-    add(fields, "shard-ports", ClusterOptions.shardPorts(config, 0));
+    add(fields, "shard-ports", shardPorts(config));
     if (!isInCluster()) {
       describeSource(fields, self, group);
     }
@@ -128,6 +129,13 @@ final class Conversions implements ConversionControl {
     settings.put(
         ClusterMap.PEER_VERSION, Integer.toString(GroupOptions.peerVersions(config).newest()));
     return settings;
+  }
+
+  /// As in a new cluster, the default block ends below a nearby `tls-port`.
+  private static int shardPorts(Config config) {
+    int distance = Math.abs(ClusterOptions.tlsDistance(config));
+    boolean isNear = distance > 1 && distance <= MapNode.DEFAULT_SHARD_PORTS;
+    return ClusterOptions.shardPorts(config, isNear ? distance - 1 : 0);
   }
 
   /// A node that waits for its map may not have created its `dir` yet.
@@ -203,7 +211,7 @@ final class Conversions implements ConversionControl {
     if (!GroupOptions.peerVersions(config).has(PeerVersions.WITH_ROSTER)) {
       throw new IOException("max-peer-version: a conversion needs peer version 3: raise it");
     }
-    String lack = ClusterOptions.lackOfPorts(config, 0, ConvertedFrom.SHARD);
+    String lack = ClusterOptions.lackOfPorts(config, shardPorts(config), ConvertedFrom.SHARD);
     if (lack != null) {
       throw new IOException(lack);
     }
