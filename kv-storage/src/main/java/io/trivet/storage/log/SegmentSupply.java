@@ -23,6 +23,9 @@ final class SegmentSupply {
 
   static final int HURRIED_FILES = 32;
 
+  /// See [#startSmall].
+  static final int SMALL_BYTES = 4 << 20;
+
   private final Disk disk;
   private final int segmentBytes;
   private final BooleanSupplier isSyncedOften;
@@ -40,6 +43,12 @@ final class SegmentSupply {
     this.disk = disk;
     this.segmentBytes = segmentBytes;
     this.wantedBytes = segmentBytes;
+  }
+
+  /// Makes the first file a small one. An epoch begins only when a file is ready, and a split's
+  /// child keeps its clients waiting until then.
+  synchronized void startSmall() {
+    wantedBytes = Math.min(segmentBytes, SMALL_BYTES);
   }
 
   /// A file that waits to become a segment.

@@ -167,6 +167,11 @@ public final class RunningClone implements AutoCloseable {
     return isFed;
   }
 
+  /// The end of the last frame that it has.
+  public long sequence() {
+    return sequence;
+  }
+
   /// Committed bytes of the source's log that the clone lacks.
   public long lagBytes() {
     return Math.max(0, committedSequence.getAsLong() - sequence);

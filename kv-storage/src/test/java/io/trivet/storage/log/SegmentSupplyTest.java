@@ -42,6 +42,18 @@ final class SegmentSupplyTest {
     assertThat(supply.isDiskFull()).isFalse();
   }
 
+  @Test
+  void onlyTheFirstFileIsSmallAfterASmallStart() throws IOException {
+    SegmentSupply large = new SegmentSupply(disk, 2 * SegmentSupply.SMALL_BYTES, () -> false);
+    large.startSmall();
+
+    large.prepare();
+    assertThat(large.isWanting()).isFalse();
+    assertThat(large.take(100).fileBytes()).isEqualTo(SegmentSupply.SMALL_BYTES);
+    large.prepare();
+    assertThat(large.take(100).fileBytes()).isEqualTo(2 * SegmentSupply.SMALL_BYTES);
+  }
+
   private long reservedOf(int files) throws IOException {
     List<String> calls = new ArrayList<>();
     disk.onCall((operation, _) -> calls.add(operation));
