@@ -23,7 +23,7 @@ final class PeerFormatsTest {
           Map.entry("raft.peer.HandshakeMessage", 4),
           Map.entry("raft.jraft.RpcMessageType", 16),
           Map.entry("raft.jraft.JoinRequest", 7),
-          Map.entry("server.replication.LinkMessage", 19),
+          Map.entry("server.replication.LinkMessage", 20),
           Map.entry("server.replication.LinkRefusal", 6),
           Map.entry("server.cluster.leader.ControlMessage", 4),
           Map.entry("server.cluster.TalkMessage", 11));

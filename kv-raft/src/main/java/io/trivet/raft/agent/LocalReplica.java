@@ -1,8 +1,10 @@
 package io.trivet.raft.agent;
 
+import io.trivet.raft.GroupConfig;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.group.EpochFence;
 import io.trivet.raft.group.Lineage;
+import java.util.function.LongConsumer;
 
 /// This node's copy of the group's data, as the agent sees it.
 ///
@@ -10,6 +12,8 @@ import io.trivet.raft.group.Lineage;
 /// never within the call. If something cannot be done, ever, the node stops (I19): `done` is then
 /// not run.
 public interface LocalReplica {
+  /// What [#beginEpoch] reports if the data lacks some of the shard's slots.
+  long LACKS_SLOTS = -1;
 
   /// The epochs of the log and its end.
   Lineage lineage();
@@ -81,5 +85,9 @@ public interface LocalReplica {
 
   /// Begins an epoch of this node's own: done when its start is durable and frames of it may be
   /// appended. Called detached; the log's end does not move meanwhile.
-  void beginEpoch(int epoch, Runnable done);
+  ///
+  /// Data that covers more than the shard's range is trimmed by the epoch's first frame (E9).
+  ///
+  /// @param done given the end of that frame, 0 if none was needed, or [#LACKS_SLOTS]
+  void beginEpoch(GroupConfig appointed, LongConsumer done);
 }

@@ -35,8 +35,10 @@ final class Reign {
   private final Petitions petitions;
   private final long appointedNs;
   private final long oldLeaseWaitNs;
+  private final long inheritedSequence;
   private PrimaryTenure tenure;
   private boolean isBegun;
+  private boolean lacksSlots;
   private boolean isServing;
   private boolean isStopped;
   private boolean isEnded;
@@ -59,6 +61,7 @@ final class Reign {
     this.petitions = new Petitions(world, commitPoint, appointed, observed);
     this.tenure =
         PrimaryTenure.begin(appointed, wasReleased, world.replica().lineage().endSequence());
+    this.inheritedSequence = tenure.tailSequence();
     this.appointedNs = world.scheduler().nowNs();
     this.oldLeaseWaitNs = world.times().oldLeaseWaitNs(appointed);
   }
@@ -76,7 +79,7 @@ final class Reign {
         config.floor());
     keeper.tick(appointedNs);
     confirmations.begin(epoch());
-    world.replica().beginEpoch(epoch(), this::begin);
+    world.replica().beginEpoch(config, this::begin);
   }
 
   int epoch() {
@@ -213,9 +216,15 @@ final class Reign {
     world.listener().ended(epoch());
   }
 
-  private void begin() {
+  /// A frame that trims the data counts as part of the tail. So it is committed before this node
+  /// serves, and before the split's record is cleared.
+  private void begin(long trimSequence) {
     if (isEnded) {
       return;
+    }
+    lacksSlots = trimSequence == LocalReplica.LACKS_SLOTS;
+    if (trimSequence > 0) {
+      tenure = PrimaryTenure.begin(tenure.config(), tenure.wasReleased(), trimSequence);
     }
     LocalReplica replica = world.replica();
     isBegun = true;
@@ -228,8 +237,9 @@ final class Reign {
   private void serve(long nowNs) {
     boolean haveOldLeasesLapsed = nowNs - appointedNs >= oldLeaseWaitNs;
     if (!isServing
+        && !lacksSlots
         && lease.isValidAt(nowNs)
-        && world.replica().appliedSequence() >= tenure.tailSequence()
+        && world.replica().appliedSequence() >= inheritedSequence
         && commitPoint.serves(haveOldLeasesLapsed)) {
       isServing = true;
       LOG.info("serves epoch={}", epoch());

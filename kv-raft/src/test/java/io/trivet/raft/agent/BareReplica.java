@@ -1,7 +1,9 @@
 package io.trivet.raft.agent;
 
+import io.trivet.raft.GroupConfig;
 import io.trivet.raft.group.EpochFence;
 import io.trivet.raft.group.Lineage;
+import java.util.function.LongConsumer;
 
 /// Fails whatever it is asked; a test overrides what may be.
 class BareReplica implements LocalReplica {
@@ -66,7 +68,7 @@ class BareReplica implements LocalReplica {
   }
 
   @Override
-  public void beginEpoch(int epoch, Runnable done) {
+  public void beginEpoch(GroupConfig appointed, LongConsumer done) {
     throw new AssertionError();
   }
 }

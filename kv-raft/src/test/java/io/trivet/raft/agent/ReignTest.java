@@ -18,6 +18,7 @@ import io.trivet.raft.group.Lineage.EpochStart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 
 /// The beginning and the end of a tenure.
@@ -31,6 +32,7 @@ final class ReignTest {
   private final StillClock clock = new StillClock();
   private final HeldReads quorum = new HeldReads();
   private final CommitPoint point = new CommitPoint((epoch, sequence) -> {});
+  private long trimSequence;
 
   /// Commits wait for the standby while another policy is wanted. A primary that learns of its
   /// successor has not committed what waited.
@@ -63,6 +65,40 @@ final class ReignTest {
     reign.joined(member(B), 0);
 
     assertThat(reign.isServing()).isTrue();
+  }
+
+  /// E9.
+  @Test
+  void servesOnlyOnceTheFrameThatTrimsItsDataIsCommitted() {
+    trimSequence = TAIL + 60;
+    Reign reign = reign(PAIR);
+    reign.start();
+    quorum.confirm(PAIR);
+    point.own(trimSequence, trimSequence);
+    point.joined(PAIR.epoch(), member(B));
+    point.heard(PAIR.epoch(), member(B), TAIL, TAIL);
+    reign.joined(member(B), 0);
+    assertThat(reign.isServing()).isFalse();
+
+    point.heard(PAIR.epoch(), member(B), trimSequence, trimSequence);
+    reign.tick(clock.nowNs);
+
+    assertThat(reign.isServing()).isTrue();
+  }
+
+  /// E9.
+  @Test
+  void primaryWhoseDataLacksSlotsOfItsRangeDoesNotServe() {
+    GroupConfig lone = Configs.lone(AckLevel.WRITTEN);
+    trimSequence = LocalReplica.LACKS_SLOTS;
+    Reign reign = reign(lone);
+    reign.start();
+    quorum.confirm(lone);
+
+    reign.tick(clock.nowNs);
+
+    assertThat(point.committedSequence()).isEqualTo(TAIL);
+    assertThat(reign.isServing()).isFalse();
   }
 
   /// It may have been taken out while the failover waited for it, and be back: it could not stand.
@@ -169,7 +205,7 @@ final class ReignTest {
     return new CommitPolicy(WritePolicy.PRIMARY, AckLevel.WRITTEN, minInSync);
   }
 
-  private static final class Replica extends BareReplica {
+  private final class Replica extends BareReplica {
     @Override
     public Lineage lineage() {
       return new Lineage(List.of(new EpochStart(2, 0)), TAIL);
@@ -196,8 +232,8 @@ final class ReignTest {
     }
 
     @Override
-    public void beginEpoch(int epoch, Runnable done) {
-      done.run();
+    public void beginEpoch(GroupConfig appointed, LongConsumer done) {
+      done.accept(trimSequence);
     }
   }
 }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a server: its agent, and in a few lines what the storage, the link and the clients'
@@ -251,10 +252,11 @@ final class SimProcess implements AgentScheduler, LocalReplica, AgentListener {
   }
 
   @Override
-  public void beginEpoch(int epoch, Runnable done) {
-    begunEpoch = epoch;
+  public void beginEpoch(GroupConfig appointed, LongConsumer done) {
+    begunEpoch = appointed.epoch();
     tailSequence = node.disk.size();
-    onDisk(() -> onDisk(() -> onDisk(() -> execute(done)))); // a segment, its name, the epoch in it
+    Runnable begun = () -> execute(() -> done.accept(0));
+    onDisk(() -> onDisk(() -> onDisk(begun))); // a segment, its name, the epoch in it
   }
 
   /// The disk does one thing after the other.

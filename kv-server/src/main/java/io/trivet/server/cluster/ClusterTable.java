@@ -16,6 +16,7 @@ import io.trivet.server.view.ShardMember;
 import io.trivet.storage.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -73,6 +74,10 @@ public final class ClusterTable {
   /// Of the shards that have a member on this node.
   @GuardedBy("this")
   private final Map<Integer, Roster> rosters = new HashMap<>();
+
+  /// The shards that are known to own their slots: each has had a primary, or was split off.
+  @GuardedBy("this")
+  private final Set<Integer> owning = new HashSet<>();
 
   /// When this node last opened a port for clients, or began.
   @GuardedBy("this")
@@ -147,6 +152,7 @@ public final class ClusterTable {
       long nowNs = clock.monotonicNs();
       Word before = words.put(node, new Word(node, served, nowNs));
       boolean isNews = before == null || !before.served().equals(served);
+      owning.addAll(served.splitOff());
       for (Tenure tenure : served.tenures()) {
         isNews |= note(tenure, node, nowNs);
       }
@@ -263,7 +269,8 @@ public final class ClusterTable {
   private void derive(@Nullable ClusterMap map) {
     if (map != null) {
       List<ShardFacts> shards = new ArrayList<>(map.shards().size());
-      for (MapShard shard : ShardLayout.owners(map, primaries.keySet())) {
+      owning.addAll(primaries.keySet());
+      for (MapShard shard : ShardLayout.owners(map, owning)) {
         shards.add(facts(map, map.isElastic() ? withCommittedMembers(map, shard) : shard));
       }
       facts = new ClusterFacts(map, shards, words.keySet());

@@ -8,12 +8,21 @@ import java.util.List;
 /// @param copies numbers of the shards whose standby it is, if that can be read
 /// @param wanted numbers of the shards whose primary it asks for, as their preferred node. Empty
 ///   below peer version 3
-public record Served(List<Tenure> tenures, List<Integer> copies, List<Integer> wanted) {
+/// @param splitOff numbers of the children that it knows to own their slots, since the parent has
+///   committed the split. Empty below peer version 3
+public record Served(
+    List<Tenure> tenures, List<Integer> copies, List<Integer> wanted, List<Integer> splitOff) {
 
   public Served {
     tenures = List.copyOf(tenures);
     copies = List.copyOf(copies);
     wanted = List.copyOf(wanted);
+    splitOff = List.copyOf(splitOff);
+  }
+
+  /// Of a node that knows of no split.
+  public Served(List<Tenure> tenures, List<Integer> copies, List<Integer> wanted) {
+    this(tenures, copies, wanted, List.of());
   }
 
   /// Of a node that asks for no primary.

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class ShardLayout {
   private ShardLayout() {}
 
-  /// The shards that own slots, by number. A child owns its range once it has announced a primary,
-  /// however long the map takes to activate it.
+  /// The shards that own slots, by number. A child owns its range once a node has announced its
+  /// split or its primary, however long the map takes to activate it.
   static List<MapShard> owners(ClusterMap map, Set<Integer> announced) {
     List<MapShard> owners = new ArrayList<>();
     for (MapShard shard : map.shards()) {

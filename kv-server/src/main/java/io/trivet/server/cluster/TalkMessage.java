@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// | `hello FORMAT CLUSTER NODE` | who connected | first, once |
 /// | `want 1-2` | the other one | at once, with its peer versions. A node of version 1 does not say it, and takes it for `want` |
 /// | `versions 1-2` | who connected | after that, with its own: both go on in the highest that they share |
-/// | `state VERSION SHARD:EPOCH... SHARD... ^SHARD... !SHARD:EPOCH... ?NODE... @HOST:PORT` | who connected | at once, at each change, and each second |
+/// | `state VERSION SHARD:EPOCH... SHARD... ^SHARD... +SHARD... !SHARD:EPOCH... ?NODE... @HOST:PORT` | who connected | at once, at each change, and each second |
 /// | `beat NODE=SHARD:EPOCH...` | the same | every 125 ms; each second with the tenures that others tell it. From peer version 3 on only to nodes that share a quorum, and tenures only in answer to `?NODE` |
 /// | `control`, a line end, a text | the same | from peer version 3 on, between the map's leader and the nodes |
 /// | `want` | the other one | after `state`, if its map is older than that VERSION |
@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// `state` names the version of the sender's map, all shards that it serves as primary, with the
 /// epoch of each, those whose standby can be read there, those whose primary it asks for as their
-/// preferred node (from peer version 3 on), tenures of others whose port the sender does not reach
-/// ([PortWatch]), and where clients reach it, if its map says otherwise ([AddressWatch]). See
-/// [TalkDecoder] for how messages lie in a connection.
+/// preferred node and the children whose split is committed (both from peer version 3 on), tenures
+/// of others whose port the sender does not reach ([PortWatch]), and where clients reach it, if its
+/// map says otherwise ([AddressWatch]). See [TalkDecoder] for how messages lie in a connection.
 ///
 /// Persistent: never change, never reuse. FORMAT stays 1: the greeting is the same in all peer
 /// versions.
@@ -47,6 +47,9 @@ sealed interface TalkMessage {
 
   /// Before a node that the sender does not hear, and whose tenures it asks for.
   String UNHEARD = "?";
+
+  /// Before a child whose split is committed.
+  String SPLIT_OFF = "+";
 
   /// Before the address at which clients reach the sender.
   String MOVED = "@";
@@ -122,6 +125,7 @@ sealed interface TalkMessage {
                   served.tenures().stream().map(TalkMessage::word),
                   served.copies().stream().map(shard -> Integer.toString(shard)),
                   served.wanted().stream().map(shard -> WANTED + shard),
+                  served.splitOff().stream().map(shard -> SPLIT_OFF + shard),
                   unreached.stream().map(tenure -> UNREACHED + word(tenure)),
                   unheard.stream().map(node -> UNHEARD + node),
                   Stream.ofNullable(moved).map(client -> MOVED + client))
@@ -182,6 +186,7 @@ sealed interface TalkMessage {
     List<Tenure> tenures = new ArrayList<>();
     List<Integer> copies = new ArrayList<>();
     List<Integer> wanted = new ArrayList<>();
+    List<Integer> splitOff = new ArrayList<>();
     List<Tenure> unreached = new ArrayList<>();
     List<NodeId> unheard = new ArrayList<>();
     NodeAddress moved = null;
@@ -192,6 +197,8 @@ sealed interface TalkMessage {
         wanted.add(positive(word.substring(WANTED.length())));
       } else if (word.startsWith(UNHEARD)) {
         unheard.add(new NodeId(word.substring(UNHEARD.length())));
+      } else if (word.startsWith(SPLIT_OFF)) {
+        splitOff.add(positive(word.substring(SPLIT_OFF.length())));
       } else if (word.startsWith(MOVED)) {
         moved = NodeAddress.parse(word.substring(MOVED.length()));
         require(moved != null, word);
@@ -201,7 +208,8 @@ sealed interface TalkMessage {
         tenures.add(tenure(word));
       }
     }
-    return new State(mapVersion, new Served(tenures, copies, wanted), unreached, unheard, moved);
+    return new State(
+        mapVersion, new Served(tenures, copies, wanted, splitOff), unreached, unheard, moved);
   }
 
   private static PeerVersions versions(String word) {

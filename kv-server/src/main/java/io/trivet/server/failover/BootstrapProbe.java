@@ -46,8 +46,12 @@ final class BootstrapProbe {
     this.links = links;
   }
 
-  /// Asks every other copy again and again, until [#stop].
+  /// Asks every other copy again and again, until [#stop]. The child of a split asks nobody: its
+  /// parent's record decides.
   void ask() {
+    if (settings.get().bootstrap() == GroupSettings.Bootstrap.QUORUM) {
+      return;
+    }
     for (GroupMember other : settings.get().others()) {
       if (!other.isVoter()) {
         asking

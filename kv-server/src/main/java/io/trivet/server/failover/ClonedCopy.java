@@ -85,6 +85,15 @@ public record ClonedCopy(Incarnation incarnation, int parentEpoch) {
     CloneInstall.adopt(member);
   }
 
+  /// Deletes the closed clone, and the member files that an interrupted [#adopt] has written for
+  /// it.
+  public static void discard(Path member) throws IOException {
+    if (Files.exists(CloneInstall.clonePath(member)) && !DataDirectory.hasData(member)) {
+      RealDisk.deleteAt(member.resolve(GroupNode.MEMBER));
+    }
+    CloneInstall.discard(member);
+  }
+
   private static MetadataFile file(Path member) throws IOException {
     return new MetadataFile(RealDisk.at(CloneInstall.clonePath(member)), NAME, KIND);
   }

@@ -15,6 +15,7 @@ import io.trivet.raft.agent.AgentTimes;
 import io.trivet.raft.agent.GroupAgent;
 import io.trivet.raft.agent.RosterStatus;
 import io.trivet.raft.peer.PeerPulse;
+import io.trivet.server.cluster.host.SplitCopy;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.server.replication.PrimaryTarget;
@@ -70,6 +71,7 @@ final class DataMember implements LogListener {
   private final BootstrapProbe probe;
   private final PlannedFailover failover;
   private final SpoolReplay spool;
+  private final MemberSplits splits;
   private @Nullable GroupConfig observed; // on the group's thread
 
   DataMember(
@@ -105,12 +107,13 @@ final class DataMember implements LogListener {
             answers -> way.open(following, answers, disk));
     health = new DataPathHealth(log, times(settings), clockNs.getAsLong());
     role = role(data);
+    RangeTrim trim = new RangeTrim(data, node.clock());
     agent =
         new GroupAgent(
             agentSettings(settings, node),
             self,
             quorum,
-            replica(data),
+            replica(data, trim),
             role,
             group,
             node.random(),
@@ -119,6 +122,7 @@ final class DataMember implements LogListener {
     following.connect(agent, way.open(following, following, disk));
     catchUp = new CatchUp(self, agent, following, spool);
     failover = oversee(storage, data, view, node, clockNs);
+    splits = splits(data, trim);
     removal = new StandbyRemoval(data, agent, node.clients(), group, failover);
     role.removal(removal);
     view.watchMembers(role::membersChanged);
@@ -142,11 +146,26 @@ final class DataMember implements LogListener {
         this::failed);
   }
 
-  private StoredReplica replica(MemberData data) {
+  private StoredReplica replica(MemberData data, RangeTrim trim) {
     StandbyProgress standbys =
         new StandbyProgress(log, sessions, data.archivedSequence(), () -> agent.status().config());
     return new StoredReplica(
-        data.storage(), files, following, health, group, disk, probe, standbys, node.onFailure());
+        data.storage(),
+        files,
+        following,
+        health,
+        group,
+        disk,
+        probe,
+        standbys,
+        trim,
+        node.onFailure());
+  }
+
+  private MemberSplits splits(MemberData data, RangeTrim trim) {
+    SplitDriver driver =
+        new SplitDriver(data, agent, sessions, following, failover, group, role::isServing);
+    return new MemberSplits(data, agent, sessions, following, trim, driver, group);
   }
 
   private PrimaryRole role(MemberData data) {
@@ -291,6 +310,11 @@ final class DataMember implements LogListener {
   /// See [GroupAgent#rosterStatus].
   @Nullable RosterStatus rosterStatus() {
     return agent.rosterStatus();
+  }
+
+  /// This copy, as the parent or the child of a split.
+  SplitCopy splitCopy() {
+    return splits;
   }
 
   /// Whether this copy has caught up.

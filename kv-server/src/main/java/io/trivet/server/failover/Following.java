@@ -8,6 +8,8 @@ import io.trivet.raft.agent.GroupAgent;
 import io.trivet.raft.group.JoinRule;
 import io.trivet.raft.group.Lineage;
 import io.trivet.server.commit.CommitWatermark;
+import io.trivet.server.replication.CloneRequest;
+import io.trivet.server.replication.CloneStatus;
 import io.trivet.server.replication.CopyStatus;
 import io.trivet.server.replication.ImageTarget;
 import io.trivet.server.replication.LinkListener;
@@ -82,6 +84,8 @@ final class Following implements StandbyCopy, LinkListener {
   private volatile long lostNs;
   private volatile boolean isConnected;
   private volatile boolean isLeaving;
+  private volatile @Nullable CloneStatus cloneStatus;
+  private volatile Consumer<CloneRequest> cloneRequests = _ -> {};
   private int optionalImages; // on the disk's thread
 
   /// @param copyVersion as in [CopyStatus]
@@ -212,6 +216,25 @@ final class Following implements StandbyCopy, LinkListener {
       isLeaving = true;
       link().statusChanged();
     }
+  }
+
+  /// Reports this copy's clone to the primary from now on. On one thread at a time.
+  ///
+  /// @param status null if there is none
+  /// @return whether the status has changed
+  boolean showClone(@Nullable CloneStatus status, Consumer<CloneRequest> requests) {
+    cloneRequests = requests;
+    if (Objects.equals(status, cloneStatus)) {
+      return false;
+    }
+    cloneStatus = status;
+    link().statusChanged();
+    return true;
+  }
+
+  /// What [#showClone] was last given.
+  @Nullable CloneStatus cloneStatus() {
+    return cloneStatus;
   }
 
   /// The log has grown, or is synced further.
@@ -375,7 +398,13 @@ final class Following implements StandbyCopy, LinkListener {
 
   @Override
   public CopyStatus status() {
-    return new CopyStatus(copyVersion, storage.log().firstSequence(), isWhole(), isLeaving);
+    return new CopyStatus(
+        copyVersion, storage.log().firstSequence(), isWhole(), isLeaving, cloneStatus);
+  }
+
+  @Override
+  public void cloneRequested(CloneRequest request) {
+    cloneRequests.accept(request);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.trivet.raft.GroupConfig;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.ShardIntent;
 import io.trivet.raft.agent.RosterStatus;
+import io.trivet.server.cluster.host.SplitCopy;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.server.replication.LinkPort;
@@ -200,6 +201,12 @@ public final class GroupNode implements AutoCloseable {
   public @Nullable RosterStatus rosterStatus() {
     DataMember present = member;
     return present == null ? null : present.rosterStatus();
+  }
+
+  /// Its copy, as the parent or the child of a split; null if it has no data open.
+  public @Nullable SplitCopy splitCopy() {
+    DataMember present = member;
+    return present == null ? null : present.splitCopy();
   }
 
   /// How many tenures this node saw begin after another one.

@@ -3,6 +3,7 @@ package io.trivet.server.failover;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.storage.member.Storage;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// The data of a member that keeps some.
 ///
@@ -12,18 +13,24 @@ import java.util.function.LongSupplier;
 /// @param images for and from other copies
 /// @param archivedSequence up to where the WAL is archived: 0 while that is unknown, or
 ///   [#NO_ARCHIVE]; must not block
+/// @param clones for the shard's splits; null outside a cluster
 public record MemberData(
     Storage storage,
     CommitWatermark watermark,
     RoleGate gate,
     ImageStore images,
-    LongSupplier archivedSequence) {
+    LongSupplier archivedSequence,
+    @Nullable CloneSource clones) {
   /// The archived sequence of a member that does not archive its WAL.
   public static final long NO_ARCHIVE = -1;
 
   /// Of a member whose data is in a directory.
   public MemberData(
-      Storage storage, CommitWatermark watermark, RoleGate gate, LongSupplier archivedSequence) {
-    this(storage, watermark, gate, new StoredImages(storage), archivedSequence);
+      Storage storage,
+      CommitWatermark watermark,
+      RoleGate gate,
+      LongSupplier archivedSequence,
+      @Nullable CloneSource clones) {
+    this(storage, watermark, gate, new StoredImages(storage), archivedSequence, clones);
   }
 }

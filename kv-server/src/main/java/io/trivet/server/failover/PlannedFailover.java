@@ -42,6 +42,10 @@ final class PlannedFailover implements FailoverControl {
   /// How long commands are held when no other time was given.
   private static final long MOST_MS = 10_000;
 
+  /// How long commands stay held once a [FinalStep] is taken, unless the tenure ends before. What
+  /// they wrote would lie beyond the sequence that the step names.
+  private static final long TAKEN_MS = 60_000;
+
   private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final String IN_FLIGHT = "earlier commands are still in flight";
   private static final String NO_LONGER_PRIMARY = "this node is no longer the primary";
@@ -230,10 +234,15 @@ final class PlannedFailover implements FailoverControl {
     if (isTimeUp()) { // first: commands are no longer held
       giveUp(!isReady ? "the step is not ready" : isSynced ? IN_FLIGHT : "a copy has not synced");
     } else if (isDrained && isReady && isSynced) {
-      finish(last, done -> last.step().take(end, done));
+      finish(last, done -> take(last.step(), end, done));
     } else {
       group.after(LOOK_AGAIN_NS, () -> look(last));
     }
+  }
+
+  private void take(FinalStep step, long end, Consumer<HandOver> done) {
+    clients.pause(PauseControl.Scope.DATA, TAKEN_MS);
+    step.take(end, done);
   }
 
   /// Whether all commands are held and answered. Reads are held as soon as the writes are committed

@@ -62,6 +62,7 @@ final class PrimaryRole implements AgentListener, SessionListener {
   private volatile @Nullable StandbyRemoval removal;
   private volatile boolean isServing;
   private boolean isFeeding;
+  private boolean isOwnSuccessor;
 
   /// @param door closed at the end of a tenure
   /// @param disk the thread that may wait for the disk, and for clients to be gone
@@ -199,6 +200,9 @@ final class PrimaryRole implements AgentListener, SessionListener {
       planned.tenureEnded();
     }
     sessions.end();
+    if (isOwnSuccessor) {
+      sessions.expectPromotion(); // after a split
+    }
     isFeeding = false;
     membersChanged();
     disk.execute(() -> {
@@ -213,6 +217,8 @@ final class PrimaryRole implements AgentListener, SessionListener {
   public void config(GroupConfig config) {
     storage.log().demandSync(config.primaryAckLevel() == AckLevel.SYNCED);
     sessions.primaryIs(config.epoch(), config.primary());
+    isOwnSuccessor =
+        config.successor() != null && Objects.equals(config.successor(), config.primary());
     if (config.isReleased()) {
       sessions.expectPromotion();
     }

@@ -1,5 +1,6 @@
 package io.trivet.server.failover;
 
+import io.trivet.raft.GroupConfig;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.agent.LocalReplica;
@@ -8,7 +9,9 @@ import io.trivet.raft.group.Lineage;
 import io.trivet.storage.member.Storage;
 import java.io.IOException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /// This node's copy of the data, as the group's agent sees it.
 ///
@@ -30,6 +33,7 @@ final class StoredReplica implements LocalReplica {
   private final Executor disk;
   private final BootstrapProbe probe;
   private final StandbyProgress standbys;
+  private final RangeTrim trim;
   private final Consumer<Throwable> onFailure;
 
   /// @param disk one thread
@@ -43,6 +47,7 @@ final class StoredReplica implements LocalReplica {
       Executor disk,
       BootstrapProbe probe,
       StandbyProgress standbys,
+      RangeTrim trim,
       Consumer<Throwable> onFailure) {
     this.storage = storage;
     this.files = files;
@@ -52,6 +57,7 @@ final class StoredReplica implements LocalReplica {
     this.disk = disk;
     this.probe = probe;
     this.standbys = standbys;
+    this.trim = trim;
     this.onFailure = onFailure;
   }
 
@@ -145,7 +151,9 @@ final class StoredReplica implements LocalReplica {
   /// A copy that differs from the last primary's, or cannot apply its log, begins nothing: the
   /// member restarts at once.
   @Override
-  public void beginEpoch(int epoch, Runnable done) {
+  public void beginEpoch(GroupConfig appointed, LongConsumer done) {
+    int epoch = appointed.epoch();
+    AtomicLong trimSequence = new AtomicLong();
     onDisk(
         () -> {
           following.finishApplying();
@@ -153,11 +161,12 @@ final class StoredReplica implements LocalReplica {
             files.ofGroup();
             following.begins(epoch);
             storage.beginEpoch(epoch);
+            trimSequence.set(trim.trim(appointed));
           }
         },
         () -> {
           if (!following.isUnusable()) {
-            done.run();
+            done.accept(trimSequence.get());
           }
         });
   }

@@ -6,6 +6,7 @@ import io.trivet.raft.NodeId;
 import io.trivet.raft.agent.RosterStatus;
 import io.trivet.raft.map.MemberRole;
 import io.trivet.server.cluster.host.MemberSpec;
+import io.trivet.server.cluster.host.SplitCopy;
 import io.trivet.server.cluster.leader.LocalNode;
 import io.trivet.server.failover.CopyHealth;
 import io.trivet.server.failover.PeerSide;
@@ -302,6 +303,12 @@ final class HostedMember implements ServingPart {
   @Nullable RosterStatus rosterStatus() {
     MemberRun present = run;
     return present == null ? null : present.rosterStatus();
+  }
+
+  /// See [MemberRun#splitCopy].
+  @Nullable SplitCopy splitCopy() {
+    MemberRun present = run;
+    return present == null ? null : present.splitCopy();
   }
 
   /// Follows the addresses and the intent in the plan's spec, without waiting for a start.

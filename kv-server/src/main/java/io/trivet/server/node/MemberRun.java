@@ -8,6 +8,7 @@ import io.trivet.raft.map.MapText;
 import io.trivet.server.backup.MemberBackups;
 import io.trivet.server.backup.Primacy;
 import io.trivet.server.cluster.host.MemberSpec;
+import io.trivet.server.cluster.host.SplitCopy;
 import io.trivet.server.cluster.leader.LocalNode;
 import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.config.Config;
@@ -17,6 +18,7 @@ import io.trivet.server.config.GroupSettings;
 import io.trivet.server.config.Setting;
 import io.trivet.server.dispatch.Dispatcher;
 import io.trivet.server.dispatch.Shared;
+import io.trivet.server.failover.CloneSource;
 import io.trivet.server.failover.CopyHealth;
 import io.trivet.server.failover.FailoverCall;
 import io.trivet.server.failover.GroupNode;
@@ -24,6 +26,7 @@ import io.trivet.server.failover.MemberData;
 import io.trivet.server.failover.NodeSurroundings;
 import io.trivet.server.failover.QuorumMember;
 import io.trivet.server.failover.RoleGate;
+import io.trivet.server.failover.StoredClones;
 import io.trivet.server.failover.Waiting;
 import io.trivet.server.metrics.MetricSpecs;
 import io.trivet.server.metrics.Metrics;
@@ -43,6 +46,7 @@ import io.trivet.server.view.SingleNode;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Objects;
@@ -305,7 +309,11 @@ final class MemberRun {
             stored == null
                 ? null
                 : new MemberData(
-                    stored.storage(), stored.watermark(), gate, this::archivedSequence));
+                    stored.storage(),
+                    stored.watermark(),
+                    gate,
+                    this::archivedSequence,
+                    clones(stored)));
     group = joined;
     joined.listen(plan.roleChanged());
     GroupMetrics.bind(metrics, joined, settings);
@@ -317,6 +325,20 @@ final class MemberRun {
           () -> joined.isServing() && !services.pause().holdsWrites(), live, Server.THREADS);
     }
     return joined.access();
+  }
+
+  private @Nullable CloneSource clones(StoredData stored) {
+    Path own = config.get(DurabilityOptions.DIR);
+    return plan.cluster() == null
+        ? null
+        : new StoredClones(
+            plan.shard(),
+            stored.storage(),
+            stored.watermark()::committedSequence,
+            child -> ShardDirectories.beside(own, child),
+            node.clock(),
+            new SecureRandom(),
+            Server.THREADS);
   }
 
   private long archivedSequence() {
@@ -414,6 +436,12 @@ final class MemberRun {
         stored.storage().storeFigures().fileBytes() + unsavedBytes,
         services.traffic().multiSlotRequests(),
         services.clients().hasNamed(IMPORT_CLIENT));
+  }
+
+  /// See [GroupNode#splitCopy].
+  @Nullable SplitCopy splitCopy() {
+    GroupNode joined = group;
+    return joined == null || hasLeft ? null : joined.splitCopy();
   }
 
   /// Whether its vote counts in its group.

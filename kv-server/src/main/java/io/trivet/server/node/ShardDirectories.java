@@ -4,12 +4,16 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import io.trivet.raft.jraft.Tombstones;
 import io.trivet.server.cluster.host.MemberStore;
+import io.trivet.server.cluster.host.StoredClone;
 import io.trivet.server.cluster.host.StoredMember;
 import io.trivet.server.cluster.host.StoredMember.Data;
+import io.trivet.server.failover.ClonedCopy;
 import io.trivet.server.failover.GroupNode;
 import io.trivet.server.failover.QuorumMember;
 import io.trivet.storage.disk.RealDisk;
+import io.trivet.storage.frame.CorruptFrameException;
 import io.trivet.storage.frame.MetadataFile;
+import io.trivet.storage.member.CloneInstall;
 import io.trivet.storage.member.CorruptCopy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,6 +27,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,7 +75,16 @@ final class ShardDirectories implements MemberStore {
 
   /// The directory of a shard's member, in a node's `dir`.
   static Path of(Path root, int shard) {
-    return root.resolve("shard-" + shard);
+    return root.resolve(name(shard));
+  }
+
+  /// The same, given the directory of another member on the node.
+  static Path beside(Path member, int shard) {
+    return member.resolveSibling(name(shard));
+  }
+
+  private static String name(int shard) {
+    return "shard-" + shard;
   }
 
   @Override
@@ -81,6 +95,7 @@ final class ShardDirectories implements MemberStore {
       if (name.startsWith(DELETED)) {
         finishDeletion(root.resolve(name));
       } else if (shard.matches() && Files.isDirectory(root.resolve(name))) {
+        finishCloneChange(root.resolve(name));
         found.put(Integer.parseInt(shard.group(1)), read(root.resolve(name)));
       }
     }
@@ -95,6 +110,18 @@ final class ShardDirectories implements MemberStore {
       LOG.warn(
           "cannot delete the files of a removed member, so their space stays in use. Delete the"
               + " directory dir={} reason={}",
+          directory,
+          e.toString());
+    }
+  }
+
+  /// The member's start tries again, and the node's other shards must not depend on it.
+  private static void finishCloneChange(Path directory) {
+    try {
+      CloneInstall.recover(directory);
+    } catch (IOException e) {
+      LOG.warn(
+          "cannot finish adopting or deleting the clone of a split. Check the disk dir={} reason={}",
           directory,
           e.toString());
     }
@@ -116,8 +143,40 @@ final class ShardDirectories implements MemberStore {
               + " reason={}",
           e.getMessage());
     }
-    boolean hasData = new DataFiles(directory).areThere() || GroupNode.hasMemberFiles(directory);
+    // Beside a clone, member files are those of an adoption that was interrupted.
+    boolean hasData =
+        new DataFiles(directory).areThere()
+            || (GroupNode.hasMemberFiles(directory) && !Files.exists(directory.resolve(CLONE)));
     return StoredMember.unrecorded(hasData);
+  }
+
+  /// {@inheritDoc} One whose identity is corrupt may be named, so it is set aside.
+  @Override
+  public @Nullable StoredClone findClone(int shard) throws IOException {
+    Path directory = of(root, shard);
+    if (!Files.exists(directory.resolve(CLONE))) {
+      return null;
+    }
+    try {
+      ClonedCopy clone = ClonedCopy.in(directory);
+      if (clone != null) {
+        return new StoredClone(clone.incarnation(), clone.parentEpoch());
+      }
+      ClonedCopy.discard(directory);
+    } catch (CorruptFrameException _) {
+      setAside(shard, directory.resolve(CLONE));
+    }
+    return null;
+  }
+
+  @Override
+  public void adoptClone(int shard, long endSequence) throws IOException {
+    ClonedCopy.adopt(of(root, shard), endSequence);
+  }
+
+  @Override
+  public void discardClone(int shard) throws IOException {
+    ClonedCopy.discard(of(root, shard));
   }
 
   @Override

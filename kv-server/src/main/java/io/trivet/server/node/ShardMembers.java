@@ -10,6 +10,7 @@ import io.trivet.server.cluster.Tenure;
 import io.trivet.server.cluster.host.MemberHost;
 import io.trivet.server.cluster.host.MemberRunner;
 import io.trivet.server.cluster.host.MemberSpec;
+import io.trivet.server.cluster.host.SplitCopy;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupMember;
@@ -326,6 +327,11 @@ final class ShardMembers implements MemberRunner {
     @Override
     public @Nullable RosterStatus rosterStatus() {
       return supervised.member().rosterStatus();
+    }
+
+    @Override
+    public @Nullable SplitCopy splitCopy() {
+      return supervised.member().splitCopy();
     }
   }
 }

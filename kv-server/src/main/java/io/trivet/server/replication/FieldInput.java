@@ -101,6 +101,15 @@ final class FieldInput {
     return flags == 1;
   }
 
+  /// One byte: an index into the list.
+  <T> T oneOf(List<T> choices) throws MalformedMessageException {
+    int index = need(1).readUnsignedByte();
+    if (index >= choices.size()) {
+      throw new MalformedMessageException("a choice of " + index);
+    }
+    return choices.get(index);
+  }
+
   Lineage lineage() throws MalformedMessageException {
     long end = number64();
     int count = number32();

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.trivet.server.replication.LinkMessage.Ack;
 import io.trivet.server.replication.LinkMessage.Beat;
 import io.trivet.server.replication.LinkMessage.Chunk;
+import io.trivet.server.replication.LinkMessage.CloneWanted;
 import io.trivet.server.replication.LinkMessage.Differs;
 import io.trivet.server.replication.LinkMessage.Follow;
 import io.trivet.server.replication.LinkMessage.FramePart;
@@ -65,10 +66,14 @@ import org.jspecify.annotations.Nullable;
 /// | 15 | TRANSFER_WANTED | image id 16, repair u8 | |
 /// | 16 | SPOOL_WANTED | from u64 | |
 /// | 17 | SPOOLED | written u64, durable u64 | |
-/// | 18 | STATUS | copy version u64, first u64, whole u8, leaving u8 | |
+/// | 18 | STATUS | copy version u64, first u64, whole u8, leaving u8, has clone u8, and if 1: clone | |
 /// | 19 | SYNC_WANTED | | |
+/// | 20 | CLONE_WANTED | storage id 16, kind u8 (0 sync, 1 resume, 2 discard), sequence u64 | |
 ///
-/// Types 15 to 19 are sent only in a session of peer version 3 or later.
+/// Types 15 to 20 are sent only in a session of peer version 3 or later.
+///
+/// clone = child u32, parent's epoch u32, storage id 16, boot id 16, state u8 (0 behind, 1 near, 2
+/// synced, 3 closed), synced u64.
 ///
 /// mark = committed u64, end u64, wall ms u64, flags u8 (1: healthy). text = length u8, ASCII. All
 /// numbers are big-endian, and none has its highest bit set but CRCs, digests, ids and sessions. A
@@ -168,7 +173,8 @@ final class LinkCodec {
       case Chunk chunk -> chunk.bytes();
       case Hello _, Welcome _, Refused _, Follow _, ImageWanted _, Beat _, Ack _ -> null;
       case ImageOffer _, ImageRequest _, ImageDone _, Differs _ -> null;
-      case TransferWanted _, SpoolWanted _, Spooled _, Status _, SyncWanted _ -> null;
+      case TransferWanted _, SpoolWanted _, Spooled _, Status _, SyncWanted _, CloneWanted _ ->
+          null;
     };
   }
 

@@ -11,6 +11,7 @@ import io.trivet.raft.group.Lineage;
 import io.trivet.server.replication.LinkMessage.Ack;
 import io.trivet.server.replication.LinkMessage.Beat;
 import io.trivet.server.replication.LinkMessage.Chunk;
+import io.trivet.server.replication.LinkMessage.CloneWanted;
 import io.trivet.server.replication.LinkMessage.Differs;
 import io.trivet.server.replication.LinkMessage.Follow;
 import io.trivet.server.replication.LinkMessage.FramePart;
@@ -29,10 +30,22 @@ import io.trivet.server.replication.LinkMessage.TransferWanted;
 import io.trivet.server.replication.LinkMessage.Welcome;
 import io.trivet.storage.digest.SlotDifference;
 import io.trivet.storage.frame.FrameDescriptor;
+import java.util.List;
 import java.util.UUID;
 
 /// The fields of each type of message, as [LinkCodec] lays them out.
 final class LinkFields {
+
+  /// In the order of their numbers, as is the next. On the wire: never change, never reuse.
+  private static final List<CloneStatus.State> CLONE_STATES =
+      List.of(
+          CloneStatus.State.BEHIND,
+          CloneStatus.State.NEAR,
+          CloneStatus.State.SYNCED,
+          CloneStatus.State.CLOSED);
+
+  private static final List<CloneRequest.Kind> CLONE_REQUESTS =
+      List.of(CloneRequest.Kind.SYNC, CloneRequest.Kind.RESUME, CloneRequest.Kind.DISCARD);
 
   private LinkFields() {}
 
@@ -58,6 +71,7 @@ final class LinkFields {
       case Spooled _ -> 17;
       case Status _ -> 18;
       case SyncWanted _ -> 19;
+      case CloneWanted _ -> 20;
     };
   }
 
@@ -100,6 +114,7 @@ final class LinkFields {
       case Spooled spooled ->
           out.writeLong(spooled.writtenSequence()).writeLong(spooled.durableSequence());
       case Status status -> write(status.status(), out);
+      case CloneWanted wanted -> write(wanted.request(), out);
     }
   }
 
@@ -132,6 +147,7 @@ final class LinkFields {
       case 17 -> new Spooled(epoch, session, in.number64(), in.number64());
       case 18 -> new Status(epoch, session, status(in));
       case 19 -> new SyncWanted(epoch, session);
+      case 20 -> new CloneWanted(epoch, session, cloneRequest(in));
       default -> throw new MalformedMessageException("a message of type " + type);
     };
   }
@@ -160,10 +176,37 @@ final class LinkFields {
   private static void write(CopyStatus status, ByteBuf out) {
     out.writeLong(status.copyVersion()).writeLong(status.firstSequence());
     out.writeBoolean(status.isWhole()).writeBoolean(status.isLeaving());
+    CloneStatus clone = status.cloneStatus();
+    out.writeBoolean(clone != null);
+    if (clone != null) {
+      out.writeInt(clone.child()).writeInt(clone.parentEpoch());
+      uuid(clone.incarnation().storageId(), out);
+      uuid(clone.incarnation().bootId(), out);
+      out.writeByte(CLONE_STATES.indexOf(clone.state())).writeLong(clone.syncedSequence());
+    }
+  }
+
+  private static void write(CloneRequest request, ByteBuf out) {
+    uuid(request.storageId(), out);
+    out.writeByte(CLONE_REQUESTS.indexOf(request.kind())).writeLong(request.sequence());
   }
 
   private static CopyStatus status(FieldInput in) throws MalformedMessageException {
-    return new CopyStatus(in.number64(), in.number64(), in.flag(), in.flag());
+    return new CopyStatus(
+        in.number64(), in.number64(), in.flag(), in.flag(), in.flag() ? cloneStatus(in) : null);
+  }
+
+  private static CloneStatus cloneStatus(FieldInput in) throws MalformedMessageException {
+    return new CloneStatus(
+        in.number32(),
+        in.number32(),
+        new Incarnation(in.uuid(), in.uuid()),
+        in.oneOf(CLONE_STATES),
+        in.number64());
+  }
+
+  private static CloneRequest cloneRequest(FieldInput in) throws MalformedMessageException {
+    return new CloneRequest(in.uuid(), in.oneOf(CLONE_REQUESTS), in.number64());
   }
 
   private static SlotDifference difference(FieldInput in) throws MalformedMessageException {

@@ -154,4 +154,7 @@ sealed interface LinkMessage {
 
   /// Primary: the standby is to fsync what it has acknowledged as written, whatever its policy.
   record SyncWanted(int epoch, long session) implements LinkMessage {}
+
+  /// Primary: a request for the clone in the standby's [Status].
+  record CloneWanted(int epoch, long session, CloneRequest request) implements LinkMessage {}
 }

@@ -280,6 +280,8 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
       }
       case Frames _, FramePart _ when state == State.GREETING && hadImage -> {} // too late to spool
       case LinkMessage.SyncWanted _ when state == State.FOLLOWING -> copy.requestSync();
+      case LinkMessage.CloneWanted wanted when state == State.FOLLOWING ->
+          copy.cloneRequested(wanted.request());
       default ->
           throw new MalformedMessageException(
               message.getClass().getSimpleName() + " while " + state);

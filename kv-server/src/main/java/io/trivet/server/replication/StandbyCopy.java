@@ -73,6 +73,9 @@ public interface StandbyCopy {
   /// Has all that is written fsynced soon.
   void requestSync();
 
+  /// The primary asks something of the clone in [#status].
+  default void cloneRequested(CloneRequest request) {}
+
   /// Whether a full resync of this copy would restore the redundancy of its group.
   boolean isRepair();
 

@@ -135,6 +135,18 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
         });
   }
 
+  /// Passes a request on to the clone that the standby has reported.
+  ///
+  /// Threads: any.
+  void request(CloneRequest request) {
+    link.loop()
+        .execute(() -> {
+          if (state == State.FOLLOWING && status.cloneStatus() != null) {
+            link.send(new LinkMessage.CloneWanted(known().epoch(), known().session(), request));
+          }
+        });
+  }
+
   /// Ends the session.
   ///
   /// @param then run on the event loop when it is over, also if it already was
@@ -530,10 +542,12 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
     var _ = link.channel().close();
     Greeted known = greeted;
     if (known == null) {
-      LOG.warn(
-          "replication link closed remote={} reason={}",
-          SocketText.of(link.channel().remoteAddress()),
-          reason);
+      // A standby whose handshake is held connects again when it learns of the promotion.
+      LOG.atLevel(last == State.OPENING ? Level.DEBUG : Level.WARN)
+          .log(
+              "replication link closed remote={} reason={}",
+              SocketText.of(link.channel().remoteAddress()),
+              reason);
       return;
     }
     sessions.remove(this);

@@ -132,6 +132,14 @@ public final class StandbySessions {
     }
   }
 
+  /// Passes a request on to the clone of a standby. It is lost if that has no session.
+  public void request(NodeId node, CloneRequest request) {
+    StandbySession session = sessions.get(node);
+    if (session != null) {
+      session.request(request);
+    }
+  }
+
   /// Who is primary, for those that ask here in vain.
   public void primaryIs(int epoch, @Nullable NodeId node) {
     known = new KnownPrimary(epoch, node);

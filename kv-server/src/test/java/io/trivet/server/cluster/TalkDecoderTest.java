@@ -28,12 +28,14 @@ final class TalkDecoderTest {
               List.of(new Tenure(3, 8)),
               new NodeAddress("::1", 7000)),
           new TalkMessage.State(7, new Served(List.of(), List.of(2), List.of(2)), List.of(), null),
+          new TalkMessage.State(
+              7, new Served(List.of(), List.of(), List.of(), List.of(5)), List.of(), null),
           new TalkMessage.Beat(List.of()),
           new TalkMessage.Beat(List.of(new TalkMessage.Report(new NodeId("n2"), new Tenure(3, 8)))),
           new TalkMessage.Want(),
           new TalkMessage.Newest("trivet-map 1\nzone å\n"));
 
-  /// Older versions read them too, but for `^`, which waits for peer version 3.
+  /// Older versions read them too, but for `^` and `+`, which wait for peer version 3.
   @Test
   void wordsAreForEver() {
     assertThat(MESSAGES.stream().map(TalkMessage::encode))
@@ -42,6 +44,7 @@ final class TalkDecoderTest {
             "state 7",
             "state 7 1:4 12:5 2 9 !3:8 @[::1]:7000",
             "state 7 2 ^2",
+            "state 7 +5",
             "beat",
             "beat n2=3:8",
             "want",

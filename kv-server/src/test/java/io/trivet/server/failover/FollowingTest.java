@@ -174,7 +174,8 @@ final class FollowingTest {
 
   private static MemberData data(Storage storage) {
     RoleGate gate = new RoleGate(() -> 0, () -> false);
-    return new MemberData(storage, new CommitWatermark(0, gate), gate, () -> MemberData.NO_ARCHIVE);
+    return new MemberData(
+        storage, new CommitWatermark(0, gate), gate, () -> MemberData.NO_ARCHIVE, null);
   }
 
   private Following following(Storage storage) throws IOException {

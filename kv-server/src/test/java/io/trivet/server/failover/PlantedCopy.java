@@ -3,6 +3,7 @@ package io.trivet.server.failover;
 import io.trivet.raft.ConfigVersion;
 import io.trivet.raft.Member;
 import io.trivet.raft.group.Lineage;
+import io.trivet.server.replication.CloneRequest;
 import io.trivet.server.replication.CopyStatus;
 import io.trivet.server.replication.ImageTarget;
 import io.trivet.server.replication.LinkListener;
@@ -87,6 +88,11 @@ final class PlantedCopy implements StandbyCopy, LinkListener {
   @Override
   public void requestSync() {
     copy.requestSync();
+  }
+
+  @Override
+  public void cloneRequested(CloneRequest request) {
+    copy.cloneRequested(request);
   }
 
   @Override

@@ -38,7 +38,7 @@ final class SimControl implements LocalNode {
 
   @Override
   public Capacity capacity() {
-    return new Capacity(0, 1L << 40, 16, PeerVersions.KNOWN);
+    return new Capacity(node.cluster.shardPorts, 1L << 40, 16, PeerVersions.KNOWN);
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.trivet.storage.checkpoint.CheckpointCopy;
 import io.trivet.storage.disk.SimCrash;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.disk.SimFault;
+import io.trivet.storage.log.EpochTable;
 import io.trivet.storage.log.LogBeginning;
 import io.trivet.storage.member.ImageOutcome;
 import io.trivet.storage.member.SimStore;
@@ -240,6 +241,19 @@ final class SimCopy implements SimPart {
     } catch (IOException e) {
       throw new AssertionError("no image of " + primary, e);
     }
+  }
+
+  /// The clone on its disks becomes this copy, as [ClonedCopy#adopt] has it.
+  void adopt(Incarnation clone, long endSequence) throws IOException {
+    int epoch = EpochTable.storedIn(log).epochOf(endSequence);
+    MemberFiles.inherit(promises, clone, new LogPosition(epoch, endSequence));
+    names.add(clone);
+    isClean = true;
+  }
+
+  /// Null unless it belongs to a cluster.
+  @Nullable CloneSource clones() {
+    return host;
   }
 
   /// What is promised from now on will be forgotten when the process ends: a bug.

@@ -47,6 +47,14 @@ final class SimHistory {
     this.lostBehind = lostBehind;
   }
 
+  /// Begins with the frames of a split's parent, through the split's sequence.
+  void inherit(SimHistory parent, long endSequence) {
+    parent.committed.stream()
+        .filter(frame -> frame.endSequence <= endSequence)
+        .forEach(committed::add);
+    check(end() == endSequence, "E10: a split at %d, and committed is %d", endSequence, end());
+  }
+
   /// The end of the last committed frame.
   long end() {
     return committed.isEmpty() ? 1 : committed.getLast().endSequence;

@@ -6,15 +6,18 @@ import io.trivet.raft.ConfigQuorum;
 import io.trivet.raft.agent.RosterStatus;
 import io.trivet.server.cluster.host.MemberRunner;
 import io.trivet.server.cluster.host.MemberSpec;
+import io.trivet.server.cluster.host.OpenClone;
+import io.trivet.server.cluster.host.SplitCopy;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.server.view.GroupAccess;
+import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A member as the real host runs it in a simulation: a vote that outlives its data, and either the
 /// machine's [SimCopy] of the shard or a voter's view.
-final class SimMember implements MemberRunner.RunningMember {
+final class SimMember implements MemberRunner.RunningMember, CloneSource {
   private final SimNode node;
   private final SimulatedGroup group;
   private final SimCopy copy;
@@ -135,5 +138,25 @@ final class SimMember implements MemberRunner.RunningMember {
   public @Nullable RosterStatus rosterStatus() {
     SimServer server = copy.server();
     return server == null ? null : server.rosterStatus();
+  }
+
+  @Override
+  public @Nullable SplitCopy splitCopy() {
+    SimServer server = copy.server();
+    return server == null ? null : server.splitCopy();
+  }
+
+  @Override
+  public int shard() {
+    return spec.shard();
+  }
+
+  @Override
+  public OpenClone begin(int child, int epoch) throws IOException {
+    SimServer server = copy.server();
+    if (server == null) {
+      throw new IOException("the copy has closed");
+    }
+    return node.part().directories.beginClone(child, server, node.run, epoch);
   }
 }

@@ -35,5 +35,7 @@ enum SimPlant {
   NODE_GOES_BY_A_MAP_IT_FORGETS,
 
   /// The map drops a member that its shard still counts on (E7).
-  MOVE_IS_REPORTED_BEFORE_IT_IS_DONE
+  MOVE_IS_REPORTED_BEFORE_IT_IS_DONE,
+  /// A clone reports a sync that it has not made (E10).
+  SPLIT_NAMES_A_CLONE_THAT_HAS_NOT_SYNCED
 }

@@ -11,6 +11,7 @@ import io.trivet.raft.agent.SimWorld;
 import io.trivet.raft.peer.PeerDialer;
 import io.trivet.raft.peer.PeerNames;
 import io.trivet.server.cluster.host.MemberSpec;
+import io.trivet.server.cluster.host.SplitCopy;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.commit.ReleasePermit;
 import io.trivet.server.config.GroupSettings;
@@ -118,7 +119,8 @@ final class SimServer implements StorageListener, AgentScheduler {
     member =
         new DataMember(
             settings,
-            new MemberData(storage, watermark, gate, copy.images, () -> MemberData.NO_ARCHIVE),
+            new MemberData(
+                storage, watermark, gate, copy.images, () -> MemberData.NO_ARCHIVE, copy.clones()),
             files,
             copy.quorum(run),
             machine.pulse,
@@ -339,6 +341,10 @@ final class SimServer implements StorageListener, AgentScheduler {
 
   @Nullable RosterStatus rosterStatus() {
     return member.rosterStatus();
+  }
+
+  SplitCopy splitCopy() {
+    return member.splitCopy();
   }
 
   /// An operator asks for another policy.

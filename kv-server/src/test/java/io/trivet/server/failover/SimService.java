@@ -3,6 +3,7 @@ package io.trivet.server.failover;
 import static io.trivet.raft.agent.SimWorld.MS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.trivet.raft.SlotRange;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.commit.ReplyGate;
 import io.trivet.server.config.GroupMember;
@@ -89,7 +90,7 @@ final class SimService implements GroupClients {
             ? isPaused() || !storage.log().hasRoom(ROOM_BYTES)
             : isPaused() && paused == PauseControl.Scope.DATA;
     if (mustWait) {
-      server.later(AGAIN_NS, () -> server.laterOnLoop(0, () -> server.execute(request)));
+      server.later(AGAIN_NS, () -> server.laterOnLoop(0, () -> resume(request)));
       return;
     }
     SimRequest.Answer answer = new SimRequest.Answer(request, run(request));
@@ -104,6 +105,25 @@ final class SimService implements GroupClients {
       gate.hold(waiting);
     }
     gate.release();
+  }
+
+  /// A real client would have been disconnected or routed again at a split.
+  private void resume(SimRequest request) {
+    if (owns(request.key)) {
+      server.execute(request);
+    } else {
+      request.refused();
+    }
+  }
+
+  private boolean owns(Bytes key) {
+    SlotRange range = server.access().range();
+    return has(key) && (range == null || range.contains(Slot.of(key.array())));
+  }
+
+  /// Whether its data still covers the slot of a key.
+  boolean has(Bytes key) {
+    return storage.keyspace().droppedSlots().kept().contains(Slot.of(key.array()));
   }
 
   /// Appends as a read does that meets an expired key, unless reads are held. On the event loop.
@@ -122,7 +142,7 @@ final class SimService implements GroupClients {
 
   private boolean isTaken(SimRequest request) {
     GroupAccess access = group;
-    if (access == null) {
+    if (access == null || (request.isOfReader && !owns(request.key))) {
       return false;
     }
     return switch (access.serving()) {
@@ -173,6 +193,9 @@ final class SimService implements GroupClients {
   private void changeAside(SplittableRandom random) throws IOException {
     int database = 1 + random.nextInt(SimulatedGroup.DATABASES - 1);
     Bytes key = aside(random.nextInt(SimulatedGroup.KEYS));
+    if (!has(key)) {
+      return;
+    }
     switch (random.nextInt(server.group().hasAllTypes() ? 32 : 16)) {
       case 0 -> rearrange(() -> txn.databases().flush(database));
       case 1 -> rearrange(() -> txn.databases().swap(1, 2));

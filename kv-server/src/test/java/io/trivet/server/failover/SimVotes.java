@@ -46,7 +46,7 @@ final class SimVotes {
     RosterEntry entry = roster == null ? null : roster.find(machine.id);
     boolean isFormer = entry != null && cluster.part(machine).directories.isOlderThan(shard, entry);
     check(
-        isFormer || !voters.contains(machine.id),
+        isFormer || group.isDormant() || !voters.contains(machine.id),
         "E7: %s ends a vote of shard %d that Raft counts",
         machine,
         shard);

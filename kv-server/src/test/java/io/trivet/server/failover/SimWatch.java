@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Sees everything, and names what is broken by the invariant's number.
 final class SimWatch {
@@ -36,20 +37,32 @@ final class SimWatch {
   private final SimHistory history;
   private final Map<Integer, SimCopy> primaries = new HashMap<>();
   private final Map<SimCopy, ConfigVersion> nominations = new HashMap<>();
-  private final Map<Bytes, Set<Long>> acknowledged = new TreeMap<>();
-  private final Map<Bytes, Set<Long>> appended = new HashMap<>();
+  private final Map<Bytes, Set<Long>> acknowledged;
+  private final Map<Bytes, Set<Long>> appended;
   private final Map<Long, Long> neededBy = new HashMap<>(); // sequences of acknowledged elements
-  private final Set<Long> lost = new HashSet<>(); // acknowledged by a primary alone
-  private final Map<Bytes, Read> longestRead = new HashMap<>();
+  private final Set<Long> lost; // acknowledged by a primary alone
+  private final Map<Bytes, Read> longestRead;
   private int servingEpoch;
   private long neededSequence;
   private long answers;
   private long trace = 17;
 
-  SimWatch(SimulatedGroup group) {
+  /// @param parent that of the shard which this one is split from, or null. What clients have seen
+  ///   of a list holds for whichever shard has it
+  SimWatch(SimulatedGroup group, @Nullable SimWatch parent) {
+    this.acknowledged = parent == null ? new TreeMap<>() : parent.acknowledged;
+    this.appended = parent == null ? new HashMap<>() : parent.appended;
+    this.lost = parent == null ? new HashSet<>() : parent.lost;
+    this.longestRead = parent == null ? new HashMap<>() : parent.longestRead;
     this.group = group;
     this.world = group.world;
     this.history = new SimHistory(group, this::lostBehind);
+  }
+
+  /// The parent's frames through that sequence are committed in this group too.
+  void inherit(SimWatch parent, long endSequence) {
+    history.inherit(parent.history, endSequence);
+    neededSequence = endSequence;
   }
 
   long answers() {
@@ -232,7 +245,9 @@ final class SimWatch {
       KeyspaceCheck reader = new KeyspaceCheck(txn, storage.coldReader()::loadNow);
       found.add(reader.libraries(server.machine().wallMs()));
       for (int i = 0; i < SimulatedGroup.KEYS; i++) {
-        found.add(reader.read(database, SimService.aside(i), server.machine().wallMs()));
+        if (server.service().has(SimService.aside(i))) {
+          found.add(reader.read(database, SimService.aside(i), server.machine().wallMs()));
+        }
       }
     }
     return found;

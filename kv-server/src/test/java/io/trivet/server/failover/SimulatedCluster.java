@@ -19,8 +19,13 @@ import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -35,6 +40,7 @@ final class SimulatedCluster {
   private static final int PORTS = 100; // from one node to the next
   private static final long AGREE_WITHIN_NS = 10_000 * MS;
   private static final long SETTLES_WITHIN_NS = 60_000 * MS;
+  private static final long SPLITS_WITHIN_NS = 30_000 * MS;
   private static final long ARRIVE_WITHIN_NS = 2_000 * MS;
   private static final long LEASE_COMES_BACK_WITHIN_NS = 500 * MS;
 
@@ -42,17 +48,27 @@ final class SimulatedCluster {
   final SimMachines machines;
   final SimKeepers keepers;
   final SimClusterWatch watch = new SimClusterWatch(this);
-  final List<SimulatedGroup> groups = new ArrayList<>();
+  final List<SimulatedGroup> groups = new CopyOnWriteArrayList<>(); // splits add some
   final List<SimVotes> votes = new ArrayList<>();
   final SimPlant plant;
 
   /// By default no node is ever missing for long enough.
   long repairAfterMs = Long.MAX_VALUE;
 
+  /// What the nodes configure; by default nothing.
+  int shardPorts;
+
+  /// Every clone that was made, by its storage id.
+  final Map<UUID, SimClone> clones = new HashMap<>();
+
+  /// Every shard as the map first listed it.
+  private final List<MapShard> planned = new ArrayList<>();
+
   private final ClusterMap first;
   private final List<SimNodePart> nodes;
   private final Simulation simulation;
   private int lostDisks;
+  private @Nullable SimSplits splits;
 
   /// Three machines, at the first peer version: shards have no rosters.
   SimulatedCluster(long seed, SimPlant plant) {
@@ -68,10 +84,7 @@ final class SimulatedCluster {
     this.nodes =
         machines.all().stream().map(machine -> new SimNodePart(this, machine, first)).toList();
     for (MapShard shard : first.shards()) {
-      SimulatedGroup group = group(shard);
-      group.copies().forEach(copy -> copy.host(null));
-      groups.add(group);
-      votes.add(new SimVotes(this, group, shard));
+      add(shard, null);
     }
     this.simulation =
         new Simulation(machines, groups, _ -> new SimFollower(this, anyPort()), this::look);
@@ -84,8 +97,33 @@ final class SimulatedCluster {
     return cluster;
   }
 
+  /// Three machines with one shard, at the newest peer version.
+  static SimulatedCluster ofOneShard(long seed, SimPlant plant) {
+    var cluster = new SimulatedCluster(seed, plant, _ -> Maps.upgraded(Maps.of(3, 1)));
+    cluster.groups.getFirst().transferImages(0);
+    cluster.shardPorts = MapNode.DEFAULT_SHARD_PORTS;
+    return cluster;
+  }
+
+  /// The group of a pending child; it is made at the first call.
+  SimulatedGroup groupOf(MapShard child, SimulatedGroup parent) {
+    if (child.number() > groups.size()) {
+      add(child, parent);
+      groups.getLast().transferImages(0);
+    }
+    return groups.get(child.number() - 1);
+  }
+
+  private void add(MapShard shard, @Nullable SimulatedGroup parent) {
+    SimulatedGroup group = group(shard, parent);
+    group.copies().forEach(copy -> copy.host(null));
+    planned.add(shard);
+    groups.add(group);
+    votes.add(new SimVotes(this, group, shard));
+  }
+
   /// Each machine has disks for the shard, which it uses while its host runs a copy.
-  private SimulatedGroup group(MapShard shard) {
+  private SimulatedGroup group(MapShard shard, @Nullable SimulatedGroup parent) {
     List<GroupMember> members =
         first.nodes().stream()
             .map(node ->
@@ -95,14 +133,30 @@ final class SimulatedCluster {
                     node.client(shard),
                     node.peer()))
             .toList();
-    SlotRange slots = shard.slots().getFirst();
     List<Bytes> keys =
-        IntStream.iterate(0, i -> i + 1)
-            .mapToObj(i -> Bytes.utf8("list:" + i))
-            .filter(key -> isIn(slots, Slot.of(key.array())))
-            .limit(SimulatedGroup.KEYS)
-            .toList();
-    return new SimulatedGroup(first.groupId(shard), members, machines, machines.all(), keys, plant);
+        first.shards().size() == 1
+            ? keysOfAllQuarters()
+            : keysIn(shard.range()).limit(SimulatedGroup.KEYS).toList();
+    return new SimulatedGroup(
+        first.groupId(shard), members, machines, machines.all(), keys, plant, parent);
+  }
+
+  /// So that every shard has a key after two splits.
+  private static List<Bytes> keysOfAllQuarters() {
+    int width = SlotRange.SLOTS / 4;
+    return IntStream.range(0, SimulatedGroup.KEYS)
+        .mapToObj(i ->
+            keysIn(new SlotRange(i % 4 * width, (i % 4 + 1) * width - 1))
+                .skip(i / 4)
+                .findFirst()
+                .orElseThrow())
+        .toList();
+  }
+
+  private static Stream<Bytes> keysIn(SlotRange slots) {
+    return IntStream.iterate(0, i -> i + 1)
+        .mapToObj(i -> Bytes.utf8("list:" + i))
+        .filter(key -> isIn(slots, Slot.of(key.array())));
   }
 
   private static boolean isIn(SlotRange slots, int slot) {
@@ -148,11 +202,69 @@ final class SimulatedCluster {
 
   /// Whether that port leads to a member that has served that slot.
   boolean isCopy(int port, int slot) {
-    MapShard shard =
-        first.shards().stream().filter(each -> isIn(each.range(), slot)).findFirst().orElseThrow();
+    SimMachine machine = machines.all().get((port - FIRST_PORT) / PORTS);
     boolean mayBeUnlisted = keepers.newest().isElastic() && offsetOf(port) == 0;
-    return (offsetOf(port) == shard.number() || mayBeUnlisted)
-        && watch.hasAnnounced(groups.get(shard.number() - 1).copy((port - FIRST_PORT) / PORTS));
+    return planned.stream()
+        .filter(shard -> isIn(shard.range(), slot))
+        .filter(shard -> offsetOf(port) == shard.portOffset(machine.id) || mayBeUnlisted)
+        .anyMatch(shard -> watch.hasAnnounced(groups.get(shard.number() - 1).copyOn(machine)));
+  }
+
+  /// Runs a history in which the only shard is split twice under writes.
+  ///
+  /// @param hasFaults whether the usual faults come too, from the first clone on
+  /// @param onMoment may bring about faults of its own
+  SimSplits runSplits(boolean hasFaults, BiConsumer<SimSplits, SimSplits.Moment> onMoment)
+      throws IOException {
+    SimMoves moves = new SimMoves(this);
+    SimSplits made = new SimSplits(this, moment -> onMoment.accept(splits, moment));
+    splits = made;
+    Simulation.Chapter begin =
+        () -> {
+          simulation.await(SETTLES_WITHIN_NS, moves::isSettled, () -> "no roster: " + this);
+          made.begin();
+          simulation.await(
+              AGREE_WITHIN_NS, () -> !made.reached.isEmpty(), () -> "no clone: " + made + this);
+        };
+    Simulation.Chapter finish =
+        () -> {
+          keepers.comeBack();
+          simulation.await(
+              SPLITS_WITHIN_NS, made::isOver, () -> "a split is stuck: " + made + this);
+          made.end();
+        };
+    Simulation.Chapter quiet =
+        () -> {
+          agree();
+          Supplier<String> leftovers =
+              () ->
+                  nodes.stream()
+                      .map(SimNodePart::node)
+                      .map(node ->
+                          node == null
+                              ? "a node is down"
+                              : moves.leftovers(node) + made.leftovers(node))
+                      .collect(Collectors.joining());
+          simulation.await(SETTLES_WITHIN_NS, () -> leftovers.get().isEmpty(), leftovers);
+          arrive();
+        };
+    if (hasFaults) {
+      simulation.run(
+          () -> {
+            begin.tell();
+            changeOften();
+          },
+          finish,
+          quiet);
+    } else {
+      simulation.runWith(
+          () -> {
+            begin.tell();
+            finish.tell();
+          },
+          quiet);
+    }
+    return made;
   }
 
   /// Runs a history in which members are moved and converted during the faults.
@@ -259,7 +371,8 @@ final class SimulatedCluster {
 
   /// All disks of a machine are lost, if other machines have what was on them.
   private void wipe(SimMachine machine) {
-    if (machine.copies.stream().allMatch(copy -> copy.group.isHeldBeside(copy))) {
+    if (machine.copies.stream()
+        .allMatch(copy -> copy.group.isDormant() || copy.group.isHeldBeside(copy))) {
       lostDisks++;
       machines.stopFor(
           machine,
@@ -273,6 +386,9 @@ final class SimulatedCluster {
   }
 
   private void look() {
+    if (splits != null) {
+      splits.look();
+    }
     for (SimNodePart part : nodes) {
       SimNode node = part.node();
       if (node != null) {

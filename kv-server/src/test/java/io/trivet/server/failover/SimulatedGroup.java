@@ -7,6 +7,7 @@ import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.Proposal;
 import io.trivet.raft.Roster;
+import io.trivet.raft.ShardState;
 import io.trivet.raft.WritePolicy;
 import io.trivet.raft.agent.SimQuorum;
 import io.trivet.raft.agent.SimWorld;
@@ -14,6 +15,7 @@ import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.storage.checkpoint.CheckpointOptions;
 import io.trivet.storage.disk.SimCrash;
+import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.log.SyncPolicy;
 import io.trivet.storage.member.SimStorage.ImageWanted;
@@ -30,6 +32,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// One to four copies of a group with the real data path of a member, their quorum, and clients.
 final class SimulatedGroup {
@@ -57,7 +60,7 @@ final class SimulatedGroup {
   private final List<Bytes> keys;
   private final CommitPolicy policy;
   private final List<SimCopy> copies;
-  private final List<SimClient> clients = new ArrayList<>();
+  private final List<SimClient> clients;
   private final boolean isPolicyChanged;
   private final Set<AckLevel> levels = EnumSet.noneOf(AckLevel.class);
   private StorageOptions options;
@@ -65,18 +68,21 @@ final class SimulatedGroup {
   private int images;
   private boolean hasAllTypes;
   private boolean transfersImages;
+  private boolean isDormant;
   private long transferRate;
 
   /// @param members those that begin with data have its kind
   /// @param hosts the machines of the first of them, which have data or may get some
   /// @param keys of the lists that clients ask for
+  /// @param parent of a split's child, whose clients and lists it shares; else null
   SimulatedGroup(
       String name,
       List<GroupMember> members,
       SimMachines machines,
       List<SimMachine> hosts,
       List<Bytes> keys,
-      SimPlant plant) {
+      SimPlant plant,
+      @Nullable SimulatedGroup parent) {
     this.name = name;
     this.members = members;
     this.world = machines.world;
@@ -86,7 +92,9 @@ final class SimulatedGroup {
     this.plant = plant;
     this.copies =
         IntStream.range(0, hosts.size()).mapToObj(i -> new SimCopy(this, hosts.get(i), i)).toList();
-    this.watch = new SimWatch(this);
+    this.clients = parent == null ? new ArrayList<>() : parent.clients;
+    this.isDormant = parent != null;
+    this.watch = new SimWatch(this, parent == null ? null : parent.watch);
     this.quorum = new SimQuorum(world, this::sent);
     AckLevel level = world.chance(50) ? AckLevel.SYNCED : AckLevel.WRITTEN;
     this.policy = new CommitPolicy(WritePolicy.IN_SYNC, level, minInSync(15));
@@ -130,6 +138,25 @@ final class SimulatedGroup {
     return transferRate;
   }
 
+  /// Whether it is the child of a split that is not decided, and may never be.
+  boolean isDormant() {
+    return isDormant;
+  }
+
+  /// The split is decided: this group continues the parent's history from that sequence.
+  void splitFrom(SimulatedGroup parent, long endSequence) {
+    isDormant = false;
+    watch.inherit(parent.watch, endSequence);
+  }
+
+  /// The lists that are in its slots now.
+  private List<Bytes> ownKeys() {
+    ShardState shard = quorum.newest().shard();
+    return keys.stream()
+        .filter(key -> shard == null || shard.range().contains(Slot.of(key.array())))
+        .toList();
+  }
+
   /// How many were taken.
   int images() {
     return images;
@@ -153,6 +180,7 @@ final class SimulatedGroup {
 
   /// I37: when the faults are over it serves again, and all copies are equal.
   void recover(Simulation simulation) throws IOException {
+    holdClients(false); // a group that shares them may have recovered before
     long before = watch.answers();
     simulation.runUntil(
         SERVES_WITHIN_NS, this, "nobody serves", () -> watch.answers() > before + 10);
@@ -165,7 +193,7 @@ final class SimulatedGroup {
     simulation.runUntil(RESTS_WITHIN_NS, this, "the standby does not catch up", this::isAtRest);
     if (isHopeful()) {
       for (SimCopy copy : holders()) {
-        watch.finished(running(holders().getFirst().index), running(copy.index), keys);
+        watch.finished(running(holders().getFirst().index), running(copy.index), ownKeys());
       }
     }
   }
@@ -173,7 +201,8 @@ final class SimulatedGroup {
   /// Whether any node is left that could be primary: all may have lost what they acknowledged.
   boolean isHopeful() {
     GroupConfig newest = quorum.newest();
-    return newest.epoch() == 0 || holders().stream().anyMatch(copy -> copy.isVouchedFor(newest));
+    return !isDormant
+        && (newest.epoch() == 0 || holders().stream().anyMatch(copy -> copy.isVouchedFor(newest)));
   }
 
   /// Whether another copy has all that is committed, so that this one may be lost.
@@ -191,7 +220,7 @@ final class SimulatedGroup {
 
   /// A request for a list that misses nothing acknowledged before.
   SimRequest read(int index) {
-    Bytes key = key(index);
+    Bytes key = ownKeys().get(index);
     return new SimRequest(key, 0, Set.copyOf(watch.acknowledged(key)));
   }
 

@@ -54,7 +54,7 @@ final class Simulation {
     List<Bytes> keys =
         IntStream.range(0, SimulatedGroup.KEYS).mapToObj(i -> Bytes.utf8("list:" + i)).toList();
     SimulatedGroup group =
-        new SimulatedGroup("sim", members, machines, machines.all(), keys, plant);
+        new SimulatedGroup("sim", members, machines, machines.all(), keys, plant, null);
     return new Simulation(machines, List.of(group), SimWay::straight, () -> {});
   }
 
@@ -112,13 +112,18 @@ final class Simulation {
 
   /// Runs a history whose only faults are those of one chapter.
   void runWith(Chapter faults) throws IOException {
+    runWith(faults, () -> {});
+  }
+
+  /// The same with something that comes when all groups have recovered.
+  void runWith(Chapter faults, Chapter quiet) throws IOException {
     machines.heal();
     run(
         () -> {
           faults.tell();
           faultsEndNs = world.nowNs();
         },
-        () -> {});
+        quiet);
   }
 
   private void run(Chapter faults, Chapter quiet) throws IOException {
@@ -139,7 +144,7 @@ final class Simulation {
   /// The first start: now and then one machine is late, has data of before, or both.
   private void begin() throws IOException {
     SimMachine machine = machines.any();
-    boolean hasPast = groups.size() == 1 && world.chance(15);
+    boolean hasPast = machine.parts.size() == 1 && world.chance(15);
     if (hasPast) {
       SimPast.live(groups.getFirst(), machine.copies.getFirst());
     }

@@ -3,14 +3,17 @@ package io.trivet.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.jraft.Tombstones;
+import io.trivet.server.cluster.host.StoredClone;
 import io.trivet.server.cluster.host.StoredMember;
 import io.trivet.server.cluster.host.StoredMember.Data;
+import io.trivet.server.failover.ClonedCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,6 +85,32 @@ final class ShardDirectoriesTest {
     Files.move(root.resolve("shard-3"), root.resolve("deleted-shard-3"));
     assertThat(directories.scan()).isEmpty();
     assertThat(root).isEmptyDirectory();
+  }
+
+  @Test
+  void memberFilesOfAnInterruptedAdoptionAreNoCopyAndGoWithTheClone() throws IOException {
+    create("shard-4/raft/votes", "shard-4/clone/wal/1", "shard-4/group/identity");
+    ClonedCopy named = ClonedCopy.identify(root.resolve("shard-4"), 7, new SplittableRandom(1));
+
+    assertThat(directories.scan()).containsEntry(4, StoredMember.unrecorded(false));
+    assertThat(directories.findClone(4)).isEqualTo(new StoredClone(named.incarnation(), 7));
+    directories.discardClone(4);
+
+    assertThat(root.resolve("shard-4").toFile().list()).containsExactly("raft");
+  }
+
+  @Test
+  void cloneWithoutAnIdentityIsDeletedAndOneWithACorruptOneIsSetAside() throws IOException {
+    create("shard-4/clone/wal/1", "shard-5/clone/wal/1", "shard-5/clone.old/wal/1");
+    Files.writeString(root.resolve("shard-5/clone/identity"), "corrupt");
+
+    assertThat(directories.scan()).containsKeys(4, 5);
+    assertThat(directories.findClone(4)).isNull();
+    assertThat(directories.findClone(5)).isNull();
+
+    assertThat(files())
+        .filteredOn(name -> !name.startsWith("shard-3"))
+        .containsExactly("set-aside-shard-5-1/identity", "set-aside-shard-5-1/wal/1");
   }
 
   private void create(String... names) throws IOException {

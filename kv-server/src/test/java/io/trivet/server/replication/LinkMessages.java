@@ -19,6 +19,9 @@ final class LinkMessages {
   private static final UUID BOOT = new UUID(-2, 1);
   private static final PrimaryMark MARK = new PrimaryMark(0x1112, 0x1314, 0x191A1B1C1DL, true);
 
+  private static final CloneStatus CLONE =
+      new CloneStatus(5, 3, new Incarnation(STORAGE, BOOT), CloneStatus.State.SYNCED, 4096);
+
   private LinkMessages() {}
 
   /// New ones each time: they own buffers.
@@ -49,7 +52,9 @@ final class LinkMessages {
         new LinkMessage.TransferWanted(3, 9, STORAGE, true),
         new LinkMessage.SpoolWanted(3, 9, 4096),
         new LinkMessage.Spooled(3, 9, 4096, 1024),
-        new LinkMessage.Status(3, 9, new CopyStatus(17, 64, true, false)),
+        new LinkMessage.Status(3, 9, new CopyStatus(17, 64, true, false, null)),
+        new LinkMessage.Status(3, 9, new CopyStatus(17, 64, true, false, CLONE)),
+        new LinkMessage.CloneWanted(3, 9, CloneRequest.to(CLONE, CloneRequest.Kind.RESUME, 4096)),
         new LinkMessage.SyncWanted(3, 9));
   }
 

@@ -4,6 +4,7 @@ import io.trivet.raft.ConfigQuorum;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.agent.RosterStatus;
 import io.trivet.server.cluster.host.MemberRunner.RunningMember;
+import io.trivet.server.config.GroupSettings;
 import io.trivet.server.view.GroupAccess;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,9 @@ final class HostedShard {
   @Nullable StoredMember stored;
   @Nullable MemberSpec spec;
   volatile @Nullable RunningMember member;
+
+  /// Of a split's child, from its beginning until it is adopted or discarded.
+  @Nullable HostedClone clone;
 
   /// Null until the member's vote has started.
   @Nullable ConfigQuorum quorum;
@@ -43,9 +47,10 @@ final class HostedShard {
     return new MemberDiff.State(stored, spec, committed, isCurrent);
   }
 
-  /// Whether its data is open or about to be.
+  /// Whether its data is open or about to be. A clone counts, so that the node is divided before
+  /// the split pauses writes.
   boolean hasOpenCopy() {
-    return isClosingCopy || (spec != null && spec.hasCopy());
+    return isClosingCopy || clone != null || (spec != null && spec.hasCopy());
   }
 
   /// The group of its running member, or null.
@@ -65,6 +70,19 @@ final class HostedShard {
     if (quorum != null && stored != null) {
       quorum.enlisted(stored.enlistedVersion());
     }
+  }
+
+  /// See [RunningMember#splitCopy].
+  @Nullable SplitCopy splitCopy() {
+    RunningMember running = member;
+    return running == null ? null : running.splitCopy();
+  }
+
+  /// Whether it must learn from a majority how current its configuration is: to follow a roster, or
+  /// to know that the quorum of a pending child has formed.
+  boolean needsConfirmation() {
+    boolean isChild = spec != null && spec.bootstrap() == GroupSettings.Bootstrap.QUORUM;
+    return !isCurrent && (isChild || committed.roster() != null);
   }
 
   /// Notes a committed configuration, unless a newer one is known.

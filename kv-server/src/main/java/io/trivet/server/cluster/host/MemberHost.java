@@ -38,7 +38,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Starts, converts, stops and deletes the members of a cluster node while it runs, by carrying out
-/// the steps of [MemberDiff]. It looks after each new map, configuration and finished step.
+/// the steps of [MemberDiff] and [CloneRule]. It looks after each new map, configuration and
+/// finished step.
 ///
 /// Invariants: a shard has one step in flight, and a slow or failing one delays no other shard. The
 /// node is divided anew before a member or copy opens. A copy is closed before its files go.
@@ -62,6 +63,7 @@ public final class MemberHost {
   private final Executor disk;
   private final FreedPorts freed;
   private final PrimaryReturns returns;
+  private final HostedSplits splits;
   private final SortedMap<Integer, HostedShard> shards = new ConcurrentSkipListMap<>();
   private final AtomicBoolean isLookDue = new AtomicBoolean();
   private volatile @Nullable ClusterMap followed;
@@ -91,6 +93,7 @@ public final class MemberHost {
     this.disk = disk;
     this.freed = new FreedPorts(runner, this::onThread, this::look);
     this.returns = new PrimaryReturns(table);
+    this.splits = new HostedSplits(table.self(), shards);
   }
 
   /// Starts the members of the table's map, without waiting for them, and follows it from now on.
@@ -98,6 +101,12 @@ public final class MemberHost {
   /// @throws IOException if the node's directory cannot be read
   public synchronized void begin() throws IOException {
     store.scan().forEach((number, stored) -> shards.put(number, new HostedShard(number, stored)));
+    for (HostedShard shard : shards.values()) {
+      StoredClone found = store.findClone(shard.number);
+      if (found != null) {
+        addClone(shard).found(found);
+      }
+    }
     table.listen(() -> {
       if (!Objects.equals(table.facts().map(), followed)) {
         lookSoon();
@@ -131,7 +140,8 @@ public final class MemberHost {
         readable.add(shard.number);
       }
     }
-    return new Served(tenures, readable, isDraining ? List.of() : returns.wanted());
+    return new Served(
+        tenures, readable, isDraining ? List.of() : returns.wanted(), splits.splitOff());
   }
 
   /// How far each shard whose primary is on this node has followed the map, by its number: what the
@@ -163,10 +173,19 @@ public final class MemberHost {
   /// The node is about to stop: it asks for no primary, and starts and changes no member any more.
   public void drain() {
     isDraining = true;
+    lookSoon();
   }
 
-  /// Does nothing more. The members go on; whoever runs them stops them.
-  public void close() {
+  /// Closes the clones, on the disk's thread, and does nothing more. The members go on; whoever
+  /// runs them stops them.
+  public synchronized void close() {
+    for (HostedShard shard : shards.values()) {
+      HostedClone clone = shard.clone;
+      if (clone != null && !isClosed) {
+        clone.stop();
+        disk.execute(clone::close);
+      }
+    }
     isClosed = true;
   }
 
@@ -192,6 +211,7 @@ public final class MemberHost {
     ClusterMap map = Objects.requireNonNull(table.facts().map());
     followed = map;
     if (isDraining || map.node(table.self()) == null) {
+      splits.hideClones();
       return; // a removed node stops, and keeps its files
     }
     for (MapShard shard : map.shardsOf(table.self())) {
@@ -200,7 +220,8 @@ public final class MemberHost {
     freed.follow(freedPorts(map));
     Map<HostedShard, MemberStep> steps = new LinkedHashMap<>();
     for (HostedShard shard : shards.values()) {
-      MemberStep step = MemberDiff.next(map, table.self(), shard.number, shard.state());
+      MemberStep usual = MemberDiff.next(map, table.self(), shard.number, shard.state());
+      MemberStep step = splits.next(map, shard, usual, thread.nowNs());
       if (isDue(shard, step)) {
         steps.put(shard, step);
         plan(shard, step);
@@ -208,6 +229,7 @@ public final class MemberHost {
     }
     divide();
     steps.forEach(this::take);
+    splits.look(map);
     returns.look(map, shards.values(), ClusterOptions.failsOver(config), thread.nowNs());
   }
 
@@ -233,10 +255,14 @@ public final class MemberHost {
     }
     return switch (step) {
       case MemberStep.Rest _ -> false;
-      case MemberStep.Update _ -> true;
+      case MemberStep.Update _, MemberStep.BeginClone _ -> true;
       case MemberStep.Start start -> !freed.holds(start.spec().portOffset());
       case MemberStep.Reopen reopen -> !freed.holds(reopen.spec().portOffset());
-      case MemberStep.Store _, MemberStep.Clear _, MemberStep.Retire _ ->
+      case MemberStep.Store _,
+          MemberStep.Clear _,
+          MemberStep.Retire _,
+          MemberStep.AdoptClone _,
+          MemberStep.DiscardClone _ ->
           shard.failures == 0 || thread.nowNs() - shard.retryNs >= 0;
     };
   }
@@ -283,7 +309,49 @@ public final class MemberHost {
           onDisk(shard, () -> clear(shard.number, keepsData, next), () -> stored(shard, next));
       case MemberStep.Retire retire ->
           onDisk(shard, () -> addTombstone(retire), () -> stop(shard, retire));
+      case MemberStep.BeginClone begin -> beginClone(shard, begin);
+      case MemberStep.AdoptClone(long endSequence) ->
+          endClone(shard, () -> store.adoptClone(shard.number, endSequence), true);
+      case MemberStep.DiscardClone _ ->
+          endClone(shard, () -> store.discardClone(shard.number), false);
     }
+  }
+
+  private HostedClone addClone(HostedShard shard) {
+    HostedClone clone = new HostedClone(shard.number, thread, disk, this::lookSoon);
+    shard.clone = clone;
+    return clone;
+  }
+
+  private void beginClone(HostedShard shard, MemberStep.BeginClone step) {
+    SplitCopy parent = splits.beginning(shard.number, step, thread.nowNs());
+    HostedClone clone = addClone(shard);
+    disk.execute(() -> {
+      boolean isBegun = parent != null && clone.begin(parent, step.epoch());
+      onThread(() -> {
+        shard.clone = isBegun ? clone : null;
+        finish(shard);
+      });
+    });
+  }
+
+  private void endClone(HostedShard shard, DiskWork work, boolean isAdopted) {
+    HostedClone clone = Objects.requireNonNull(shard.clone);
+    LOG.info(
+        "{} the clone of a split shard={}", isAdopted ? "adopting" : "discarding", shard.number);
+    clone.stop();
+    onDisk(
+        shard,
+        () -> {
+          clone.close();
+          work.run();
+        },
+        () -> {
+          shard.clone = null;
+          stored(
+              shard,
+              isAdopted ? StoredMember.unrecorded(true) : Objects.requireNonNull(shard.stored));
+        });
   }
 
   private void reopened(HostedShard shard, MemberStep step) {
@@ -358,8 +426,8 @@ public final class MemberHost {
   private void failed(HostedShard shard, IOException cause) {
     long delayNs = TICK_NS << Math.min(shard.failures++, MOST_DOUBLINGS);
     LOG.error(
-        "cannot change the directory of a member; its move or repair waits, and is retried in {} s."
-            + " Check the disk shard={} reason={}",
+        "cannot change the directory of a member; its move, repair or split waits, and is retried"
+            + " in {} s. Check the disk shard={} reason={}",
         TimeUnit.NANOSECONDS.toSeconds(delayNs),
         shard.number,
         cause.toString());
@@ -389,7 +457,7 @@ public final class MemberHost {
   /// Asks a majority for the newest configuration, until one has answered.
   private void confirm(HostedShard shard) {
     ConfigQuorum quorum = shard.quorum;
-    if (quorum == null || shard.isCurrent || shard.isReading || shard.committed.roster() == null) {
+    if (quorum == null || shard.isReading || !shard.needsConfirmation()) {
       return;
     }
     shard.isReading = true;

@@ -49,5 +49,8 @@ public interface MemberRunner {
 
     /// How far the shard has followed the map; null unless this is its primary. Threads: any.
     @Nullable RosterStatus rosterStatus();
+
+    /// Its copy; null unless its data is open. Threads: any.
+    @Nullable SplitCopy splitCopy();
   }
 }

@@ -2,7 +2,7 @@ package io.trivet.server.cluster.host;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a host does next for one shard; the result of [MemberDiff].
+/// What a host does next for one shard; the result of [MemberDiff] and [CloneRule].
 sealed interface MemberStep {
   /// Nothing.
   record Rest() implements MemberStep {}
@@ -33,4 +33,17 @@ sealed interface MemberStep {
   /// @param keepsData whether its copy is set aside instead of deleted
   record Retire(@Nullable String groupId, long rosterVersion, boolean keepsData)
       implements MemberStep {}
+
+  /// Clones this node's copy of the parent into the directory of a pending child.
+  ///
+  /// @param epoch the parent's
+  record BeginClone(int parent, int epoch) implements MemberStep {}
+
+  /// Closes the member's clone and makes it the member's copy.
+  ///
+  /// @param endSequence of the split; 0 if its record was not seen
+  record AdoptClone(long endSequence) implements MemberStep {}
+
+  /// Closes the member's clone and deletes it.
+  record DiscardClone() implements MemberStep {}
 }

@@ -59,6 +59,27 @@ final class CommittedTableTest {
 
   @Test
   void childOwnsItsSlotsFromItsFirstPrimaryOn() {
+    adoptPendingChild();
+
+    serves(N2, 2, 5);
+    assertThat(table.facts().ofSlot(8192).number()).isEqualTo(2);
+    assertThat(table.facts().ofSlot(8191).shard().range()).isEqualTo(new SlotRange(0, 8191));
+  }
+
+  @Test
+  void parentServesItsRemainingSlotsBeforeTheChildHasAPrimary() {
+    adoptPendingChild();
+
+    table.heard(N1, new Served(List.of(new Tenure(1, 2)), List.of(), List.of(), List.of(2)));
+    assertThat(table.facts().ofSlot(8191).range()).isEqualTo(new SlotRange(0, 8191));
+    assertThat(table.facts().ofSlot(8191).isServed()).isTrue();
+    assertThat(table.facts().ofSlot(8192).isServed()).isFalse();
+
+    serves(N1, 1, 2);
+    assertThat(table.facts().ofSlot(8192).number()).as("there is no way back").isEqualTo(2);
+  }
+
+  private void adoptPendingChild() {
     MapShard founders =
         MapShard.of(2, List.of(new SlotRange(8192, 16383)), List.of(N1, N2), List.of(N3));
     MapShard child =
@@ -73,10 +94,6 @@ final class CommittedTableTest {
             founders.versions());
     table.adopt(ACTIVE.edit().put(child).build());
     assertThat(table.facts().ofSlot(8192).number()).isEqualTo(1);
-
-    serves(N2, 2, 5);
-    assertThat(table.facts().ofSlot(8192).number()).isEqualTo(2);
-    assertThat(table.facts().ofSlot(8191).shard().range()).isEqualTo(new SlotRange(0, 8191));
   }
 
   private void serves(NodeId node, int shard, int epoch) {

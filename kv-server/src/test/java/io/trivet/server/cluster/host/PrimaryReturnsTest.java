@@ -127,6 +127,11 @@ final class PrimaryReturnsTest {
     }
 
     @Override
+    public @Nullable SplitCopy splitCopy() {
+      return null;
+    }
+
+    @Override
     public void update(MemberSpec spec) {}
 
     @Override

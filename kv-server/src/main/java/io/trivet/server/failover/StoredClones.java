@@ -1,0 +1,79 @@
+package io.trivet.server.failover;
+
+import io.trivet.server.cluster.host.OpenClone;
+import io.trivet.server.cluster.host.StoredClone;
+import io.trivet.storage.member.CloneInstall;
+import io.trivet.storage.member.Storage;
+import io.trivet.storage.snapshot.RunningClone;
+import io.trivet.storage.time.Clock;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/// The clones of a copy whose data is in a directory.
+///
+/// @param directories of this node's members, by shard
+/// @param random draws the identities
+public record StoredClones(
+    int shard,
+    Storage storage,
+    LongSupplier committedSequence,
+    IntFunction<Path> directories,
+    Clock clock,
+    RandomGenerator random,
+    ThreadFactory threads)
+    implements CloneSource {
+  /// What a clone may lack when writes are held for it.
+  private static final long NEAR_BYTES = 1 << 20;
+
+  /// What the child's first start may have to replay; its clients wait for that.
+  private static final long REPLAY_BYTES = 16 << 20;
+
+  @Override
+  public OpenClone begin(int child, int epoch) throws IOException {
+    Path member = directories.apply(child);
+    RunningClone running =
+        RunningClone.begin(storage, epoch, committedSequence, member, clock, threads);
+    try {
+      ClonedCopy named = ClonedCopy.identify(member, epoch, random);
+      return new Open(running, new StoredClone(named.incarnation(), epoch));
+    } catch (IOException e) {
+      try {
+        running.close();
+      } finally {
+        CloneInstall.discard(member);
+      }
+      throw e;
+    }
+  }
+
+  private record Open(RunningClone running, StoredClone identity) implements OpenClone {
+    @Override
+    public long sequence() {
+      return running.sequence();
+    }
+
+    @Override
+    public boolean step() throws IOException {
+      return running.step();
+    }
+
+    @Override
+    public boolean isNear() {
+      return running.lagBytes() <= NEAR_BYTES && running.replayBytes() <= REPLAY_BYTES;
+    }
+
+    @Override
+    public boolean syncThrough(long endSequence) throws IOException {
+      return running.syncThrough(endSequence);
+    }
+
+    @Override
+    public void close() throws IOException {
+      running.close();
+    }
+  }
+}
