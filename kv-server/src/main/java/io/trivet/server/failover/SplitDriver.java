@@ -14,6 +14,7 @@ import io.trivet.server.replication.CloneStatus;
 import io.trivet.server.replication.SessionProgress;
 import io.trivet.server.replication.StandbySessions;
 import io.trivet.server.view.FailoverControl;
+import io.trivet.storage.log.GroupLog;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -102,7 +103,7 @@ final class SplitDriver {
   }
 
   private void prepare(GroupConfig config, int child, @Nullable Hold last) {
-    data.storage().ensureFrameInEpoch(); // or the standbys of an idle shard could not be cloned
+    ensureFrameInEpoch();
     CloneReports reports = reports(config, child);
     reports.whileServing().forEach(this::send);
     if (reports.areNear() && (last == null || group.nowNs() - last.retryNs >= 0)) {
@@ -111,6 +112,15 @@ final class SplitDriver {
         LOG.info("holding commands for a split child={} epoch={}", child, config.epoch());
         hold = next;
       }
+    }
+  }
+
+  /// A standby's WAL begins an epoch only with its first frame, and cannot be cloned before.
+  private void ensureFrameInEpoch() {
+    GroupLog log = data.storage().log();
+    if (log.epochs().lastStartSequence() == log.appendedSequence() && log.hasRoom(0)) {
+      data.storage().appendEmptyFrame(log.lastEpoch());
+      log.requestSync();
     }
   }
 

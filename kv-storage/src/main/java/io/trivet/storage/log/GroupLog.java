@@ -102,21 +102,10 @@ public final class GroupLog implements AutoCloseable {
     this.former = recovered.former();
     this.hasBeginning = consistentFromSequence > 0 || (ringStart > 0 && recovered.last() == null);
     this.supply =
-        new SegmentSupply(disk, options.segmentBytes(), () -> syncPolicy() == SyncPolicy.ALWAYS);
+        SegmentSupply.after(recovered, disk, options, () -> syncPolicy() == SyncPolicy.ALWAYS);
     this.writer = new WalWriter(disk, cache, bypass, supply, segments, ringStart, recovered.last());
     this.syncs = new WalSyncs(writer, syncLock, failure, listener);
     this.room = new RingRoom(options, publication, bypass, supply, writer);
-    if (isTakenOver(recovered)) {
-      supply.startSmall();
-    }
-  }
-
-  /// Whether the log comes from a clone or an image: it has small segments, or none yet.
-  private static boolean isTakenOver(RecoveredLog recovered) {
-    WalSegment last = recovered.last();
-    return last == null
-        ? recovered.endSequence() > 0
-        : last.limitSequence() - last.firstSequence() <= SegmentSupply.SMALL_BYTES;
   }
 
   /// Opens the log in a directory that it then has for itself, hands every frame that ends above

@@ -45,6 +45,20 @@ final class SegmentSupply {
     this.wantedBytes = segmentBytes;
   }
 
+  /// For a recovered log. It starts small if that comes from a clone or an image, and so has small
+  /// segments or none yet.
+  static SegmentSupply after(
+      RecoveredLog recovered, Disk disk, LogOptions options, BooleanSupplier isSyncedOften) {
+    SegmentSupply supply = new SegmentSupply(disk, options.segmentBytes(), isSyncedOften);
+    WalSegment last = recovered.last();
+    if (last == null
+        ? recovered.endSequence() > 0
+        : last.limitSequence() - last.firstSequence() <= SMALL_BYTES) {
+      supply.startSmall();
+    }
+    return supply;
+  }
+
   /// Makes the first file a small one. An epoch begins only when a file is ready, and a split's
   /// child keeps its clients waiting until then.
   synchronized void startSmall() {

@@ -344,19 +344,10 @@ public final class Storage implements AutoCloseable {
     }
   }
 
-  /// Appends an empty frame unless the present epoch has a frame already: a standby's log begins an
-  /// epoch only with its first frame. For a primary that serves; does not block.
-  public void ensureFrameInEpoch() {
-    GroupLog log = log();
-    if (log.epochs().lastStartSequence() == log.appendedSequence() && log.hasRoom(0)) {
-      appendEmptyFrame(log.lastEpoch());
-      log.requestSync();
-    }
-  }
-
-  /// For a log that begins beside an image: only by its last frame can a backup tell which archived
-  /// log goes on from it.
-  private void appendEmptyFrame(int epoch) {
+  /// Appends a frame without effects in this primary's epoch; does not block. A log that begins
+  /// beside an image needs one: only by its last frame can a backup tell which archived log goes on
+  /// from it.
+  public void appendEmptyFrame(int epoch) {
     try (LogAppender appender = log().appender()) {
       appender.begin(0);
       appender.append(epoch, clock.wallMs());
