@@ -1,0 +1,232 @@
+"""What the benchmark scripts share: servers and clusters on loopback, kv bench, and Markdown tables."""
+import contextlib
+import csv
+import json
+import os
+import random
+import re
+import signal
+import socket
+import subprocess
+import tempfile
+import time
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+ROOT = HERE.parent.parent
+KV = os.environ.get("KV", str(ROOT / "kv"))
+WAIT_SECONDS = 120
+SHARD_PORTS = 16
+
+
+class Failure(Exception):
+    """A section cannot be measured."""
+
+
+# Processes
+
+
+def run(*command, env=None):
+    """Returns the output of a command. If it is interrupted, its children are stopped too."""
+    command = [str(argument) for argument in command]
+    with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                          text=True, start_new_session=True, env={**os.environ, **(env or {})}) as process:
+        try:
+            output, errors = process.communicate()
+        except BaseException:
+            os.killpg(process.pid, signal.SIGTERM)
+            raise
+    if process.returncode:
+        raise Failure(f"{' '.join(command)} exited with code {process.returncode}:\n{output}{errors}")
+    return output
+
+
+def call(port, *command):
+    return run("redis-cli", "-e", "-p", port, *command).strip()
+
+
+def info(port, field):
+    return find(rf"(?m)^{field}:(.*)$", call(port, "info", "everything"))[0].strip()
+
+
+def find(pattern, text):
+    match = re.search(pattern, text)
+    if not match:
+        raise Failure(f"no {pattern} in:\n{text}")
+    return match.groups()
+
+
+def wait_until(what, condition):
+    """Polls until the condition is true and raises no Failure."""
+    deadline = time.monotonic() + WAIT_SECONDS
+    while time.monotonic() < deadline:
+        with contextlib.suppress(Failure):
+            if condition():
+                return
+        time.sleep(0.05)
+    raise Failure(f"timed out waiting for {what}")
+
+
+def free_ports(*offsets):
+    """A base port at which all these offsets are free, below the range that clients get."""
+    while True:
+        base = random.randrange(12_000, 19_000)
+        with contextlib.suppress(OSError), contextlib.ExitStack() as bound:
+            for offset in offsets:
+                bound.enter_context(socket.socket()).bind(("127.0.0.1", base + offset))
+            return base
+
+
+def resident_bytes(pid):
+    return 1024 * int(find(r"VmRSS:\s*(\d+)", Path(f"/proc/{pid}/status").read_text())[0])
+
+
+def cpu_seconds(pid):
+    fields = Path(f"/proc/{pid}/stat").read_text().rsplit(") ", 1)[1].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+
+class Server:
+    """One server process with its own port and directory."""
+
+    def __init__(self, command, parent, port=None):
+        self.port = port or free_ports(0)
+        self.directory = tempfile.mkdtemp(prefix=f"{self.port}-", dir=parent)
+        self.command = [*map(str, command), "--port", str(self.port), "--bind", "127.0.0.1", "--dir", self.directory]
+        self.log = Path(self.directory + ".log")
+        self.process = None
+
+    def start(self):
+        """Returns when the server has loaded its data."""
+        self.launch()
+        self.wait_for("exists", "a")
+
+    def launch(self):
+        with self.log.open("a") as output:
+            self.process = subprocess.Popen(self.command, stdin=subprocess.DEVNULL, stdout=output, stderr=output,
+                                            start_new_session=True)
+
+    def wait_for(self, *command):
+        """Returns when the server answers the command without an error."""
+        wait_until("a server", lambda: self.process.poll() is not None or call(self.port, *command))
+        if self.process.poll() is not None:
+            raise Failure(f"{self.command[0]} exited:\n{self.log.read_text()}")
+
+    def kill(self):
+        """kill -9, also of a child that rewrites the AOF."""
+        if self.process and self.process.poll() is None:
+            os.killpg(self.process.pid, signal.SIGKILL)
+            self.process.wait()
+
+
+class Section(contextlib.ExitStack):
+    """The servers and files of one section, which are removed when it ends."""
+
+    def __init__(self, peers, is_short):
+        super().__init__()
+        self.peers = peers
+        self.is_short = is_short
+        self.rounds = self.size(3, 1)
+        self.directory = self.enter_context(tempfile.TemporaryDirectory(prefix="trivet-benchmark-"))
+
+    def size(self, full, short):
+        return short if self.is_short else full
+
+    def server(self, *command):
+        server = Server(command, self.directory)
+        self.callback(server.kill)
+        server.start()
+        return server
+
+    def trivet(self, *options):
+        return self.server(KV, "server", "--metrics-port", 0, *options)
+
+    def peer(self, name, *options):
+        return self.server(self.peers[name], "--save", "", "--appendonly", "yes", *options)
+
+    def all_servers(self):
+        """Trivet, then each peer."""
+        return [self.trivet(), *map(self.peer, self.peers)]
+
+    def local(self, kind, *options):
+        """Starts a group or a cluster, and returns its directory and base port."""
+        directory = tempfile.mkdtemp(dir=self.directory)
+        ports = [node + shard for node in (0, 100, 200) for shard in range(13)]
+        port = free_ports(*ports, 3000, 3001, 3002, 3100, 3200)
+        self.callback(subprocess.run, [KV, kind, "stop", "--dir", directory], capture_output=True)
+        run(KV, kind, "start", "--dir", directory, "--base-port", port, *options)
+        return directory, port
+
+    def compare(self, a, b, *load):
+        """The ratios of kv bench --compare, by measure."""
+        rows = bench(a, "--compare", b, "--rounds", self.rounds, "--warmup", self.size("2s", "0s"),
+                     "--duration", self.size("300ms", "50ms"), *load)
+        return {row["measure"]: spread(*(float(row["ratio_" + part]) for part in ("median", "min", "max")))
+                for row in rows if row["ratio_median"]}
+
+
+class Cluster:
+    """Nodes n1, n2 and so on, with the same directives, which stop when the section ends."""
+
+    def __init__(self, section, *directives):
+        self.section = section
+        self.directives = directives
+        self.nodes = {}
+
+    def create(self, *options):
+        """Starts three nodes, and returns when `kv cluster create` has made them a cluster."""
+        addresses = [self.address(name) for name in self.start_nodes(3)]
+        run(KV, "cluster", "create", *addresses, "--yes", "--timeout", WAIT_SECONDS, *options)
+        self.wait_until_in_sync("n1")
+
+    def start_nodes(self, count):
+        """Starts empty nodes, and returns their names."""
+        names = [f"n{len(self.nodes) + 1 + index}" for index in range(count)]
+        for name in names:
+            command = [KV, "server", "--cluster-enabled", "yes", "--node-id", name, "--metrics-port", 0, *self.directives]
+            self.nodes[name] = node = Server(command, self.section.directory, self.free_port())
+            self.section.callback(node.kill)
+            node.launch()
+        for name in names:
+            self.nodes[name].wait_for("ping")
+        return names
+
+    def free_port(self):
+        """A node port: its shard ports follow it, and its peer port is 10000 above it."""
+        while True:
+            port = free_ports(*range(SHARD_PORTS + 1), 10_000)
+            if all(abs(port - node.port) > SHARD_PORTS for node in self.nodes.values()):
+                return port
+
+    def address(self, name):
+        return f"127.0.0.1:{self.nodes[name].port}"
+
+    def change(self, command, *arguments):
+        """Runs a `kv cluster` command that changes the cluster, and returns its JSON result when it is done."""
+        return json.loads(run(KV, "cluster", command, *arguments, "--yes", "--json", "--timeout", WAIT_SECONDS))
+
+    def wait_until_in_sync(self, name):
+        wait_until("the standbys", lambda: run(KV, "cluster", "status", self.address(name)))
+
+
+def bench(port, *options):
+    """The rows of kv bench for all commands together."""
+    output = run(KV, "bench", port, "--quiet", "--format", "csv", *options)
+    return [row for row in csv.DictReader(output.splitlines()) if row["command"] == "all"]
+
+
+def populate(port, keys):
+    return bench(port, f"--populate={keys}", "--populate-only", "-r", keys, "-d", 100, "-P", 16)[0]
+
+
+# Markdown
+
+
+def spread(median, least, most):
+    return f"{median:.2f} ({least:.2f}, {most:.2f})"
+
+
+def table(method, header, rows):
+    lines = ["| " + " | ".join(row) + " |" for row in [header, *rows]]
+    lines.insert(1, "|---" * len(header) + "|")
+    return method + "\n\n" + "\n".join(lines)
