@@ -6,6 +6,7 @@ import selectors
 import socket
 import statistics
 import subprocess
+import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime
@@ -81,18 +82,27 @@ class Writers:
 
     def longest_ms(self, action, *arguments):
         """Writes while the action runs, and returns the longest latency."""
-        longest = 0
+        done = threading.Event()
         with ThreadPoolExecutor(1) as executor:
-            running = executor.submit(action, *arguments)
-            due = 0
-            while not running.done() or any(writer.sent for writer in self.writers):
-                if time.monotonic() >= due:
-                    due = time.monotonic() + INTERVAL_SECONDS
-                    self.tick(is_sending=not running.done())
-                for ready, _ in self.selector.select(max(due - time.monotonic(), 0)):
-                    longest = max(longest, self.receive(ready.data))
-            running.result()
-        return 1000 * longest
+            longest = executor.submit(self.write_until, done)
+            try:
+                action(*arguments)
+            except BaseException:
+                self.writers = []  # so that an interrupted run does not wait for replies
+                raise
+            finally:
+                done.set()
+        return 1000 * longest.result()
+
+    def write_until(self, done):
+        longest = due = 0
+        while not done.is_set() or any(writer.sent for writer in self.writers):
+            if time.monotonic() >= due:
+                due = time.monotonic() + INTERVAL_SECONDS
+                self.tick(is_sending=not done.is_set())
+            for ready, _ in self.selector.select(max(due - time.monotonic(), 0)):
+                longest = max(longest, self.receive(ready.data))
+        return longest
 
     def tick(self, is_sending):
         for writer in self.writers:
