@@ -70,6 +70,12 @@ final class RangeTrim {
       storage.log().endBatch();
       LOG.info("data trimmed to the shard's range slots={} sequence={}", slots, sequence);
     }
+    if (sequence > 0 && split == null) {
+      LOG.warn(
+          "the data was trimmed without the record of its split, so point-in-time recovery from"
+              + " earlier backups cannot pass this point. Take a backup slots={}",
+          slots);
+    }
     return sequence;
   }
 

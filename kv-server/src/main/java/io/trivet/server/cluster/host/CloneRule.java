@@ -3,6 +3,8 @@ package io.trivet.server.cluster.host;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.Roster;
+import io.trivet.raft.RosterEntry;
 import io.trivet.raft.ShardState;
 import io.trivet.raft.SplitRecord;
 import io.trivet.raft.group.SplitRule;
@@ -89,7 +91,7 @@ final class CloneRule {
         && parent.inSync().nodes().equals(state.roster().copies());
   }
 
-  /// A node may never see the split's record. Then the child's configuration decides.
+  /// A node may never see the split's record. Then the child's roster decides.
   private static MemberStep settle(
       @Nullable MapShard shard, Member clone, int epoch, GroupConfig child, State split) {
     if (split.isDiscardable()) {
@@ -109,9 +111,14 @@ final class CloneRule {
     if (child.epoch() == 0) {
       return REST;
     }
-    Member inSync = child.inSync().find(clone.node());
-    return inSync != null && clone.incarnation().isOnDiskOf(inSync.incarnation())
-        ? new MemberStep.AdoptClone(0)
-        : DISCARD;
+    return hasFirstCopy(child, clone.node()) ? new MemberStep.AdoptClone(0) : DISCARD;
+  }
+
+  /// Whether the child's roster still has the copy that the split gave the node (E7). A clone
+  /// that the in-sync set does not name is a stale copy, but it may be the only one left.
+  private static boolean hasFirstCopy(GroupConfig child, NodeId node) {
+    Roster roster = child.roster();
+    RosterEntry entry = roster == null ? null : roster.find(node);
+    return entry != null && entry.hasCopy() && entry.copyVersion() == 0;
   }
 }

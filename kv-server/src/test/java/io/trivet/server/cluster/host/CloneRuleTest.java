@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.Incarnation;
 import io.trivet.raft.LogPosition;
+import io.trivet.raft.Roster;
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.SplitRecord;
 import io.trivet.raft.map.MapShard;
@@ -71,8 +72,22 @@ final class CloneRuleTest {
     assertThat(next(PUBLISHED, NAMED, NONE, NONE)).isEqualTo(REST);
     assertThat(next(PUBLISHED, NAMED, NONE, config(FOUNDING, N1, N2)))
         .isEqualTo(new MemberStep.AdoptClone(0));
-    assertThat(next(PUBLISHED, OTHER, NONE, config(FOUNDING, N1, N2))).isEqualTo(DISCARD);
-    assertThat(next(PUBLISHED, NAMED, NONE, config(FOUNDING, N1))).isEqualTo(DISCARD);
+  }
+
+  /// If n1 loses its disk meanwhile, the clone is all that is left of the child's keys.
+  @Test
+  void cloneOutsideTheInSyncSetIsAdoptedUntilTheRosterHasDroppedItsCopy() {
+    Roster asVoter = FOUNDING.with(FOUNDING.find(N2).withoutCopy(), 5);
+    Roster withNewCopy = FOUNDING.with(FOUNDING.find(N2).withCopy(7), 7);
+
+    assertThat(next(PUBLISHED, NAMED, NONE, config(FOUNDING, N1)))
+        .isEqualTo(new MemberStep.AdoptClone(0));
+    assertThat(next(PUBLISHED, OTHER, NONE, config(FOUNDING, N1, N2)))
+        .as("after a rebuild of the quorum, which knows no storage id")
+        .isEqualTo(new MemberStep.AdoptClone(0));
+    for (Roster roster : List.of(asVoter, withNewCopy, Rosters.moved(7))) {
+      assertThat(next(PUBLISHED, NAMED, NONE, config(roster, N1))).isEqualTo(DISCARD);
+    }
   }
 
   @Test
