@@ -77,19 +77,23 @@ final class StoppedFolders {
     }
     List<Snapshot> snapshots = furthest(shards, scratch, lines);
     if (found.getFirst().getFirst().shard() > 0 && !isOneShard(found, given)) {
-      requireAllSlots(found, snapshots);
+      coverEachSlotOnce(found, snapshots);
     }
     return snapshots;
   }
 
   /// A cluster that was stopped during a split may have some keys twice, or lack the new shard.
-  private static void requireAllSlots(List<List<MemberFolder>> shards, List<Snapshot> snapshots)
+  /// Once the map shows the split, a copy's keys outside its range are stale.
+  private static void coverEachSlotOnce(List<List<MemberFolder>> shards, List<Snapshot> snapshots)
       throws IOException {
     List<SlotSpan> spans = new ArrayList<>();
     for (int i = 0; i < shards.size(); i++) {
-      SlotSpan kept = snapshots.get(i).slots();
+      Snapshot snapshot = snapshots.get(i);
       SlotSpan mapped = SlotCoverage.inMap(map(shards.get(i)), shards.get(i).getFirst().shard());
-      spans.add(kept.equals(SlotSpan.ALL) && mapped != null ? mapped : kept);
+      if (mapped != null && snapshot.slots().contains(mapped)) {
+        snapshot.keepOnly(mapped);
+      }
+      spans.add(snapshot.slots());
     }
     try {
       SlotCoverage.require(spans);
@@ -285,7 +289,7 @@ final class StoppedFolders {
     String name = String.valueOf(folder.getFileName());
     String parent = String.valueOf(folder.toAbsolutePath().resolve("..").normalize().getFileName());
     return name.matches("(set-aside|deleted)-shard-.*")
-        || (name.equals("clone") && parent.matches("(.*-)?shard-\\d.*"));
+        || (name.matches("clone(\\..*)?") && parent.matches("(.*-)?shard-\\d.*"));
   }
 
   private static boolean isMember(Path folder) {

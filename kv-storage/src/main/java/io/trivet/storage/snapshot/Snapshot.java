@@ -35,10 +35,12 @@ public final class Snapshot implements AutoCloseable {
 
   private final CheckpointStore store;
   private final CheckpointManifest manifest;
+  private SlotSpan slots;
 
   private Snapshot(CheckpointStore store, CheckpointManifest manifest) {
     this.store = store;
     this.manifest = manifest;
+    this.slots = manifest.slots();
   }
 
   /// Opens the snapshot in a folder on which no node has run since it was made.
@@ -70,7 +72,17 @@ public final class Snapshot implements AutoCloseable {
 
   /// The slots whose keys it has: all, unless its shard took part in a split.
   public SlotSpan slots() {
-    return manifest.slots();
+    return slots;
+  }
+
+  /// Hides the keys of all other slots from now on.
+  ///
+  /// @param kept among its [#slots]
+  public void keepOnly(SlotSpan kept) {
+    if (!slots.contains(kept)) {
+      throw new IllegalArgumentException("slots " + kept + " of a snapshot of " + slots);
+    }
+    slots = kept;
   }
 
   /// The keys of all databases, also those whose time has come.
@@ -207,8 +219,8 @@ public final class Snapshot implements AutoCloseable {
 
   /// Rows of dropped slots may still be in the store.
   private StoreCursor rowsOf(byte kind, int space) throws IOException {
-    SlotSpan slots = space == Libraries.SPACE ? SlotSpan.ALL : manifest.slots();
+    SlotSpan shown = space == Libraries.SPACE ? SlotSpan.ALL : slots;
     return store.cursor(
-        StoreKey.ofSlot(kind, space, slots.from()), StoreKey.ofSlot(kind, space, slots.to()));
+        StoreKey.ofSlot(kind, space, shown.from()), StoreKey.ofSlot(kind, space, shown.to()));
   }
 }
