@@ -15,6 +15,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Restores into the `dir` of a node that is stopped.
@@ -59,6 +60,11 @@ final class FolderRestore {
       out.println(
           "Restore each of %s before any starts, and see that the first line above is the same for all: nodes restored to different points in time start without an error"
               .formatted(names(map)));
+      out.println(
+          "The nodes find each other only at the peer addresses with which they joined: "
+              + map.nodes().stream()
+                  .map(each -> each.id() + " " + each.peerAddress())
+                  .collect(Collectors.joining(", ")));
     }
   }
 

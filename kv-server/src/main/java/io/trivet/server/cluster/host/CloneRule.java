@@ -114,8 +114,8 @@ final class CloneRule {
     return hasFirstCopy(child, clone.node()) ? new MemberStep.AdoptClone(0) : DISCARD;
   }
 
-  /// Whether the child's roster still has the copy that the split gave the node (E7). A clone
-  /// that the in-sync set does not name is a stale copy, but it may be the only one left.
+  /// Whether the child's roster still has the copy that the split gave the node (E7). A clone that
+  /// the in-sync set does not name is a stale copy, but it may be the only one left.
   private static boolean hasFirstCopy(GroupConfig child, NodeId node) {
     Roster roster = child.roster();
     RosterEntry entry = roster == null ? null : roster.find(node);
