@@ -153,7 +153,9 @@ final class GrammarTest {
         if (name.equals("restore")) { // it reads the repository before it connects
           assertThat(err.toString()).contains("no backup");
         } else {
-          assertThat(heard).as(form).contains(List.of("AUTH", "ops", "ses@me"));
+          assertThat(heard) // AUTH is a command of its own, or an option of HELLO
+              .as(form)
+              .anySatisfy(words -> assertThat(words).containsSequence("AUTH", "ops", "ses@me"));
         }
       }
     }

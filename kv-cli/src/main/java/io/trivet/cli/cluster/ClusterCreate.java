@@ -30,8 +30,8 @@ import picocli.CommandLine.Spec;
     name = "create",
     mixinStandardHelpOptions = true,
     description = {
-      "Creates a cluster from running nodes that have cluster-enabled yes. With --from, a single"
-          + " node or a standalone group becomes part of it, with its data.",
+      "Creates a cluster from running nodes that have cluster-enabled yes, or converts a single"
+          + " node or a standalone group into one, with its data.",
       "It shows the shard placement and asks for confirmation. If it is interrupted, run it"
           + " again."
     })

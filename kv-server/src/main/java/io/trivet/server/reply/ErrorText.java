@@ -116,7 +116,8 @@ public enum ErrorText {
   UNKNOWN_NODE("ERR Unknown node %s"),
   NOT_A_MASTER("ERR The specified node is not a master"),
   NO_MAP("ERR the node is in no cluster yet: make one with kv cluster create"),
-  MAP_DECIDES("ERR %s is not served: nodes, shards and slots change with kv cluster"),
+  MAP_DECIDES(
+      "ERR %s is not served: use kv cluster create, add-node, remove-node, rebalance or reshard"),
   QUORUM_NOT_REBUILT("ERR the quorum is not rebuilt: %s"),
   MAP_REFUSED("ERR the map is not taken: %s"),
   CHANGE_INVALID("ERR syntax error: %s"),

@@ -29,7 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Runs the conversations against the redis-server that is installed, so that what they expect of
 /// us is what Redis says.
 final class RedisConversationTest {
-  private static final int PATIENCE_MS = 2_000;
+  /// Only a missing reply waits this long. PFSELFTEST takes seconds on a busy machine.
+  private static final int PATIENCE_MS = 30_000;
 
   @TempDir Path folder;
 

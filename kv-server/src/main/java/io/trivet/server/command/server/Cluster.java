@@ -264,7 +264,7 @@ final class Cluster {
           argument.equals("...") ? repeated("more", bytes("more")).optional() : bytes(argument));
     }
     return subcommand(name, since)
-        .summary("Not served: `kv cluster create` makes the map of the cluster.")
+        .summary("Not supported: use the `kv cluster` commands.")
         .arguments(syntax.toArray(new Argument[0]));
   }
 
