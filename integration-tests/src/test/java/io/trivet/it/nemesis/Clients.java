@@ -35,7 +35,7 @@ final class Clients implements AutoCloseable {
     this.ground = ground;
     this.recorder = recorder;
     this.target = target;
-    this.pulse = new Pulse(target.shards());
+    this.pulse = new Pulse(target);
     this.seed = seed;
     this.keys = new KeyWindows(target.workloads());
   }

@@ -3,7 +3,7 @@ package io.trivet.it.nemesis;
 import io.trivet.it.wire.Wire;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.stream.IntStream;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A client's way to a shard, or to all: the member it is at, and its connection there.
@@ -16,21 +16,22 @@ final class Contact {
   private static final int CONNECT_MS = 250;
 
   private final Ground ground;
-  private final String password;
+  private final Target target;
   private final int shard;
   private final int patienceMs;
   private int member;
+  private int portOffset;
   private @Nullable Wire wire;
 
   /// @param shard whose ports it uses; 0 for the members' own
-  /// @param member at which it begins
+  /// @param lane the number of its client, which chooses the member at which it begins
   /// @param patienceMs how long it waits for a reply
-  Contact(Ground ground, String password, int shard, int member, int patienceMs) {
+  Contact(Ground ground, Target target, int shard, int lane, int patienceMs) {
     this.ground = ground;
-    this.password = password;
+    this.target = target;
     this.shard = shard;
-    this.member = member;
     this.patienceMs = patienceMs;
+    goTo(target.hosts(shard), lane);
   }
 
   /// The number of the member it is at.
@@ -42,7 +43,8 @@ final class Contact {
   boolean isConnected() {
     if (wire == null) {
       try {
-        wire = Wire.connect(ground.client(member, shard), CONNECT_MS, patienceMs).login(password);
+        InetSocketAddress address = ground.client(member, portOffset);
+        wire = Wire.connect(address, CONNECT_MS, patienceMs).login(target.password());
       } catch (IOException e) {
         leave(null);
       }
@@ -65,14 +67,33 @@ final class Contact {
   /// @param refusal what the one before answered, if it did
   void leave(@Nullable String refusal) {
     disconnect();
-    int next = member % ground.members() + 1;
-    member =
-        refusal == null || !refusal.startsWith("MOVED ")
-            ? next
-            : IntStream.rangeClosed(1, ground.members())
-                .filter(number -> isMovedTo(refusal, number))
-                .findFirst()
-                .orElse(next);
+    if (refusal == null || !refusal.startsWith("MOVED ") || !follow(refusal)) {
+      List<Integer> hosts = target.hosts(shard);
+      goTo(hosts, hosts.indexOf(member) + 1);
+    }
+  }
+
+  private void goTo(List<Integer> hosts, int index) {
+    member = hosts.isEmpty() ? 1 : hosts.get(index % hosts.size());
+    portOffset = target.portOffset(member, shard);
+  }
+
+  /// A client of a shard's ports goes to any port that it is told, as the slots may be another
+  /// shard's. Says whether the address is one for this contact.
+  private boolean follow(String moved) {
+    int colon = moved.lastIndexOf(':');
+    String host = moved.substring(moved.lastIndexOf(' ') + 1, colon);
+    int port = Integer.parseInt(moved.substring(colon + 1));
+    for (int number = 1; number <= ground.members(); number++) {
+      InetSocketAddress own = ground.client(number);
+      boolean isHost = host.equals(own.getHostString()) || host.equals(ground.hostName(number));
+      if (isHost && (shard == 0) == (port == own.getPort())) {
+        member = number;
+        portOffset = port - own.getPort();
+        return true;
+      }
+    }
+    return false;
   }
 
   void disconnect() {
@@ -84,11 +105,5 @@ final class Contact {
       }
       wire = null;
     }
-  }
-
-  private boolean isMovedTo(String refusal, int number) {
-    InetSocketAddress address = ground.client(number, shard);
-    return refusal.endsWith(" " + address.getHostString() + ":" + address.getPort())
-        || refusal.endsWith(" " + ground.hostName(number) + ":" + address.getPort());
   }
 }

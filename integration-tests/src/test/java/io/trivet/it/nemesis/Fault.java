@@ -1,5 +1,7 @@
 package io.trivet.it.nemesis;
 
+import java.util.List;
+
 /// One fault as it is planned, before it is known who is the primary.
 ///
 /// @param hitsPrimary whether the victim is the member that acknowledged the last write; else it is
@@ -10,10 +12,12 @@ package io.trivet.it.nemesis;
 record Fault(FaultKind kind, boolean hitsPrimary, int other, long holdMs, long calmMs) {
 
   /// The number of its victim.
-  int victim(int primary, int members) {
-    if (hitsPrimary || members == 1) {
-      return primary;
-    }
-    return (primary - 1 + 1 + other % (members - 1)) % members + 1;
+  ///
+  /// @param members the numbers of those that it may hit
+  int victim(int primary, List<Integer> members) {
+    int first = Math.max(0, members.indexOf(primary));
+    int count = members.size();
+    return members.get(
+        hitsPrimary || count == 1 ? first : (first + 1 + other % (count - 1)) % count);
   }
 }

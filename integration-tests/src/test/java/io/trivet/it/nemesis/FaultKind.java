@@ -87,6 +87,13 @@ enum FaultKind {
     return kinds;
   }
 
+  /// Those of [#on] that can be aimed at a step of a move or a split: they wait for nothing first.
+  static Set<FaultKind> aimedOn(Ground ground) {
+    Set<FaultKind> kinds = on(ground);
+    kinds.removeIf(FaultKind::waitsForRedundancy);
+    return kinds;
+  }
+
   /// @param words as [#word()] gives them, separated by commas; none stands for all
   private static Set<FaultKind> parse(String words) {
     return Stream.of(values())

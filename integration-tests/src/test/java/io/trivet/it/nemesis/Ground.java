@@ -28,11 +28,10 @@ public sealed interface Ground extends AutoCloseable permits LoopbackGround, Nam
   /// Where a member serves clients.
   InetSocketAddress client(int member);
 
-  /// Where a member serves the clients of a shard: on the port above its own that has the shard's
-  /// number, and of shard 0 on its own.
-  default InetSocketAddress client(int member, int shard) {
+  /// Where a member serves the clients of a shard: so many ports above its own.
+  default InetSocketAddress client(int member, int portOffset) {
     InetSocketAddress own = client(member);
-    return new InetSocketAddress(own.getAddress(), own.getPort() + shard);
+    return new InetSocketAddress(own.getAddress(), own.getPort() + portOffset);
   }
 
   /// Where a member talks to the others.
@@ -44,19 +43,29 @@ public sealed interface Ground extends AutoCloseable permits LoopbackGround, Nam
   /// The words that run a command at a member's place.
   List<String> at(int member, List<String> command);
 
-  /// Moves the calling thread to the clients' place, for good: its sockets begin there.
-  void enterAsClient();
+  /// Moves the calling thread to a place, for good: its sockets begin there.
+  void enter(int place);
+
+  /// The same for the clients' place.
+  default void enterAsClient() {
+    enter(CLIENTS);
+  }
 
   /// Does something at the clients' place, in a thread of its own, and waits for its end.
   ///
   /// @throws IOException if the task threw one
   default void asClient(ClientTask task) throws IOException, InterruptedException {
+    asMember(CLIENTS, task);
+  }
+
+  /// The same at a member's place.
+  default void asMember(int place, ClientTask task) throws IOException, InterruptedException {
     AtomicReference<IOException> failure = new AtomicReference<>();
     Thread thread =
         Thread.ofPlatform()
             .name("as-client")
             .start(() -> {
-              enterAsClient();
+              enter(place);
               try {
                 task.run();
               } catch (IOException e) {
@@ -70,7 +79,7 @@ public sealed interface Ground extends AutoCloseable permits LoopbackGround, Nam
     }
   }
 
-  /// What is done at the clients' place.
+  /// What is done at a place.
   @FunctionalInterface
   interface ClientTask {
     void run() throws IOException;

@@ -3,6 +3,7 @@ package io.trivet.it.nemesis;
 import io.trivet.it.wire.Wire;
 import io.trivet.it.wire.WireReply;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -35,7 +36,7 @@ final class Health {
   /// Whether all members have opened their data and have their votes. They need not be ready, which
   /// they are only once the service is back.
   boolean areAllThere() throws InterruptedException {
-    for (int number = 1; number <= ground.members(); number++) {
+    for (int number : target.hosts(0)) {
       Page page = readiness(number);
       if (!page.isAnswer() || STARTING.stream().anyMatch(page.body()::contains)) {
         return false;
@@ -52,25 +53,25 @@ final class Health {
   /// As [Page#sum], over all members.
   double sum(String metric, String label) throws InterruptedException {
     double sum = 0;
-    for (int number = 1; number <= ground.members(); number++) {
+    for (int number : target.hosts(0)) {
       sum += Question.page(ground, number, "/metrics").sum(metric, label);
     }
     return sum;
   }
 
   /// Whether any one member could be lost now without a pause for its start: all are ready, and the
-  /// primary of every shard counts two copies as in sync.
+  /// primary of every shard counts its copies as in sync.
   boolean isWhole() throws InterruptedException {
     if (!target.isGroup()) {
       return false;
     }
-    for (int number = 1; number <= ground.members(); number++) {
+    for (int number : target.hosts(0)) {
       if (!readiness(number).isOk()) {
         return false;
       }
     }
     for (int shard : target.shards()) {
-      if (copiesInSync(shard).size() != 2) {
+      if (copiesInSync(shard).size() < target.copies(shard)) {
         return false;
       }
     }
@@ -82,8 +83,8 @@ final class Health {
   boolean isInSyncForAnyMember() throws InterruptedException {
     for (int shard : target.shards()) {
       boolean isInSync = false;
-      for (int number = 1; number <= ground.members() && !isInSync; number++) {
-        isInSync = replication(number, shard).getOrDefault("in_sync", "").contains(",");
+      for (int number : target.hosts(shard)) {
+        isInSync |= replication(number, shard).getOrDefault("in_sync", "").contains(",");
       }
       if (!isInSync) {
         return false;
@@ -96,7 +97,7 @@ final class Health {
   /// may have become the last one after the group was seen to be whole.
   boolean isCopiedWithout(int victim) throws InterruptedException {
     for (int shard : target.shards()) {
-      for (int number = 1; number <= ground.members(); number++) {
+      for (int number : target.hosts(shard)) {
         String copies = number == victim ? "" : replication(number, shard).get("in_sync");
         if (("n" + victim).equals(copies)) {
           return false;
@@ -106,15 +107,15 @@ final class Health {
     return true;
   }
 
-  /// Whether both copies of every shard hold the same data.
+  /// Whether all copies of every shard hold the same data.
   boolean areCopiesEqual() throws InterruptedException {
     for (int shard : target.shards()) {
       List<String> digests = new ArrayList<>();
-      for (int number = 1; number <= ground.members(); number++) {
+      for (int number : target.hosts(shard)) {
         digests.add(digest(number, shard));
       }
       digests.removeIf(String::isEmpty);
-      if (digests.size() != 2 || !digests.getFirst().equals(digests.getLast())) {
+      if (digests.size() != target.copies(shard) || Set.copyOf(digests).size() != 1) {
         return false;
       }
     }
@@ -125,7 +126,7 @@ final class Health {
   boolean areMapsEqual() throws InterruptedException {
     for (String subcommand : List.of("MAP", "SLOTS")) {
       Set<String> told = new HashSet<>();
-      for (int number = 1; number <= ground.members(); number++) {
+      for (int number : target.hosts(0)) {
         told.add(Question.ask(ground, target, ground.client(number), "CLUSTER", subcommand));
       }
       if (told.size() != 1 || told.contains("") || told.contains(WireReply.NONE)) {
@@ -139,7 +140,7 @@ final class Health {
   String text() throws InterruptedException {
     StringBuilder text = new StringBuilder();
     for (int shard : target.shards()) {
-      for (int number = 1; number <= ground.members(); number++) {
+      for (int number : target.hosts(shard)) {
         Map<String, String> replication = replication(number, shard);
         String told =
             TOLD.stream()
@@ -158,7 +159,7 @@ final class Health {
     AtomicReference<String> digest = new AtomicReference<>("");
     try {
       ground.asClient(() -> {
-        try (Wire wire = Wire.connect(ground.client(number, shard), PATIENCE_MS, PATIENCE_MS)) {
+        try (Wire wire = Wire.connect(address(number, shard), PATIENCE_MS, PATIENCE_MS)) {
           wire.login(target.password()).call("READONLY");
           WireReply reply = wire.call("DEBUG", "DIGEST");
           digest.set(reply.isError() ? "" : reply.text());
@@ -170,11 +171,15 @@ final class Health {
     return digest.get();
   }
 
+  private InetSocketAddress address(int number, int shard) {
+    return ground.client(number, target.portOffset(number, shard));
+  }
+
   /// As the primary of the newest epoch tells.
   private Set<String> copiesInSync(int shard) throws InterruptedException {
     Set<String> copies = Set.of();
     long newest = 0;
-    for (int number = 1; number <= ground.members(); number++) {
+    for (int number : target.hosts(shard)) {
       Map<String, String> told = replication(number, shard);
       long epoch = Long.parseLong(told.getOrDefault("epoch", "0"));
       if (epoch > newest && "primary".equals(told.get("member_role"))) {
@@ -187,7 +192,7 @@ final class Health {
 
   /// The fields of INFO replication; none if the member has no port for the shard's clients.
   private Map<String, String> replication(int number, int shard) throws InterruptedException {
-    return Question.ask(ground, target, ground.client(number, shard), "INFO", "replication")
+    return Question.ask(ground, target, address(number, shard), "INFO", "replication")
         .lines()
         .map(line -> line.strip().split(":", 2))
         .filter(field -> field.length == 2)

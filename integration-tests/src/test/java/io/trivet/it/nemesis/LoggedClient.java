@@ -183,8 +183,6 @@ final class LoggedClient implements Runnable {
 
   private Contact contact(int shard) {
     return contacts.computeIfAbsent(
-        shard,
-        _ ->
-            new Contact(ground, target.password(), shard, 1 + lane % ground.members(), patienceMs));
+        shard, _ -> new Contact(ground, target, shard, lane, patienceMs));
   }
 }

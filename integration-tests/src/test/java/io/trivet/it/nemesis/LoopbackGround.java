@@ -46,7 +46,7 @@ public final class LoopbackGround implements Ground {
   }
 
   @Override
-  public void enterAsClient() {}
+  public void enter(int place) {}
 
   @Override
   public boolean hasLinks() {

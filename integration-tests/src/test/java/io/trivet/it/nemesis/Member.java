@@ -1,5 +1,6 @@
 package io.trivet.it.nemesis;
 
+import io.trivet.it.process.Folder;
 import io.trivet.it.process.ServerProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One process of a target, with a name and a folder.
 ///
-/// Threads: the test thread.
+/// Threads: one at a time; any for [#isParked], [#mayLeave] and [#expectRemoval].
 public final class Member implements AutoCloseable {
   private static final OptionalInt DISK_FAILED = OptionalInt.of(74);
 
@@ -29,6 +30,8 @@ public final class Member implements AutoCloseable {
   private final @Nullable FaultyMachine machine;
   private boolean isMeantToRun;
   private boolean isPaused;
+  private volatile boolean isParked;
+  private volatile boolean mayLeave;
 
   /// @param number from 1 on; the name is n1, n2, ...
   /// @param command runs it, in the foreground
@@ -42,8 +45,7 @@ public final class Member implements AutoCloseable {
     this.number = number;
     this.folder = folder;
     this.machine = machine;
-    this.process =
-        new ServerProcess("n" + number, command, 0, folder.resolveSibling("n" + number + ".log"));
+    this.process = new ServerProcess("n" + number, command, 0, logFile());
   }
 
   int number() {
@@ -55,14 +57,19 @@ public final class Member implements AutoCloseable {
     return folder;
   }
 
+  /// Where its output goes.
+  Path logFile() {
+    return folder.resolveSibling("n" + number + ".log");
+  }
+
   /// All it printed since its first start.
   public String log() {
     return process.log();
   }
 
-  /// Starts it, if it does not run. Returns at once.
+  /// Starts it, unless it runs, is parked or has left its cluster. Returns at once.
   public void start() {
-    if (!process.isRunning()) {
+    if (!process.isRunning() && !isParked && !hasLeft()) {
       process.kill();
       if (machine != null) {
         machine.settle();
@@ -70,6 +77,43 @@ public final class Member implements AutoCloseable {
       process.launch();
       isMeantToRun = true;
     }
+  }
+
+  /// Kills it, and keeps it down until [#unpark].
+  void park() {
+    isParked = true;
+    kill();
+  }
+
+  /// Starts it again.
+  void unpark() {
+    isParked = false;
+    start();
+  }
+
+  boolean isParked() {
+    return isParked;
+  }
+
+  /// From now on it may exit with code 0, as a node does that was removed from its cluster.
+  void expectRemoval() {
+    mayLeave = true;
+  }
+
+  boolean mayLeave() {
+    return mayLeave;
+  }
+
+  /// Whether it has exited as a removed node.
+  boolean hasLeft() {
+    return mayLeave && process.endedWith().equals(OptionalInt.of(0));
+  }
+
+  /// Makes a removed node a parked one with an empty disk.
+  void recycle() {
+    park();
+    mayLeave = false;
+    Folder.empty(folder);
   }
 
   /// The machine that can fail.
@@ -182,7 +226,7 @@ public final class Member implements AutoCloseable {
     boolean isOfTheDisk =
         code.equals(DISK_FAILED)
             || (code.equals(NOT_STARTED) && DISK_FAILED_START.matcher(lastLine()).matches());
-    boolean isAllowed = !isMeantToRun && isOfTheDisk;
+    boolean isAllowed = (!isMeantToRun && isOfTheDisk) || hasLeft();
     return isAllowed ? OptionalInt.empty() : code;
   }
 

@@ -76,8 +76,8 @@ final class NamespaceGround implements Ground {
   }
 
   @Override
-  public void enterAsClient() {
-    ThreadNamespace.enter(file(namespace(CLIENTS)));
+  public void enter(int place) {
+    ThreadNamespace.enter(file(namespace(place)));
   }
 
   @Override

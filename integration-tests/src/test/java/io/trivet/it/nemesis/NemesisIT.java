@@ -7,9 +7,10 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A replication group, and a cluster, in network namespaces under all faults, chosen by seeds.
+/// A replication group, a cluster, and a cluster that moves and splits its shards, in network
+/// namespaces under faults that seeds choose.
 ///
-/// `.ci/nemesis [cluster] RUNS SECONDS SEED KINDS` runs one of them alone and longer; a seed that
+/// `.ci/nemesis [cluster|elastic] RUNS SECONDS SEED KINDS` runs one of them alone and longer; a seed that
 /// failed begins with the same faults again. Each run prints its line, and all their sums; one that
 /// is not clean leaves its history in integration-tests/target/nemesis/SEED-*. Needs root and
 /// promtool, and fails where the machine refuses.
@@ -24,41 +25,62 @@ final class NemesisIT {
     Target on(Ground ground, Path folder, Set<FaultKind> kinds, long seed);
   }
 
+  /// One run.
+  @FunctionalInterface
+  private interface Run {
+    RunReport of(NemesisRun run, long seed, GapTable gaps) throws Exception;
+  }
+
   @Test
   void groupLosesNothingAndContradictsNothing() throws Exception {
-    check(TrivetNodes::new, 4, 45);
+    check(fixed(TrivetNodes::new), 4, 45);
   }
 
   @Test
   void clusterLosesNothingAndContradictsNothing() throws Exception {
-    check(TrivetCluster::new, 2, 45);
+    check(fixed(TrivetCluster::new), 2, 45);
+  }
+
+  @Test
+  void elasticClusterLosesNothingAndLeavesNothingBehind() throws Exception {
+    check(NemesisIT::elastic, 2, 45);
   }
 
   /// Runs the nemesis with successive seeds.
   ///
   /// @param runs unless `-Dtrivet.nemesis.runs` sets another number
   /// @param seconds of faults in each, if `-Dtrivet.nemesis.seconds` does not
-  private static void check(Maker maker, int runs, int seconds) throws Exception {
+  private static void check(Run run, int runs, int seconds) throws Exception {
     long endSeed = SEED + Integer.getInteger("trivet.nemesis.runs", runs);
+    int wantedSeconds = Integer.getInteger("trivet.nemesis.seconds", seconds);
     RunLedger ledger = new RunLedger();
     for (long seed = SEED; seed < endSeed; seed++) {
-      ledger.add(
-          run(maker, seed, Integer.getInteger("trivet.nemesis.seconds", seconds), ledger.gaps()));
+      ledger.add(run.of(new NemesisRun(seed, wantedSeconds), seed, ledger.gaps()));
     }
     ledger.close();
     assertThat(ledger.failures()).isEmpty();
   }
 
-  private static RunReport run(Maker maker, long seed, int seconds, GapTable gaps)
-      throws Exception {
-    Ground ground = new NamespaceGround(MEMBERS);
-    FaultPlan plan = new FaultPlan(seed, FaultKind.on(ground));
-    return new NemesisRun(seed, seconds)
-        .withHealthChecks()
-        .run(
-            ground,
-            (g, folder) -> maker.on(g, folder, plan.kinds(), seed),
-            Nemesis.following(plan),
-            gaps);
+  private static Run fixed(Maker maker) {
+    return (run, seed, gaps) -> {
+      Ground ground = new NamespaceGround(MEMBERS);
+      FaultPlan plan = new FaultPlan(seed, FaultKind.on(ground));
+      return run.withHealthChecks()
+          .run(
+              ground,
+              (g, folder) -> maker.on(g, folder, plan.kinds(), seed),
+              Nemesis.following(plan),
+              gaps);
+    };
+  }
+
+  private static RunReport elastic(NemesisRun run, long seed, GapTable gaps) throws Exception {
+    Ground ground = new NamespaceGround(ElasticCluster.MOST_NODES);
+    FaultPlan plan = new FaultPlan(seed, FaultKind.aimedOn(ground));
+    return run.run(
+        ground,
+        (g, folder) -> new ElasticCluster(g, folder, plan.kinds(), seed),
+        new ElasticNemesis(plan, seed),
+        gaps);
   }
 }

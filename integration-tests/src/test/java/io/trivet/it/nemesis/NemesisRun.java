@@ -86,6 +86,7 @@ final class NemesisRun {
               seed,
               (System.nanoTime() - beginNs) / NS_PER_MINUTE,
               scene.counts(),
+              nemesis.summary(),
               check,
               troubles);
       isClean = report.isClean();
@@ -151,6 +152,7 @@ final class NemesisRun {
     if (scene.target().shards().size() > 1) {
       scene.expectSameMaps();
     }
+    nemesis.inspect(scene);
   }
 
   /// Waits for some seconds in which the clients do so much that faults will meet something.

@@ -4,7 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.it.history.Anomaly;
 import io.trivet.it.history.Workload;
+import io.trivet.it.wire.Wire;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -13,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /// The harness must see what it looks for, or it proves nothing about anybody: it convicts
 /// redis-server with one replica of losing acknowledged writes, and a cluster that is told not to
-/// wait for its standbys.
+/// wait for its standbys. It also finds each kind of leftover.
 @Tag("nemesis")
 final class PositiveControlIT {
   private static final int RUNS = 3;
@@ -21,6 +29,8 @@ final class PositiveControlIT {
   private static final int LEAST_SECONDS = 1;
   private static final long ALONE_MS = 250;
   private static final long TAKEN_OVER_WITHIN_MS = 3_000;
+  private static final int STRAY_PORT = 7015;
+  private static final int LEFTOVERS_MS = 10_000;
   private static final int SECONDS = Integer.getInteger("trivet.nemesis.control.seconds", 20);
   private static final int CUT_PERCENT =
       Integer.getInteger("trivet.nemesis.control.cutPercent", 50);
@@ -61,6 +71,54 @@ final class PositiveControlIT {
       scene.heal();
       scene.expectWrites();
       scene.expectWhole();
+    }
+  }
+
+  @Test
+  void findsLeftoverDirectoriesPortsAndPinnedLogs() throws Exception {
+    List<String> found = new ArrayList<>();
+    RunReport report =
+        new NemesisRun(SEED, LEAST_SECONDS)
+            .run(
+                new NamespaceGround(MEMBERS),
+                (ground, folder) -> new ElasticCluster(ground, folder, Set.of(), SEED),
+                (scene, _) -> found.addAll(plantAndFindLeftovers(scene)),
+                new GapTable());
+    assertThat(report.troubles()).isEmpty();
+    assertThat(found)
+        .anyMatch(text -> text.equals("n1 has shard-9"))
+        .anyMatch(text -> text.equals("n1 has shard-1/incoming"))
+        .anyMatch(text -> text.equals("n1 listens on port " + STRAY_PORT))
+        .anyMatch(text -> text.matches("n\\d does not prune the WAL of shard 1.*"))
+        .noneMatch(text -> text.contains("shard 2"));
+  }
+
+  /// A backup that is opened and never read pins its primary's WAL.
+  private static List<String> plantAndFindLeftovers(Scene scene) throws InterruptedException {
+    scene.expectWhole();
+    Target target = scene.target();
+    Ground ground = scene.ground();
+    Path data = TrivetNodes.data(target.members().getFirst());
+    List<Closeable> planted = new ArrayList<>();
+    try {
+      Files.createDirectories(data.resolve("shard-9"));
+      Files.createDirectories(data.resolve("shard-1/incoming"));
+      ground.asMember(1, () -> planted.add(new ServerSocket(STRAY_PORT)));
+      ground.asClient(() -> {
+        for (int member : target.hosts(1)) {
+          InetSocketAddress address = ground.client(member, target.portOffset(member, 1));
+          Wire wire = Wire.connect(address, LEFTOVERS_MS, LEFTOVERS_MS).login(target.password());
+          planted.add(wire::close);
+          wire.call("BACKUP", "OPEN");
+        }
+      });
+      List<String> found = new Leftovers(scene).find(LEFTOVERS_MS);
+      for (Closeable each : planted) {
+        each.close();
+      }
+      return found;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

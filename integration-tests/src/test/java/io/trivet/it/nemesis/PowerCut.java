@@ -9,7 +9,8 @@ import java.util.stream.IntStream;
 /// The history is checked as strictly as ever. Under `appendfsync always` the cut meets the full
 /// load. Under `everysec` the last second may be lost, so the clients pause for longer than that,
 /// and the last writes go to counters outside the history. If one of those is lost, its shard must
-/// report an automatic resume.
+/// report an automatic resume. An elastic target gets no counters: that report is the metric of a
+/// member that may have moved by then.
 ///
 /// Threads: the test thread.
 record PowerCut(Scene scene) {
@@ -26,8 +27,10 @@ record PowerCut(Scene scene) {
           .clients()
           .whilePaused(() -> {
             Nemesis.last(SYNCED_WITHIN_MS);
-            for (int shard : scene.target().shards()) {
-              counters.put(shard, add(shard, 1));
+            if (!scene.target().isElastic()) {
+              for (int shard : scene.target().shards()) {
+                counters.put(shard, add(shard, 1));
+              }
             }
             cut();
           });

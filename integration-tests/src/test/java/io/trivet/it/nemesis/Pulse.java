@@ -1,13 +1,13 @@
 package io.trivet.it.nemesis;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// What the clients see, for the thread that makes the faults: which member acknowledged the last
 /// write, when each shard did, how many requests were acknowledged, and answers that nobody
@@ -18,6 +18,7 @@ final class Pulse {
   private static final int STRANGE_KEPT = 20;
   private static final String UNREADABLE = "ERR reading the key from disk failed";
 
+  private final Target target;
   private final Map<String, Integer> refusals = new LinkedHashMap<>();
   private final List<String> strange = new ArrayList<>();
   private final Map<Integer, Long> lastWritesInvokedNs = new HashMap<>();
@@ -27,8 +28,8 @@ final class Pulse {
   private long ended;
   private int lastWriter = 1;
 
-  Pulse(List<Integer> shards) {
-    shards.forEach(shard -> lastWritesInvokedNs.put(shard, Long.MIN_VALUE));
+  Pulse(Target target) {
+    this.target = target;
   }
 
   /// @param shard that has the key
@@ -77,9 +78,7 @@ final class Pulse {
   synchronized Set<Integer> servedShards(long withinMs) throws InterruptedException {
     long beginNs = System.nanoTime();
     awaitWrite(withinMs);
-    return lastWritesInvokedNs.keySet().stream()
-        .filter(shard -> lastWritesInvokedNs.get(shard) >= beginNs)
-        .collect(Collectors.toSet());
+    return shards().filter(shard -> isWritten(shard, beginNs)).collect(Collectors.toSet());
   }
 
   /// Waits until every shard has acknowledged a write that was sent from now on.
@@ -88,7 +87,7 @@ final class Pulse {
   synchronized long awaitWrite(long withinMs) throws InterruptedException {
     long beginNs = System.nanoTime();
     long endNs = beginNs + withinMs * 1_000_000;
-    while (Collections.min(lastWritesInvokedNs.values()) < beginNs) {
+    while (!shards().allMatch(shard -> isWritten(shard, beginNs))) {
       long leftMs = (endNs - System.nanoTime()) / 1_000_000;
       if (leftMs <= 0) {
         return -1;
@@ -96,6 +95,15 @@ final class Pulse {
       wait(leftMs);
     }
     return (System.nanoTime() - beginNs) / 1_000_000;
+  }
+
+  /// Children first: one that becomes a shard in between is then not missed.
+  private Stream<Integer> shards() {
+    return Stream.concat(target.children().stream(), target.shards().stream());
+  }
+
+  private boolean isWritten(int shard, long sinceNs) {
+    return lastWritesInvokedNs.getOrDefault(shard, Long.MIN_VALUE) >= sinceNs;
   }
 
   /// The member that acknowledged the last write.

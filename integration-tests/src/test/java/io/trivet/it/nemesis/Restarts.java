@@ -25,7 +25,7 @@ record Restarts(Scene scene) {
     if (tookMs > STOPS_WITHIN_MS) {
       scene.note(member + " took " + tookMs + " ms to stop after SIGTERM");
     }
-    if (!isOnlyFault) {
+    if (!isOnlyFault || (member.mayLeave() && exitCode.isEmpty())) {
       return Scene.Step.NONE;
     }
     if (!exitCode.equals(OptionalInt.of(0))) {
@@ -40,6 +40,7 @@ record Restarts(Scene scene) {
   private void expectNoErrorsBeside(Member stopped) {
     Map<Integer, String> errors = scene.pulse().takeNodePortErrors();
     errors.remove(stopped.number());
+    errors.keySet().removeIf(number -> scene.target().members().get(number - 1).mayLeave());
     errors.forEach((number, error) ->
         scene.note(
             "a client of n" + number + " got an error as " + stopped + " stopped: " + error));
@@ -47,7 +48,10 @@ record Restarts(Scene scene) {
 
   private void expectInSyncOnceReady(Member member) throws InterruptedException {
     Health health = scene.health();
-    Scene.Condition isReady = () -> health.readiness(member.number()).isOk();
+    Scene.Condition isReady =
+        () ->
+            !scene.target().hosts(0).contains(member.number())
+                || health.readiness(member.number()).isOk();
     if (scene.await(member + " is not ready", READY_WITHIN_MS, isReady)
         && !health.isInSyncForAnyMember()) {
       scene.note(member + " is ready after a restart, but a copy is not in sync" + health.text());

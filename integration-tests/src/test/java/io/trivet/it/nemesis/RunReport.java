@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 /// What one run showed.
 ///
 /// @param faults how often each kind was done
+/// @param summary what the nemesis has done beside them; may be empty
 /// @param troubles what makes the run worthless or bad beside the anomalies: too few requests, ends
 ///   of processes, replies that nobody understands, no recovery
 record RunReport(
@@ -23,6 +24,7 @@ record RunReport(
     long seed,
     double minutes,
     Map<FaultKind, Integer> faults,
+    String summary,
     HistoryCheck check,
     List<String> troubles) {
 
@@ -60,7 +62,7 @@ record RunReport(
         target,
         seed,
         minutes,
-        kinds,
+        summary.isEmpty() ? kinds : kinds + "; " + summary,
         check.operations(),
         check.acknowledged(),
         check.anomalies().size(),

@@ -6,10 +6,11 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /// What a nemesis may touch in a run, with the means to do each fault and to undo all.
 ///
-/// Threads: the test thread.
+/// Threads: one at a time; any for [#record] and [#note].
 final class Scene {
   private static final int SHORTEST_DELAY_MS = 50;
   private static final int DELAYS_MS = 950;
@@ -29,7 +30,7 @@ final class Scene {
   private final Health health;
   private final Map<FaultKind, Integer> counts = new EnumMap<>(FaultKind.class);
   private final List<GapStart> gaps = new ArrayList<>();
-  private final List<String> troubles = new ArrayList<>();
+  private final List<String> troubles = new CopyOnWriteArrayList<>();
   private final List<ReadinessCheck.Survival> survivals = new ArrayList<>();
 
   /// What the last fault still has to check once writes are acknowledged again.
@@ -95,13 +96,25 @@ final class Scene {
     if (kind.waitsForRedundancy()) {
       expectWhole();
     }
-    int victim = fault.victim(pulse.primary(), ground.members());
+    int victim = fault.victim(pulse.primary(), target.hosts(0));
     if (kind == FaultKind.CORRUPT_SST
         && target.shards().size() == 1
         && victim == TrivetNodes.VOTER) {
       victim = pulse.primary();
     }
+    assess();
+    inject(fault, victim);
+  }
+
+  /// Finds out whether the target is whole, which takes too long for a fault that is aimed.
+  void assess() throws InterruptedException {
     isWhole = health.isWhole();
+  }
+
+  /// Does a planned fault to that member at once, going by the last [#assess].
+  void inject(Fault fault, int victim) throws InterruptedException {
+    FaultKind kind = fault.kind();
+    isWhole &= target.isRedundant();
     if (!isWhole && (kind == FaultKind.WIPED_DISK || kind.waitsForRedundancy())) {
       inject(FaultKind.KILL, victim, fault.other());
       return;
@@ -122,6 +135,15 @@ final class Scene {
     if (kind == FaultKind.CORRUPT_FILE && isServedWithout(member)) {
       followUp = new Corruption(this, fault.other()).ofAnyFile(member);
     }
+  }
+
+  /// Kills a member of a whole target for longer than a fault: no heal starts it. Returns once the
+  /// others count without it, and says whether they do.
+  boolean lose(Member member) throws InterruptedException {
+    member.park();
+    recorder.fault("lost " + member);
+    isWhole = false;
+    return isServedWithout(member);
   }
 
   /// Waits for a write, which shows that the others have all and count without the victim.
@@ -320,7 +342,7 @@ final class Scene {
     isWhole = true;
   }
 
-  /// To be called when nothing writes any more: both copies must become the same.
+  /// To be called when nothing writes any more: all copies must become the same.
   void expectSameCopies() throws InterruptedException {
     await("copies differ", EQUAL_WITHIN_MS, health::areCopiesEqual);
   }
@@ -368,7 +390,7 @@ final class Scene {
   }
 
   private List<Integer> others(int number) {
-    return target.members().stream().map(Member::number).filter(n -> n != number).toList();
+    return target.hosts(0).stream().filter(n -> n != number).toList();
   }
 
   private int another(int number, int other) {

@@ -98,7 +98,7 @@ final class TrivetCluster implements Target {
   @Override
   public void start() throws InterruptedException {
     nodes.start();
-    create();
+    create(ground.members(), List.of());
   }
 
   /// A node whose disk was lost needs its map again.
@@ -108,16 +108,18 @@ final class TrivetCluster implements Target {
         members().stream().anyMatch(member -> Files.notExists(TrivetNodes.data(member)));
     nodes.heal();
     if (isDiskLost) {
-      create();
+      create(ground.members(), List.of());
     }
   }
 
   /// As an operator does it at first, and again for a node whose disk was lost.
   ///
+  /// @param count of nodes, from the first on
+  /// @param options of `kv cluster create`
   /// @throws IllegalStateException if that fails, or a node does not answer
-  private void create() throws InterruptedException {
+  void create(int count, List<String> options) throws InterruptedException {
     long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(WITHIN_S);
-    for (int number = 1; number <= ground.members(); number++) {
+    for (int number = 1; number <= count; number++) {
       while (Question.ask(ground, this, ground.client(number), "PING").isEmpty()) {
         if (System.nanoTime() > endNs) {
           throw new IllegalStateException("n" + number + " does not answer, and needs its map");
@@ -127,7 +129,8 @@ final class TrivetCluster implements Target {
     }
     List<String> words =
         new ArrayList<>(List.of("cluster", "create", "--yes", "--wait", "" + WITHIN_S));
-    IntStream.rangeClosed(1, ground.members()).mapToObj(nodes::address).forEach(words::add);
+    words.addAll(options);
+    IntStream.rangeClosed(1, count).mapToObj(nodes::address).forEach(words::add);
     Command.run(nodes.tool(words));
   }
 
