@@ -37,6 +37,7 @@ final class LeaseWatch {
   private final boolean isInCluster;
   private volatile boolean isRoundOpen;
   private long unansweredNs;
+  private boolean wasLapsed;
 
   /// @param isInCluster whether it is left to the node to send clients away
   LeaseWatch(
@@ -68,11 +69,28 @@ final class LeaseWatch {
   private void look() {
     long nowNs = group.nowNs();
     roles.primary(isServing.getAsBoolean(), isLeased(lease, nowNs));
+    logLapse(nowNs);
     if (!isInCluster) {
       watchMajority(nowNs);
     }
     passLoops();
     group.after(Cadence.untilNextNs(nowNs, LOOK_NS), this::look);
+  }
+
+  /// A lease that the primary has given up, as for a planned failover, has not lapsed.
+  private void logLapse(long nowNs) {
+    long lapsedNs = lease.lapsedNs(nowNs);
+    boolean isHeld = isServing.getAsBoolean() && lapsedNs != Long.MAX_VALUE;
+    boolean isLapsed = isHeld && !isLeased(lease, nowNs);
+    if (isLapsed && !wasLapsed) {
+      LOG.warn(
+          "this primary's lease has lapsed; it refuses commands until a majority confirms it."
+              + " Check the other members, the network and the disk lapsedMs={}",
+          TimeUnit.NANOSECONDS.toMillis(lapsedNs));
+    } else if (wasLapsed && isHeld && !isLapsed) {
+      LOG.info("this primary's lease is renewed");
+    }
+    wasLapsed = isLapsed;
   }
 
   /// Counts looks, since a process that stood still has asked nobody. Nor does one that is ill.

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The way from an event loop to a [Target], as the primary of a shard, whoever that is: one
 /// connection at a time, in which the requests of many clients stand in the order in which they
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: the event loop. Bounded by what each client may have under way (I36).
 final class Lane {
+  private static final Logger LOG = LoggerFactory.getLogger(Lane.class);
+
   private static final int RETRY_MS = 20;
   private static final int LARGE_BYTES = 1 << 20;
 
@@ -303,7 +307,7 @@ final class Lane {
     tied.forEach(parcel -> parcel.fail(target.absence(loop.cluster().facts())));
   }
 
-  private static void answerDoubtful(Deque<Parcel> sent) {
+  private void answerDoubtful(Deque<Parcel> sent) {
     Set<Object> doubtful = Collections.newSetFromMap(new IdentityHashMap<>());
     for (Iterator<Parcel> all = sent.descendingIterator(); all.hasNext(); ) {
       Parcel parcel = all.next();
@@ -311,6 +315,13 @@ final class Lane {
       if (parcel.doubt(doubtful.contains(client), ErrorText.IN_DOUBT.text())) {
         doubtful.add(client);
       }
+    }
+    if (!doubtful.isEmpty()) {
+      LOG.warn(
+          "a forwarding connection ended with writes outstanding; their clients get INDOUBT"
+              + " target={} clients={}",
+          target,
+          doubtful.size());
     }
   }
 
