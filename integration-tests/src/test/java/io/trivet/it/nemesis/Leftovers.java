@@ -106,7 +106,8 @@ final class Leftovers {
     List<String> kept = wal.segments().stream().filter(File::exists).map(File::getName).toList();
     return kept.isEmpty()
         ? List.of()
-        : List.of("%s does not prune the WAL of shard %d: %s".formatted(wal.member(), wal.shard(), kept));
+        : List.of(
+            "%s does not prune the WAL of shard %d: %s".formatted(wal.member(), wal.shard(), kept));
   }
 
   /// A removed node keeps its files. One that has lost them cannot know that it was removed.

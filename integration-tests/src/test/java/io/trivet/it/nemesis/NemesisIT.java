@@ -10,10 +10,10 @@ import org.junit.jupiter.api.Test;
 /// A replication group, a cluster, and a cluster that moves and splits its shards, in network
 /// namespaces under faults that seeds choose.
 ///
-/// `.ci/nemesis [cluster|elastic] RUNS SECONDS SEED KINDS` runs one of them alone and longer; a seed that
-/// failed begins with the same faults again. Each run prints its line, and all their sums; one that
-/// is not clean leaves its history in integration-tests/target/nemesis/SEED-*. Needs root and
-/// promtool, and fails where the machine refuses.
+/// `.ci/nemesis [cluster|elastic] RUNS SECONDS SEED KINDS` runs one of them alone and longer; a
+/// seed that failed begins with the same faults again. Each run prints its line, and all their
+/// sums; one that is not clean leaves its history in integration-tests/target/nemesis/SEED-*. Needs
+/// root and promtool, and fails where the machine refuses.
 @Tag("nemesis")
 final class NemesisIT {
   private static final int MEMBERS = 3;

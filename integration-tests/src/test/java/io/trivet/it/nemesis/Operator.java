@@ -224,7 +224,8 @@ final class Operator {
     finish(Task.SET_COPIES, id[0]);
   }
 
-  /// Loses a node with a copy, and waits until the cluster has rebuilt its copies without a request.
+  /// Loses a node with a copy, and waits until the cluster has rebuilt its copies without a
+  /// request.
   private void repair() throws InterruptedException {
     ClusterMap map = cluster.map();
     if (map.shards().stream().anyMatch(shard -> shard.copies().size() >= map.nodes().size())) {
