@@ -385,7 +385,7 @@ final class RocksStore implements CheckpointStore {
       return new CorruptStoreException(directory.toString(), String.valueOf(e.getMessage()), e);
     }
     String what = "checkpoint in %s: %s failed: %s".formatted(directory, operation, e.getMessage());
-    if (status != null && status.getSubCode() == Status.SubCode.NoSpace) {
+    if ((status != null && status.getSubCode() == Status.SubCode.NoSpace) || lacksSpaceForOptions(e)) {
       return new StoreFullException(what + ". The disk is full: make space", false, e);
     }
     return SystemError.QUOTA_EXCEEDED.isIn(e) // RocksDB does not recover from it while it is open
@@ -398,6 +398,12 @@ final class RocksStore implements CheckpointStore {
   private static boolean isFileMissing(RocksDBException e) {
     return SystemError.NO_SUCH_FILE.isIn(e)
         || String.valueOf(e.getMessage()).contains("does not exist (create_if_missing is false)");
+  }
+
+  /// A change of options writes a file, and RocksDB keeps only the text of that write's error.
+  private static boolean lacksSpaceForOptions(RocksDBException e) {
+    return SystemError.NO_SPACE.isIn(e)
+        && String.valueOf(e.getMessage()).contains("to persist options");
   }
 
   /// A bad sector. RocksDB names the call that failed.

@@ -22,6 +22,16 @@ class FullStoreTest {
         .isNotInstanceOf(StoreFullException.class);
   }
 
+  @Test
+  void optionsThatDoNotFitOnTheDiskWaitForSpace() {
+    Status status = new Status(Status.Code.IOError, Status.SubCode.None, null);
+    String message =
+        "Unable to persist options.: IO error: No space left on device: While appending to file:"
+            + " OPTIONS-000012.dbtmp: No space left on device";
+    assertThat(RocksStore.failure(Path.of("data"), "flush", new RocksDBException(message, status)))
+        .isInstanceOfSatisfying(StoreFullException.class, e -> assertThat(e.isStopped()).isFalse());
+  }
+
   private static StoreException failure(Status.SubCode reason, String words) {
     Status status = new Status(Status.Code.IOError, reason, null);
     String message = "While appending to file: 000012.sst: " + words;
