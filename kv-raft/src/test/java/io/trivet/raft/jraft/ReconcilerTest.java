@@ -4,6 +4,7 @@ import static io.trivet.raft.jraft.RosterPeers.NEWCOMER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.Status;
+import io.trivet.raft.GroupConfig;
 import io.trivet.raft.LogPosition;
 import io.trivet.raft.Proposal;
 import io.trivet.raft.QuorumRecovery;
@@ -15,9 +16,13 @@ import io.trivet.raft.RosterChange.Retire;
 import io.trivet.raft.RosterChange.RevokeVote;
 import io.trivet.raft.RosterChange.SetCopy;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ReconcilerTest {
   private static final int ELECTION_TIMEOUT_MS = 300;
 
+  private final Set<Thread> ofOtherTests = raftThreads();
   @TempDir private Path parent;
   private RosterPeers peers;
 
@@ -234,6 +240,68 @@ final class ReconcilerTest {
     Await.until("all vote", () -> peers.membership(NEWCOMER).equals("013/"));
   }
 
+  /// The entries that changed the membership are pruned before two members can read them.
+  @Test
+  void snapshotsCarryVotersAndLearners() throws Exception {
+    peers.lead(0);
+    peers.kill(1);
+    pruneLogs(0, 2);
+    QuorumPeer newcomer = peers.enlist(false);
+    Await.until("it is a learner", () -> peers.membership(NEWCOMER).equals("012/3"));
+    pruneLogs(0, 2, NEWCOMER);
+
+    peers.kill(NEWCOMER);
+    peers.start(NEWCOMER);
+    peers.start(1);
+    for (int index : List.of(1, NEWCOMER)) {
+      Await.until(index + " knows the learner", () -> peers.membership(index).equals("012/3"));
+      assertThat(peers.raft(index).member().members().learners()).hasSize(1);
+    }
+
+    peers.lead(1);
+    peers.settle(new GrantVote(newcomer.node), 1);
+    peers.kill(2);
+    raiseFloor();
+    peers.lead(NEWCOMER);
+  }
+
+  @Test
+  void membersThatComeAndGoLeaveNoThread() throws Exception {
+    peers.lead(0);
+    QuorumPeer newcomer = peers.enlist(false);
+    peers.kill(NEWCOMER);
+    peers.start(NEWCOMER); // as a learner, so its promotion restarts its Raft node
+    peers.settle(new GrantVote(newcomer.node), 0);
+    peers.settle(new Retire(newcomer.node), 0);
+    Set<Thread> own = raftThreads();
+    own.removeAll(ofOtherTests);
+    assertThat(own).isNotEmpty();
+    peers.close();
+    for (Thread thread : own) {
+      assertThat(thread.join(Duration.ofSeconds(5))).as(thread.getName()).isTrue();
+    }
+  }
+
+  /// The threads that belong to one member, and not to a pool.
+  private static Set<Thread> raftThreads() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().matches(".*(Disruptor|raft-callback).*"))
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  /// The library prunes the log up to the snapshot before the newest.
+  private void pruneLogs(int... members) throws Exception {
+    for (int snapshot = 0; snapshot < 2; snapshot++) {
+      long version = raiseFloor().at().version();
+      for (int index : members) {
+        Await.until("applied", () -> peers.raft(index).state().at().version() >= version);
+        CompletableFuture<Boolean> written = new CompletableFuture<>();
+        peers.raft(index).snapshot(written::complete);
+        assertThat(written.get(20, TimeUnit.SECONDS)).isTrue();
+      }
+    }
+  }
+
   /// Whether the leader has told member 0 that these members have applied the roster.
   private boolean isReported(Roster roster, Integer... members) {
     RaftMembership report = peers.running.get(0).quorum.membership();
@@ -241,8 +309,8 @@ final class ReconcilerTest {
         && report.caughtUp().containsAll(Stream.of(members).map(peers::node).toList());
   }
 
-  private void raiseFloor() throws Exception {
-    peers.commit(config ->
-        new Proposal.RaiseFloor(config.at(), peers.node(0), new LogPosition(config.epoch(), 9)));
+  private GroupConfig raiseFloor() throws Exception {
+    return peers.commit(config ->
+        new Proposal.RaiseFloor(config.at(), peers.node(0), new LogPosition(config.epoch(), config.floor().sequence() + 9)));
   }
 }
