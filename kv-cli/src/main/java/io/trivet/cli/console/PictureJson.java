@@ -60,8 +60,6 @@ final class PictureJson {
     put(json, "userSeconds", info.field("used_cpu_user"));
     put(json, "systemSeconds", info.field("used_cpu_sys"));
     put(json, "residentBytes", info.field("used_memory_rss"));
-    put(json, "clients", info.field("connected_clients"));
-    put(json, "blockedClients", info.field("blocked_clients"));
     return json;
   }
 

@@ -20,7 +20,7 @@ export function figures(picture) {
     figure('Commands per second', count(load(shards)), sparkline(past.map((each) => load(each.shards)))),
     latency(),
     hitRate(),
-    clients(picture),
+    clients(shards),
     figure('Keys', count(sum(primaries, (copy) => copy.keys)), part()),
     figure('Memory used', bytes(used), part() || (limit && el('small', limit))),
     disk(picture),
@@ -57,11 +57,11 @@ function hitRate() {
     el('small', reads ? `${count(hits)} of ${count(reads)} reads` : 'no recent reads'));
 }
 
-/** Each port also counts the connection on which the console asked it. Only a cluster has separate node ports. */
-function clients({kind, nodes, shards}) {
-  const ports = [...copiesOf(shards), ...(kind === 'cluster' ? nodes : [])];
-  const blocked = sum(ports, (port) => port.blockedClients);
-  return figure('Clients', count(sum(ports, (port) => port.clients && port.clients - 1)),
+/** Each copy also counts the connection on which the console asked it. */
+function clients(shards) {
+  const copies = copiesOf(shards);
+  const blocked = sum(copies, (copy) => copy.blockedClients);
+  return figure('Clients', count(sum(copies, (copy) => copy.clients && copy.clients - 1)),
     blocked > 0 && el('small', `${count(blocked)} blocked`));
 }
 

@@ -311,6 +311,9 @@ final class ReconcilerTest {
 
   private GroupConfig raiseFloor() throws Exception {
     return peers.commit(config ->
-        new Proposal.RaiseFloor(config.at(), peers.node(0), new LogPosition(config.epoch(), config.floor().sequence() + 9)));
+        new Proposal.RaiseFloor(
+            config.at(),
+            peers.node(0),
+            new LogPosition(config.epoch(), config.floor().sequence() + 9)));
   }
 }

@@ -60,7 +60,13 @@ public final class ForwardPort {
     hosts.put(shardId, host);
   }
 
-  /// The same for messages to all clients of the node, whatever shards it has.
+  /// The member takes no more commands. Without this a member that has left the node would stay in
+  /// the heap.
+  public void close(String shardId, Host host) {
+    hosts.remove(shardId, host);
+  }
+
+  /// Names who takes messages to all clients of the node, whatever shards it has.
   public void openForNode(Host host) {
     open(Greeting.NODE, host);
   }

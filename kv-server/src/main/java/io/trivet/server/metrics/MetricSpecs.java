@@ -308,7 +308,8 @@ public final class MetricSpecs {
     GROUP_DATA("Of a member of a group that keeps data."),
     CLUSTER(
         "Of a node of a cluster. There the metrics of each of its members have the label `shard`."
-            + " Connections to the node port have `shard=\"0\"`.");
+            + " Connections to the node port count for its home member, or as `shard=\"0\"` while"
+            + " there is none.");
 
     private final String sentence;
 

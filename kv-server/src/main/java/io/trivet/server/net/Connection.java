@@ -171,6 +171,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   }
 
   @Override
+  public boolean lacksDescriptors() {
+    return DescriptorPool.isRefused(channel);
+  }
+
+  @Override
   public String address() {
     return ends.address();
   }

@@ -82,6 +82,8 @@ public final class Listener implements AutoCloseable {
   private final Map<EventLoop, CommandLoop> commandLoops = new ConcurrentHashMap<>();
   private final SessionFactory sessions;
   private final Supplier<ConnectionLimits> limits;
+  private final DescriptorPool.Port descriptors;
+  private final CompletableFuture<Boolean> closing = new CompletableFuture<>();
   private final List<Channel> channels = new ArrayList<>();
   private final Surplus surplus = new Surplus();
   private final ChannelGroup clients = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
@@ -102,7 +104,9 @@ public final class Listener implements AutoCloseable {
       CommitWatermark watermark,
       BatchEnd batchEnd,
       SessionFactory sessions,
-      Supplier<ConnectionLimits> limits) {
+      Supplier<ConnectionLimits> limits,
+      DescriptorPool pool) {
+    this.descriptors = pool.newPort();
     this.transport = transport;
     this.sessions = sessions;
     this.limits = limits;
@@ -129,6 +133,11 @@ public final class Listener implements AutoCloseable {
     if (!isClosed) {
       attachment = port.attach(member, commandLoops);
     }
+  }
+
+  /// Runs an action when [#close] begins, or at once if it has begun.
+  public void whenClosing(Runnable action) {
+    var _ = closing.thenRun(RootTask.of(action));
   }
 
   /// Listens on one more address, for clients that are told where keys are that this member has
@@ -241,7 +250,8 @@ public final class Listener implements AutoCloseable {
   /// the event loops here. One of them brings those of many, so it may have a place that is kept
   /// for clients who are refused.
   public void take(Channel channel, int protocol) {
-    if (clients.size() >= limits.get().connections() + MOST_REFUSED) {
+    if (clients.size() >= limits.get().connections() + MOST_REFUSED
+        || !descriptors.addNode(channel)) {
       LOG.warn(
           "node refused, maxclients is reached remote={}", SocketText.of(channel.remoteAddress()));
       var _ = channel.close();
@@ -349,6 +359,7 @@ public final class Listener implements AutoCloseable {
   /// clients of the node port if that is another listener.
   @Override
   public void close() {
+    closing.complete(true);
     CompletableFuture<?> detached = detach();
     removeSocketFile();
     channels.forEach(channel -> channel.close().awaitUninterruptibly());
@@ -418,7 +429,9 @@ public final class Listener implements AutoCloseable {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
       Channel accepted = (Channel) message;
-      if (open.incrementAndGet() > limits.get().connections() + MOST_REFUSED) {
+      int count = open.incrementAndGet();
+      if (count > limits.get().connections() + MOST_REFUSED
+          || !descriptors.addClient(accepted, count)) {
         open.decrementAndGet();
         accepted.unsafe().closeForcibly();
       } else {

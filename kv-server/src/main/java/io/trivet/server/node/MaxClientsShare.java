@@ -3,22 +3,25 @@ package io.trivet.server.node;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.NetworkOptions;
 import io.trivet.server.config.Setting;
+import io.trivet.server.net.DescriptorPool;
 import io.trivet.server.process.DescriptorLimit;
 import java.util.List;
 
-/// Keeps `maxclients` within the file descriptors of a cluster node, on which each member may have
-/// that many clients. The value falls when members are added, and rises again, up to the operator's
-/// own, when they are removed.
+/// Gives the clients of a cluster node the file descriptors that its members leave, as one pool,
+/// and keeps `maxclients` within that pool. The value falls slightly when members are added, and
+/// rises again, up to the operator's own, when they are removed.
 ///
 /// Threads: one at a time; the configuration's observer runs on any.
 final class MaxClientsShare {
   private final Config node;
   private final DescriptorLimit limit;
+  private final DescriptorPool pool;
   private volatile long possible = Long.MAX_VALUE;
   private long wanted;
   private long applied;
 
-  MaxClientsShare(Config node, DescriptorLimit limit) {
+  MaxClientsShare(Config node, DescriptorLimit limit, DescriptorPool pool) {
+    this.pool = pool;
     this.node = node;
     this.limit = limit;
     this.wanted = node.get(NetworkOptions.MAX_CLIENTS);
@@ -27,13 +30,15 @@ final class MaxClientsShare {
         NetworkOptions.MAX_CLIENTS, clients -> LiveSettings.requireDescriptors(clients, possible));
   }
 
-  /// Divides the descriptors among so many members, of which `copies` have a store.
+  /// Sets descriptors aside for so many members, of which `copies` have a store.
   void divide(int members, int copies) {
     long present = node.get(NetworkOptions.MAX_CLIENTS);
     if (present != applied) {
       wanted = present; // CONFIG SET
     }
-    possible = limit.clientsOfEachMember(Math.max(1, members), Math.max(1, copies));
+    long descriptors = limit.filesOfConnections(Math.max(1, members), Math.max(1, copies));
+    pool.resize(descriptors);
+    possible = Math.max(DescriptorPool.FEWEST_CLIENTS, descriptors / DescriptorPool.PER_CLIENT);
     applied = Math.min(wanted, possible);
     if (applied > present) {
       LiveSettings.set(node, List.of(new Setting("maxclients", Long.toString(applied))));

@@ -138,7 +138,8 @@ final class MemberRun {
             data.watermark(),
             data::endBatch,
             services::openSession,
-            live::connectionLimits);
+            live::connectionLimits,
+            node.shares().connections());
   }
 
   /// Recovers the data of a member. One whose copy is closed for corruption runs without data.
@@ -174,7 +175,8 @@ final class MemberRun {
               node.access(),
               new RespEncoder(),
               node.channels(),
-              node.clientMemory());
+              node.clientMemory(),
+              node.lastClientId());
       MemberRun run =
           new MemberRun(node, plan, config, settings, metrics, services, gate, data, copy, restart);
       isWhole = true;

@@ -10,6 +10,7 @@ import io.trivet.server.session.ClientMemory;
 import io.trivet.server.tls.GroupTls;
 import io.trivet.server.view.StopControl;
 import io.trivet.storage.time.Clock;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param loops that execute commands, for all clients
 /// @param channels to which clients of all members listen
 /// @param clientMemory for the buffers of all their clients
+/// @param lastClientId given to a client of any member
 /// @param shares what a copy has of the machine
 /// @param stop stops the node
 /// @param fail stops it because it cannot go on; neither waits
@@ -33,6 +35,7 @@ record Node(
     EventLoopGroup loops,
     Channels channels,
     ClientMemory clientMemory,
+    AtomicLong lastClientId,
     @Nullable GroupTls tls,
     Shares shares,
     StopControl stop,
@@ -63,6 +66,7 @@ record Node(
         loops,
         channels,
         clientMemory,
+        lastClientId,
         newTls,
         shares,
         stop,

@@ -61,6 +61,11 @@ final class NodePort {
     void attach(Running member) {
       member.listener().attachTo(members, member.services().shareWith(services));
     }
+
+    void prefer(int shard) {
+      members.prefer(shard);
+      services.clients().prefer(shard);
+    }
   }
 
   /// @param views the cluster as the port of a shard sees it
@@ -119,7 +124,7 @@ final class NodePort {
     homeShard = wantedHome();
     Open present = open;
     if (present != null && !isLeaving) {
-      present.members().prefer(homeShard);
+      present.prefer(homeShard);
     } else if (homeShard == ClusterAccess.NO_SHARD || early.containsKey(homeShard)) {
       openOnce();
     }
@@ -129,7 +134,10 @@ final class NodePort {
   /// until its listener is closed.
   synchronized void opened(int shard, Listener listener, Services services) {
     String clusterId = Objects.requireNonNull(table.facts().map()).clusterId();
-    forwards.open(HexId.ofShard(clusterId, shard), listener::take);
+    String shardId = HexId.ofShard(clusterId, shard);
+    ForwardPort.Host host = listener::take;
+    forwards.open(shardId, host);
+    listener.whenClosing(() -> forwards.close(shardId, host));
     Running member = new Running(listener, services);
     Open present = open;
     if (present != null) {
@@ -173,7 +181,7 @@ final class NodePort {
 
   private synchronized void serve(Listener listener, Services services) throws IOException {
     Open made = new Open(listener.asNodePort(services.member()), services);
-    made.members().prefer(homeShard);
+    made.prefer(homeShard);
     early.values().forEach(made::attach);
     early.clear();
     table.opens();

@@ -48,6 +48,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -159,6 +160,7 @@ public final class Server {
             shared,
             new Channels(),
             new ClientMemory(Machine.clientBytes()),
+            new AtomicLong(),
             null,
             new Shares(config),
             new Stops(),

@@ -39,6 +39,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// What the commands of a node see of it, wired together, and the regular look at its clients.
@@ -73,7 +74,8 @@ final class Services implements AutoCloseable {
       AccessControl users,
       RespEncoder encoder,
       Channels channels,
-      ClientMemory clientMemory) {
+      ClientMemory clientMemory,
+      AtomicLong lastClientId) {
     this.config = config;
     this.channels = channels;
     this.clock = clock;
@@ -88,7 +90,7 @@ final class Services implements AutoCloseable {
         new CommandRecorder(
             commands, clock, slowLog, latencies, monitors, new UsageRecorder(config, clock));
     this.traffic = new Traffic(recorder::executed);
-    this.clients = new ClientRegistry(traffic, monitors, encoder, clientMemory);
+    this.clients = new ClientRegistry(traffic, monitors, encoder, clientMemory, lastClientId);
     this.users = users;
     this.review = clients::usersChanged;
     users.listen(review);
@@ -195,6 +197,7 @@ final class Services implements AutoCloseable {
 
   @Override
   public void close() {
+    clients.close();
     users.forget(review);
     sweeps.shutdownNow();
     scripts.close();

@@ -92,7 +92,8 @@ final class ShardMembers implements MemberRunner {
   /// Starts the members that the map gives this node, without waiting for them.
   void begin(ClusterMap map, Peering peering) throws IOException {
     ConversionStart.awaitData(config, map, table.self());
-    var clients = new MaxClientsShare(config, DescriptorLimit.ofProcess());
+    var clients =
+        new MaxClientsShare(config, DescriptorLimit.ofProcess(), node.shares().connections());
     var thread =
         new GroupThread("host", Server.THREADS, node.clock()::monotonicNs, FatalError::halt);
     var store =
@@ -109,7 +110,7 @@ final class ShardMembers implements MemberRunner {
 
   @Override
   public void divide(int ports, int copies) {
-    begun().clients().divide(ports + 1, copies); // the node port has its own clients
+    begun().clients().divide(ports, copies);
     node.shares().divide(copies);
   }
 

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.Option;
+import io.trivet.server.net.DescriptorPool;
 import io.trivet.server.process.DescriptorLimit;
 import io.trivet.server.process.Machine;
 import io.trivet.storage.memory.MemoryBudget;
@@ -31,6 +32,8 @@ final class Shares {
   private final MemoryBudget memory;
   private final long machineBytes = Machine.memoryBytes();
   private final AllCheckpoints checkpoints = new AllCheckpoints();
+  private final DescriptorPool connections = new DescriptorPool();
+  private final BlockCache cache = new BlockCache(LEAST_BYTES);
   private volatile Share share;
 
   /// The share with which each running copy was opened.
@@ -79,6 +82,11 @@ final class Shares {
   /// The memory for keys and values: what one copy does not need, another may take.
   MemoryBudget memory() {
     return memory;
+  }
+
+  /// The file descriptors of the clients of all members.
+  DescriptorPool connections() {
+    return connections;
   }
 
   /// Those of all copies that are open.
@@ -138,16 +146,17 @@ final class Shares {
     memory.reserve(reservedBytes());
   }
 
-  /// @param before whose block cache is in use; null if none is
+  /// @param before of the running copies; null if none runs. One that recovers uses the cache too
   private Share oneOf(int copies, @Nullable Share before) {
     long cacheBytes =
         before == null
-            ? copies * part(DurabilityOptions.ROCKSDB_BLOCK_CACHE_SIZE, 16, copies)
+            ? cache.resizeIfUnused(
+                copies * part(DurabilityOptions.ROCKSDB_BLOCK_CACHE_SIZE, 16, copies))
             : before.cacheBytes();
     return new Share(
         copies,
         Long.highestOneBit(part(DurabilityOptions.LOG_RING_SIZE, 16, copies)),
-        before == null ? new BlockCache(cacheBytes) : before.cache(),
+        cache,
         cacheBytes,
         part(DurabilityOptions.ROCKSDB_WRITE_BUFFER_SIZE, 32, copies),
         descriptors.filesOfEachStore(copies));

@@ -26,9 +26,6 @@ public record DescriptorLimit(long files, int storeFiles, long clients) {
   /// The logs and the port of a cluster's member, and the connections within its group.
   private static final int OF_MEMBER = 24;
 
-  /// On the port of a member, however scarce files are: an operator has to get in.
-  private static final int FEWEST_MEMBER_CLIENTS = 16;
-
   /// The fewest files with which a client can be served.
   static final int LEAST = RESERVED + FEWEST_STORE_FILES + 1;
 
@@ -66,14 +63,13 @@ public record DescriptorLimit(long files, int storeFiles, long clients) {
     return Math.max(FEWEST_STORE_FILES, storeFiles / copies);
   }
 
-  /// The clients that each member of a cluster's node may have. Each counts twice: one that waits
-  /// or watches through a node's own port has a connection between two nodes to itself.
+  /// What is left for the clients of all ports of a cluster node, and their forwarding connections.
   ///
   /// @param members on the node, at least one
   /// @param copies those of them that have a store, at least one
-  public long clientsOfEachMember(int members, int copies) {
+  public long filesOfConnections(int members, int copies) {
     long stores = (long) copies * filesOfEachStore(copies);
     long left = files - OWN - HTTP - stores - (long) members * (OF_MEMBER + Listener.MOST_REFUSED);
-    return Math.max(FEWEST_MEMBER_CLIENTS, left / (2L * members));
+    return Math.max(0, left);
   }
 }

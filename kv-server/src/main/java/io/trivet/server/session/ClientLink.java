@@ -40,6 +40,11 @@ public interface ClientLink {
     return null;
   }
 
+  /// Whether the node has no file descriptors left for this client.
+  default boolean lacksDescriptors() {
+    return false;
+  }
+
   /// What carries its bytes.
   ConnectionType type();
 

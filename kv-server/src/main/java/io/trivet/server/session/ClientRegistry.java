@@ -1,5 +1,6 @@
 package io.trivet.server.session;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
@@ -14,9 +15,11 @@ import io.trivet.server.view.ClientKind;
 import io.trivet.server.view.ClientLoad;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.storage.value.Bytes;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,7 +28,10 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The sessions of all clients, by their numbers.
+/// The sessions of one member's clients, by their ids.
+///
+/// Commands and metrics about clients treat the node port and its home member as one server (ADR
+/// 0064), so each of those two registries also shows the other's clients.
 ///
 /// Threads: any.
 public final class ClientRegistry implements ClientDirectory {
@@ -35,7 +41,7 @@ public final class ClientRegistry implements ClientDirectory {
   private final ConcurrentSkipListMap<Long, Session> sessions = new ConcurrentSkipListMap<>();
   private final RecentPeak inputPeak = new RecentPeak();
   private final RecentPeak outputPeak = new RecentPeak();
-  private final AtomicLong lastId = new AtomicLong();
+  private final AtomicLong lastId;
   private final ClientMemory memory;
   private final TrackingTable tracking = new TrackingTable(this::recipient);
 
@@ -47,9 +53,24 @@ public final class ClientRegistry implements ClientDirectory {
   /// The clients of the node port, if they use this member too.
   private volatile @Nullable ClientRegistry nodePort;
 
+  /// In the node port's registry: those of the running members, by shard.
+  private final Map<Integer, ClientRegistry> members = new ConcurrentHashMap<>();
+
+  private volatile int homeShard;
+
+  @GuardedBy("this")
+  private boolean isClosed;
+
   /// A registry of clients whose buffers count against `memory`, with those of other members.
+  ///
+  /// @param lastId shared by all members of the node, so that no two clients have the same id
   public ClientRegistry(
-      Traffic traffic, Monitors monitors, RespEncoder encoder, ClientMemory memory) {
+      Traffic traffic,
+      Monitors monitors,
+      RespEncoder encoder,
+      ClientMemory memory,
+      AtomicLong lastId) {
+    this.lastId = lastId;
     this.traffic = traffic;
     this.monitors = monitors;
     this.encoder = encoder;
@@ -81,46 +102,90 @@ public final class ClientRegistry implements ClientDirectory {
   /// The same member as the clients of the node port see it: commands about clients mean those of
   /// that port. From now on its monitors see this member's commands, and SCRIPT FLUSH here makes it
   /// forget its scripts.
-  public LocalMember shareWith(ClientRegistry port, ServerAccess portServer, ServerAccess server) {
+  public synchronized LocalMember shareWith(
+      ClientRegistry port, ServerAccess portServer, ServerAccess server) {
     nodePort = port;
     monitors.showAlsoTo(port.monitors);
     server.scripts().cache().whenFlushed(portServer.scripts().cache()::flush);
-    return member(ServerParts.withClients(server, port));
+    LocalMember shared = member(ServerParts.withClients(server, port));
+    if (!isClosed) {
+      port.members.put(shared.shard(), this);
+    }
+    return shared;
   }
 
-  /// Whether a client with this [Session#idAtMember] is connected.
-  public boolean isConnected(long idAtMember) {
+  /// Names the home member to the node port's registry.
+  public void prefer(int shard) {
+    homeShard = shard;
+  }
+
+  /// The member has stopped, so the node port no longer shows its clients.
+  public synchronized void close() {
+    isClosed = true;
     ClientRegistry port = nodePort;
-    if (port != null && idAtMember < 0) {
-      return port.sessions.containsKey(-idAtMember);
+    if (port != null) {
+      port.members.values().remove(this);
     }
-    return sessions.containsKey(Math.abs(idAtMember));
+  }
+
+  /// Whether this is the node port's registry, and a running home member reports its clients.
+  public boolean isShownByHome() {
+    return members.containsKey(homeShard);
+  }
+
+  /// The registry whose clients this one shows too; null if there is none.
+  private @Nullable ClientRegistry partner() {
+    ClientRegistry port = nodePort;
+    if (port == null) {
+      return members.get(homeShard);
+    }
+    return equals(port.partner()) ? port : null;
+  }
+
+  private Stream<Session> shown() {
+    ClientRegistry partner = partner();
+    Stream<Session> own = sessions.values().stream();
+    return partner == null ? own : Stream.concat(own, partner.sessions.values().stream());
+  }
+
+  private @Nullable Session shown(long id) {
+    Session own = sessions.get(id);
+    ClientRegistry partner = partner();
+    return own != null || partner == null ? own : partner.sessions.get(id);
+  }
+
+  /// Whether a client with this id is connected to this member or to the node port.
+  public boolean isConnected(long id) {
+    ClientRegistry port = nodePort;
+    return sessions.containsKey(id) || (port != null && port.sessions.containsKey(id));
   }
 
   @Override
   public List<ClientFacts> all() {
-    return sessions.values().stream().map(Session::facts).toList();
+    return shown().sorted(Comparator.comparingLong(Session::id)).map(Session::facts).toList();
   }
 
   /// Whether a client has given itself this name.
   public boolean hasNamed(Bytes name) {
-    return sessions.values().stream().anyMatch(session -> session.traits().name().equals(name));
+    return shown().anyMatch(session -> session.traits().name().equals(name));
   }
 
   @Override
   public @Nullable ClientFacts find(long id) {
-    Session session = sessions.get(id);
+    Session session = shown(id);
     return session == null ? null : session.facts();
   }
 
   @Override
   public int count() {
-    return count.get();
+    ClientRegistry partner = partner();
+    return count.get() + (partner == null ? 0 : partner.count.get());
   }
 
   @Override
   public int nodeCount() {
-    return nodeCount.get();
+    ClientRegistry partner = partner();
+    return nodeCount.get() + (partner == null ? 0 : partner.nodeCount.get());
   }
 
   @Override
@@ -139,18 +204,17 @@ public final class ClientRegistry implements ClientDirectory {
 
   /// Memory of the buffers of all clients.
   public long bufferBytes() {
-    return sessions.values().stream().mapToLong(each -> each.buffers().memory().totalBytes()).sum();
+    return shown().mapToLong(each -> each.buffers().memory().totalBytes()).sum();
   }
 
   @Override
   public int blockedCount() {
-    return (int) sessions.values().stream().filter(Session::isWaiting).count();
+    return (int) shown().filter(Session::isWaiting).count();
   }
 
   @Override
   public ClientLoad load() {
-    List<BlockedCall> waits =
-        sessions.values().stream().map(Session::blockedCall).filter(Objects::nonNull).toList();
+    List<BlockedCall> waits = shown().map(Session::blockedCall).filter(Objects::nonNull).toList();
     return new ClientLoad(
         inputPeak.with(largest(ClientFacts.Memory::inputBufferBytes)),
         outputPeak.with(largest(ClientFacts.Memory::outputBytes)),
@@ -171,16 +235,12 @@ public final class ClientRegistry implements ClientDirectory {
   }
 
   private long largest(ToLongFunction<ClientFacts.Memory> bytes) {
-    return sessions.values().stream()
-        .map(each -> each.buffers().memory())
-        .mapToLong(bytes)
-        .max()
-        .orElse(0);
+    return shown().map(each -> each.buffers().memory()).mapToLong(bytes).max().orElse(0);
   }
 
   @Override
   public void close(long id) {
-    Session session = sessions.get(id);
+    Session session = shown(id);
     if (session != null) {
       session.loop().execute(session::abort);
     }
@@ -188,7 +248,7 @@ public final class ClientRegistry implements ClientDirectory {
 
   @Override
   public boolean unblock(long id, boolean isError) {
-    Session session = sessions.get(id);
+    Session session = shown(id);
     return session != null && session.endWait(isError);
   }
 

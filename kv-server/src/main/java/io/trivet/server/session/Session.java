@@ -441,7 +441,7 @@ public final class Session implements SessionAccess, Subscriber {
 
   /// Why the client may not even connect, or null.
   public @Nullable CommandError admission() {
-    CommandError refusal = SessionRules.admission(this);
+    CommandError refusal = SessionRules.admission(this, link);
     if (refusal != null) {
       traffic().countRefused();
     }
@@ -746,7 +746,7 @@ public final class Session implements SessionAccess, Subscriber {
   /// Whether it may be closed for doing nothing. The copy of a backup waits for its turn, and has a
   /// bound of its own.
   boolean mayIdle() {
-    return !isMonitor && kind() == ClientKind.NORMAL && !server().backups().hasCopy(idAtMember());
+    return !isMonitor && kind() == ClientKind.NORMAL && !server().backups().hasCopy(id);
   }
 
   /// Closes the client if it does nothing for longer than this, and waits for nothing.

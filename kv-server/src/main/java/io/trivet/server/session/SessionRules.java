@@ -51,12 +51,13 @@ final class SessionRules {
   }
 
   /// Why a client may not connect, or null.
-  static @Nullable CommandError admission(Session session) {
+  static @Nullable CommandError admission(Session session, ClientLink link) {
     if (session.entrance() == Entrance.PEER) {
       return null;
     }
     Config config = session.server().config();
-    if (session.server().clients().count() > config.get(NetworkOptions.MAX_CLIENTS)) {
+    if (link.lacksDescriptors()
+        || session.server().clients().count() > config.get(NetworkOptions.MAX_CLIENTS)) {
       return new CommandError(ErrorText.MAX_CLIENTS);
     }
     boolean isOpen = !session.server().access().isLoginRequired();

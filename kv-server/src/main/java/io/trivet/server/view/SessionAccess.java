@@ -20,12 +20,6 @@ public interface SessionAccess extends Recipient {
   @Override
   long id();
 
-  /// A number that no other client of the member has. The node port numbers its own clients, so
-  /// theirs is negative here.
-  default long idAtMember() {
-    return isOnOwnPort() ? -id() : id();
-  }
-
   /// Makes sure that the client may keep so many bytes of the heap more between its requests.
   ///
   /// @throws io.trivet.server.reply.CommandError if that would exceed its limit

@@ -35,6 +35,19 @@ final class ForwardPortTest {
   }
 
   @Test
+  void aMemberThatHasStoppedIsForgotten() {
+    ForwardPort port = new ForwardPort(PeerVersions.KNOWN);
+    ForwardPort.Host stopped = (_, _) -> {};
+    port.openForNode(stopped);
+    port.close(Greeting.NODE, stopped);
+    EmbeddedChannel channel = new EmbeddedChannel();
+    port.protocol().acceptor().accept(channel);
+    channel.writeInbound(new Greeting(3, Greeting.NODE, 2, null).encode());
+    ByteBuf said = channel.readOutbound();
+    assertThat(said.toString(StandardCharsets.US_ASCII)).startsWith("-CLUSTERDOWN");
+  }
+
+  @Test
   void slotsAreDeclaredFromVersion3On() {
     SlotRange slots = new SlotRange(5, 16_383);
     ByteBuf old = new Greeting(2, Greeting.NODE, 2, slots).encode();

@@ -6,12 +6,14 @@ import io.netty.channel.EventLoopGroup;
 import io.trivet.server.config.Transport;
 import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeFixture;
+import io.trivet.server.redis.RedisTalk;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -52,6 +54,51 @@ final class ListenerTest {
       }
       loops.shutdownGracefully().sync();
     }
+  }
+
+  @Test
+  void onePortMayUseAllDescriptorsAndAnotherStillServesAFewClients() throws Exception {
+    int fitting = 40;
+    DescriptorPool pool = new DescriptorPool();
+    pool.resize(fitting * DescriptorPool.PER_CLIENT);
+    IoTransport io = IoTransport.of(Transport.AUTO);
+    EventLoopGroup loops = io.eventLoops(1, Thread::new);
+    List<RedisTalk> clients = new ArrayList<>();
+    try (NodeFixture node = new NodeFixture(AllCommands.declared());
+        Listener busy = node.listener(io, loops, pool);
+        Listener other = node.listener(io, loops, pool)) {
+      fill(busy, fitting, clients);
+      fill(other, DescriptorPool.FEWEST_CLIENTS, clients);
+
+      busy.closeClients().toCompletableFuture().join();
+      try (RedisTalk client = talk(other)) {
+        assertThat(client.ask("PING")).isEqualTo("PONG");
+      }
+    } finally {
+      for (RedisTalk client : clients) {
+        client.close();
+      }
+      loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
+    }
+  }
+
+  /// Binds a listener, and expects it to serve exactly so many clients.
+  private static void fill(Listener listener, int count, List<RedisTalk> clients)
+      throws IOException {
+    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    assertThat(listener.bind(new ListenAddress(any, false), 100)).isTrue();
+    for (int i = 0; i < count; i++) {
+      clients.add(talk(listener));
+      assertThat(clients.getLast().ask("PING")).isEqualTo("PONG");
+    }
+    try (RedisTalk surplus = talk(listener)) {
+      assertThat(surplus.rest(5_000)).isEqualTo("-ERR max number of clients reached\r\n<closed>");
+    }
+  }
+
+  private static RedisTalk talk(Listener listener) throws IOException {
+    int port = listener.addresses().getFirst().getPort();
+    return new RedisTalk(new Socket(InetAddress.getLoopbackAddress(), port));
   }
 
   /// Connects again and again, and leaves it to the server to end it.

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("servers")
 final class MemberMoveTest {
   private static final String HOST = "127.0.0.1";
+  private static final String CONNECTIONS = "trivet_connections{shard=\"";
 
   private final List<MapNode> nodes =
       IntStream.rangeClosed(1, 7)
@@ -55,6 +56,7 @@ final class MemberMoveTest {
       RunningServer.await(() -> answer(second.port(), "GET", "key").equals("value"));
       RedisTalk ofPrimary = kept(first);
       RedisTalk ofStandby = kept(second);
+      expectNodePortClientsAtHome(second);
 
       ClusterMap moving = Maps.exchanged(Maps.active(founding), 1, id(2), id(4));
       tell(moving, () -> inSync(fourth, "n1,n4") && !Files.exists(data(2).resolve("shard-1/wal")));
@@ -69,6 +71,7 @@ final class MemberMoveTest {
       assertThat(answer(second.port(), "GET", "key")).isEqualTo("value");
       assertThat(second.page("/ready")).startsWith("200").doesNotContain("shard 1");
       assertThat(second.page("/metrics")).doesNotContain("trivet_group_epoch{");
+      RunningServer.await(() -> second.page("/metrics").contains(CONNECTIONS + "0\"} 1.0"));
       RunningServer.await(() -> !first.page("/metrics").contains("standby=\"n2\""));
 
       ClusterMap converting = Maps.exchanged(moved, 1, id(1), id(3));
@@ -80,6 +83,21 @@ final class MemberMoveTest {
         assertThat(client.ask("EXEC")).as("queued before the moves").isEqualTo("[value]");
         client.close();
       }
+    }
+  }
+
+  /// Tools that visit every shard port see the clients of the node port, and the reverse.
+  private static void expectNodePortClientsAtHome(RunningServer node) throws IOException {
+    try (RedisTalk plain = node.talk();
+        RedisTalk ofShard = new RedisTalk(new Socket(HOST, node.port() + 1))) {
+      String id = plain.ask("CLIENT", "ID");
+      ofShard.ask("CLIENT", "SETNAME", "of-shard");
+      assertThat(plain.ask("CLIENT", "LIST")).contains("name=of-shard");
+      RunningServer.await(() -> node.page("/metrics").contains(CONNECTIONS + "1\"} 3.0"));
+      assertThat(node.page("/metrics")).contains(CONNECTIONS + "0\"} 0.0");
+      assertThat(ofShard.ask("INFO", "clients")).contains("connected_clients:3\r");
+      assertThat(ofShard.ask("CLIENT", "KILL", "ID", id)).isEqualTo("1");
+      assertThat(plain.rest(20_000)).isEqualTo("<closed>");
     }
   }
 

@@ -27,6 +27,7 @@ import io.trivet.server.metrics.ErrorMetrics;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.metrics.StatisticsReset;
 import io.trivet.server.net.ConnectionLimits;
+import io.trivet.server.net.DescriptorPool;
 import io.trivet.server.net.IoTransport;
 import io.trivet.server.net.Listener;
 import io.trivet.server.pubsub.Channels;
@@ -65,6 +66,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -105,6 +107,7 @@ public final class NodeFixture implements AutoCloseable {
   private volatile long roomBytes = Long.MAX_VALUE;
   private volatile long mostRoomBytes;
   private volatile LongConsumer onMemoryWait = _ -> {};
+  private final AtomicLong lastClientId;
   private volatile long mostClients = 1_000;
   private volatile Session lastAccepted;
   private volatile RequestLimits requestLimits = RequestLimits.DEFAULT;
@@ -133,7 +136,7 @@ public final class NodeFixture implements AutoCloseable {
       SettableClock clock,
       ClientMemory clientMemory,
       String... directives) {
-    this(commands, cluster, clock, clientMemory, (ServerAccess) null, directives);
+    this(commands, cluster, clock, clientMemory, (ServerAccess) null, new AtomicLong(), directives);
   }
 
   /// Another member of the same node, with the same users and channels.
@@ -144,6 +147,7 @@ public final class NodeFixture implements AutoCloseable {
         new SettableClock(),
         new ClientMemory(CLIENT_BYTES),
         access,
+        lastClientId,
         new String[0]);
   }
 
@@ -153,7 +157,9 @@ public final class NodeFixture implements AutoCloseable {
       SettableClock clock,
       ClientMemory clientMemory,
       @Nullable ServerAccess sibling,
+      AtomicLong lastClientId,
       String[] directives) {
+    this.lastClientId = lastClientId;
     this.clock = clock;
     loop = new SteppedLoop(clock);
     config = config(directives);
@@ -175,7 +181,7 @@ public final class NodeFixture implements AutoCloseable {
     Traffic traffic = new Traffic(recorder::executed);
     ErrorMetrics errors = new ErrorMetrics();
     ClientPause pause = new ClientPause(clock);
-    clients = new ClientRegistry(traffic, monitors, new RespEncoder(), clientMemory);
+    clients = new ClientRegistry(traffic, monitors, new RespEncoder(), clientMemory, lastClientId);
     workers = new WorkerPool(1, Thread::new, () -> keyspace.transaction(log.appender()));
     AccessControl users = users(commands, sibling);
     access =
@@ -201,22 +207,25 @@ public final class NodeFixture implements AutoCloseable {
             group,
             cluster,
             new FakeDebug(clock));
-    shared =
-        new Shared(
-            table,
-            new BlockedCalls(),
-            workers,
-            new ColdLoadQueue(disk),
-            new LogRoom(log::hasRoom, () -> isDiskShort),
-            memoryRoom(),
-            pause,
-            recorder,
-            log::appendedSequence,
-            () -> mayWrite,
-            clock);
+    shared = shared(table, pause, recorder);
     dispatcher = new Dispatcher(shared, keyspace.transaction(log.appender()));
     keyListeners = new KeyListeners(access.channels(), cluster, loop, watermark, () -> mayWrite);
     keyListeners.attach(keyspace, clients.tracking(), config);
+  }
+
+  private Shared shared(CommandTable table, ClientPause pause, CommandRecorder recorder) {
+    return new Shared(
+        table,
+        new BlockedCalls(),
+        workers,
+        new ColdLoadQueue(disk),
+        new LogRoom(log::hasRoom, () -> isDiskShort),
+        memoryRoom(),
+        pause,
+        recorder,
+        log::appendedSequence,
+        () -> mayWrite,
+        clock);
   }
 
   /// The member is primary no more.
@@ -299,6 +308,11 @@ public final class NodeFixture implements AutoCloseable {
   /// Serves clients that come over sockets, on event loops of their own. Their replies leave by the
   /// clock of the node.
   public Listener listener(IoTransport transport, EventLoopGroup loops) {
+    return listener(transport, loops, new DescriptorPool());
+  }
+
+  /// The same with file descriptors that other listeners share.
+  public Listener listener(IoTransport transport, EventLoopGroup loops, DescriptorPool pool) {
     return new Listener(
         transport,
         loops,
@@ -306,7 +320,8 @@ public final class NodeFixture implements AutoCloseable {
         watermark,
         this::writeLog,
         (outbox, client) -> lastAccepted = clients.open(access, outbox, client),
-        () -> new ConnectionLimits(requestLimits, inputBytes, 0, mostClients));
+        () -> new ConnectionLimits(requestLimits, inputBytes, 0, mostClients),
+        pool);
   }
 
   /// This member as its own clients see it.

@@ -10,6 +10,7 @@ import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.NetworkOptions;
 import io.trivet.server.config.Setting;
 import io.trivet.server.config.Transport;
+import io.trivet.server.net.DescriptorPool;
 import io.trivet.server.net.IoTransport;
 import io.trivet.server.process.DescriptorLimit;
 import io.trivet.storage.memory.MemoryShare;
@@ -56,28 +57,38 @@ class SettingsTest {
   @Test
   void clientsOfAllMembersTogetherHaveFileDescriptors() throws Exception {
     Config node = ConfigLoader.load(null, List.of());
-    new MaxClientsShare(node, new DescriptorLimit(1024, 204, 612)).divide(3, 2);
+    new MaxClientsShare(node, new DescriptorLimit(1024, 204, 612), new DescriptorPool())
+        .divide(3, 2);
     Config member = node.ofMember();
-    assertThat(member.get(NetworkOptions.MAX_CLIENTS)).isEqualTo(79);
+    assertThat(member.get(NetworkOptions.MAX_CLIENTS)).isEqualTo(238);
     assertThatThrownBy(
-            () -> member.set(List.of(new Setting("maxclients", "80")), ConfigAccess.LOCAL))
-        .hasMessageEndingWith("try with 79");
+            () -> member.set(List.of(new Setting("maxclients", "239")), ConfigAccess.LOCAL))
+        .hasMessageEndingWith("try with 238");
   }
 
   @Test
   void maxclientsRisesAgainWhenMembersGoButNotAboveWhatTheOperatorSet() throws Exception {
     Config node = ConfigLoader.load(null, List.of());
-    MaxClientsShare share = new MaxClientsShare(node, new DescriptorLimit(1024, 204, 612));
+    MaxClientsShare share =
+        new MaxClientsShare(node, new DescriptorLimit(1024, 204, 612), new DescriptorPool());
     share.divide(6, 4);
-    assertThat(node.get(NetworkOptions.MAX_CLIENTS)).isLessThan(79);
+    assertThat(node.get(NetworkOptions.MAX_CLIENTS)).isLessThan(238);
     share.divide(3, 2);
-    assertThat(node.get(NetworkOptions.MAX_CLIENTS)).isEqualTo(79);
+    assertThat(node.get(NetworkOptions.MAX_CLIENTS)).isEqualTo(238);
 
-    node.set(List.of(new Setting("maxclients", "60")), ConfigAccess.LOCAL);
+    node.set(List.of(new Setting("maxclients", "200")), ConfigAccess.LOCAL);
     share.divide(6, 4);
-    assertThat(node.get(NetworkOptions.MAX_CLIENTS)).isLessThan(60);
+    assertThat(node.get(NetworkOptions.MAX_CLIENTS)).isLessThan(200);
     share.divide(1, 1);
-    assertThat(node.get(NetworkOptions.MAX_CLIENTS)).isEqualTo(60);
+    assertThat(node.get(NetworkOptions.MAX_CLIENTS)).isEqualTo(200);
+  }
+
+  @Test
+  void copiesThatOpenAtDifferentTimesShareOneBlockCache() throws Exception {
+    Shares shares = new Shares(ConfigLoader.load(null, List.of()));
+    Shares.Share recovering = shares.share();
+    shares.divide(2);
+    assertThat(shares.share().cache()).isSameAs(recovering.cache());
   }
 
   @Test

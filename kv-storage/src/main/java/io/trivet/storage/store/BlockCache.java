@@ -17,7 +17,8 @@ public final class BlockCache {
   private static final long LEAST_BYTES = 1 << 20;
   private static final double HIGH_PRIORITY_SHARE = 0.5;
 
-  private final long bytes;
+  @GuardedBy("this")
+  private long bytes;
 
   @GuardedBy("this")
   private final Set<Object> users = new HashSet<>();
@@ -27,10 +28,24 @@ public final class BlockCache {
 
   /// @param bytes for all stores together, 1 MiB at least
   public BlockCache(long bytes) {
+    this.bytes = checked(bytes);
+  }
+
+  /// Changes its size unless a store is open, because RocksJava cannot resize a cache.
+  ///
+  /// @return the size from now on
+  public synchronized long resizeIfUnused(long wantedBytes) {
+    if (users.isEmpty()) {
+      bytes = checked(wantedBytes);
+    }
+    return bytes;
+  }
+
+  private static long checked(long bytes) {
     if (bytes < LEAST_BYTES) {
       throw new IllegalArgumentException("a block cache of " + bytes + " bytes");
     }
-    this.bytes = bytes;
+    return bytes;
   }
 
   /// The native cache, valid until the user leaves.

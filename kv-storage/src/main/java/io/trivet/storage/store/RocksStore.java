@@ -385,7 +385,8 @@ final class RocksStore implements CheckpointStore {
       return new CorruptStoreException(directory.toString(), String.valueOf(e.getMessage()), e);
     }
     String what = "checkpoint in %s: %s failed: %s".formatted(directory, operation, e.getMessage());
-    if ((status != null && status.getSubCode() == Status.SubCode.NoSpace) || lacksSpaceForOptions(e)) {
+    if ((status != null && status.getSubCode() == Status.SubCode.NoSpace)
+        || lacksSpaceForOptions(e)) {
       return new StoreFullException(what + ". The disk is full: make space", false, e);
     }
     return SystemError.QUOTA_EXCEEDED.isIn(e) // RocksDB does not recover from it while it is open

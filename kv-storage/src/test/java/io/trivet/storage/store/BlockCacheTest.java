@@ -30,6 +30,14 @@ final class BlockCacheTest {
     assertThat(cache.usedBytesOfEach()).isZero();
   }
 
+  @Test
+  void keepsItsSizeWhileAStoreIsOpen() throws IOException {
+    try (CheckpointStore _ = open('a')) {
+      assertThat(cache.resizeIfUnused(32 << 20)).isEqualTo(16 << 20);
+    }
+    assertThat(cache.resizeIfUnused(32 << 20)).isEqualTo(32 << 20);
+  }
+
   private CheckpointStore open(char letter) throws IOException {
     RocksHome home =
         new RocksHome(

@@ -102,11 +102,7 @@ final class Backup {
             (call, session, answer) -> {
               BackupControl.Step step = reading.of(call, session);
               var _ =
-                  session
-                      .server()
-                      .backups()
-                      .submit(session.idAtMember(), step)
-                      .thenAccept(answer::give);
+                  session.server().backups().submit(session.id(), step).thenAccept(answer::give);
               return null;
             },
             (_, _) -> Reply.error(ErrorText.NOT_IN_MULTI));
@@ -164,7 +160,7 @@ final class Backup {
   }
 
   private static BackupControl.Step open(Call call, SessionAccess session) {
-    session.server().backups().begin(session.idAtMember());
+    session.server().backups().begin(session.id());
     return copy -> bulk(copy.open().encode().array());
   }
 
