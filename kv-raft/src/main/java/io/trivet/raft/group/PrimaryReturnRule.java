@@ -11,10 +11,12 @@ import org.jspecify.annotations.Nullable;
 /// Which primary a node hands back to its shard's preferred copy.
 ///
 /// A planned failover pauses writes, so a node starts one at a time, only to a copy that has stayed
-/// in sync for a minute, and with a growing delay after each attempt that did not last.
+/// in sync for a minute, and with a growing delay after each attempt that did not last. A rebalance
+/// does not wait for that minute, and retries sooner.
 public final class PrimaryReturnRule {
   private static final long IN_SYNC_MS = 60_000;
   private static final long FIRST_BACKOFF_MS = 60_000;
+  private static final long FIRST_REQUESTED_BACKOFF_MS = 2_000;
   private static final int MAX_DOUBLINGS = 6;
 
   /// A shard whose primary serves on this node.
@@ -23,6 +25,7 @@ public final class PrimaryReturnRule {
   /// @param attempts to return this primary since the preferred copy last kept the role
   /// @param sinceAttemptMs the time since the last of them
   /// @param isSuspended whether the preferred node does not ask for the primary (ADR 0063)
+  /// @param isRequested whether a running operation waits for this return
   public record Candidate(
       int shard,
       GroupConfig config,
@@ -30,7 +33,21 @@ public final class PrimaryReturnRule {
       long inSyncMs,
       int attempts,
       long sinceAttemptMs,
-      boolean isSuspended) {}
+      boolean isSuspended,
+      boolean isRequested) {
+
+    /// One that no operation waits for.
+    Candidate(
+        int shard,
+        GroupConfig config,
+        ShardIntent intent,
+        long inSyncMs,
+        int attempts,
+        long sinceAttemptMs,
+        boolean isSuspended) {
+      this(shard, config, intent, inSyncMs, attempts, sinceAttemptMs, isSuspended, false);
+    }
+  }
 
   private PrimaryReturnRule() {}
 
@@ -65,8 +82,9 @@ public final class PrimaryReturnRule {
 
   private static boolean isDue(Candidate candidate) {
     int attempts = candidate.attempts();
-    long backoffMs = attempts == 0 ? 0 : FIRST_BACKOFF_MS << Math.min(attempts - 1, MAX_DOUBLINGS);
-    return candidate.inSyncMs() >= IN_SYNC_MS
+    long firstMs = candidate.isRequested() ? FIRST_REQUESTED_BACKOFF_MS : FIRST_BACKOFF_MS;
+    long backoffMs = attempts == 0 ? 0 : firstMs << Math.min(attempts - 1, MAX_DOUBLINGS);
+    return (candidate.isRequested() || candidate.inSyncMs() >= IN_SYNC_MS)
         && candidate.sinceAttemptMs() >= backoffMs
         && !candidate.isSuspended();
   }

@@ -239,7 +239,8 @@ final class Balancer {
     }
     for (MapShard shard : shards) {
       List<Option> options = new ArrayList<>();
-      for (NodeId node : copiesOf(shard)) {
+      List<NodeId> willing = copiesOf(shard).stream().filter(this::takesPrimaries).toList();
+      for (NodeId node : willing.isEmpty() ? copiesOf(shard) : willing) {
         long cost = primaryCost(shard, node, inherited.get(shard.number()));
         options.add(new Option(map.node(node), cost, false));
       }
@@ -249,11 +250,15 @@ final class Balancer {
     List<Move> moves = new ArrayList<>();
     for (MapShard shard : shards) {
       NodeId node = assignment.chosen(shard.number()).getFirst();
-      if (primaryCost(shard, node, inherited.get(shard.number())) > 0) {
+      if (takesPrimaries(node) && primaryCost(shard, node, inherited.get(shard.number())) > 0) {
         moves.add(new Move.Primary(shard.number(), node));
       }
     }
     return moves;
+  }
+
+  private boolean takesPrimaries(NodeId node) {
+    return up(map.node(node)).takesPrimaries();
   }
 
   private long primaryCost(MapShard shard, NodeId node, @Nullable NodeId preferred) {

@@ -13,14 +13,28 @@ public sealed interface NodeStatus {
   /// @param shardPorts its `shard-ports`; 0 if it configures none, and so keeps the map's value
   /// @param freeDiskBytes beyond what it keeps free for itself
   /// @param maxCopies how many copies its memory can hold open, whatever their size
+  /// @param takesPrimaries false with `cluster-replica-no-failover yes`
   record Up(
       NodeAddress client,
       NodeAddress peerAddress,
       int shardPorts,
       long freeDiskBytes,
       int maxCopies,
-      PeerVersions versions)
-      implements NodeStatus {}
+      PeerVersions versions,
+      boolean takesPrimaries)
+      implements NodeStatus {
+
+    /// A node that takes primaries.
+    public Up(
+        NodeAddress client,
+        NodeAddress peerAddress,
+        int shardPorts,
+        long freeDiskBytes,
+        int maxCopies,
+        PeerVersions versions) {
+      this(client, peerAddress, shardPorts, freeDiskBytes, maxCopies, versions, true);
+    }
+  }
 
   /// It is not heard.
   ///

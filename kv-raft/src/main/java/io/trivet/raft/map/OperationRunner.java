@@ -53,7 +53,9 @@ final class OperationRunner {
     }
     if (move instanceof Move.Primary(_, NodeId node)) {
       ShardStatus status = seen.shard(shard.number());
-      return shard.isSettled() && status != null && status.primary().equals(node);
+      NodeStatus.Up up = seen.up(node);
+      boolean isDeclined = up != null && !up.takesPrimaries();
+      return shard.isSettled() && (isDeclined || (status != null && status.primary().equals(node)));
     }
     return shard.isSettled();
   }

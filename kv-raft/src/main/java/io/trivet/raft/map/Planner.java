@@ -10,6 +10,7 @@ import io.trivet.raft.map.PlanResult.Unchanged;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Answers an operator's request with the next map, or with the reason why not. The map only queues
@@ -61,9 +62,17 @@ public final class Planner {
         goal,
         edit -> {
           List<Move> moves = GoalPlan.moves(edit, seen, goal);
+          String down =
+              map.nodes().stream()
+                  .map(MapNode::id)
+                  .filter(node -> !seen.isUp(node))
+                  .map(NodeId::text)
+                  .collect(Collectors.joining(", "));
+          String omission = "Nodes that are down get no shards: " + down;
+          String even = "copies and primaries are as even as zones and free room allow";
           return moves.isEmpty()
-              ? new Unchanged("copies and primaries are as even as zones and free room allow")
-              : begin(edit, goal, moves, List.of());
+              ? new Unchanged(down.isEmpty() ? even : even + ". " + omission)
+              : begin(edit, goal, moves, down.isEmpty() ? List.of() : List.of(omission + "."));
         });
   }
 

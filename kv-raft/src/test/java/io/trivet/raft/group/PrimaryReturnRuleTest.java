@@ -31,6 +31,15 @@ final class PrimaryReturnRuleTest {
   }
 
   @Test
+  void rebalanceDoesNotWaitForTheMinuteAndRetriesWithinSeconds() {
+    assertThat(returns(new Candidate(1, PAIR, INTENT, 0, 0, 0, false, true))).isTrue();
+    assertThat(returns(new Candidate(1, PAIR, INTENT, 0, 2, 3_999, false, true))).isFalse();
+    assertThat(returns(new Candidate(1, PAIR, INTENT, 0, 2, 4_000, false, true))).isTrue();
+    assertThat(returns(new Candidate(1, shrinking(PAIR, B), INTENT, 0, 0, 0, false, true)))
+        .isFalse();
+  }
+
+  @Test
   void returnsOneShardAtATime() {
     List<Candidate> led = List.of(due(4, PAIR), due(2, PAIR));
     assertThat(PrimaryReturnRule.choose(led, false)).isEqualTo(due(2, PAIR));

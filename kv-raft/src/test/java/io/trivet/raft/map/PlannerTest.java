@@ -57,6 +57,27 @@ final class PlannerTest {
     assertThat(cluster.map.node(node(3)).shardPorts()).isEqualTo(9);
   }
 
+  @Test
+  void rebalanceNamesANewNodeThatIsDown() {
+    cluster.add(4, "a");
+    cluster.stop(node(4));
+    assertThat(cluster.planner().rebalance())
+        .isInstanceOfSatisfying(
+            PlanResult.Unchanged.class,
+            unchanged -> assertThat(unchanged.reason()).endsWith("down get no shards: n4"));
+  }
+
+  @Test
+  void rebalanceGivesNoPrimaryToANodeThatRefusesPromotion() {
+    NodeStatus.Up up = machine("10.0.0.1");
+    cluster.machines.put(
+        node(1),
+        new NodeStatus.Up(up.client(), up.peerAddress(), 16, GIGABYTE, 9, up.versions(), false));
+
+    assertThat(cluster.run(Planner::rebalance).moves())
+        .containsExactly(new Move.Primary(1, node(2)));
+  }
+
   private static NodeStatus.Up besideN3(int distance) {
     NodeStatus.Up up = machine("10.0.0.3");
     return new NodeStatus.Up(

@@ -291,6 +291,11 @@ public final class MetricSpecs {
           "trivet_cluster_operation_stalled_seconds",
           "Time since the open operation completed a move or sent data; 0 except on the map's"
               + " leader.");
+  public static final MetricSpec SET_ASIDE_COPIES =
+      gauge(
+          "trivet_cluster_set_aside_copies",
+          "Directories set-aside-shard-* on this node: dropped copies that may hold writes which no"
+              + " other copy has.");
   public static final MetricSpec SHARD_SLOTS =
       gauge("trivet_cluster_shard_slots", "Slots of each shard of the map, wherever it is.")
           .by("shard");
@@ -410,7 +415,8 @@ public final class MetricSpecs {
                 REPAIRS_RUNNING,
                 REPAIRS_BLOCKED,
                 OPERATION_MOVES_LEFT,
-                OPERATION_STALLED)),
+                OPERATION_STALLED,
+                SET_ASIDE_COPIES)),
         new Section("Health", Scope.ALL, List.of(READY, MEMORY_RESIDENT)));
     return all;
   }

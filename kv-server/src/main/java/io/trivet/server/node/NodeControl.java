@@ -63,6 +63,9 @@ final class NodeControl implements ClusterChanges, LocalNode, AutoCloseable {
     metrics.bind(MetricSpecs.REPAIRS_BLOCKED, () -> gauges().blockedRepairs());
     metrics.bind(MetricSpecs.OPERATION_MOVES_LEFT, () -> gauges().movesLeft());
     metrics.bind(MetricSpecs.OPERATION_STALLED, () -> (double) gauges().stalledSeconds());
+    metrics.bind(
+        MetricSpecs.SET_ASIDE_COPIES,
+        () -> ShardDirectories.countSetAside(config.get(DurabilityOptions.DIR)));
   }
 
   private LeaderGauges gauges() {
@@ -113,7 +116,8 @@ final class NodeControl implements ClusterChanges, LocalNode, AutoCloseable {
         ClusterOptions.configuredShardPorts(config),
         Math.max(0, freeBytes - Settings.diskReserveBytes(config)),
         node.shares().maxCopies(),
-        GroupOptions.peerVersions(config));
+        GroupOptions.peerVersions(config),
+        ClusterOptions.failsOver(config));
   }
 
   @Override

@@ -83,6 +83,12 @@ final class ShardDirectories implements MemberStore {
     return member.resolveSibling(name(shard));
   }
 
+  /// How many copies are set aside in a node's `dir`; 0 if it cannot be listed.
+  static int countSetAside(Path root) {
+    String[] names = root.toFile().list((_, name) -> name.startsWith(SET_ASIDE));
+    return names == null ? 0 : names.length;
+  }
+
   private static String name(int shard) {
     return "shard-" + shard;
   }

@@ -7,6 +7,8 @@ import io.trivet.raft.group.PrimaryReturnRule;
 import io.trivet.raft.group.PrimaryReturnRule.Candidate;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapShard;
+import io.trivet.raft.map.Move;
+import io.trivet.raft.map.Operation;
 import io.trivet.server.cluster.ClusterTable;
 import io.trivet.server.cluster.Tenure;
 import io.trivet.server.view.FailoverControl;
@@ -85,7 +87,7 @@ final class PrimaryReturns {
       ShardIntent intent = hosted.spec == null ? null : hosted.spec.intent();
       RosterStatus status = hosted.rosterStatus();
       if (intent != null && status != null) {
-        led.put(candidate(hosted, intent, status, history, nowNs), group);
+        led.put(candidate(map, hosted, intent, status, history, nowNs), group);
       } else if (intent != null && takesPrimaries && asks(history, shard, intent, facts)) {
         asked.add(hosted.number);
       }
@@ -130,8 +132,14 @@ final class PrimaryReturns {
   }
 
   private Candidate candidate(
-      HostedShard hosted, ShardIntent intent, RosterStatus status, History history, long nowNs) {
+      ClusterMap map,
+      HostedShard hosted,
+      ShardIntent intent,
+      RosterStatus status,
+      History history,
+      long nowNs) {
     NodeId preferred = intent.preferredPrimary();
+    Operation open = map.openOperation();
     return new Candidate(
         hosted.number,
         hosted.committed,
@@ -139,7 +147,10 @@ final class PrimaryReturns {
         status.preferredInSyncMs(),
         history.attempts,
         history.attempts == 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(nowNs - history.attemptNs),
-        preferred == null || !table.wantsPrimary(preferred, hosted.number));
+        preferred == null || !table.wantsPrimary(preferred, hosted.number),
+        open != null
+            && preferred != null
+            && open.running().contains(new Move.Primary(hosted.number, preferred)));
   }
 
   private void handBack(Candidate chosen, GroupAccess group, long nowNs) {

@@ -8,7 +8,7 @@ import io.trivet.raft.map.NodeStatus;
 /// that node to the cluster as one line:
 ///
 /// ```
-/// NODE CLUSTER CLIENT PEER TOKEN HAS-PASSWORD SHARD-PORTS FREE-DISK MAX-COPIES VERSIONS [ZONE]
+/// NODE CLUSTER CLIENT PEER TOKEN HAS-PASSWORD CAPACITY [ZONE]
 /// ```
 ///
 /// On the wire: never change, never reuse.
