@@ -37,11 +37,12 @@ final class ElectionPace {
   @GuardedBy("this")
   private State leaderState = State.UNKNOWN;
 
-  /// @param usualMs as configured
+  /// @param configuredMs the election timeout
+  /// @param usualMs without a leader; at most `configuredMs`
   /// @param election is told the timeout whenever it is another one; may block
-  ElectionPace(int usualMs, PeerPulse pulse, IntConsumer election) {
+  ElectionPace(int configuredMs, int usualMs, PeerPulse pulse, IntConsumer election) {
     this.usualMs = usualMs;
-    this.calmMs = calmMs(usualMs, pulse);
+    this.calmMs = calmMs(configuredMs, pulse);
     this.pulse = pulse;
     this.election = election;
     this.presentMs = calmMs;

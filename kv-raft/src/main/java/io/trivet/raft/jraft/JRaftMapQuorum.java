@@ -40,8 +40,11 @@ public final class JRaftMapQuorum implements MapQuorum {
 
   private static final Logger LOG = LoggerFactory.getLogger(JRaftMapQuorum.class);
 
-  /// Nobody waits for a change of the map, so the keepers talk seldom: twice in this time.
+  /// The leader sends two heartbeats in this time, as earlier releases do.
   private static final int ELECTION_TIMEOUT_MS = 3_000;
+
+  /// Without a leader, operators' commands and repairs wait.
+  private static final int RETRY_TIMEOUT_MS = 1_000;
 
   /// More elections than a proposal may have to sit out.
   private static final int ANSWER_ELECTIONS = 3;
@@ -117,7 +120,8 @@ public final class JRaftMapQuorum implements MapQuorum {
         MapDecider.members(map, map.keepers()),
         directory,
         electionTimeoutMs,
-        ANSWER_ELECTIONS * electionTimeoutMs);
+        ANSWER_ELECTIONS * electionTimeoutMs,
+        Math.min(electionTimeoutMs, RETRY_TIMEOUT_MS));
   }
 
   private static String groupId(ClusterMap map) {

@@ -12,21 +12,35 @@ import java.util.List;
 /// @param directory made by [FreshMember]
 /// @param electionTimeoutMs silence of the leader after which a member wants another one
 /// @param answerTimeoutMs after which a proposal is unknown and a read unconfirmed
+/// @param retryTimeoutMs takes the place of the election timeout while there is no leader, or its
+///   node is gone ([ElectionPace])
 public record QuorumSettings(
     String groupId,
     PeerAddress self,
     List<PeerAddress> members,
     Path directory,
     int electionTimeoutMs,
-    int answerTimeoutMs) {
+    int answerTimeoutMs,
+    int retryTimeoutMs) {
 
   public QuorumSettings {
     members = List.copyOf(members);
   }
 
+  /// With one election timeout for all cases.
+  public QuorumSettings(
+      String groupId,
+      PeerAddress self,
+      List<PeerAddress> members,
+      Path directory,
+      int electionTimeoutMs,
+      int answerTimeoutMs) {
+    this(groupId, self, members, directory, electionTimeoutMs, answerTimeoutMs, electionTimeoutMs);
+  }
+
   /// The same for the identity that this member got when it entered.
   QuorumSettings as(PeerAddress identity) {
     return new QuorumSettings(
-        groupId, identity, members, directory, electionTimeoutMs, answerTimeoutMs);
+        groupId, identity, members, directory, electionTimeoutMs, answerTimeoutMs, retryTimeoutMs);
   }
 }

@@ -17,7 +17,7 @@ final class ElectionPaceTest {
 
   private ElectionPace pace(int usualMs) {
     pulse.keep();
-    return new ElectionPace(usualMs, pulse, timeouts::add);
+    return new ElectionPace(usualMs, usualMs, pulse, timeouts::add);
   }
 
   @Test
@@ -49,8 +49,20 @@ final class ElectionPaceTest {
   }
 
   @Test
+  void longTimeoutAppliesOnlyWhileTheLeadersNodeBeats() {
+    ElectionPace pace = new ElectionPace(3_000, 600, pulse, timeouts::add);
+    pulse.set(LEADER, State.BEATS);
+    pace.follows(null);
+    pace.follows(LEADER);
+    pulse.set(LEADER, State.GONE);
+    pace.follows(LEADER);
+    pace.follows(null);
+    assertThat(timeouts).containsExactly(600, 3_000, 200, 600);
+  }
+
+  @Test
   void withoutBeatsNothingChanges() {
-    ElectionPace pace = new ElectionPace(300, pulse, timeouts::add);
+    ElectionPace pace = new ElectionPace(300, 300, pulse, timeouts::add);
     pace.follows(null);
     pace.follows(LEADER);
     pace.leads();

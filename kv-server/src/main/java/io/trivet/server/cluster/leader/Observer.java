@@ -63,6 +63,7 @@ final class Observer {
   /// down.
   boolean awaits(MapNode node, long nowNs) {
     return !reports.containsKey(node.peer())
+        && !absences.isLost(node.id())
         && nowNs - awaitedSinceNs.computeIfAbsent(node.peer(), _ -> nowNs) < FIRST_REPORT_NS;
   }
 

@@ -23,6 +23,11 @@ final class Progress {
   private Mark mark = new Mark(0, 0, 0);
   private long markedNs;
 
+  /// The open operation as this leader first saw it.
+  private Mark first = mark;
+
+  private long firstNs;
+
   /// Of the open operation's transfers, when it last had any; 0 before.
   private long bytesPerSecond;
 
@@ -40,6 +45,10 @@ final class Progress {
     long rate = running.stream().mapToLong(move -> transfer(move, reports).bytesPerSecond()).sum();
     if (rate > 0 || now.operation() != mark.operation()) {
       bytesPerSecond = rate;
+    }
+    if (now.operation() != first.operation()) {
+      first = now;
+      firstNs = nowNs;
     }
     if (open == null || !now.equals(mark)) {
       mark = now;
@@ -99,6 +108,12 @@ final class Progress {
   private long secondsLeft(Operation operation) {
     if (!operation.isOpen()) {
       return 0;
+    }
+    int timedMoves = operation.doneMoves() - first.doneMoves();
+    if (operation.totalBytes() == 0 && timedMoves > 0) {
+      long moveNs = (markedNs - firstNs) / timedMoves;
+      return TimeUnit.NANOSECONDS.toSeconds(
+          moveNs * (operation.totalMoves() - operation.doneMoves()));
     }
     long left = operation.totalBytes() - doneBytes(operation);
     return bytesPerSecond == 0 || left == 0 ? -1 : Math.ceilDiv(left, bytesPerSecond);

@@ -110,6 +110,30 @@ final class ControlMessageTest {
     assertThat(absences.ms(new NodeId("n2"))).isNull();
   }
 
+  @Test
+  void newLeaderAwaitsAStartingNodeButNotOneThatHasFallenSilent() {
+    NodeId starting = new NodeId("n2");
+    NodeId dead = new NodeId("n3");
+    Absences absences = new Absences();
+    absences.look(MAP, node -> !node.equals(starting), 0);
+    absences.look(MAP, node -> !node.equals(starting) && !node.equals(dead), SECOND_NS);
+
+    Observer observer = new Observer(absences, SECOND_NS);
+    assertThat(observer.awaits(MAP.node(starting), SECOND_NS)).isTrue();
+    assertThat(observer.awaits(MAP.node(dead), SECOND_NS)).isFalse();
+  }
+
+  @Test
+  void movesWithoutTransfersAreTimedByTheCompletedOnes() throws Exception {
+    String start = MapText.encode(MAP) + "operation 2 running 0 %d 0 rebalance admin\n";
+    String move = "queued add-copy 1 n3 0\n";
+    ClusterMap later = MapText.decode(start.formatted(1) + move + move);
+    Progress progress = new Progress();
+    progress.follow(MapText.decode(start.formatted(0) + move + move + move), Map.of(), SECOND_NS);
+    progress.follow(later, Map.of(), 5 * SECOND_NS);
+    assertThat(describe(progress, later)).contains("seconds_left:8");
+  }
+
   private static String describe(Progress progress, ClusterMap map) {
     ReplyText reply = new ReplyText();
     progress.describe(map, reply);
