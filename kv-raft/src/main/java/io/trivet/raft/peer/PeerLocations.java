@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 /// Where each node is now, and what this node announces about itself (ADR 0061).
 ///
 /// All protocols name a node by its configured peer address, which never changes. The dialer looks
-/// its current address up here. Another node's address changes only in [InboundHandshake], and this
-/// node's own when a peer has connected to it.
+/// its current address up here. Another node's address changes only in [InboundHandshake] or with
+/// the first map, and this node's own when a peer has connected to it.
 ///
 /// Threads: any; nothing blocks.
 public final class PeerLocations {
@@ -48,6 +48,16 @@ public final class PeerLocations {
   public @Nullable NodeAddress of(NodeId node) {
     NodeAddress first = firstOf(node);
     return first == null ? null : known.locations().getOrDefault(node, first);
+  }
+
+  /// Takes the addresses that came with this node's first map. It has no key yet by which to accept
+  /// a moved node whose certificate names only its new host.
+  public void introduce(Map<NodeId, NodeAddress> moved) {
+    moved.forEach((node, address) -> {
+      if (!node.equals(self) && known.keyOf(node) == null) {
+        move(node, address);
+      }
+    });
   }
 
   /// Where a node listened when it was added; null if it is no member.

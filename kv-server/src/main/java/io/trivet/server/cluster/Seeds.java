@@ -58,6 +58,7 @@ public final class Seeds {
   private final Supplier<PeerSecrets> secrets;
   private final SecureRandom random;
   private final Map<NodeAddress, String> lastReasons = new HashMap<>();
+  private volatile Map<NodeId, NodeAddress> moved = Map.of();
 
   /// Those that a node's configuration names.
   ///
@@ -125,7 +126,15 @@ public final class Seeds {
   ///
   /// @throws IOException if it gives none; the message says why
   public ClusterMap mapOf(NodeAddress seed) throws IOException, MalformedMapException {
-    return ask(seed, secrets.get());
+    PeerSecrets own = secrets.get();
+    ClusterMap map = ask(seed, own);
+    moved = askMoved(seed, own);
+    return map;
+  }
+
+  /// The nodes that are no longer where the map has them, by the seed that last gave a first map.
+  public Map<NodeId, NodeAddress> moved() {
+    return moved;
   }
 
   /// This node's map, as one seed has it.
@@ -138,7 +147,9 @@ public final class Seeds {
     PeerSecrets own = secrets.get();
     try {
       ClusterMap map = ask(seed, own);
-      return own(map, isAtFirstAddress(map) ? Map.of() : askMoved(seed, own));
+      boolean isAtFirstAddress = isAtFirstAddress(map);
+      moved = isAtFirstAddress && !map.isElastic() ? Map.of() : askMoved(seed, own);
+      return own(map, isAtFirstAddress ? Map.of() : moved);
     } catch (PeerRefusedException e) {
       if (e.refusal() != PeerRefusal.CLOSED || own.areRequired()) {
         throw e;
@@ -203,16 +214,17 @@ public final class Seeds {
     }
   }
 
-  /// @param moved the addresses of the nodes that are no longer where the map has them
-  private ClusterMap own(ClusterMap map, Map<NodeId, NodeAddress> moved) throws IOException {
+  /// @param addresses of the nodes that are no longer where the map has them
+  private ClusterMap own(ClusterMap map, Map<NodeId, NodeAddress> addresses) throws IOException {
     MapNode named = map.node(self);
     if (named == null) {
       throw new IOException("its map has no node " + self);
     }
-    NodeAddress address = moved.getOrDefault(self, named.peerAddress());
+    NodeAddress address = addresses.getOrDefault(self, named.peerAddress());
     if (!isHere(address)) {
       throw new IOException(
-          "its map has %s at %s, and this node is at port %d of this machine"
+          ("its map has %s at %s, and this node is at port %d of this machine. A new machine at"
+                  + " another address needs a new node-id and kv cluster replace-node")
               .formatted(self, address, peerPort()));
     }
     return map;

@@ -122,6 +122,7 @@ final class ClusterNode implements ServingPart, MapAccess {
     slots.follow(map);
     control.stopJoining();
     Peering peering = peers.open(map, port.protocol());
+    peering.introduce(maps.movedNodes());
     NodeTalk talk = peers.gossip(members, keeper, peers.unlessRemoved(maps::follow));
     node.channels()
         .relayTo(

@@ -28,12 +28,18 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +58,7 @@ final class Joining implements AutoCloseable {
 
   private static final int LATE_ASK_MS = 10_000;
 
-  /// Each may take some seconds not to answer.
+  /// Of the map's nodes, and of the seeds.
   private static final int MOST_CONTACTS = 3;
 
   private final Node node;
@@ -160,34 +166,70 @@ final class Joining implements AutoCloseable {
     }
   }
 
-  /// Authenticates to a node of the map, the metadata voters first.
+  /// Authenticates to some nodes at once.
   ///
-  /// @return the peer addresses of the map, beginning with that node's
+  /// @return the peer addresses of those that answered
   private List<NodeAddress> contact(ClusterMap map, NodeAddress own) throws IOException {
-    List<NodeAddress> peers =
-        map.nodes().stream()
-            .sorted(Comparator.comparing(each -> !map.runsKeeper(each.id())))
-            .map(MapNode::peerAddress)
-            .filter(address -> !address.equals(own))
-            .toList();
+    Map<NodeAddress, CompletableFuture<Optional<IOException>>> greetings = new LinkedHashMap<>();
+    for (NodeAddress peer : contacts(map, own)) {
+      greetings.put(
+          peer,
+          CompletableFuture.supplyAsync(
+              () -> greet(peer), work -> Server.startThread("join-contact", work)));
+    }
+    List<NodeAddress> reached = new ArrayList<>();
     StringBuilder failures = new StringBuilder();
-    for (NodeAddress peer : peers.subList(0, Math.min(MOST_CONTACTS, peers.size()))) {
-      try {
-        seeds.greet(peer);
-        return peers.stream().sorted(Comparator.comparing(each -> !each.equals(peer))).toList();
-      } catch (IOException e) {
-        if (e instanceof PeerRefusedException refused
-            && refused.refusal() == PeerRefusal.PASSWORD) {
-          throw new IOException(
-              table.self()
-                  + " and the cluster have no password in common. Start it with the cluster's"
-                  + " requirepass, or with one of its ACL administrators",
-              e);
-        }
-        failures.append("; ").append(peer).append(": ").append(e.getMessage());
+    boolean lacksPassword = false;
+    for (var greeting : greetings.entrySet()) {
+      IOException failure = greeting.getValue().join().orElse(null);
+      if (failure == null) {
+        reached.add(greeting.getKey());
+      } else {
+        failures.append("; ").append(greeting.getKey()).append(": ").append(failure.getMessage());
+        lacksPassword |=
+            failure instanceof PeerRefusedException refused
+                && refused.refusal() == PeerRefusal.PASSWORD;
       }
     }
-    throw new IOException(table.self() + " cannot reach the cluster's peer ports" + failures);
+    if (!reached.isEmpty()) {
+      return reached;
+    }
+    throw new IOException(
+        lacksPassword
+            ? table.self()
+                + " and the cluster have no password in common. Start it with the cluster's"
+                + " requirepass, or with one of its ACL administrators"
+            : table.self()
+                + " cannot reach the cluster's peer ports. Check the firewall, or name one in its"
+                + " cluster-seeds"
+                + failures);
+  }
+
+  /// The map has the peer address with which a node was added, and its present client address. So a
+  /// node that has moved is probably at its client host, and else only the seeds lead to it.
+  private List<NodeAddress> contacts(ClusterMap map, NodeAddress own) {
+    Stream<NodeAddress> ofMap =
+        map.nodes().stream()
+            .filter(each -> !each.peerAddress().equals(own))
+            .sorted(Comparator.comparing(each -> !map.runsKeeper(each.id())))
+            .limit(MOST_CONTACTS)
+            .flatMap(each ->
+                Stream.of(
+                    each.peerAddress(),
+                    new NodeAddress(each.client().host(), each.peerAddress().port())));
+    return Stream.concat(ofMap, ClusterOptions.seeds(config).stream().limit(MOST_CONTACTS))
+        .filter(address -> !address.equals(own))
+        .distinct()
+        .toList();
+  }
+
+  private Optional<IOException> greet(NodeAddress peer) {
+    try {
+      seeds.greet(peer);
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(e);
+    }
   }
 
   private synchronized void await(NodeOffer offer, List<NodeAddress> peers, boolean isDryRun)
@@ -229,7 +271,7 @@ final class Joining implements AutoCloseable {
       if (map.clusterId().equals(offer.clusterId())
           && listed != null
           && listed.peerAddress().equals(offer.peer())) {
-        String refusal = maps.adopt(MapText.encode(map));
+        String refusal = maps.adopt(map, seeds.moved());
         if (refusal != null) {
           LOG.error("this node was added, but cannot use the cluster map reason={}", refusal);
         }

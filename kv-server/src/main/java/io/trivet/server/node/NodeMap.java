@@ -2,6 +2,7 @@ package io.trivet.server.node;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.trivet.raft.NodeAddress;
+import io.trivet.raft.NodeId;
 import io.trivet.raft.jraft.MapFile;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MalformedMapException;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.ExecutorService;
@@ -59,6 +61,8 @@ final class NodeMap implements AutoCloseable {
 
   @GuardedBy("this")
   private boolean isLeaving;
+
+  private volatile Map<NodeId, NodeAddress> movedNodes = Map.of();
 
   /// What the rest of the node does with maps.
   interface Listener {
@@ -137,7 +141,7 @@ final class NodeMap implements AutoCloseable {
       return;
     }
     ClusterMap map = seeds.ask(formerPeers);
-    String refusal = map == null ? null : adopt(MapText.encode(map));
+    String refusal = map == null ? null : adopt(map, seeds.moved());
     if (refusal != null) {
       LOG.warn("rejected a seed's cluster map reason={}", refusal);
     }
@@ -149,8 +153,9 @@ final class NodeMap implements AutoCloseable {
       return "it asks its former peers and its cluster-seeds; start another node of its cluster";
     }
     return ClusterOptions.seeds(config).isEmpty()
-        ? "make a cluster with kv cluster create"
-        : "it asks its cluster-seeds; make a new cluster with kv cluster create";
+        ? "make a cluster with kv cluster create, or join one with kv cluster add-node"
+        : "it asks its cluster-seeds; make a new cluster with kv cluster create, or join one"
+            + " with kv cluster add-node";
   }
 
   /// The settings that this node would have a new map carry, by name.
@@ -160,6 +165,19 @@ final class NodeMap implements AutoCloseable {
     settings.put(
         ClusterMap.PEER_VERSION, Integer.toString(GroupOptions.peerVersions(config).newest()));
     return settings;
+  }
+
+  /// Adopts the map of another node, as [#adopt(String)] does.
+  ///
+  /// @param moved where that node has the nodes that have moved
+  @Nullable String adopt(ClusterMap map, Map<NodeId, NodeAddress> moved) {
+    movedNodes = moved;
+    return adopt(MapText.encode(map));
+  }
+
+  /// The addresses that came with the first map; none after a restart.
+  Map<NodeId, NodeAddress> movedNodes() {
+    return movedNodes;
   }
 
   /// See [io.trivet.server.view.MapAccess#adopt].

@@ -26,6 +26,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -156,6 +157,13 @@ record Peering(@Nullable GroupTls tls, @Nullable PeerGuard guard, KnownPeers kno
         .filter(address -> !NetUtil.isValidIpV4Address(address.host()))
         .filter(address -> known.recall(address.host()) == null)
         .forEach(address -> lookUp(side, address));
+  }
+
+  /// See [io.trivet.raft.peer.PeerLocations#introduce].
+  void introduce(Map<NodeId, NodeAddress> moved) {
+    if (guard != null) {
+      guard.locations().introduce(moved);
+    }
   }
 
   /// Where the other nodes reach a node now; null if that is not known.

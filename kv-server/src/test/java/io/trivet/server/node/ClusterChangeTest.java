@@ -13,6 +13,7 @@ import io.trivet.raft.map.MapText;
 import io.trivet.server.cluster.Maps;
 import io.trivet.server.redis.RedisTalk;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +40,8 @@ final class ClusterChangeTest {
           .mapToObj(i -> new MapNode(new NodeId("n" + i), "", freeAddress(), freeAddress()))
           .toList();
   private final Map<Integer, RunningServer> running = new HashMap<>();
+
+  private String host = HOST;
 
   @TempDir Path folder;
 
@@ -102,6 +105,34 @@ final class ClusterChangeTest {
         .contains("result:unchanged");
   }
 
+  @Test
+  void nodeWithoutSeedsJoinsAfterAllOthersHaveMovedWithNewCertificates() throws Exception {
+    TestAuthority authority = TestAuthority.named("cluster");
+    create(2, node -> tls(node, authority, authority.issue("n" + node, HOST)));
+    await(1, "OK", "SET", "key", "value");
+    for (int node = 1; node <= 3; node++) {
+      await(node, "leader:", "CLUSTER", "PROGRESS");
+    }
+    stop();
+    running.clear();
+
+    host = "127.0.0.2";
+    for (int node = 1; node <= 4; node++) {
+      List<String> lines = new ArrayList<>(tls(node, authority, authority.issue("n" + node, host)));
+      lines.add("bind " + host);
+      if (node < 4) {
+        lines.add("cluster-seeds " + host + ":" + nodes.getFirst().peer().port());
+      }
+      start(node, lines);
+    }
+    await(2, "node n1 " + host, "CLUSTER", "MAP");
+    await(2, "leader:", "CLUSTER", "PROGRESS");
+
+    String offer = ask(4, "CLUSTER", "JOIN", host, map());
+    assertThat(ask(2, "CLUSTER", "APPLY", "ADD-NODE", offer)).contains("result:applied");
+    await(4, "value", "GET", "key");
+  }
+
   /// The lines of a node's configuration.
   @FunctionalInterface
   private interface Lines {
@@ -156,7 +187,7 @@ final class ClusterChangeTest {
   }
 
   private String ask(int node, String... words) {
-    try (RedisTalk client = running.get(node).talk()) {
+    try (RedisTalk client = new RedisTalk(new Socket(host, running.get(node).port()))) {
       client.ask("AUTH", PASSWORD);
       return String.valueOf(client.ask(words));
     } catch (IOException closed) {
