@@ -3,7 +3,9 @@ package io.trivet.cli.cluster;
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.JsonObject;
 import io.trivet.cli.node.JsonOption;
+import io.trivet.cli.node.NodeInfo;
 import io.trivet.cli.node.Polling;
+import io.trivet.cli.resp.ServerAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.ConvertedFrom;
@@ -11,6 +13,7 @@ import io.trivet.raft.map.MapNode;
 import io.trivet.storage.disk.FileFailure;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +72,7 @@ record Conversion(ClientPort from, List<ClientPort> others, boolean isDryRun, Js
     List<ConversionNode> sources = checked(this::unconvertedSources);
     ClusterMap map =
         sources.stream().map(ConversionNode::map).filter(Objects::nonNull).findFirst().orElse(null);
-    List<String> added = map == null ? List.of() : added(map);
+    List<String> left = new ArrayList<>();
     if (map == null) {
       out.println("No conversion is prepared. " + UNCHANGED);
     } else if (isDryRun) {
@@ -79,14 +82,20 @@ record Conversion(ClientPort from, List<ClientPort> others, boolean isDryRun, Js
         source.cancel();
       }
       out.println("The conversion is cancelled. Keep the configuration without cluster-enabled.");
-    }
-    if (!added.isEmpty()) {
-      out.println(
-          "The new nodes %s have no data. Before you use them again, stop them and empty their dirs."
-              .formatted(String.join(", ", added)));
+      for (MapNode node : added(map)) {
+        try {
+          release(node, map);
+          out.println(node.id() + " is stopping, and is empty when it starts again.");
+        } catch (IOException e) {
+          left.add(node.id().text());
+          out.printf(
+              "%s was not reset: %s. Before you use it again, stop it and empty its dir.%n",
+              node.id(), e.getMessage());
+        }
+      }
     }
     String result = map == null ? "unchanged" : isDryRun ? "planned" : "cancelled";
-    json.print(new JsonObject().with("result", result).with("nodes_to_empty", added));
+    json.print(new JsonObject().with("result", result).with("nodes_to_empty", left));
     return ExitCode.OK;
   }
 
@@ -102,13 +111,24 @@ record Conversion(ClientPort from, List<ClientPort> others, boolean isDryRun, Js
     return sources;
   }
 
-  private static List<String> added(ClusterMap map) {
+  private static List<MapNode> added(ClusterMap map) {
     List<NodeId> sources = ConvertedFrom.sources(map);
-    return map.nodes().stream()
-        .map(MapNode::id)
-        .filter(id -> !sources.contains(id))
-        .map(NodeId::text)
-        .toList();
+    return map.nodes().stream().filter(node -> !sources.contains(node.id())).toList();
+  }
+
+  /// Stops a new node, and has it forget the map. It has the users of the node with the data.
+  private void release(MapNode node, ClusterMap map) throws IOException {
+    ClientPort port =
+        new ClientPort(
+            new ServerAddress(node.client().host(), node.client().port()),
+            from.login().forAddressesOf(() -> NodeInfo.ask(from)));
+    ConversionNode added = ConversionNode.ask(port, node.id());
+    ClusterMap own = added.map();
+    if (own == null || !own.clusterId().equals(map.clusterId())) {
+      throw new IOException(added + " does not have the map of this conversion");
+    }
+    added.cancel();
+    added.stop();
   }
 
   private static <T> T checked(Polling.Question<T> question) throws IOException {

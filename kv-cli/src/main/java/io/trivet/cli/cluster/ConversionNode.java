@@ -98,9 +98,20 @@ record ConversionNode(ClientPort port, Map<String, List<String>> fields, @Nullab
     require(port.call(TIMEOUT_MS, "CLUSTER", "PREPARE-CONVERSION", MapText.encode(first)));
   }
 
-  /// Takes [#prepare] back.
+  /// Undoes [#prepare]; a new node forgets its map at its next start.
   void cancel() throws IOException {
     require(port.call(TIMEOUT_MS, "CLUSTER", "CANCEL-CONVERSION"));
+  }
+
+  /// Shuts it down, without waiting for the end of its process.
+  void stop() throws IOException {
+    RespValue reply;
+    try {
+      reply = port.call(TIMEOUT_MS, "SHUTDOWN", "NOSAVE", "NOW");
+    } catch (IOException closed) {
+      return; // success has no reply
+    }
+    require(reply);
   }
 
   private void require(RespValue reply) throws IOException {

@@ -101,6 +101,7 @@ final class ConversionTest {
     assertThat(printed.toString()).contains("Take a new backup");
     assertThatThrownBy(() -> convert("--cancel")).hasMessageContaining("cannot be undone");
     assertThat(convert(address(2), address(3))).isZero();
+    assertThat(ask(2, "CLUSTER", "CANCEL-CONVERSION")).contains("does not wait for the data");
 
     assertThatThrownBy(() -> start(1)).hasMessageContaining("lacks cluster-enabled yes");
     await(() -> ask(3, "GET", "latest").equals("3"));
@@ -111,6 +112,29 @@ final class ConversionTest {
       client.call("SELECT", "5");
       assertThat(client.call("GET", "early").text()).isEqualTo("1");
     }
+  }
+
+  @Test
+  void newNodesAreEmptyAgainAfterACancellation() throws Exception {
+    start(1, peerPort(1));
+    start(2, CLUSTER, "node-id n2", peerPort(2));
+    start(3, CLUSTER, "node-id n3", peerPort(3));
+    ask(1, "SET", "key", "1");
+    assertThat(ask(2, "CLUSTER", "CANCEL-CONVERSION")).contains("does not wait for the data");
+    assertThatThrownBy(() -> convert(address(2), address(3), "--yes", "--timeout", "0"))
+        .hasMessageContaining("Run the same command again");
+    await(() -> Files.exists(data(2).resolve("shard-1/wal")));
+
+    assertThat(convert("--cancel")).isZero();
+
+    assertThat(printed.toString()).contains("n2 is stopping", "n3 is stopping");
+    for (int node : List.of(2, 3)) {
+      await(() -> !info(node).isAnswer());
+      start(node, CLUSTER, "node-id n" + node, peerPort(node));
+      assertThat(data(node)).isEmptyDirectory();
+    }
+    assertThat(ask(1, "GET", "key")).isEqualTo("1");
+    assertThat(convert(address(2), address(3), "--dry-run")).isZero();
   }
 
   @Test

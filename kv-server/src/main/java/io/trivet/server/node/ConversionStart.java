@@ -35,6 +35,7 @@ final class ConversionStart {
   /// @throws IOException if the directory is converted, or a prepared member has lost its group
   static void ofStandaloneNode(Config config) throws IOException {
     Path directory = config.get(DurabilityOptions.DIR);
+    CancelledConversion.finish(config);
     ClusterNode.requireNoNode(directory);
     if (!Files.exists(directory.resolve(DirectoryConversion.MARKER))) {
       return;
@@ -65,6 +66,7 @@ final class ConversionStart {
     if (!Files.isDirectory(directory)) {
       return;
     }
+    CancelledConversion.finish(config);
     ConversionLayout layout = new ConversionLayout(directory);
     DirectoryConversion conversion = layout.conversion();
     ClusterMap map = conversion.pending();

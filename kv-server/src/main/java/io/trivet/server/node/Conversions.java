@@ -250,7 +250,10 @@ final class Conversions implements ConversionControl {
 
   @Override
   public synchronized void cancel() throws IOException {
-    requireStandalone();
+    if (isInCluster()) {
+      CancelledConversion.mark(config);
+      return;
+    }
     layout().conversion().cancel();
     LOG.info("conversion cancelled; this node stays as it is");
   }
