@@ -8,11 +8,11 @@ import java.util.stream.Stream;
 
 /// A step of a move or a split at which a fault is aimed, and the log line that announces it.
 enum ChangeStep {
-  ENLISTMENT(false, "roster step=.*(Enlist|SetCopy)|adding a member|giving a voter a copy"),
+  ENLISTMENT(false, "adding a member|giving a voter a copy"),
   TRANSFER(false, "checkpoint copied"),
   VOTE_CHANGE(false, "changing the Raft membership"),
   HAND_OVER(false, "releasing the primary role for a planned failover"),
-  RETIREMENT(false, "roster step=.*(Retire|SetVoter)|removing a member|making a copy a voter"),
+  RETIREMENT(false, "removing a member|making a copy a voter"),
   CLONING(true, "cloning for a split child"),
   HOLD(true, "holding commands for a split"),
   PROPOSAL(true, "releasing the primary role for a split"),

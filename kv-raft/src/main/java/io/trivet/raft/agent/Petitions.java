@@ -32,6 +32,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// What a primary asks of the quorum: to be without a standby that is silent, to count one that has
 /// caught up, the policy, the peer version, the lease, the roster, the floor (I3, I4, I20, I22).
@@ -438,7 +439,8 @@ final class Petitions {
     world
         .quorum()
         .propose(proposal, outcome -> world.scheduler().execute(() -> decided(outcome, told)));
-    LOG.info("proposing {} config={}", proposal.getClass().getSimpleName(), proposal.expected());
+    LOG.atLevel(proposal instanceof RaiseFloor ? Level.DEBUG : Level.INFO) // every few seconds
+        .log("proposing {} config={}", proposal.getClass().getSimpleName(), proposal.expected());
     return true;
   }
 

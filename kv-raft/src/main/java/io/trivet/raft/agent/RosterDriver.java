@@ -16,6 +16,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Evaluates [RosterRule] for one epoch's primary: it collects the progress that the rule needs,
 /// measures its timeouts, and starts the planned failovers that it asks for.
@@ -96,7 +97,8 @@ final class RosterDriver {
     RosterStep next = RosterRule.next(config, wanted, progress(wanted, nowNs));
     if (!next.equals(step)) {
       step = next;
-      LOG.info("roster step={} config={} map={}", next, config.at(), wanted.mapVersion());
+      LOG.atLevel(RosterStepText.isRoutine(next) ? Level.DEBUG : Level.INFO)
+          .log("{} config={} map={}", RosterStepText.of(next), config.at(), wanted.mapVersion());
     }
     if (shard != null) {
       long inSyncMs = preferred == null ? 0 : (nowNs - preferredSinceNs) / AgentTimes.ns(1);

@@ -160,7 +160,11 @@ public final class PeerDialer {
     }
 
     private void fail(PeerRefusal refusal) {
-      guard.refusals().failed("to=" + node, unresolved(at), refusal);
+      if (refusal == PeerRefusal.CLOSED && guard.mayBeJoining(node)) {
+        guard.refusals().expected(refusal);
+      } else {
+        guard.refusals().failed("to=" + node, unresolved(at), refusal);
+      }
       result.completeExceptionally(new PeerRefusedException(refusal));
     }
   }

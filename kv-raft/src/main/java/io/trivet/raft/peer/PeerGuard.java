@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -29,6 +30,9 @@ import org.slf4j.LoggerFactory;
 /// Threads: any.
 public final class PeerGuard {
   private static final Logger LOG = LoggerFactory.getLogger(PeerGuard.class);
+
+  /// For how long a new node may take to fetch the map.
+  private static final long JOINING_NS = TimeUnit.SECONDS.toNanos(15);
 
   private final NodeId self;
   private final Supplier<Map<NodeId, NodeAddress>> members;
@@ -46,6 +50,9 @@ public final class PeerGuard {
 
   /// The process that was last accepted as each node.
   private final Map<NodeId, String> processes = new ConcurrentHashMap<>();
+
+  private final Map<NodeId, Long> joiningSinceNs = new ConcurrentHashMap<>();
+  private final LongSupplier clockNs;
 
   private final ChannelGroup oldConnections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private volatile boolean wasReached;
@@ -71,6 +78,7 @@ public final class PeerGuard {
     this.discovery = discovery;
     this.locations = new PeerLocations(self, members, known, discovery);
     this.random = random;
+    this.clockNs = clockNs;
     this.refusals = new RefusalLog(clockNs);
     this.attempts = new PasswordAttempts(clockNs);
     this.process = Transcript.nonce(random);
@@ -110,7 +118,16 @@ public final class PeerGuard {
       known.retainOnly(nodes, discovery.mapVersion().getAsLong());
       processes.keySet().removeIf(node -> !nodes.contains(node) && !node.equals(self));
       connections.retainOnly(nodes);
+      joiningSinceNs.keySet().retainAll(nodes);
     }
+  }
+
+  /// Whether a node that closes connections is probably new, and has not fetched the map yet.
+  boolean mayBeJoining(NodeId node) {
+    long nowNs = clockNs.getAsLong();
+    return locations.allowsMoves()
+        && keyOf(node) == null
+        && nowNs - joiningSinceNs.computeIfAbsent(node, _ -> nowNs) < JOINING_NS;
   }
 
   /// Where the nodes are now.

@@ -8,6 +8,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Counts failed handshakes and logs them, at most one line in ten seconds for each reason.
 ///
@@ -35,20 +36,27 @@ final class RefusalLog {
     long unlogged;
     synchronized (this) {
       Tally tally = tally(refusal);
-      if (tally.count++ > 0 && nowNs - tally.lastLineNs < QUIET_NS) {
+      tally.count++;
+      if (tally.countAtLastLine > 0 && nowNs - tally.lastLineNs < QUIET_NS) {
         return;
       }
       unlogged = tally.count - tally.countAtLastLine - 1;
       tally.countAtLastLine = tally.count;
       tally.lastLineNs = nowNs;
     }
-    LOG.warn(
+    LOG.atLevel(refusal == PeerRefusal.REMOVED ? Level.INFO : Level.WARN).log(
         "peer handshake failed {} remote={} why={} unlogged={} reason={}",
         direction,
         SocketText.of(remote),
         refusal.label(),
         unlogged,
         refusal.explanation());
+  }
+
+  /// Counts a failure that needs no line.
+  synchronized void expected(PeerRefusal refusal) {
+    Tally tally = tally(refusal);
+    tally.count++;
   }
 
   synchronized long count(PeerRefusal refusal) {

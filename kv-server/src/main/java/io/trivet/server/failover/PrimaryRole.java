@@ -13,6 +13,7 @@ import io.trivet.server.replication.SessionListener;
 import io.trivet.server.replication.SessionProgress;
 import io.trivet.server.replication.StandbySessions;
 import io.trivet.server.view.FailoverControl;
+import io.trivet.server.view.GroupFacts;
 import io.trivet.storage.digest.SlotDifference;
 import io.trivet.storage.member.Storage;
 import java.util.Objects;
@@ -24,6 +25,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Does at the agent's word what makes this node a primary, and ends it.
 ///
@@ -191,11 +193,13 @@ final class PrimaryRole implements AgentListener, SessionListener {
 
   @Override
   public void ended(int epoch) {
-    LOG.warn("stepped down epoch={} sequence={}", epoch, storage.log().appendedSequence());
+    PlannedFailover planned = failover;
+    boolean isPlanned = planned != null && planned.stage() != GroupFacts.Failover.NONE;
+    LOG.atLevel(isPlanned ? Level.INFO : Level.WARN)
+        .log("stepped down epoch={} sequence={}", epoch, storage.log().appendedSequence());
     isServing = false;
     view.roles().primary(false, false);
     CompletableFuture<?> cut = door.close();
-    PlannedFailover planned = failover;
     if (planned != null) {
       planned.tenureEnded();
     }

@@ -39,10 +39,14 @@ public final class ProcessLog {
           "com.alipay.sofa.jraft.core.Replicator",
           "com.alipay.sofa.jraft.rpc.impl.AbstractClientService");
 
-  /// What it tells as an error of an ordinary election: that a member is not connected yet, or that
+  /// What it tells as an error of an ordinary election or move: that a member is not connected yet, or that
   /// a leader was replaced before its first entry was committed.
   private static final List<String> OF_ELECTIONS =
-      List.of("Fail to add a replicator", "Fail to run ConfigurationChangeDone");
+      List.of(
+          "Fail to add a replicator",
+          "Fail to add a learner replicator",
+          "Node {} start the learner replicator failed",
+          "Fail to run ConfigurationChangeDone");
 
   /// What it throws in an election that begins while the node stops.
   private static final String STOPPED = "Client service is uninitialized.";

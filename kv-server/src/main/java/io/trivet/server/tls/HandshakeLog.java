@@ -2,6 +2,7 @@ package io.trivet.server.tls;
 
 import io.trivet.raft.peer.SocketText;
 import java.net.SocketAddress;
+import java.nio.channels.ClosedChannelException;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -11,6 +12,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Counts handshakes that failed, and logs them: of each kind one line in ten seconds, which tells
 /// how many there were without a line.
@@ -58,7 +60,7 @@ final class HandshakeLog {
     Kind kind = kind(failure);
     kind.count.incrementAndGet();
     if (kind.mayLog(clockNs.getAsLong())) {
-      LOG.warn(
+      LOG.atLevel(cause instanceof ClosedChannelException ? Level.INFO : Level.WARN).log(
           "{} connection refused remote={} why={} reason={} unlogged={}",
           who,
           SocketText.of(remote),
@@ -87,6 +89,9 @@ final class HandshakeLog {
   private static String reason(Throwable failure) {
     if (HandshakeFailure.of(failure) == HandshakeFailure.PLAIN_TEXT) {
       return "the peer did not send TLS";
+    }
+    if (failure instanceof ClosedChannelException) {
+      return "the connection was closed during the handshake";
     }
     Throwable innermost = failure;
     while (innermost.getCause() != null) {

@@ -36,7 +36,8 @@ final class MemberTrust extends X509ExtendedTrustManager {
     if (nodes.members().keySet().stream().noneMatch(node -> names.areOf(node, nodes))
         && nodes.acquaintances().stream().noneMatch(names::hasId)) {
       throw new NotAMemberException(
-          "its certificate is of no member of the group, but of " + names);
+          "its certificate is of no member, but of %s. That is normal for a new cluster node until kv cluster add-node or replace-node"
+              .formatted(names));
     }
   }
 
