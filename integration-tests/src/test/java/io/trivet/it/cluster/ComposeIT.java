@@ -8,9 +8,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
@@ -38,8 +41,12 @@ final class ComposeIT {
           load.awaitMore(2_000);
           assertThat(load.lost()).isEmpty();
 
+          addFourthNode(project);
+          load.awaitMore(2_000);
+
           project.run("down");
           up(project);
+          awaitHealthy(project, "n4");
           assertThat(load.lost()).isEmpty();
         }
         project.run("down", "--volumes");
@@ -62,11 +69,40 @@ final class ComposeIT {
   }
 
   private static void awaitHealthy(ComposeProject project) {
-    for (String node : NODES) {
-      Patience.until(
-          () -> project.run("logs", "--tail=20", node),
-          () -> project.inspect(node, "{{.State.Health.Status}}").equals("healthy"));
+    NODES.forEach(node -> awaitHealthy(project, node));
+  }
+
+  private static void awaitHealthy(ComposeProject project, String node) {
+    Patience.until(
+        () -> project.run("logs", "--tail=20", node),
+        () -> project.inspect(node, "{{.State.Health.Status}}").equals("healthy"));
+  }
+
+  /// The steps of docs/operate/docker.md. Clients on the host reach the new copy's shard port.
+  private static void addFourthNode(ComposeProject project) {
+    project.export("COMPOSE_PROFILES", "n4");
+    project.run("up", "--detach");
+    Patience.until(
+        () -> project.run("logs", "n4"), () -> project.run("logs", "n4").contains("protocol=resp"));
+    cluster(project, "add-node", "n4:7300", "n1:7000", "--yes");
+    cluster(project, "rebalance", "n1:7000", "--yes");
+    awaitHealthy(project, "n4");
+
+    Matcher copy =
+        Pattern.compile("n4 127\\.0\\.0\\.1:(73(?!00)\\d\\d)")
+            .matcher(cluster(project, "status", "n4:7300"));
+    assertThat(copy.find()).as("a copy on n4").isTrue();
+    try (Jedis shard = new Jedis("127.0.0.1", Integer.parseInt(copy.group(1)));
+        Jedis node = new Jedis("127.0.0.1", 7300)) {
+      assertThat(shard.ping()).isEqualTo("PONG");
+      assertThat(node.mget("a", "b", "c", "d")).containsExactly("a7200", "b7200", "c7200", "d7200");
     }
+  }
+
+  private static String cluster(ComposeProject project, String... arguments) {
+    List<String> words = new ArrayList<>(List.of("run", "--rm", "-T", "kv", "cluster"));
+    words.addAll(List.of(arguments));
+    return project.run(words.toArray(String[]::new));
   }
 
   private static void useByPlainClient() {
