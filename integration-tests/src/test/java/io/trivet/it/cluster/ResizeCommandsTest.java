@@ -3,6 +3,7 @@ package io.trivet.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.cli.cluster.Cluster;
+import io.trivet.cli.cluster.Verify;
 import io.trivet.it.group.Patience;
 import io.trivet.it.process.FreePort;
 import io.trivet.it.process.KvCall;
@@ -51,6 +52,10 @@ final class ResizeCommandsTest {
       }
     }
 
+    KvCommand verify = KvCall.run(new Verify(), "127.0.0.1:" + port(1), "-a", PASSWORD);
+    assertThat(verify.output()).contains("shard 1: nothing to compare", "2 with one copy");
+    assertThat(verify.exitCode()).isZero();
+
     assertThat(kv("remove-node @1 n3 --yes").output()).contains("Add a node first");
     done("set-copies @1 2 --yes");
     assertThat(status(1)).contains("2 of 2 standbys in sync");
@@ -60,6 +65,7 @@ final class ResizeCommandsTest {
     assertThat(status(1)).contains("4 of 4 standbys in sync");
 
     done("add-node @4 @1 --yes");
+    assertThat(done("rebalance @1 --dry-run")).contains("to n4");
     cancelARebalance();
     done("rebalance @1 --yes");
     assertThat(done("wait @4")).contains("Done: rebalance");

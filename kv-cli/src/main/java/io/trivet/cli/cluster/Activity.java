@@ -5,6 +5,7 @@ import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.JsonObject;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapShard;
 import io.trivet.raft.map.Obstacle;
 import io.trivet.raft.map.Operation;
 import java.io.IOException;
@@ -84,7 +85,15 @@ public record Activity(
           map.shards().stream()
               .flatMap(shard -> shard.wanted().stream())
               .anyMatch(id -> id.text().equals(node));
-      if (isMember && seconds > 0) {
+      List<MapShard> alone =
+          map.shards().stream()
+              .filter(shard -> shard.copies().stream().allMatch(id -> id.text().equals(node)))
+              .toList();
+      if (!alone.isEmpty()) {
+        lines.add(
+            "%s is missing with the only copy of shard %s, which cannot be rebuilt"
+                .formatted(node, PlanText.numbers(alone)));
+      } else if (isMember && seconds > 0) {
         lines.add(
             "%s is missing; its shards are repaired in %s unless it returns"
                 .formatted(node, Amounts.time((double) seconds)));

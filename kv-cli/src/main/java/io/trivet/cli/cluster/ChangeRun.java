@@ -94,6 +94,9 @@ final class ChangeRun {
     if (joining != null && (applied.operation() == 0 || applied.result() == Result.APPLIED)) {
       joining.awaitMap(stepMs());
     }
+    if (joining != null && applied.operation() == 0) {
+      joining.awaitReport(applied.mapVersion(), stepMs());
+    }
     if (applied.result() == Result.UNCHANGED) {
       return unchanged(applied);
     }

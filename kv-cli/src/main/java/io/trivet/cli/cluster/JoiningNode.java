@@ -58,6 +58,18 @@ record JoiningNode(LeaderClient cluster, ClientPort port, String offer) {
     }
   }
 
+  /// Waits until the map's leader can give it shards, so that a rebalance may follow at once.
+  ///
+  /// @param mapVersion of a map that lists it
+  /// @throws IOException if that does not happen in time
+  void awaitReport(long mapVersion, long timeoutMs) throws IOException {
+    if (!Polling.await(() -> cluster.hasReportOf(id(), mapVersion), has -> has, timeoutMs)) {
+      throw new IOException(
+          "the cluster has accepted %s, but is not connected to it yet. Check that node's log, then repeat the command"
+              .formatted(id()));
+    }
+  }
+
   private boolean hasMap(ClientPort through) {
     try {
       ClusterMap map = Founder.map(through);

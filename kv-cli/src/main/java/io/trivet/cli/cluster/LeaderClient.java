@@ -103,6 +103,17 @@ final class LeaderClient {
     };
   }
 
+  /// Whether the leader has a report of a node, and so can plan with it.
+  ///
+  /// @param mapVersion of a map that lists the node
+  boolean hasReportOf(String node, long mapVersion) throws IOException {
+    if (!(attempt(words("PROGRESS", List.of())) instanceof Answered(String text))) {
+      return false;
+    }
+    ReplyFields fields = ReplyFields.ofLines(text);
+    return fields.number("map_version") >= mapVersion && !fields.list("unreported").contains(node);
+  }
+
   private static String[] words(String subcommand, List<String> arguments) {
     return Stream.concat(Stream.of("CLUSTER", subcommand), arguments.stream())
         .toArray(String[]::new);

@@ -77,6 +77,9 @@ public record OperationStatus(
     if (!isOpen()) {
       return text;
     }
+    if (doneMoves == totalMoves || (totalBytes > 0 && doneBytes == totalBytes)) {
+      return text + ", finishing";
+    }
     return secondsLeft < 0
         ? text + ", time left unknown"
         : text + ", about " + Amounts.time((double) Math.max(LEAST_SECONDS, secondsLeft)) + " left";

@@ -30,7 +30,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Compares the copies of a group or of each shard, slot by slot, while they serve.",
       "Given a cluster's node port or directory, it compares every shard.",
-      "Exit code 0: all copies are equal. 1: a slot differs, or a shard could not be" + " compared."
+      "Exit code 0: all copies are equal; a shard with one copy is skipped. 1: a slot differs, or a"
+          + " shard could not be compared."
     })
 public final class Verify implements Callable<Integer> {
   @Spec private @Nullable CommandSpec spec;
@@ -103,9 +104,11 @@ public final class Verify implements Callable<Integer> {
   private static boolean compareAll(
       List<ShardView> shards, CopyComparison comparison, PrintWriter out) {
     int equal = 0;
+    int single = 0;
     for (ShardView shard : shards) {
-      if (shard.group().members().size() == 1) {
-        comparison.skip(shard.shard().number(), "it has only one copy");
+      if (shard.group().members().size() == 1 && shard.group().primary() != null) {
+        comparison.skipSingleCopy(shard.shard().number());
+        single++;
         continue;
       }
       try {
@@ -114,8 +117,9 @@ public final class Verify implements Callable<Integer> {
         comparison.skip(shard.shard().number(), String.valueOf(e.getMessage()));
       }
     }
-    out.printf("%d of %d shards compared and equal%n", equal, shards.size());
+    String note = single == 0 ? "" : "; " + single + " with one copy";
+    out.printf("%d of %d shards compared and equal%s%n", equal, shards.size(), note);
     out.flush();
-    return equal == shards.size();
+    return equal + single == shards.size();
   }
 }

@@ -86,7 +86,10 @@ final class WatchRun {
     }
     return newest.status().equals("done")
         ? finish(Outcome.DONE, "Done: " + newest.summary() + ".")
-        : finish(Outcome.CANCELLED, "Cancelled: " + newest.summary() + ". Completed moves stay.");
+        : finish(
+            Outcome.CANCELLED,
+            "Cancelled: %s. Moves that were completed, and stay: %d."
+                .formatted(newest.command(), newest.doneMoves()));
   }
 
   /// Waits until the running moves of a cancelled operation are undone, and returns the exit code.

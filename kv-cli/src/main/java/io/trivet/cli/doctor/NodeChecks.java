@@ -32,6 +32,7 @@ final class NodeChecks {
     NodeChecks checks = new NodeChecks(node);
     checks.space();
     checks.corruption();
+    checks.setAside();
     checks.checkpoints();
     checks.disk();
     checks.memory();
@@ -78,6 +79,15 @@ final class NodeChecks {
           "disk",
           "has found corruption since its start",
           "Its log names the file. Check the disk and the memory of that machine.");
+    }
+  }
+
+  private void setAside() {
+    if (metrics.sum("trivet_cluster_set_aside_copies") > 0) {
+      warning(
+          "files",
+          "has set aside a copy that may hold writes which no other copy has",
+          "On that node, see them with kv log show DIR/set-aside-shard-K-N, then delete that directory.");
     }
   }
 

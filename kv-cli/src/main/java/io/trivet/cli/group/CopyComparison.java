@@ -56,6 +56,14 @@ public final class CopyComparison {
         new JsonObject().with("shard", shard).with("state", "failed").with("reason", reason));
   }
 
+  /// Records and prints that a shard has nothing to compare.
+  public void skipSingleCopy(int shard) {
+    String reason = "it has one copy";
+    out.printf("shard %d: nothing to compare: %s%n", shard, reason);
+    results.add(
+        new JsonObject().with("shard", shard).with("state", "skipped").with("reason", reason));
+  }
+
   /// One object for each comparison so far, for `--json`.
   public List<JsonObject> results() {
     return List.copyOf(results);

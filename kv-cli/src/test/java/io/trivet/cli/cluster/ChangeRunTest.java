@@ -122,6 +122,17 @@ final class ChangeRunTest {
   }
 
   @Test
+  void addNodeSucceedsOnlyOnceTheLeaderHasAReportOfIt() {
+    cluster.on("APPLY", "result:applied|operation:0|map_version:8");
+    cluster.on("PROGRESS", DONE + "|unreported0:n4");
+    assertThat(run("add-node NEW ADDRESS --yes --timeout 0")).isOne();
+    assertThat(err.toString()).contains("accepted n4, but is not connected to it yet");
+
+    cluster.on("PROGRESS", DONE + "|unreported0:n4", DONE + "|unreported0:n2");
+    assertThat(run("add-node NEW ADDRESS --yes")).as("%s", err).isZero();
+  }
+
+  @Test
   void dryRunChangesNothingAndJsonIsAloneOnStdout() {
     assertThat(run("replace-node ADDRESS n2 NEW --dry-run --json")).isZero();
 

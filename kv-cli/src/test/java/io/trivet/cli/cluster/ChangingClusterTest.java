@@ -112,6 +112,13 @@ final class ChangingClusterTest {
             """);
   }
 
+  @Test
+  void noRepairIsPromisedForAnOnlyCopy() throws MalformedMapException {
+    ClusterMap map = survey("n1:1:copy:copy,n2:1:voter:voter,n3:1:voter:voter", "n1").map();
+    assertThat(Activity.parse("missing0:node=n1,seconds=3\nrepair_after:600\n", map).repairsDue())
+        .containsExactly("n1 is missing with the only copy of shard 1, which cannot be rebuilt");
+  }
+
   /// n1 is the primary, and n4 has no vote.
   private static ClusterSurvey survey(String placement, String inSync)
       throws MalformedMapException {

@@ -38,6 +38,7 @@ final class CheckupTest {
       trivet_keyspace_keys{db="0",shard="1"} 5.0
       trivet_keyspace_expiring_keys{db="0",shard="1"} 0.0
       trivet_connections{shard="1"} 1.0
+      trivet_cluster_set_aside_copies 0.0
       process_files_open_files 50.0
       process_files_max_files 1000.0
       trivet_tls_valid_seconds NaN
@@ -116,6 +117,7 @@ final class CheckupTest {
           metric  | trivet_checkpoint_failures_total{shard="1"} | 0       | 1       | PROBLEM  disk: n1 has had checkpoints fail
           metric  | trivet_copy_corrupt{shard="1"}              | 0       | 1       | PROBLEM  disk: n1 has a corrupt copy
           metric  | trivet_corruptions_total{shard="1"}         | 0       | 1       | warning  disk: n1 has found corruption
+          metric  | trivet_cluster_set_aside_copies             | 0       | 1       | warning  files: n1 has set aside a copy
           metric  | trivet_rocksdb_write_stopped{shard="1"}     | 0       | 1       | PROBLEM  slow disk: n1 has checkpoints waiting
           metric  | trivet_log_sync_duration_seconds_bucket{shard="1",le="0.1"} | 990 | 989 | warning  slow disk: n1 takes up to 250 ms
           info    | used_memory_rss                             | 900000  | 900001  | PROBLEM  memory: n1 uses 879 KiB of the 977 KiB

@@ -30,7 +30,8 @@ public record Observations(
     return nodes.get(node) instanceof NodeStatus.Up up ? up : null;
   }
 
-  boolean isUp(NodeId node) {
+  /// Whether the leader has a fresh report of the node.
+  public boolean isUp(NodeId node) {
     return up(node) != null;
   }
 

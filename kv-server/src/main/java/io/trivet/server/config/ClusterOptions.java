@@ -59,8 +59,8 @@ public final class ClusterOptions {
           .byDefault(0)
           .means(
               "Peer port, on which the other nodes of the cluster reach this one. 0 means port"
-                  + " + 10000, using the port at cluster creation; it cannot change afterwards."
-                  + " Peer connections are authenticated if clients need a password or"
+                  + " + 10000, using the port at cluster creation. Do not change it during a rolling"
+                  + " upgrade. Peer connections are authenticated if clients need a password or"
                   + " tls-replication is yes; otherwise anyone who can connect is trusted.");
   private static final Option<List<String>> CLUSTER_SEEDS =
       OptionDraft.words("cluster-seeds", MOST_SEEDS)
@@ -73,7 +73,9 @@ public final class ClusterOptions {
                   + " among them. A node without a cluster map, as after a disk loss, asks them"
                   + " every second and accepts a map that lists its node-id at its address. If"
                   + " clients need a password, its configuration must have the current one."
-                  + " Without seeds it waits for `kv cluster create`.");
+                  + " Without seeds it waits for `kv cluster create` or `add-node`. A node with a map"
+                  + " asks them for the nodes it cannot reach, so if all nodes move at once, name"
+                  + " the new address of at least one.");
   private static final Option<String> CLUSTER_ANNOUNCE_IP =
       text("cluster-announce-ip")
           .atRunTime()
@@ -81,7 +83,8 @@ public final class ClusterOptions {
           .means(
               "Address or name at which clients reach this cluster node, if it differs from the"
                   + " one that other nodes use, as behind published ports. A change reaches all"
-                  + " nodes within seconds.");
+                  + " nodes within seconds. A node that has moved also offers it to the others as"
+                  + " its new peer host.");
   private static final Option<String> CLUSTER_ANNOUNCE_HOSTNAME =
       text("cluster-announce-hostname")
           .atRunTime()
@@ -117,8 +120,8 @@ public final class ClusterOptions {
           .atRunTime()
           .byDefault(0)
           .means(
-              "Port under which the other nodes reach cluster-port. 0 is cluster-port itself. It"
-                  + " cannot change after the cluster was made.");
+              "Port under which the other nodes reach cluster-port. 0 is cluster-port itself. Do not"
+                  + " change it during a rolling upgrade.");
   private static final Option<Boolean> CLUSTER_REPLICA_NO_FAILOVER =
       yesNo("cluster-replica-no-failover")
           .alias("cluster-slave-no-failover")

@@ -279,8 +279,10 @@ final class LeaderLoop {
 
   private void decided(Waiting asked, ClusterMap map, PlanResult plan, MapOutcome outcome) {
     switch (outcome) {
-      case MapOutcome.Committed _ ->
-          asked.answered().accept(ReplyText.of(asked.request(), map, plan, true));
+      case MapOutcome.Committed _ -> {
+        step = new MapLeader.Step(null, List.of(), 0); // the request may have removed its obstacles
+        asked.answered().accept(ReplyText.of(asked.request(), map, plan, true));
+      }
       case MapOutcome.Refused _ -> enqueue(asked); // another map came first
       case MapOutcome.Unknown _ ->
           asked
@@ -302,12 +304,17 @@ final class LeaderLoop {
     progress.describe(map, reply);
     Observations seen = observe(map);
     List<String> missing = new ArrayList<>();
+    List<String> down = new ArrayList<>();
     for (MapNode node : map.nodes()) {
+      if (!seen.isUp(node.id())) {
+        down.add(node.id().text());
+      }
       if (seen.nodes().get(node.id()) instanceof NodeStatus.Missing(long forMs)) {
         missing.add("node=" + node.id() + ",seconds=" + TimeUnit.MILLISECONDS.toSeconds(forMs));
       }
     }
     return reply
+        .numbered("unreported", down)
         .numbered("missing", missing)
         .line("repair_after", TimeUnit.MILLISECONDS.toSeconds(local.repairAfterMs()))
         .numbered(
