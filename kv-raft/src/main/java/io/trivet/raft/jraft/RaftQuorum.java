@@ -146,7 +146,11 @@ final class RaftQuorum<S, O> implements AutoCloseable {
         member,
         new ProposalSender(settings, machine, member, peers, callbacks),
         admission,
-        new ElectionPace(settings.electionTimeoutMs(), settings.retryTimeoutMs(), pulse, member::electionTimeout),
+        new ElectionPace(
+            settings.electionTimeoutMs(),
+            settings.retryTimeoutMs(),
+            pulse,
+            member::electionTimeout),
         proposal -> propose(proposal, _ -> {}));
   }
 

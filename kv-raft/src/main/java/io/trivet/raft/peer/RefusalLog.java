@@ -44,13 +44,14 @@ final class RefusalLog {
       tally.countAtLastLine = tally.count;
       tally.lastLineNs = nowNs;
     }
-    LOG.atLevel(refusal == PeerRefusal.REMOVED ? Level.INFO : Level.WARN).log(
-        "peer handshake failed {} remote={} why={} unlogged={} reason={}",
-        direction,
-        SocketText.of(remote),
-        refusal.label(),
-        unlogged,
-        refusal.explanation());
+    LOG.atLevel(refusal == PeerRefusal.REMOVED ? Level.INFO : Level.WARN)
+        .log(
+            "peer handshake failed {} remote={} why={} unlogged={} reason={}",
+            direction,
+            SocketText.of(remote),
+            refusal.label(),
+            unlogged,
+            refusal.explanation());
   }
 
   /// Counts a failure that needs no line.

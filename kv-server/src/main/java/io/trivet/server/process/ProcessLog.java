@@ -39,8 +39,8 @@ public final class ProcessLog {
           "com.alipay.sofa.jraft.core.Replicator",
           "com.alipay.sofa.jraft.rpc.impl.AbstractClientService");
 
-  /// What it tells as an error of an ordinary election or move: that a member is not connected yet, or that
-  /// a leader was replaced before its first entry was committed.
+  /// What it tells as an error of an ordinary election or move: that a member is not connected yet,
+  /// or that a leader was replaced before its first entry was committed.
   private static final List<String> OF_ELECTIONS =
       List.of(
           "Fail to add a replicator",

@@ -60,13 +60,14 @@ final class HandshakeLog {
     Kind kind = kind(failure);
     kind.count.incrementAndGet();
     if (kind.mayLog(clockNs.getAsLong())) {
-      LOG.atLevel(cause instanceof ClosedChannelException ? Level.INFO : Level.WARN).log(
-          "{} connection refused remote={} why={} reason={} unlogged={}",
-          who,
-          SocketText.of(remote),
-          failure,
-          reason(cause),
-          kind.unlogged.getAndSet(0));
+      LOG.atLevel(cause instanceof ClosedChannelException ? Level.INFO : Level.WARN)
+          .log(
+              "{} connection refused remote={} why={} reason={} unlogged={}",
+              who,
+              SocketText.of(remote),
+              failure,
+              reason(cause),
+              kind.unlogged.getAndSet(0));
     } else {
       kind.unlogged.incrementAndGet();
     }

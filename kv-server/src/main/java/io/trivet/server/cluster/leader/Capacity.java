@@ -5,7 +5,12 @@ import io.trivet.raft.PeerVersions;
 import io.trivet.raft.map.NodeStatus;
 
 /// What a node can take on; the components are those of [NodeStatus.Up].
-public record Capacity(int shardPorts, long freeDiskBytes, int maxCopies, PeerVersions versions, boolean takesPrimaries) {
+public record Capacity(
+    int shardPorts,
+    long freeDiskBytes,
+    int maxCopies,
+    PeerVersions versions,
+    boolean takesPrimaries) {
 
   /// Of a node that takes primaries.
   public Capacity(int shardPorts, long freeDiskBytes, int maxCopies, PeerVersions versions) {
@@ -14,12 +19,20 @@ public record Capacity(int shardPorts, long freeDiskBytes, int maxCopies, PeerVe
 
   /// The status of a running node with this capacity.
   NodeStatus.Up at(NodeAddress client, NodeAddress peerAddress) {
-    return new NodeStatus.Up(client, peerAddress, shardPorts, freeDiskBytes, maxCopies, versions, takesPrimaries);
+    return new NodeStatus.Up(
+        client, peerAddress, shardPorts, freeDiskBytes, maxCopies, versions, takesPrimaries);
   }
 
   /// `SHARD-PORTS FREE-DISK MAX-COPIES VERSIONS TAKES-PRIMARIES`.
   String encode() {
-    return shardPorts + " " + freeDiskBytes + " " + maxCopies + " " + versions + (takesPrimaries ? " 1" : " 0");
+    return shardPorts
+        + " "
+        + freeDiskBytes
+        + " "
+        + maxCopies
+        + " "
+        + versions
+        + (takesPrimaries ? " 1" : " 0");
   }
 
   /// Reads what [#encode] wrote.
