@@ -40,10 +40,10 @@ final class MaxClientsShare {
     pool.resize(descriptors);
     possible = Math.max(DescriptorPool.FEWEST_CLIENTS, descriptors / DescriptorPool.PER_CLIENT);
     applied = Math.min(wanted, possible);
-    if (applied > present) {
-      LiveSettings.set(node, List.of(new Setting("maxclients", Long.toString(applied))));
-    } else {
+    if (present == wanted) {
       LiveSettings.lowerMaxClients(node, possible, limit.files());
+    } else if (applied != present) { // the operator was warned when it first fell
+      LiveSettings.set(node, List.of(new Setting("maxclients", Long.toString(applied))));
     }
   }
 }

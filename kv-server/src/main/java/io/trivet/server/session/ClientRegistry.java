@@ -165,9 +165,11 @@ public final class ClientRegistry implements ClientDirectory {
     return shown().sorted(Comparator.comparingLong(Session::id)).map(Session::facts).toList();
   }
 
-  /// Whether a client has given itself this name.
+  /// Whether a client of this member, or of the node port, has given itself this name.
   public boolean hasNamed(Bytes name) {
-    return shown().anyMatch(session -> session.traits().name().equals(name));
+    ClientRegistry port = nodePort;
+    return sessions.values().stream().anyMatch(session -> session.traits().name().equals(name))
+        || (port != null && port.hasNamed(name));
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.server.lua.Interpreter;
 import io.trivet.server.node.NodeFixture;
 import io.trivet.server.redis.RedisTalk;
+import io.trivet.server.session.ClientRegistry;
 import io.trivet.server.view.PauseControl;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
@@ -69,6 +70,15 @@ final class NodePortTest {
       assertThat(subscriber.next()).isEqualTo("[message, news, away]");
       assertThat(members.member(1, 1).node().access().clients().nodeCount()).isZero();
     }
+  }
+
+  /// A primary reports an import by the name of its connections, which holds up splits.
+  @Test
+  void everyMemberKnowsTheNamesOfTheNodePortsClients() throws IOException {
+    ClientRegistry third = (ClientRegistry) serveShard3Here().access().clients();
+    assertThat(third.hasNamed(Bytes.utf8("kv-import"))).isFalse();
+    client.ask("CLIENT", "SETNAME", "kv-import");
+    assertThat(third.hasNamed(Bytes.utf8("kv-import"))).isTrue();
   }
 
   @Test
