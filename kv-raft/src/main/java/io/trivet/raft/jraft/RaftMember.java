@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -188,6 +189,19 @@ final class RaftMember implements ProposeProcessor.LocalLog, AutoCloseable {
   /// Begins to let a voter lead; refused during a change. May wait for the library's node lock.
   Status handOver(PeerAddress to) {
     return node.transferLeadershipTo(to.peerId());
+  }
+
+  /// Begins to connect to another member, unless it is connected. Does not block.
+  void connectTo(PeerAddress other) {
+    if (node.getRpcService() instanceof AbstractClientService service
+        && service.getRpcClient() instanceof NettyRpcClient client) { // null once it has stopped
+      var _ = client.checkConnection(other.endpoint(), true);
+    }
+  }
+
+  /// Whether it can ask that member for a vote at once.
+  boolean isConnectedTo(PeerAddress other) {
+    return node.getRpcService().isConnected(other.endpoint());
   }
 
   /// Lets the most advanced other member lead. May wait for the library's node lock.

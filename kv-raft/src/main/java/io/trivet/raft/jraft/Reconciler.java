@@ -3,6 +3,7 @@ package io.trivet.raft.jraft;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
+import io.trivet.raft.Roster;
 import io.trivet.raft.jraft.MemberLifecycle.Running;
 import io.trivet.raft.jraft.MembershipRule.Report;
 import io.trivet.raft.jraft.MembershipRule.Step;
@@ -191,6 +192,7 @@ final class Reconciler implements AutoCloseable {
     }
     if (wanted == null || !isLeader) {
       target = null;
+      connectForTransfer(running);
       return;
     }
     if (!wanted.equals(target)) {
@@ -203,6 +205,19 @@ final class Reconciler implements AutoCloseable {
     if (!isDone || nowNs - demandNs < ACTIVE_NS) {
       int delayMs = !isDone && nowNs - progressNs < ACTIVE_NS ? ROUND_MS : SLOW_ROUND_MS;
       nextRound = thread.after(delayMs, this::round);
+    }
+  }
+
+  /// Among more than three voters, the target of a leadership transfer also needs a follower's
+  /// vote. The library asks only members to which it connects within milliseconds, and after a
+  /// failed transfer no lease is renewed for an election timeout.
+  private static void connectForTransfer(Running<?, ?> running) {
+    RaftMember member = running.member();
+    List<PeerAddress> all = member.committed().members().all();
+    if (all.size() > Roster.VOTES) {
+      all.stream()
+          .filter(other -> !other.isAt(running.self()) && !member.isConnectedTo(other))
+          .forEach(member::connectTo);
     }
   }
 

@@ -70,6 +70,22 @@ final class ReconcilerTest {
     raiseFloor();
   }
 
+  /// Trap 13. Nothing else makes these members connect while their leader lives.
+  @Test
+  void followersConnectToANewVoterBeforeTheLeadershipMoves() throws Exception {
+    peers.lead(0);
+    QuorumPeer newcomer = peers.enlist(false);
+    peers.settle(new GrantVote(newcomer.node), 0);
+
+    for (int follower : List.of(1, 2)) {
+      Await.until(
+          follower + " and the newcomer are connected",
+          () ->
+              peers.raft(follower).member().isConnectedTo(peers.raft(NEWCOMER).self())
+                  && peers.raft(NEWCOMER).member().isConnectedTo(peers.raft(follower).self()));
+    }
+  }
+
   /// Trap 5, without a change of the leader after the promotion.
   @Test
   void aPromotedLearnerCountsUnderTheSameLeaderUntilItsVoteIsRevoked() throws Exception {
