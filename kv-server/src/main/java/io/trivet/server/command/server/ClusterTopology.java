@@ -2,6 +2,7 @@ package io.trivet.server.command.server;
 
 import io.trivet.raft.NodeId;
 import io.trivet.raft.SlotRange;
+import io.trivet.raft.map.MapShard;
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
 import io.trivet.server.config.ClusterOptions;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -124,7 +126,7 @@ final class ClusterTopology {
     ClusterTopology topology = forRouting(session);
     return Reply.array(
         topology.facts.shards().stream()
-            .flatMap(shard -> shard.shard().slots().stream().map(slots -> new Range(slots, shard)))
+            .flatMap(shard -> topology.slotsOf(shard).stream().map(slots -> new Range(slots, shard)))
             .sorted(Comparator.comparing(Range::slots))
             .map(range -> topology.range(range.slots(), range.shard()))
             .toList());
@@ -236,7 +238,7 @@ final class ClusterTopology {
             + (place.isPrimary() ? "master" : "slave")
             + (isHeard(member) ? "" : ",fail");
     String slots =
-        shard.shard().slots().stream()
+        slotsOf(shard).stream()
             .map(range -> " " + slots(range))
             .collect(Collectors.joining());
     return "%s %s@%d %s %s 0 0 %d %s%s"
@@ -249,6 +251,24 @@ final class ClusterTopology {
             shard.epoch(),
             isHeard(member) ? "connected" : "disconnected",
             place.isPrimary() ? slots : "");
+  }
+
+  /// The slots for which clients are sent to a shard. A split's child reopens its ports before it
+  /// first serves, and Lettuce fails a command whose connection is refused. So its slots stay with
+  /// the parent until then, which holds their commands and then answers MOVED.
+  private List<SlotRange> slotsOf(ShardFacts shard) {
+    if (isStarting(shard)) {
+      return List.of();
+    }
+    MapShard pending = Objects.requireNonNull(facts.map()).childOf(shard.number());
+    ShardFacts child = pending == null ? null : facts.shard(pending.number());
+    return child != null && isStarting(child)
+        ? List.of(new SlotRange(shard.range().first(), child.range().last()))
+        : shard.shard().slots();
+  }
+
+  private static boolean isStarting(ShardFacts shard) {
+    return shard.shard().isChild() && shard.epoch() == 0;
   }
 
   private static String slots(SlotRange range) {
@@ -274,7 +294,7 @@ final class ClusterTopology {
 
   private Reply shard(ShardFacts shard) {
     List<Reply> slots = new ArrayList<>();
-    for (SlotRange range : shard.shard().slots()) {
+    for (SlotRange range : slotsOf(shard)) {
       slots.add(Reply.integer(range.first()));
       slots.add(Reply.integer(range.last()));
     }

@@ -3,6 +3,9 @@ package io.trivet.server.command.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.NodeId;
+import io.trivet.raft.SlotRange;
+import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapShard;
 import io.trivet.server.cluster.Maps;
 import io.trivet.server.cluster.Served;
 import io.trivet.server.cluster.Tenure;
@@ -100,6 +103,40 @@ final class ClusterTest {
         .contains(":7203@17002 master - 0 0 7 connected 10923-16383\n");
     assertThat(text(client, "CLUSTER", "INFO").lines())
         .contains("cluster_slots_pfail:5461", "cluster_slots_fail:0");
+  }
+
+  @Test
+  void slotsOfASplitStayWithTheParentUntilTheChildServes() {
+    ClusterMap active = Maps.active(Maps.of(3, 3));
+    MapShard parent = active.shard(3);
+    List<SlotRange> upper = List.of(new SlotRange(12000, 16383));
+    MapShard founders = MapShard.of(4, upper, parent.copies(), parent.voters());
+    MapShard child =
+        new MapShard(
+            4,
+            "",
+            upper,
+            MapShard.State.PENDING,
+            3,
+            founders.placement(),
+            parent.preferred(),
+            founders.versions());
+    port.table().adopt(active.edit().put(child).build());
+
+    port.hear("n3", new Served(List.of(new Tenure(3, 7)), List.of(), List.of(), List.of(4)));
+    assertThat(text(client, "CLUSTER", "NODES"))
+        .contains(
+            ":7203@17002 master - 0 0 7 connected 10923-16383\n",
+            ":7204@17002 master - 0 0 0 connected\n");
+    assertThat(client.ask("CLUSTER", "SLOTS")).contains(":10923\r\n:16383\r\n").startsWith("*3");
+    assertThat(client.ask("CLUSTER", "SHARDS")).contains("slots\r\n*0\r\n", ":10923\r\n:16383");
+
+    port.hear("n3", 7, 3, 4);
+    assertThat(text(client, "CLUSTER", "NODES"))
+        .contains(
+            ":7203@17002 master - 0 0 7 connected 10923-11999\n",
+            ":7204@17002 master - 0 0 7 connected 12000-16383\n");
+    assertThat(client.ask("GET", "foo")).isEqualTo("-MOVED 12182 127.0.0.1:7204\r\n");
   }
 
   @Test
