@@ -316,7 +316,7 @@ final class Lane {
         doubtful.add(client);
       }
     }
-    if (!doubtful.isEmpty()) {
+    if (!doubtful.isEmpty() && !isClosed) { // a client that disconnects closes its own lanes
       LOG.warn(
           "a forwarding connection ended with writes outstanding; their clients get INDOUBT"
               + " target={} clients={}",

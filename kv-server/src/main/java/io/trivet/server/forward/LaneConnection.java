@@ -353,17 +353,20 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
     if (isHandingOver) {
       lastWordNs = nowNs + ns(HAND_OVER_MS);
     }
-    isHandingOver = now == null && loop.cluster().facts().isHeard(node);
+    boolean isHeard = loop.cluster().facts().isHeard(node);
+    isHandingOver = now == null && isHeard;
     long endNs = now == null ? loop.deadlineNs(servedNs) : isReady ? lastWordNs : nowNs;
     boolean isUngreeted = !isReady && nowNs - openedNs > ns(GREETING_MS);
     boolean isDead = channel != null && KeepAlive.isLaneDead(channel);
-    boolean isUrgent =
-        lane.isPrivate() && (sent.isEmpty() || !loop.cluster().facts().isHeard(node));
+    boolean isUrgent = lane.isPrivate() && (sent.isEmpty() || !isHeard);
     if (isUngreeted || isDead || (!isServing && (isUrgent || nowNs - endNs >= 0))) {
-      LOG.info(
-          "closing the forwarding connection to an unresponsive member target={} node={}",
-          lane.target(),
-          node);
+      boolean isRoutine = isReady && !isDead && sent.isEmpty() && isHeard; // a planned failover
+      if (!isRoutine) {
+        LOG.info(
+            "closing the forwarding connection to an unresponsive member target={} node={}",
+            lane.target(),
+            node);
+      }
       isRefused = !isReady;
       reset();
     } else {
