@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
@@ -34,7 +35,8 @@ import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.exceptions.JedisException;
 
 /// A cluster with a password goes from the released version e3ef2d31 to this build, one node at a
-/// time, while clients write. `-Dtrivet.released=FILE` names the launcher of that release.
+/// time, and then grows, while clients write. `-Dtrivet.released=FILE` names the launcher of that
+/// release. A failure keeps the nodes' logs and data.
 @Tag("upgrade")
 final class ReleasedUpgradeIT {
   private static final String RELEASED = System.getProperty("trivet.released", "");
@@ -48,7 +50,12 @@ final class ReleasedUpgradeIT {
   private static final JedisClientConfig LOGIN =
       DefaultJedisClientConfig.builder().password(PASSWORD).autoNegotiateProtocol(false).build();
 
-  @TempDir private Path folder;
+  /// The ports between two nodes. An upgraded node has only one for each shard by default.
+  private static final String SHARD_PORTS = "--shard-ports=9";
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path folder;
+
   private final Map<Integer, ServerProcess> running = new TreeMap<>();
 
   @AfterEach
@@ -57,7 +64,7 @@ final class ReleasedUpgradeIT {
   }
 
   @Test
-  void nothingIsLostAndTheOldHandshakeIsRefusedAfterwards() throws IOException {
+  void nothingIsLostAndAfterwardsTheOldHandshakeIsRefusedAndTheClusterGrows() throws IOException {
     assertThat(RELEASED).as("-Dtrivet.released, the launcher of e3ef2d31").isNotEmpty();
     assertThat(Path.of(RELEASED)).isExecutable();
     Files.writeString(passwordFile(), PASSWORD);
@@ -76,15 +83,47 @@ final class ReleasedUpgradeIT {
       Patience.until(() -> check(1).output(), () -> check(1).output().contains("in force: 3"));
       load.awaitMore(100);
       assertThat(load.lost()).isEmpty();
-    }
 
-    for (int node : NODES) {
-      Patience.until(running.get(node)::log, () -> !answersOldHandshake(node));
-      expectForwarding(node);
+      for (int node : NODES) {
+        Patience.until(running.get(node)::log, () -> !answersOldHandshake(node));
+        expectForwarding(node);
+      }
+      assertThat(kv(new Doctor(), address(1)).output()).doesNotContain("open peer port");
+      expectNoDowngrade();
+      running.get(3).kill();
+      start(3, true, "n3", SHARD_PORTS);
+
+      grow();
+      assertThat(load.lost()).isEmpty();
     }
-    assertThat(kv(new Doctor(), address(1)).output()).doesNotContain("open peer port");
-    expectNoDowngrade();
     assertThat(running.values()).noneMatch(node -> node.log().contains(PASSWORD));
+  }
+
+  /// Moves and splits shards whose files the release has written.
+  private void grow() {
+    start(4, true, "n4");
+    until(4, jedis -> jedis.ping().equals("PONG"));
+    succeed(check(1));
+    try (ClusterLoad load = new ClusterLoad(client(), "growth")) {
+      change("add-node", address(4), address(1));
+      change("rebalance", address(1));
+      change("reshard", address(4), "--shards=4");
+      load.awaitMore(100);
+      assertThat(load.lost()).isEmpty();
+    }
+    Patience.until(() -> status().output(), () -> status().exitCode() == 0);
+    assertThat(status().output()).contains("4 of 4 standbys in sync", "n4 " + HOST);
+    expectForwarding(4);
+  }
+
+  private void change(String... words) {
+    List<String> all = new ArrayList<>(List.of(words));
+    all.addAll(List.of("--yes", "--timeout=120"));
+    succeed(kv(new Cluster(), all.toArray(String[]::new)));
+  }
+
+  private KvCommand status() {
+    return kv(new Cluster(), "status", address(4));
   }
 
   private void upgrade(int node, ClusterLoad load) {
@@ -92,7 +131,7 @@ final class ReleasedUpgradeIT {
     succeed(check(other, "--node=n" + node, "--hand-over"));
     assertThat(running.get(node).terminate()).isZero();
     load.awaitMore(100);
-    start(node, true, "n" + node);
+    start(node, true, "n" + node, SHARD_PORTS);
     succeed(check(other));
     NODES.forEach(this::expectForwarding);
   }
@@ -102,7 +141,7 @@ final class ReleasedUpgradeIT {
     running.get(3).kill();
     start(3, false, "empty", "--cluster-seeds=" + HOST + ":" + peerPort(1));
     running.get(1).kill();
-    start(1, true, "n1");
+    start(1, true, "n1", SHARD_PORTS);
     expectForwarding(1);
     assertThat(answersOldHandshake(1)).isFalse();
     Patience.until(running.get(3)::log, () -> running.get(3).log().contains("no map yet"));
