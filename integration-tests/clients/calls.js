@@ -1,5 +1,5 @@
-// node calls.js LIBRARY MODE PORT: makes the calls that ClientProcess asks for, by ioredis or
-// node-redis, set up as docs/develop/clients.md advises.
+// node calls.js LIBRARY MODE PORT [PASSWORD]: makes the calls that ClientProcess asks for, by ioredis
+// or node-redis, set up as docs/develop/clients.md advises.
 'use strict';
 const {answerAll} = require('./answers');
 
@@ -9,22 +9,23 @@ const host = '127.0.0.1';
 const ignore = () => {};
 
 const libraries = {
-  ioredis(mode, port) {
+  ioredis(mode, port, password) {
     const Redis = require('ioredis');
     const scaleReads = mode === 'STANDBY_READS' ? 'slave' : 'master';
     const client = mode === 'ONE_SERVER'
-      ? new Redis({host, port})
-      : new Redis.Cluster([{host, port}], {scaleReads});
+      ? new Redis({host, port, password})
+      : new Redis.Cluster([{host, port}], {scaleReads, redisOptions: {password}});
     return client.on('error', ignore);
   },
 
-  'node-redis'(mode, port) {
+  'node-redis'(mode, port, password) {
     const {createClient, createCluster} = require('redis');
     const url = `redis://${host}:${port}`;
     const client = mode === 'ONE_SERVER'
-      ? createClient({url})
+      ? createClient({url, password})
       : createCluster({
         rootNodes: [{url}],
+        defaults: {password},
         useReplicas: mode === 'STANDBY_READS',
         topologyRefreshOnReconnectionAttemptStrategy: 100,
       });
@@ -32,8 +33,8 @@ const libraries = {
   },
 };
 
-async function main(library, mode, port) {
-  answerAll(await libraries[library](mode, Number(port)));
+async function main(library, mode, port, password) {
+  answerAll(await libraries[library](mode, Number(port), password));
 }
 
 main(...process.argv.slice(2));

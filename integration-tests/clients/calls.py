@@ -1,4 +1,4 @@
-"""python calls.py MODE PORT: makes the calls that ClientProcess asks for, by redis-py."""
+"""python calls.py MODE PORT [PASSWORD]: makes the calls that ClientProcess asks for, by redis-py."""
 
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -12,15 +12,16 @@ HOST = "127.0.0.1"
 MOST_CALLERS = 16
 
 
-def connect(mode, port):
+def connect(mode, port, password):
+    options = {"host": HOST, "port": port, "password": password, "decode_responses": True}
     if mode == "ONE_SERVER":
-        return Redis(host=HOST, port=port, decode_responses=True)
+        return Redis(**options)
     reads = LoadBalancingStrategy.ROUND_ROBIN if mode == "STANDBY_READS" else None
-    return RedisCluster(host=HOST, port=port, decode_responses=True, load_balancing_strategy=reads)
+    return RedisCluster(**options, load_balancing_strategy=reads)
 
 
-def main(mode, port):
-    client = connect(mode, int(port))
+def main(mode, port, password=None):
+    client = connect(mode, int(port), password)
     with ThreadPoolExecutor(MOST_CALLERS) as callers:
         for line in sys.stdin:
             callers.submit(answer, client, line)

@@ -126,7 +126,8 @@ final class ClusterTopology {
     ClusterTopology topology = forRouting(session);
     return Reply.array(
         topology.facts.shards().stream()
-            .flatMap(shard -> topology.slotsOf(shard).stream().map(slots -> new Range(slots, shard)))
+            .flatMap(
+                shard -> topology.slotsOf(shard).stream().map(slots -> new Range(slots, shard)))
             .sorted(Comparator.comparing(Range::slots))
             .map(range -> topology.range(range.slots(), range.shard()))
             .toList());
@@ -238,9 +239,7 @@ final class ClusterTopology {
             + (place.isPrimary() ? "master" : "slave")
             + (isHeard(member) ? "" : ",fail");
     String slots =
-        slotsOf(shard).stream()
-            .map(range -> " " + slots(range))
-            .collect(Collectors.joining());
+        slotsOf(shard).stream().map(range -> " " + slots(range)).collect(Collectors.joining());
     return "%s %s@%d %s %s 0 0 %d %s%s"
         .formatted(
             member.id(),
