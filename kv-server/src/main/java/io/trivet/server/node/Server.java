@@ -81,6 +81,10 @@ public final class Server {
   private final CompletableFuture<Boolean> hurried = new CompletableFuture<>();
   private final CountDownLatch stopped = new CountDownLatch(1);
 
+  /// Completes when [#serving] is set or the start has failed. A part that asks for a stop while it
+  /// is being opened would otherwise be left running without its event loops.
+  private final CompletableFuture<Boolean> assembled = new CompletableFuture<>();
+
   private final Supervision supervision;
 
   private volatile boolean isFailed;
@@ -122,6 +126,7 @@ public final class Server {
       return server;
     } finally {
       if (!isStarted) {
+        server.assembled.complete(false);
         server.stop(false, true);
       }
     }
@@ -167,6 +172,7 @@ public final class Server {
             cause -> startThread("shutdown", () -> fail(cause)));
     if (config.get(ClusterOptions.CLUSTER_ENABLED)) {
       serving = ClusterNode.open(node, config, health);
+      assembled.complete(true);
     } else {
       serveAlone(node);
     }
@@ -225,6 +231,7 @@ public final class Server {
             open == null ? null : open.side());
     only.bind(health);
     serving = only;
+    assembled.complete(true);
     only.start();
   }
 
@@ -275,6 +282,7 @@ public final class Server {
     if (isNow) {
       hurried.complete(true);
     }
+    Object _ = assembled.join();
     if (!isStopping.compareAndSet(false, true)) {
       return;
     }
