@@ -8,6 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The text of [KnownPeers] on a node's disk, as a [SealedFile]. Persistent: never change, never
@@ -22,9 +24,12 @@ public final class KnownPeersFile implements KnownPeers.Store {
   private static final int KIND = 16;
 
   private final Path path;
+  private final LongFunction<String> volumeIds;
 
-  public KnownPeersFile(Path path) {
+  /// @param volumeIds the world-wide id of a block device by its number; empty if it has none
+  public KnownPeersFile(Path path, LongFunction<String> volumeIds) {
     this.path = path;
+    this.volumeIds = volumeIds;
   }
 
   @Override
@@ -53,11 +58,19 @@ public final class KnownPeersFile implements KnownPeers.Store {
     }
   }
 
+  /// {@inheritDoc} Tools that copy files cannot keep the inode number and the creation time. A
+  /// volume that is made from a snapshot keeps both, and has another world-wide id where Linux
+  /// shows one.
   @Override
   public @Nullable Origin origin() throws IOException {
-    return Files.notExists(originFile())
-        ? null
-        : FileOrigins.of(originFile(), FileOrigins.BLOCK_DEVICES);
+    if (Files.notExists(originFile())) {
+      return null;
+    }
+    Map<String, Object> found = Files.readAttributes(originFile(), "unix:ino,dev,creationTime");
+    String volume = found.get("dev") instanceof Long device ? volumeIds.apply(device) : "";
+    return new Origin(
+        found.get("ino") + "@" + found.get("creationTime"),
+        volume.isEmpty() ? Origin.UNKNOWN_VOLUME : volume);
   }
 
   @Override

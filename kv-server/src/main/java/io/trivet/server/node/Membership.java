@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
-import io.trivet.raft.jraft.KnownPeersFile;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.ConvertedFrom;
 import io.trivet.raft.map.MapNode;
@@ -58,8 +57,7 @@ record Membership(
             .sorted()
             .collect(Collectors.joining(" ", group.groupId() + " ", ""));
     boolean isUpgrading =
-        Files.exists(directory.resolve("raft"))
-            && !new KnownPeersFile(directory.resolve(Peering.KNOWN_PEERS)).wasWritten();
+        Files.exists(directory.resolve("raft")) && !Peering.knownPeersFile(directory).wasWritten();
     return new Membership(
         UUID.nameUUIDFromBytes(described.getBytes(UTF_8)).toString(),
         () -> members,

@@ -20,6 +20,7 @@ import io.trivet.server.failover.PeerSide;
 import io.trivet.server.metrics.MetricSpecs;
 import io.trivet.server.tls.GroupTls;
 import io.trivet.server.tls.TrustedNodes;
+import io.trivet.storage.platform.KernelFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -64,7 +65,7 @@ record Peering(@Nullable GroupTls tls, @Nullable PeerGuard guard, KnownPeers kno
     SecureRandom random = new SecureRandom();
     Path directory = config.get(DurabilityOptions.DIR);
     Tombstones tombstones = Tombstones.open(directory.resolve(TOMBSTONES));
-    var file = new KnownPeersFile(directory.resolve(KNOWN_PEERS));
+    var file = knownPeersFile(directory);
     KnownPeers known =
         KnownPeers.open(file, membership.cluster(), membership.stage(versions), random);
     Discovery discovery = membership.discovery();
@@ -185,5 +186,10 @@ record Peering(@Nullable GroupTls tls, @Nullable PeerGuard guard, KnownPeers kno
     if (tls != null) {
       tls.close();
     }
+  }
+
+  /// The file in a node's data directory.
+  static KnownPeersFile knownPeersFile(Path directory) {
+    return new KnownPeersFile(directory.resolve(KNOWN_PEERS), KernelFiles.SYSTEM::volumeId);
   }
 }

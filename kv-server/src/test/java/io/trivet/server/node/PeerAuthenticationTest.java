@@ -79,7 +79,8 @@ final class PeerAuthenticationTest {
     Path keys = data(1).resolve(Peering.KNOWN_PEERS);
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(keys)))
         .isEqualTo("rw-------");
-    String privateKey = new KnownPeersFile(keys).read().lines().toList().get(1).split(" ")[1];
+    String privateKey =
+        Peering.knownPeersFile(keys.getParent()).read().lines().toList().get(1).split(" ")[1];
     assertThat(ask(1, "second", "INFO", "everything") + ask(1, "second", "CONFIG", "GET", "*"))
         .doesNotContain(privateKey);
   }
@@ -124,7 +125,7 @@ final class PeerAuthenticationTest {
               || ask(2, "first", "INFO").contains("master_link_status:up"));
     }
     for (int node : NODES) {
-      KnownPeersFile file = new KnownPeersFile(data(node).resolve(Peering.KNOWN_PEERS));
+      KnownPeersFile file = Peering.knownPeersFile(data(node));
       RunningServer.await(() -> String.valueOf(file.read()).contains("stage UPGRADED"));
     }
     try (Socket socket = new Socket(HOST, nodes.getFirst().peer().port())) {

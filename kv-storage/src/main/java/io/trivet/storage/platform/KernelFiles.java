@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 /// Reads Linux's `/proc` and `/sys`. Where a file is missing, as on other systems and in some
 /// sandboxes, a number is 0 and a text is empty.
@@ -51,6 +52,20 @@ public record KernelFiles(Path root) {
   /// The text of `/proc/stat`: the CPU times of the whole machine.
   public String machineTimes() {
     return text("proc/stat");
+  }
+
+  /// The world-wide id of an NVMe or SCSI disk, or of the disk that holds a partition, as one word.
+  ///
+  /// @param device as in makedev(3)
+  public String volumeId(long device) {
+    long major = ((device >>> 8) & 0xfff) | ((device >>> 32) & 0xffff_f000L);
+    long minor = (device & 0xff) | ((device >>> 12) & 0xffff_ff00L);
+    return Stream.of("wwid", "device/wwid", "../wwid", "../device/wwid")
+        .map(name -> text("sys/dev/block/" + major + ":" + minor + "/" + name))
+        .map(id -> id.replaceAll("[^!-~]", ""))
+        .filter(id -> !id.isEmpty())
+        .findFirst()
+        .orElse("");
   }
 
   String bootId() {

@@ -56,6 +56,13 @@ final class PlatformTest {
   }
 
   @Test
+  void volumeIdIsOneWordAndEmptyForADeviceWithoutOne() throws IOException {
+    write("sys/dev/block/259:300/wwid", "nvme.1d0f vol1\n");
+    assertThat(new KernelFiles(root).volumeId(0x11_03_2c)).isEqualTo("nvme.1d0fvol1");
+    assertThat(new KernelFiles(root).volumeId(0x11_03_2d)).isEmpty();
+  }
+
+  @Test
   void bootIdIsTheKernels() throws IOException {
     String reported = "0f4b7a52-9c1d-4e0a-8b53-2d6f1c7e9a10";
     write(BOOT_ID, reported + "\n");

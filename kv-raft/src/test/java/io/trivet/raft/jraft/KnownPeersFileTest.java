@@ -12,13 +12,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What tells a node's directory from its copies, on the real file system.
-final class FileOriginsTest {
+final class KnownPeersFileTest {
 
   @TempDir private Path root;
 
   @Test
   void directoryKeepsItsOriginWhenItIsRenamedAndItsCopyHasAnother() throws IOException {
-    KnownPeersFile first = new KnownPeersFile(root.resolve("first/peers"));
+    KnownPeersFile first = peers("first/peers", "");
     assertThat(first.origin()).isNull();
     first.markOrigin();
     Origin origin = first.origin();
@@ -27,25 +27,21 @@ final class FileOriginsTest {
     Files.setPosixFilePermissions(mark, PosixFilePermissions.fromString("rw-rw----"));
     Files.copy(mark, root.resolve("peers-origin"), StandardCopyOption.COPY_ATTRIBUTES);
 
-    assertThat(new KnownPeersFile(root.resolve("moved/peers")).origin()).isEqualTo(origin);
-    assertThat(new KnownPeersFile(root.resolve("peers")).origin().isSameAs(origin)).isFalse();
+    assertThat(peers("moved/peers", "").origin()).isEqualTo(origin);
+    assertThat(peers("peers", "").origin().isSameAs(origin)).isFalse();
   }
 
   @Test
   void snapshotOnAnotherVolumeIsACopyIfBothVolumesHaveAnId() throws IOException {
-    Path file = Files.createFile(root.resolve("mark"));
-    Path devices = root.resolve("block");
-    Origin unknown = FileOrigins.of(file, devices);
-    String name = FileOrigins.name((long) Files.getAttribute(file, "unix:dev"));
-    Path id = Files.createDirectories(devices.resolve(name)).resolve("wwid");
+    peers("peers", "").markOrigin();
+    Origin original = peers("peers", "vol1").origin();
 
-    Files.writeString(id, "nvme.1d0f vol1\n");
-    Origin original = FileOrigins.of(file, devices);
-    Files.writeString(id, "nvme.1d0f vol2\n");
+    assertThat(peers("peers", "vol1").origin().isSameAs(original)).isTrue();
+    assertThat(peers("peers", "vol2").origin().isSameAs(original)).isFalse();
+    assertThat(peers("peers", "").origin().isSameAs(original)).isTrue();
+  }
 
-    assertThat(original.volume()).isEqualTo("nvme.1d0fvol1");
-    assertThat(FileOrigins.of(file, devices).isSameAs(original)).isFalse();
-    assertThat(unknown.isSameAs(original)).isTrue();
-    assertThat(FileOrigins.name(0x11_03_2c)).isEqualTo("259:300");
+  private KnownPeersFile peers(String path, String volumeId) {
+    return new KnownPeersFile(root.resolve(path), _ -> volumeId);
   }
 }
