@@ -64,7 +64,8 @@ public final class PrimaryReturnRule {
             .orElse(null);
   }
 
-  /// A failover would delay a move and restart the cloning of a split.
+  /// A failover would delay a move, and restart the cloning of a split or the full resync of any
+  /// copy that is not in sync.
   private static boolean canReturn(GroupConfig config, ShardIntent intent) {
     NodeId preferred = intent.preferredPrimary();
     ShardState shard = config.shard();
@@ -72,7 +73,7 @@ public final class PrimaryReturnRule {
         && shard != null
         && !config.isReleased()
         && !config.isPrimary(preferred)
-        && config.inSync().contains(preferred)
+        && config.inSync().nodes().containsAll(intent.copies())
         && intent.copies().contains(preferred)
         && intent.mapVersion() == shard.roster().mapVersion()
         && shard.roster().newcomer() == null

@@ -5,13 +5,17 @@ import static io.trivet.raft.Configs.B;
 import static io.trivet.raft.Configs.V;
 import static io.trivet.raft.Shards.ALL;
 import static io.trivet.raft.Shards.PAIR;
+import static io.trivet.raft.Shards.admitting;
+import static io.trivet.raft.Shards.after;
 import static io.trivet.raft.Shards.copy;
 import static io.trivet.raft.Shards.moving;
 import static io.trivet.raft.Shards.shrinking;
 import static io.trivet.raft.Shards.voter;
+import static io.trivet.raft.Shards.wanting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.GroupConfig;
+import io.trivet.raft.RosterChange;
 import io.trivet.raft.ShardIntent;
 import io.trivet.raft.group.PrimaryReturnRule.Candidate;
 import java.util.List;
@@ -62,6 +66,15 @@ final class PrimaryReturnRuleTest {
   @Test
   void leavesAMovingShardAlone() {
     assertThat(returns(due(1, moving()))).isFalse();
+  }
+
+  @Test
+  void waitsUntilANewCopyIsInSync() {
+    GroupConfig receiving = after(wanting(PAIR, 3), new RosterChange.SetCopy(V));
+    ShardIntent three = new ShardIntent(6, List.of(copy(A), copy(B), copy(V)), ALL, B, null);
+    assertThat(returns(new Candidate(1, receiving, three, MINUTE_MS, 0, 0, false))).isFalse();
+    assertThat(returns(new Candidate(1, admitting(receiving, V), three, MINUTE_MS, 0, 0, false)))
+        .isTrue();
   }
 
   private static Candidate due(int shard, GroupConfig config) {
