@@ -42,6 +42,10 @@ public interface DiskFile extends AutoCloseable {
   /// report success although they are lost, so there must be none (I19).
   void sync(boolean dataOnly) throws IOException;
 
+  /// Has the disk begin to write what it was given so far, so that a later [#sync] waits for less.
+  /// A hint, which makes nothing durable.
+  default void startWriteback() {}
+
   @Override
   void close() throws IOException;
 

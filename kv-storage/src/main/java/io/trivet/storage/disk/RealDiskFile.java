@@ -100,6 +100,11 @@ final class RealDiskFile implements DiskFile {
   }
 
   @Override
+  public void startWriteback() {
+    FileCalls.startWriteback(path);
+  }
+
+  @Override
   public void close() throws IOException {
     channel.close();
   }

@@ -35,6 +35,9 @@ public final class ImageSink implements AutoCloseable {
   /// So many bytes at most are sent again after a crash.
   public static final long SYNC_BYTES = 32 << 20;
 
+  /// The disk writes in such steps while more arrives, instead of all at once during a sync.
+  private static final long WRITEBACK_BYTES = 2 << 20;
+
   static final String MANIFEST = ImageMark.PREFIX + "manifest";
   static final String PROGRESS = ImageMark.PREFIX + "progress";
 
@@ -141,6 +144,9 @@ public final class ImageSink implements AutoCloseable {
     isBroken = true;
     int length = bytes.remaining();
     openFile().writeFully(bytes.duplicate(), offset);
+    if (offset / WRITEBACK_BYTES != (offset + length) / WRITEBACK_BYTES) {
+      openFile().startWriteback();
+    }
     position = new ImagePosition(file, offset + length);
     missingBytes -= length;
     unsyncedBytes += length;

@@ -19,6 +19,7 @@ public final class FileCalls {
   private static final int O_RDONLY = 0;
   private static final int O_WRONLY = 1;
   private static final int POSIX_FADV_DONTNEED = 4;
+  private static final int SYNC_FILE_RANGE_WRITE = 2;
 
   private static final @Nullable MethodHandle OPEN =
       function("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
@@ -31,6 +32,10 @@ public final class FileCalls {
   private static final @Nullable MethodHandle ALLOCATE =
       function(
           "fallocate", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG));
+  private static final @Nullable MethodHandle SYNC_RANGE =
+      function(
+          "sync_file_range",
+          FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
 
   /// A function of the C library with all its arguments but the descriptor.
   @FunctionalInterface
@@ -45,6 +50,18 @@ public final class FileCalls {
     if (ADVISE != null) {
       var _ =
           call(file, O_RDONLY, open -> (int) ADVISE.invokeExact(open, 0L, 0L, POSIX_FADV_DONTNEED));
+    }
+  }
+
+  /// Starts to write a file's changed pages to the disk, and does not wait for them. An error is
+  /// left for the next fsync to report.
+  public static void startWriteback(Path file) {
+    if (SYNC_RANGE != null) {
+      var _ =
+          call(
+              file,
+              O_RDONLY,
+              open -> (int) SYNC_RANGE.invokeExact(open, 0L, 0L, SYNC_FILE_RANGE_WRITE));
     }
   }
 

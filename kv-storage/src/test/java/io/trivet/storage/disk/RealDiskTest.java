@@ -63,6 +63,20 @@ final class RealDiskTest extends DiskContract {
   }
 
   @Test
+  void writebackChangesNothingAndSurvivesARename() throws IOException {
+    try (DiskFile file = disk().create("a")) {
+      file.writeFully(bytes("x"), 0);
+      file.startWriteback();
+      disk().rename("a", "b");
+      file.writeFully(bytes("y"), 1);
+      file.startWriteback();
+      file.sync(false);
+    }
+    assertThat(disk().list()).containsExactly("b");
+    assertThat(data.resolve("b")).hasContent("xy");
+  }
+
+  @Test
   void fullDeviceIsToldFromABrokenOne() throws IOException {
     Path device = Path.of("/dev/full");
     try (DiskFile full = new RealDiskFile(device, FileChannel.open(device, WRITE))) {
