@@ -8,6 +8,7 @@ import io.trivet.raft.Outcome;
 import io.trivet.raft.ShardIntent;
 import io.trivet.raft.agent.CommitPoint.Standing;
 import io.trivet.raft.group.PrimaryTenure;
+import io.trivet.raft.group.RosterStep;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -95,9 +96,13 @@ final class Reign {
     return isStopped;
   }
 
-  /// Whether it serves, and nobody has asked for anything for long.
+  /// Whether it serves, and nobody has asked for anything for long. A move is no rest: each of its
+  /// steps waits for a tick.
   boolean isAtRest(long nowNs) {
-    return isServing && keeper.isAtRest(nowNs);
+    RosterStatus roster = rosterStatus();
+    return isServing
+        && keeper.isAtRest(nowNs)
+        && (roster == null || roster.step() instanceof RosterStep.Done);
   }
 
   /// A newer configuration of this epoch.

@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +19,7 @@ final class Admission {
 
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
   private static final int TRIES_PER_LINE = 20;
+  private static final int LOOK_MS = 20;
 
   private final QuorumSettings settings;
   private final RaftMember member;
@@ -80,9 +82,10 @@ final class Admission {
     done.countDown();
   }
 
-  /// Waits until this member was taken in, or until [#stop].
+  /// Waits until this member was taken in, or until [#stop], but only for a moment: the library
+  /// reports no change of learners, so the caller has to look at the membership.
   void await() throws InterruptedException {
-    done.await();
+    boolean _ = done.await(LOOK_MS, TimeUnit.MILLISECONDS);
   }
 
   private void send(PeerAddress other, JoinRequest request) {

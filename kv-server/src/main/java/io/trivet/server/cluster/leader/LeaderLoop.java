@@ -37,12 +37,16 @@ import org.slf4j.LoggerFactory;
 /// steps of [MapLeader]. All that must outlive it is in the map.
 ///
 /// Invariants: one proposal is in flight, and nothing is planned on a map older than the last one
-/// committed here. At most one step is proposed per tick, which leaves room for other proposers.
+/// committed here. At most one step is proposed per tick or request, which leaves room for other
+/// proposers.
 final class LeaderLoop {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderLoop.class);
 
   /// Between two steps while the cluster changes.
   private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  /// From a poll to the step that uses its reports, while the cluster changes.
+  private static final long REPORTS_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /// Between two steps otherwise, and between two polls of all nodes.
   private static final int TICKS_PER_ROUND = 4;
@@ -120,7 +124,17 @@ final class LeaderLoop {
     poll(map, isRound, nowNs);
     giveUp(each -> nowNs - each.deadlineNs() > 0);
     serveWaiting();
-    if (isRound || !map.isSettled()) {
+    if (!map.isSettled()) {
+      thread.after(REPORTS_NS, this::advance);
+    } else if (isRound) {
+      advance();
+    }
+  }
+
+  private void advance() {
+    if (leads()) {
+      ClusterMap map = map();
+      long nowNs = thread.nowNs();
       progress.follow(map, observer.shards(nowNs), nowNs);
       if (isReady(map)) {
         step(map);
@@ -246,7 +260,13 @@ final class LeaderLoop {
     } else if (request.isDryRun()) {
       asked.answered().accept(ReplyText.of(request, map, plan, false));
     } else {
-      propose(map, accepted.next(), outcome -> decided(asked, map, plan, outcome));
+      propose(
+          map,
+          accepted.next(),
+          outcome -> {
+            decided(asked, map, plan, outcome);
+            thread.after(REPORTS_NS, this::advance); // starts its moves
+          });
     }
   }
 
