@@ -168,22 +168,23 @@ class Section(contextlib.ExitStack):
 class Cluster:
     """Nodes n1, n2 and so on, with the same directives, which stop when the section ends."""
 
-    def __init__(self, section, *directives):
+    def __init__(self, section, *directives, kv=KV):
         self.section = section
+        self.kv = kv
         self.directives = directives
         self.nodes = {}
 
     def create(self, *options):
         """Starts three nodes, and returns when `kv cluster create` has made them a cluster."""
         addresses = [self.address(name) for name in self.start_nodes(3)]
-        run(KV, "cluster", "create", *addresses, "--yes", "--timeout", WAIT_SECONDS, *options)
+        run(self.kv, "cluster", "create", *addresses, "--yes", "--wait", WAIT_SECONDS, *options)
         self.wait_until_in_sync("n1")
 
     def start_nodes(self, count):
         """Starts empty nodes, and returns their names."""
         names = [f"n{len(self.nodes) + 1 + index}" for index in range(count)]
         for name in names:
-            command = [KV, "server", "--cluster-enabled", "yes", "--node-id", name, "--metrics-port", 0, *self.directives]
+            command = [self.kv, "server", "--cluster-enabled", "yes", "--node-id", name, "--metrics-port", 0, *self.directives]
             self.nodes[name] = node = Server(command, self.section.directory, self.free_port())
             self.section.callback(node.kill)
             node.launch()
@@ -203,10 +204,10 @@ class Cluster:
 
     def change(self, command, *arguments):
         """Runs a `kv cluster` command that changes the cluster, and returns its JSON result when it is done."""
-        return json.loads(run(KV, "cluster", command, *arguments, "--yes", "--json", "--timeout", WAIT_SECONDS))
+        return json.loads(run(self.kv, "cluster", command, *arguments, "--yes", "--json", "--timeout", WAIT_SECONDS))
 
     def wait_until_in_sync(self, name):
-        wait_until("the standbys", lambda: run(KV, "cluster", "status", self.address(name)))
+        wait_until("the standbys", lambda: run(self.kv, "cluster", "status", self.address(name)))
 
 
 def bench(port, *options):

@@ -1,0 +1,117 @@
+"""The sections of `elastic` that compare the CPU per GET and SET with that of an earlier release.
+
+Both builds run on one core and are loaded at the same time from another, so whatever disturbs the
+machine disturbs both.
+"""
+import contextlib
+import os
+import statistics
+import subprocess
+import time
+from pathlib import Path
+
+from harness import KV, Cluster, Failure, call, find, spread, table
+
+KEYS = 100_000
+LEAST_REQUESTS = 2_000
+
+# A cluster of three shards has the tag b in shard 1, whose primary is on n1, and c in shard 2, on n2.
+LOCAL, FORWARDED = "{b}", "{c}"
+
+
+class Build:
+    """The running servers of one build. Clients use the first."""
+
+    def __init__(self, servers):
+        self.port = servers[0].port
+        self.pids = [server.process.pid for server in servers]
+
+    def threads(self):
+        return [thread for pid in self.pids for thread in Path(f"/proc/{pid}/task").iterdir()]
+
+    def pin(self, core):
+        for thread in self.threads():
+            with contextlib.suppress(ProcessLookupError):
+                os.sched_setaffinity(int(thread.name), {core})
+
+    def cpu_ns(self):
+        """By thread, without the JIT compilers: their work ends, and is not that of a command."""
+        used = {}
+        for thread in self.threads():
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+                if "CompilerThre" not in (thread / "comm").read_text():
+                    used[thread] = int((thread / "schedstat").read_text().split()[0])
+        return used
+
+    def start_load(self, command, tag, pipeline, requests, core):
+        arguments = [command, f"{tag}key:__rand_int__", *(["v" * 64] if command == "SET" else [])]
+        load = ["taskset", "-c", core, "redis-benchmark", "-p", self.port, "-q", "-r", KEYS, "-P", pipeline, "-n", requests, *arguments]
+        return subprocess.Popen(list(map(str, load)), stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
+
+
+def load_both(builds, *load):
+    """Sends the same requests to both builds, and returns the nanoseconds of CPU that each has used."""
+    before = [build.cpu_ns() for build in builds]
+    with contextlib.ExitStack() as stack:
+        clients = []
+        for build in builds:
+            clients.append(stack.enter_context(build.start_load(*load)))
+            stack.callback(clients[-1].kill)
+        for client in clients:
+            errors = client.communicate()[1]
+            if client.returncode:
+                raise Failure(f"redis-benchmark failed: {errors}")
+    return [sum(ns - earlier.get(thread, 0) for thread, ns in build.cpu_ns().items()) for build, earlier in zip(builds, before)]
+
+
+def compare(section, arguments, builds, tags):
+    """A row for each load."""
+    cores = sorted(os.sched_getaffinity(0))
+    seconds = arguments.seconds or section.size(3, 0.2)
+    loads = [(name, (command, tag, pipeline)) for name, tag in tags.items() for pipeline in (16, 1) for command in ("SET", "GET")]
+    requests = {load: LEAST_REQUESTS for _, load in loads}
+
+    def turn(load):
+        """Nanoseconds per request of each build. Also sizes the next turn."""
+        began, count = time.monotonic(), requests[load]
+        used = load_both(builds, *load, count, cores[0])
+        requests[load] = max(LEAST_REQUESTS, round(count * seconds / (time.monotonic() - began)))
+        return [ns / count for ns in used]
+
+    for _ in range(section.size(5, 2)):  # warms up the JVMs, which may use all cores for it
+        for _, load in loads:
+            turn(load)
+    for build in builds:
+        build.pin(cores[-1])
+    rounds = [[turn(load) for _, load in loads] for _ in range(section.size(5, 1))]
+    rows = []
+    for (name, (command, _, pipeline)), turns in zip(loads, zip(*rounds)):
+        ratios = [new / old for new, old in turns]
+        rows.append([f"{command}{name}, pipeline {pipeline}", *(f"{statistics.median(ns) / 1000:.2f} µs" for ns in zip(*turns)),
+                     spread(statistics.median(ratios), min(ratios), max(ratios))])
+    return rows
+
+
+def launchers(arguments):
+    if not arguments.released:
+        raise Failure("the sections cpu-single and cpu-node-port need --released")
+    return [KV, arguments.released]
+
+
+HEADER = ["Load", "This build", "The release", "Ratio"]
+
+
+def single_node(section, arguments):
+    builds = [Build([section.server(kv, "server", "--metrics-port", 0)]) for kv in launchers(arguments)]
+    return table("CPU per operation of a single node:", HEADER, compare(section, arguments, builds, {"": ""}))
+
+
+def node_port(section, arguments):
+    builds = []
+    for kv in launchers(arguments):
+        cluster = Cluster(section, kv=kv)
+        cluster.create("--shards", 3)
+        builds.append(Build(list(cluster.nodes.values())))
+        find("^master\n", call(builds[-1].port + 1, "role"))
+    rows = compare(section, arguments, builds, {" of local keys": LOCAL, " of forwarded keys": FORWARDED})
+    return table("CPU of all three nodes per operation through a node port:", HEADER, rows)
