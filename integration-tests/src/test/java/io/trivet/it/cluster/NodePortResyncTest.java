@@ -94,6 +94,9 @@ final class NodePortResyncTest {
         () -> "the WAL of port " + shardPort + " is dropped" + nodes.logs(),
         () -> {
           try (Wire primary = Wire.connect(shardPort)) {
+            if (field(primary, "connected_slaves") > 0) {
+              return false; // an open link would deliver the WAL from its buffers
+            }
             if (end[0] < 0) {
               end[0] = field(primary, "master_repl_offset");
             }

@@ -24,6 +24,7 @@ import io.trivet.raft.SlotRange;
 import io.trivet.raft.agent.CommitPoint.Standing;
 import io.trivet.raft.group.RosterStep;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,10 @@ final class Petitions {
 
   /// The standbys in a session, each with the roster's version for which its copy was created.
   private final Map<Member, Long> joined = new LinkedHashMap<>();
+
+  /// How often each standby had been heard when it was last overdue. On an idle shard a silent
+  /// standby holds everything, and would otherwise be admitted again right after its removal.
+  private final Map<NodeId, Long> overdueCounts = new HashMap<>();
 
   private GroupConfig config;
   private @Nullable LogPosition floor;
@@ -131,6 +136,7 @@ final class Petitions {
   void joined(Member standby, long copyVersion) {
     left(standby.node());
     joined.put(standby, copyVersion);
+    overdueCounts.remove(standby.node());
     awaitedLagBytes = NEAR_BYTES;
   }
 
@@ -214,8 +220,11 @@ final class Petitions {
     Member first = null;
     for (StandbyWatch watch : watches) {
       Standing standing = commitPoint.standing(watch.member().node());
-      if (watch.isOverdue(standing, nowNs) && first == null) {
-        first = watch.member();
+      if (watch.isOverdue(standing, nowNs)) {
+        first = first == null ? watch.member() : first;
+        if (standing != null) {
+          overdueCounts.put(watch.member().node(), standing.count());
+        }
       }
     }
     return first;
@@ -246,6 +255,7 @@ final class Petitions {
       Standing standing = commitPoint.standing(member.node());
       if (standing != null
           && standing.member().equals(member)
+          && standing.count() != overdueCounts.getOrDefault(member.node(), -1L)
           && isCurrentCopy(member)
           && !config.inSync().contains(member.node())
           && standing.lagSequences() <= FAR_BYTES

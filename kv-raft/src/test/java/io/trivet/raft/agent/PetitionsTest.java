@@ -152,6 +152,22 @@ final class PetitionsTest {
   }
 
   @Test
+  void silentStandbyOfAnIdleShardIsAdmittedAgainOnlyWhenItIsHeard() {
+    standbyHolds(own);
+    tickAfter(0);
+    GroupConfig both = commitLast(LONE);
+    for (int i = 0; i < 20 && quorum.proposals.size() == 1; i++) {
+      tickAfter(100);
+    }
+    assertThat(commitLast(both).inSync().contains(B)).isFalse();
+    tickAfter(100);
+    assertThat(quorum.proposals).hasSize(2);
+    standbyHolds(own);
+    tickAfter(20);
+    assertThat(quorum.proposals.getLast()).isInstanceOf(Proposal.Admit.class);
+  }
+
+  @Test
   void dismissedStandbyIsTakenOutAtOnceAndAdmittedOnlyInANewSession() {
     standbyHolds(own);
     tickAfter(0);
