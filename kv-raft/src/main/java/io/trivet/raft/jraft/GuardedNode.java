@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
+import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
 import com.google.protobuf.Message;
 import java.util.function.Consumer;
 
@@ -40,9 +41,20 @@ final class GuardedNode extends NodeImpl {
         done.run(new Status(RaftError.EPERM, "the leader is leaving the group"));
       } else {
         super.handleReadIndexRequest(request, done);
+        notifyLearners();
       }
     } finally {
       readLock.unlock();
+    }
+  }
+
+  /// The heartbeats of a read tell only the voters what is committed. A learner may be an in-sync
+  /// copy, and writes stay paused after a planned failover until it follows the new primary.
+  private void notifyLearners() {
+    if (isLeader(false)
+        && getRpcService() instanceof AbstractClientService service
+        && service.getRpcClient() instanceof NettyRpcClient client) {
+      getCurrentConf().getLearners().forEach(client::sendHeartbeat);
     }
   }
 

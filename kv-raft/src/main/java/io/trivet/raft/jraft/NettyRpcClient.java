@@ -1,6 +1,7 @@
 package io.trivet.raft.jraft;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
+import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
@@ -9,8 +10,10 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.netty.channel.Channel;
@@ -105,6 +108,19 @@ final class NettyRpcClient implements RpcClient {
   @Override
   public void registerConnectEventListener(ReplicatorGroup replicatorGroup) {
     replicators.add(replicatorGroup);
+  }
+
+  /// Has the leader send a member one more heartbeat, whose answer counts for nothing. The library
+  /// shows its replicators only to this class.
+  void sendHeartbeat(PeerId member) {
+    for (ReplicatorGroup group : replicators) {
+      group.sendHeartbeat(
+          member,
+          new RpcResponseClosureAdapter<AppendEntriesResponse>() {
+            @Override
+            public void run(Status status) {} // the default would start a second heartbeat timer
+          });
+    }
   }
 
   @Override

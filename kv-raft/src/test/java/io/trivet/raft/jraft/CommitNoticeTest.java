@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.ConfigQuorum.Reading;
 import io.trivet.raft.GroupConfig;
+import io.trivet.raft.LogPosition;
 import io.trivet.raft.Outcome;
 import io.trivet.raft.Proposal;
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -40,7 +43,25 @@ class CommitNoticeTest {
       int late = 0;
       for (int i = 1; i <= DECISIONS; i++) {
         config = committed(leader, Proposals.raiseFloor(config, Proposals.A, i));
-        late += msUntilAllShow(peers, config) > LATE_MS ? 1 : 0;
+        late += msUntilShown(peers.running.values(), config) > LATE_MS ? 1 : 0;
+      }
+      assertThat(late).isLessThanOrEqualTo(MOST_LATE);
+    }
+  }
+
+  /// A move's planned failover waits for the new copy, which has no vote yet.
+  @Test
+  void learnerSeesDecisionsBeforeTheNextHeartbeat() throws Exception {
+    try (RosterPeers peers = new RosterPeers(parent, ELECTION_TIMEOUT_MS)) {
+      QuorumPeer learner = peers.enlist(true);
+      int late = 0;
+      for (int i = 1; i <= DECISIONS && late <= MOST_LATE; i++) {
+        long sequence = i;
+        GroupConfig config =
+            peers.commit(known ->
+                new Proposal.RaiseFloor(
+                    known.at(), peers.node(0), new LogPosition(known.epoch(), sequence)));
+        late += msUntilShown(List.of(learner), config) > LATE_MS ? 1 : 0;
       }
       assertThat(late).isLessThanOrEqualTo(MOST_LATE);
     }
@@ -81,9 +102,9 @@ class CommitNoticeTest {
     return ((Outcome.Committed) outcome).config();
   }
 
-  private static long msUntilAllShow(ThreePeers peers, GroupConfig config) {
+  private static long msUntilShown(Collection<QuorumPeer> peers, GroupConfig config) {
     long startNs = System.nanoTime();
-    for (QuorumPeer peer : peers.running.values()) {
+    for (QuorumPeer peer : peers) {
       Await.until("shown", () -> peer.shown.getLast().equals(config));
     }
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
