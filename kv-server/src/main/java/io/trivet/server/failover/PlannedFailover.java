@@ -42,9 +42,10 @@ final class PlannedFailover implements FailoverControl {
   /// How long commands are held when no other time was given.
   private static final long MOST_MS = 10_000;
 
-  /// How long commands stay held once a [FinalStep] is taken, unless the tenure ends before. What
-  /// they wrote would lie beyond the sequence that the step names.
-  private static final long TAKEN_MS = 60_000;
+  /// How long commands stay held for a [FinalStep], unless it is abandoned or the epoch ends
+  /// before. A pause that ended with the timeout could lapse just before the step is taken, and a
+  /// command would then write beyond the sequence that the step names.
+  private static final long STEP_HOLD_MS = 60_000;
 
   private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final String IN_FLIGHT = "earlier commands are still in flight";
@@ -190,7 +191,8 @@ final class PlannedFailover implements FailoverControl {
   private synchronized void hold(PauseControl.Scope scope) {
     if (stage == GroupFacts.Failover.WAITING_FOR_STANDBY) {
       held = scope;
-      clients.pause(scope, TimeUnit.NANOSECONDS.toMillis(deadlineNs - group.nowNs()));
+      long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - group.nowNs());
+      clients.pause(scope, plan instanceof Step ? STEP_HOLD_MS : leftMs);
       answers.begin();
     }
   }
@@ -231,18 +233,13 @@ final class PlannedFailover implements FailoverControl {
     }
     boolean isReady = last.step().isReady(end);
     boolean isSynced = isSyncedThrough(end);
-    if (isTimeUp()) { // first: commands are no longer held
+    if (isTimeUp()) {
       giveUp(!isReady ? "the step is not ready" : isSynced ? IN_FLIGHT : "a copy has not synced");
     } else if (isDrained && isReady && isSynced) {
-      finish(last, done -> take(last.step(), end, done));
+      finish(last, done -> last.step().take(end, done));
     } else {
       group.after(LOOK_AGAIN_NS, () -> look(last));
     }
-  }
-
-  private void take(FinalStep step, long end, Consumer<HandOver> done) {
-    clients.pause(PauseControl.Scope.DATA, TAKEN_MS);
-    step.take(end, done);
   }
 
   /// Whether all commands are held and answered. Reads are held as soon as the writes are committed

@@ -182,6 +182,7 @@ final class CopiesTest {
 
     @Override
     public boolean isReady(long endSequence) {
+      assertThat(scene.primary().service().isPaused()).as("held until the last look").isTrue();
       return isReady;
     }
 
