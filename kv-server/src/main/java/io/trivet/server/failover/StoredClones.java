@@ -26,12 +26,6 @@ public record StoredClones(
     RandomGenerator random,
     ThreadFactory threads)
     implements CloneSource {
-  /// What a clone may lack when writes are held for it.
-  private static final long NEAR_BYTES = 1 << 20;
-
-  /// What the child's first start may have to replay; its clients wait for that.
-  private static final long REPLAY_BYTES = 16 << 20;
-
   @Override
   public OpenClone begin(int child, int epoch) throws IOException {
     Path member = directories.apply(child);
@@ -63,7 +57,7 @@ public record StoredClones(
 
     @Override
     public boolean isNear() {
-      return running.lagBytes() <= NEAR_BYTES && running.replayBytes() <= REPLAY_BYTES;
+      return running.isNear();
     }
 
     @Override

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -29,14 +30,14 @@ import org.jspecify.annotations.Nullable;
 /// shard (ADR 0068). It shares the checkpoint's files by hard links and follows the committed log.
 /// It serves nobody and expires nothing.
 ///
-/// Use: [#begin], [#step] until [#lagBytes] is small, [#syncThrough] the end of the log while the
+/// Use: [#begin], [#step] until it [#isNear], [#syncThrough] the end of the log while the
 /// source takes no writes, [#close], and then adopt or discard it with [CloneInstall]. If the
 /// source resumes instead, steps may go on. A clone that was closed or has failed is never resumed.
 ///
 /// It checkpoints often, so that the child's start replays little. Its memory is a share of the
 /// node's budget, and it uses the node's block cache.
 ///
-/// Threads: one at a time, never an event loop; the queries any.
+/// Threads: one at a time, never an event loop.
 ///
 /// Invariants: it has only committed frames, and none of an epoch after its own.
 public final class RunningClone implements AutoCloseable {
@@ -53,6 +54,14 @@ public final class RunningClone implements AutoCloseable {
   private static final long CHECKPOINT_INTERVAL_MS = 1_000;
   private static final long REDO_BYTES = 8L << 20;
 
+  /// What it may lack when writes are held for it.
+  private static final long NEAR_BYTES = 1 << 20;
+
+  /// What the child's first start may have to replay, while its clients wait.
+  private static final long LEAST_REPLAY_BYTES = 128 << 10;
+
+  private static final long MOST_REPLAY_BYTES = 16 << 20;
+
   private final Storage source;
   private final int epoch;
   private final LongSupplier committedSequence;
@@ -61,6 +70,8 @@ public final class RunningClone implements AutoCloseable {
   private final LogReader reader;
   private final Failure failure;
   private volatile long sequence;
+  private long allowedReplayBytes = LEAST_REPLAY_BYTES;
+  private CompletableFuture<?> checkpoint = CompletableFuture.completedFuture(true);
   private boolean isClosed;
 
   private RunningClone(
@@ -164,7 +175,22 @@ public final class RunningClone implements AutoCloseable {
   public boolean step() throws IOException {
     boolean isFed = feed(committedSequence.getAsLong());
     follower.apply();
+    shortenReplay();
     return isFed;
+  }
+
+  /// The allowance doubles with each checkpoint, because a busy source writes more than the least
+  /// while one runs.
+  private void shortenReplay() {
+    if (lagBytes() <= NEAR_BYTES && checkpoint.isDone() && replayBytes() > allowedReplayBytes) {
+      checkpoint = follower.storage().checkpoint();
+      allowedReplayBytes = Math.min(2 * allowedReplayBytes, MOST_REPLAY_BYTES);
+    }
+  }
+
+  /// Whether it lacks little, and a start on its files would replay little.
+  public boolean isNear() {
+    return lagBytes() <= NEAR_BYTES && checkpoint.isDone() && replayBytes() <= allowedReplayBytes;
   }
 
   /// The end of the last frame that it has.

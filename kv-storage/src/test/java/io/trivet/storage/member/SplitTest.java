@@ -109,6 +109,19 @@ final class SplitTest {
   }
 
   @Test
+  void cloneIsNearOnlyAfterItHasCheckpointedALongWal() throws IOException {
+    try (RunningClone clone = beginClone()) {
+      write(KEYS, 8_000);
+      assertThat(clone.lagBytes()).isGreaterThan(300_000);
+      while (clone.step() || !clone.isNear()) {
+        LockSupport.parkNanos(1_000_000); // until the test's timeout
+      }
+
+      assertThat(clone.replayBytes()).isLessThanOrEqualTo(256 << 10);
+    }
+  }
+
+  @Test
   void cloneTakesNothingUncommittedAndNothingOfALaterEpoch() throws IOException {
     try (RunningClone clone = beginClone()) {
       long before = committed.get();
