@@ -75,6 +75,10 @@ public final class Checkpointer {
 
   private static final int STRINGS_AT_ONCE = 4096;
 
+  /// From the commit of a frame that drops slots to the checkpoint that frees them. A split's child
+  /// starts on the same node meanwhile, and its clients would wait for the processor and the disk.
+  private static final long SETTLE_DELAY_NS = 1_000 * Clock.NS_PER_MS;
+
   private final CheckpointSource source;
   private final Residence residence;
   private final PatientStore store;
@@ -101,6 +105,8 @@ public final class Checkpointer {
 
   private Phase phase = Phase.BETWEEN;
   private long startedNs;
+  private boolean isSettleAwaited;
+  private long settleDueNs;
   private long nextRedo;
   private SlotSpan nextSlots = SlotSpan.ALL;
   private DatabaseMap databases = new DatabaseMap(0, List.of(), List.of());
@@ -296,9 +302,18 @@ public final class Checkpointer {
   private boolean isDue() {
     long unsaved = unsavedBytes();
     return requests.isWaiting()
-        || droppedSlots.isUnsettledAt(log.committedSequence())
+        || isSettleDue()
         || unsaved >= pace.dueBytes(options.redoBytes(), spareDiskBytes)
         || idleNs() == 0;
+  }
+
+  private boolean isSettleDue() {
+    boolean isUnsettled = droppedSlots.isUnsettledAt(log.committedSequence());
+    if (isUnsettled && !isSettleAwaited) {
+      settleDueNs = clock.monotonicNs() + SETTLE_DELAY_NS;
+    }
+    isSettleAwaited = isUnsettled;
+    return isUnsettled && clock.monotonicNs() - settleDueNs >= 0;
   }
 
   private Step begin() throws IOException {
@@ -322,6 +337,7 @@ public final class Checkpointer {
   /// that dropped them, and no cut brings them back.
   private void settleDroppedSlots() {
     DroppedSlots.Trim settled = droppedSlots.settle(nextRedo);
+    isSettleAwaited = false;
     nextSlots = settled.slots();
     nextRedo = Math.max(nextRedo, settled.sequence());
     storedSequence = Math.max(storedSequence, settled.sequence());

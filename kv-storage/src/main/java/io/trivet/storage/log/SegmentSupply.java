@@ -59,10 +59,13 @@ final class SegmentSupply {
     return supply;
   }
 
-  /// Makes the first file a small one. An epoch begins only when a file is ready, and a split's
-  /// child keeps its clients waiting until then.
+  /// Makes the first file a small one, and in a hurry. An epoch begins only when a file is ready,
+  /// and a split's child keeps its clients waiting until then.
   synchronized void startSmall() {
-    wantedBytes = Math.min(segmentBytes, SMALL_BYTES);
+    if (segmentBytes > SMALL_BYTES) {
+      wantedBytes = SMALL_BYTES;
+      hurriedFiles = 1;
+    }
   }
 
   /// A file that waits to become a segment.

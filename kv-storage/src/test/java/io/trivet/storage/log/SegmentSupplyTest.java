@@ -43,8 +43,10 @@ final class SegmentSupplyTest {
   }
 
   @Test
-  void onlyTheFirstFileIsSmallAfterASmallStart() throws IOException {
+  void onlyTheFirstFileIsSmallAndReservedAfterASmallStart() throws IOException {
     SegmentSupply large = new SegmentSupply(disk, 2 * SegmentSupply.SMALL_BYTES, () -> false);
+    List<String> calls = new ArrayList<>();
+    disk.onCall((operation, _) -> calls.add(operation));
     large.startSmall();
 
     large.prepare();
@@ -52,6 +54,7 @@ final class SegmentSupplyTest {
     assertThat(large.take(100).fileBytes()).isEqualTo(SegmentSupply.SMALL_BYTES);
     large.prepare();
     assertThat(large.take(100).fileBytes()).isEqualTo(2 * SegmentSupply.SMALL_BYTES);
+    assertThat(calls).containsOnlyOnce("reserve");
   }
 
   private long reservedOf(int files) throws IOException {

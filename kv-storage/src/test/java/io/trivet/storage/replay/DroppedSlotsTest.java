@@ -52,6 +52,18 @@ final class DroppedSlotsTest {
   }
 
   @Test
+  void tablesAreFreedASecondAfterTheCommitWithoutARequest() throws IOException {
+    try (SimTrimNode node = trimmed(1)) {
+      node.idle(5_000);
+      node.idle(999);
+      assertThat(node.droppedTables()).isPositive();
+
+      node.idle(1);
+      assertThat(node.droppedTables()).isZero();
+    }
+  }
+
+  @Test
   void rowsOfEveryKindAreDeletedWhereverACrashInterruptsThat() throws IOException {
     long seed = seedWithRowsOfEveryKind();
     long calls;

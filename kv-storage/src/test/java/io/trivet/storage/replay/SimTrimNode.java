@@ -165,6 +165,14 @@ final class SimTrimNode implements AutoCloseable {
     }
   }
 
+  /// Commits everything, lets time pass, and makes the steps that no interval and no size asks for.
+  void idle(long ms) throws IOException {
+    checkpointer.options(checkpointer.options().withIntervalMs(3_600_000).withRedoBytes(1 << 30));
+    committed = log().flush();
+    clock.advanceMs(ms);
+    while (checkpointer.step() == Checkpointer.Step.WORKED) {}
+  }
+
   void check() throws IOException {
     assertThat(kept()).isEqualTo(spans.lastEntry().getValue());
     try (KeyspaceTxn reader = keyspace().replay()) {
