@@ -77,10 +77,12 @@ final class AotTraining implements Callable<Integer> {
     kv("import", file, work, "--dir=" + directory.resolve("imported"));
   }
 
-  /// Three nodes in this process become a cluster.
+  /// Three nodes in this process become a cluster, which forwards commands and splits a shard.
+  /// Clients would otherwise wait while the first split loads its classes.
   private static void trainCluster(Path directory) throws IOException {
     int port = LocalPorts.freeRow(FIRST_PORT, NODES * PORTS_OF_A_NODE);
     List<String> create = new ArrayList<>(List.of("cluster", "create", "--yes", "--wait=600"));
+    create.add("--shards=2");
     List<Closeable> nodes = new ArrayList<>();
     try {
       for (int i = 0; i < NODES; i++) {
@@ -99,10 +101,22 @@ final class AotTraining implements Callable<Integer> {
                 "" + (own + PORTS_OF_A_NODE - 1)));
       }
       kv(create.toArray(new String[0]));
+      trainSplit(port);
     } finally {
       for (Closeable node : nodes) {
         node.close();
       }
+    }
+  }
+
+  /// On a busy machine a command may time out, which must not cost the rest of the training.
+  private static void trainSplit(int port) {
+    try {
+      bench(port, "--populate=2000", "--keys=2000", "--mix=get=50,set=50");
+      kv("cluster", "reshard", "127.0.0.1:" + port, "--shard=1", "--yes", "--timeout=30");
+      bench(port, "--keys=2000", "--mix=get=50,set=50");
+    } catch (IOException _) {
+      // The command has printed the reason.
     }
   }
 
