@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
 /// shard (ADR 0068). It shares the checkpoint's files by hard links and follows the committed log.
 /// It serves nobody and expires nothing.
 ///
-/// Use: [#begin], [#step] until it [#isNear], [#syncThrough] the end of the log while the
-/// source takes no writes, [#close], and then adopt or discard it with [CloneInstall]. If the
-/// source resumes instead, steps may go on. A clone that was closed or has failed is never resumed.
+/// Use: [#begin], [#step] until it [#isNear], [#syncThrough] the end of the log while the source
+/// takes no writes, [#close], and then adopt or discard it with [CloneInstall]. If the source
+/// resumes instead, steps may go on. A clone that was closed or has failed is never resumed.
 ///
 /// It checkpoints often, so that the child's start replays little. Its memory is a share of the
 /// node's budget, and it uses the node's block cache.
