@@ -101,7 +101,9 @@ public final class JRaftMapQuorum implements MapQuorum {
       Consumer<Throwable> onFailure)
       throws IOException {
     JRaftMapQuorum quorum = new JRaftMapQuorum(settings, port, adopted, onFailure);
-    if (Files.exists(settings.directory())) {
+    // Only a founder waits for others, and may be interrupted. A new keeper must not be: the map
+    // changes whenever another one gets its vote.
+    if (Files.exists(settings.directory()) || !settings.members().contains(settings.self())) {
       quorum.enter(random);
     } else {
       quorum.entering.execute(() -> quorum.enterAtLast(random));

@@ -68,6 +68,8 @@ final class KeeperChangeTest {
     ClusterMap moving = commit(0, first.edit().wantedKeepers(wanted).build());
     wanted.forEach(id -> start(moving, id));
     JRaftMapQuorum last = keepers.getLast();
+    ClusterMap further = moving.edit().keepers(ids.subList(0, 4)).build();
+    assertThat(last.follow(further)).as("it need not start again").isTrue();
     Await.until("replaced", () -> wanted.equals(last.actualKeepers()) && last.leader() != null);
 
     assertThat(keepers.get(ids.indexOf(last.leader())).isLeader()).isTrue();
