@@ -199,6 +199,7 @@ public final class GroupLog implements AutoCloseable {
       } else {
         disk.syncDirectory();
       }
+      supply.expectFailover();
       LogReceiver opened = new LogReceiver(this, publication, cache, bypass, room);
       receiver = opened;
       return opened;
@@ -730,11 +731,10 @@ public final class GroupLog implements AutoCloseable {
 
   /// Makes everything durable, for an epoch that begins behind it; returns its start.
   private long flushForEpoch() throws IOException {
-    if (supply.isWanting()) {
-      prepareSegment();
+    if (supply.isWanting() && (receiver == null || threads == null)) {
+      prepareSegment(); // a standby leaves it to its thread, since the new primary's writes wait
     }
-    flush();
-    long start = durableSequence();
+    long start = flush();
     Invariant.check(start == appendedSequence(), "epoch in the middle", start, appendedSequence());
     return start;
   }

@@ -68,6 +68,14 @@ final class SegmentSupply {
     }
   }
 
+  /// Only reserves the next large files. A move's planned failover comes right after the new copy
+  /// has begun to follow, and its fsyncs would wait behind the zeros.
+  synchronized void expectFailover() {
+    if (segmentBytes > SMALL_BYTES) {
+      hurriedFiles = Math.max(hurriedFiles, 2);
+    }
+  }
+
   /// A file that waits to become a segment.
   record Spare(DiskFile file, long fileBytes) {}
 

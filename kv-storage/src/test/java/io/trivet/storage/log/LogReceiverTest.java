@@ -12,10 +12,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// A standby's log takes the frames of its primary, and nothing else.
 class LogReceiverTest {
@@ -75,6 +78,45 @@ class LogReceiverTest {
     assertThat(standby.writtenSequence()).isZero();
     standby.endBatch();
     assertThat(standby.writtenSequence()).isEqualTo(10L * FRAME);
+  }
+
+  @Test
+  @Timeout(20)
+  void anEpochBeginsWhileTheNextSegmentIsBeingPrepared() throws IOException {
+    receiver.beginEpoch(3);
+    append(0, 1);
+    send(0, 1);
+    standby.flush();
+    CompletableFuture<Boolean> isPreparing = new CompletableFuture<>();
+    CompletableFuture<Boolean> mayFinish = new CompletableFuture<>();
+    disk.onCall((operation, _) -> {
+      if (operation.equals("preallocate")) {
+        isPreparing.complete(true);
+        mayFinish.completeOnTimeout(false, 10, TimeUnit.SECONDS).join();
+      }
+    });
+    standby.start(Thread.ofPlatform().daemon().factory(), () -> 0);
+    isPreparing.join();
+
+    receiver.beginEpoch(5);
+
+    assertThat(mayFinish.complete(true)).as("before the segment was ready").isTrue();
+    assertThat(standby.lastEpoch()).isEqualTo(5);
+  }
+
+  @Test
+  void newStandbyOnlyReservesItsFirstLargeSegments() throws IOException {
+    SimDisk empty = new SimDisk(new SplittableRandom(3));
+    List<String> calls = new ArrayList<>();
+    empty.onCall((operation, _) -> calls.add(operation));
+    LogOptions large = LogImage.OPTIONS.withSegmentBytes(2 * SegmentSupply.SMALL_BYTES);
+    try (GroupLog log = GroupLog.open(empty, large, 0, (s, e, w, a, n) -> {}, LogImage.DEAF)) {
+      log.setSyncPolicy(SyncPolicy.EVERYSEC);
+      log.receiver().close();
+      log.prepareSegment();
+    }
+
+    assertThat(calls).contains("reserve");
   }
 
   @Test
