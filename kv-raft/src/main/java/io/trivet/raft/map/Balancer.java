@@ -116,6 +116,7 @@ final class Balancer {
     long size = largestBytes == 0 ? 0 : Math.round((double) LARGEST_SHARD * bytes / largestBytes);
     List<NodeId> voters =
         shard.wanted().stream().filter(n -> shard.wantedRole(n) == VOTER).toList();
+    boolean losesCopy = !shard.wantedCopies().stream().allMatch(this::stays);
     List<Option> options = new ArrayList<>();
     for (MapNode node : eligible) {
       if (!isAllowed.test(node)) {
@@ -125,7 +126,8 @@ final class Balancer {
       if (role == COPY) {
         options.add(new Option(node, 0, false));
       } else if (NodeLoads.diskFor(bytes) <= up(node).freeDiskBytes()) {
-        long extra = role == NONE && !isApart(node, voters) ? EXTRA_MOVE : 0;
+        boolean needsNewVoter = role == NONE ? !isApart(node, voters) : losesCopy;
+        long extra = needsNewVoter ? EXTRA_MOVE : 0;
         options.add(new Option(node, MOVE + extra + size, shard.member(node.id()) == null));
       }
     }

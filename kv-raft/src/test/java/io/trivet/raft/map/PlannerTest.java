@@ -78,6 +78,16 @@ final class PlannerTest {
         .containsExactly(new Move.Primary(1, node(2)));
   }
 
+  @Test
+  void removedCopyGoesToAnEmptyNodeInOneMove() throws PlacementException {
+    SimCluster single = SimCluster.of(SampleMap.nodes("", "", ""), 1, 1);
+    single.add(4, "");
+
+    assertThat(single.run(planner -> planner.removeNode(node(1))).moves())
+        .map(Moves::target)
+        .containsExactly(node(4));
+  }
+
   private static NodeStatus.Up besideN3(int distance) {
     NodeStatus.Up up = machine("10.0.0.3");
     return new NodeStatus.Up(
