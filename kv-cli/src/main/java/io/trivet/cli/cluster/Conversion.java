@@ -3,7 +3,6 @@ package io.trivet.cli.cluster;
 import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.JsonObject;
 import io.trivet.cli.node.JsonOption;
-import io.trivet.cli.node.NodeInfo;
 import io.trivet.cli.node.Polling;
 import io.trivet.cli.resp.ServerAddress;
 import io.trivet.raft.NodeId;
@@ -84,7 +83,7 @@ record Conversion(ClientPort from, List<ClientPort> others, boolean isDryRun, Js
       out.println("The conversion is cancelled. Keep the configuration without cluster-enabled.");
       for (MapNode node : added(map)) {
         try {
-          release(node, map);
+          release(node, map, sources.getFirst());
           out.println(node.id() + " is stopping, and is empty when it starts again.");
         } catch (IOException e) {
           left.add(node.id().text());
@@ -117,11 +116,11 @@ record Conversion(ClientPort from, List<ClientPort> others, boolean isDryRun, Js
   }
 
   /// Stops a new node, and has it forget the map. It has the users of the node with the data.
-  private void release(MapNode node, ClusterMap map) throws IOException {
+  private void release(MapNode node, ClusterMap map, ConversionNode source) throws IOException {
     ClientPort port =
         new ClientPort(
             new ServerAddress(node.client().host(), node.client().port()),
-            from.login().forAddressesOf(() -> NodeInfo.ask(from)));
+            from.login().withTlsDistance(source.field("tls-distance")));
     ConversionNode added = ConversionNode.ask(port, node.id());
     ClusterMap own = added.map();
     if (own == null || !own.clusterId().equals(map.clusterId())) {

@@ -231,7 +231,7 @@ record ConversionPlan(
     List<ConversionNode> restarts = restarts();
     if (!restarts.isEmpty()) {
       lines.add(
-          "The data (%s) becomes shard 1; %s will be sent to new copies."
+          "The data (%s on disk) becomes shard 1; at most %s will be sent to new copies."
               .formatted(
                   Amounts.bytes((double) dataBytes()), Amounts.bytes((double) transferBytes())));
       lines.add(

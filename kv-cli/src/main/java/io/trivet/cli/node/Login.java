@@ -87,8 +87,13 @@ public record Login(
     if (tls == null) {
       return this;
     }
-    String distance = info.get().field(NodeInfo.TLS_DISTANCE);
-    return distance.matches("-?\\d{1,5}")
+    return withTlsDistance(info.get().field(NodeInfo.TLS_DISTANCE));
+  }
+
+  /// The same for a map's addresses, given a node's distance between its two kinds of ports. It has
+  /// no effect in plain text, or if it is no number.
+  public Login withTlsDistance(String distance) {
+    return tls != null && distance.matches("-?\\d{1,5}")
         ? new Login(user, password, renames, tls, Integer.parseInt(distance), timeoutMs, clientName)
         : this;
   }
