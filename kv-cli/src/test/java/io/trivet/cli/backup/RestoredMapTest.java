@@ -3,7 +3,9 @@ package io.trivet.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapShard;
 import io.trivet.raft.map.MapText;
 import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.image.ImageManifest;
@@ -58,6 +60,20 @@ final class RestoredMapTest {
     assertThat(map.shards())
         .extracting(shard -> shard.range().toString())
         .containsExactly("0-8191", "8192-16383");
+  }
+
+  /// A copy with data bootstraps its shard only if no copy before it awaits data.
+  @Test
+  void copyThatGetsTheDataIsListedFirst() throws IOException {
+    ClusterMap split = splitTwice();
+    MapShard rebalanced = split.shard(1).withPreferred(new NodeId("b"));
+    String archived = MapText.encode(split.edit().put(rebalanced).build());
+
+    ClusterMap map = restored(archived, new Copy(1, null), new Copy(2, null));
+
+    MapShard stored = SlotCoverage.decode(MapText.encode(map)).shard(1);
+    assertThat(stored.preferred()).hasToString("b");
+    assertThat(stored.copies()).hasToString("[b, a]");
   }
 
   @Test

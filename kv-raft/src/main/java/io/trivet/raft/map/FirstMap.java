@@ -4,6 +4,7 @@ import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.SlotRange;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -149,16 +150,23 @@ public final class FirstMap {
     return listedAncestor(map, parent, parents);
   }
 
+  /// The preferred primary has the data, and must be listed first: it would not bootstrap the shard
+  /// ahead of a copy that awaits data.
   private static MapShard founding(
       MapShard model, int number, String groupId, List<SlotRange> slots) {
+    NodeId primary = model.wantedPrimary();
+    List<MapMember> placement =
+        model.placementAsWanted().stream()
+            .sorted(Comparator.comparing(member -> !member.node().equals(primary)))
+            .toList();
     return new MapShard(
         number,
         groupId,
         slots,
         MapShard.State.FOUNDING,
         0,
-        model.placementAsWanted(),
-        model.wantedPrimary(),
+        placement,
+        primary,
         MapShard.Versions.FIRST);
   }
 
