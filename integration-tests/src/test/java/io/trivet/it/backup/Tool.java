@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.cli.backup.Backup;
 import io.trivet.cli.backup.Restore;
 import io.trivet.cli.doctor.Doctor;
+import io.trivet.cli.export.Export;
 import io.trivet.cli.importing.Import;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -12,8 +13,8 @@ import java.io.StringWriter;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/// `kv backup`, `kv restore`, `kv import` or `kv doctor`, run to its end without a process of its
-/// own.
+/// `kv backup`, `kv restore`, `kv export`, `kv import` or `kv doctor`, run to its end without a
+/// process of its own.
 ///
 /// @param output all it printed
 record Tool(int exitCode, String output) {
@@ -25,6 +26,10 @@ record Tool(int exitCode, String output) {
   /// The page of `kv doctor`.
   static String doctor(String address) {
     return run(new Doctor(), address).output();
+  }
+
+  static Tool export(Object... words) {
+    return run(new Export(), words);
   }
 
   static Tool importing(Object... words) {
