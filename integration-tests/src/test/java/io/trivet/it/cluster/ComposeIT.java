@@ -39,10 +39,10 @@ final class ComposeIT {
           project.run("start", "n2");
           awaitHealthy(project);
           load.awaitMore(2_000);
-          assertThat(load.lost()).isEmpty();
 
           addFourthNode(project);
           load.awaitMore(2_000);
+          assertThat(load.lost()).isEmpty();
 
           project.run("down");
           up(project);
