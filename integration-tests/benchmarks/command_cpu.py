@@ -14,6 +14,7 @@ from harness import KV, Cluster, Failure, call, find, spread, table
 
 KEYS = 100_000
 LEAST_REQUESTS = 2_000
+HEADER = ["Load", "This build", "The release", "Ratio"]
 
 # A cluster of three shards has the tag b in shard 1, whose primary is on n1, and c in shard 2, on n2.
 LOCAL, FORWARDED = "{b}", "{c}"
@@ -23,7 +24,7 @@ class Build:
     """The running servers of one build. Clients use the first."""
 
     def __init__(self, servers):
-        self.port = servers[0].port
+        self.ports = [server.port for server in servers]
         self.pids = [server.process.pid for server in servers]
 
     def threads(self):
@@ -43,24 +44,34 @@ class Build:
                     used[thread] = int((thread / "schedstat").read_text().split()[0])
         return used
 
+    def checkpoint(self):
+        for port in self.ports:
+            call(port, "save")
+
     def start_load(self, command, tag, pipeline, requests, core):
         arguments = [command, f"{tag}key:__rand_int__", *(["v" * 64] if command == "SET" else [])]
-        load = ["taskset", "-c", core, "redis-benchmark", "-p", self.port, "-q", "-r", KEYS, "-P", pipeline, "-n", requests, *arguments]
+        load = ["taskset", "-c", core, "redis-benchmark", "-p", self.ports[0], "-q", "-r", KEYS, "-P", pipeline, "-n", requests, *arguments]
         return subprocess.Popen(list(map(str, load)), stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
 
 
-def load_both(builds, *load):
-    """Sends the same requests to both builds, and returns the nanoseconds of CPU that each has used."""
+def load_both(builds, command, *load):
+    """Sends the same requests to both builds, and returns the nanoseconds of CPU that each has used.
+
+    SETs end with a checkpoint. Left to its timer, it would fall into a different turn in each build.
+    """
     before = [build.cpu_ns() for build in builds]
     with contextlib.ExitStack() as stack:
         clients = []
         for build in builds:
-            clients.append(stack.enter_context(build.start_load(*load)))
+            clients.append(stack.enter_context(build.start_load(command, *load)))
             stack.callback(clients[-1].kill)
         for client in clients:
             errors = client.communicate()[1]
             if client.returncode:
                 raise Failure(f"redis-benchmark failed: {errors}")
+    if command == "SET":
+        for build in builds:
+            build.checkpoint()
     return [sum(ns - earlier.get(thread, 0) for thread, ns in build.cpu_ns().items()) for build, earlier in zip(builds, before)]
 
 
@@ -92,26 +103,17 @@ def compare(section, arguments, builds, tags):
     return rows
 
 
-def launchers(arguments):
-    if not arguments.released:
-        raise Failure("the sections cpu-single and cpu-node-port need --released")
-    return [KV, arguments.released]
-
-
-HEADER = ["Load", "This build", "The release", "Ratio"]
-
-
 def single_node(section, arguments):
-    builds = [Build([section.server(kv, "server", "--metrics-port", 0)]) for kv in launchers(arguments)]
+    builds = [Build([section.server(kv, "server", "--metrics-port", 0)]) for kv in (KV, arguments.released)]
     return table("CPU per operation of a single node:", HEADER, compare(section, arguments, builds, {"": ""}))
 
 
 def node_port(section, arguments):
     builds = []
-    for kv in launchers(arguments):
+    for kv in (KV, arguments.released):
         cluster = Cluster(section, kv=kv)
         cluster.create("--shards", 3)
         builds.append(Build(list(cluster.nodes.values())))
-        find("^master\n", call(builds[-1].port + 1, "role"))
+        find("^master\n", call(builds[-1].ports[0] + 1, "role"))
     rows = compare(section, arguments, builds, {" of local keys": LOCAL, " of forwarded keys": FORWARDED})
     return table("CPU of all three nodes per operation through a node port:", HEADER, rows)

@@ -6,6 +6,7 @@ import itertools
 import os
 import statistics
 import subprocess
+import sys
 import time
 from datetime import datetime
 from pathlib import Path
@@ -19,6 +20,7 @@ VALUE_BYTES = 1_000
 BATCH_KEYS = 1_000
 POLL_SECONDS = 0.05
 MOVE_SECONDS = 600
+IDLE_CORES = 0.25
 
 
 # Data
@@ -52,9 +54,12 @@ def wait_until_idle(servers):
         before = sum(map(cpu_seconds, pids))
         time.sleep(1)
         has_children = any(Path(f"/proc/{pid}/task/{pid}/children").read_text() for pid in pids)
-        return sum(map(cpu_seconds, pids)) - before < 0.05 * len(pids) and not has_children
+        return sum(map(cpu_seconds, pids)) - before < IDLE_CORES and not has_children
 
-    wait_until("idle servers", is_idle)
+    try:
+        wait_until("idle servers", is_idle)
+    except Failure as failure:
+        print(f"{failure}; measuring all the same", file=sys.stderr)
 
 
 def wait_for_move(is_done, poll_seconds=POLL_SECONDS):
@@ -161,8 +166,6 @@ class Valkey:
 
 
 def move_time(section, arguments):
-    if not arguments.valkey:
-        raise Failure("move-time needs --valkey")
     megabytes = arguments.megabytes or section.size(1_000, 20)
     shard = Shard(section, "--transfer-rate", 0)
     valkey = Valkey(section, arguments.valkey)
