@@ -14,18 +14,19 @@ import org.jspecify.annotations.Nullable;
 /// Follows the nodes' logs until one announces a step of a move or a split. Some steps last only
 /// milliseconds, which no request to a node could catch.
 ///
-/// Threads: the test thread; any for [#isWaiting].
+/// Threads: the test thread; any for [#isWaiting] and [#expectStep].
 final class Aim {
   private static final long LOOK_MS = 3;
 
   /// From the first step that is seen; after that any step will do.
-  private static final long INSISTS_FOR_NS = TimeUnit.SECONDS.toNanos(4);
+  private static final long INSISTS_FOR_NS = TimeUnit.SECONDS.toNanos(3);
 
   private static final long GIVES_UP_AFTER_NS = TimeUnit.SECONDS.toNanos(10);
 
   private final List<Member> members;
   private final Map<Member, Long> positions = new HashMap<>();
   private volatile boolean isWaiting;
+  private volatile long givesUpNs;
 
   /// A step, and the number of the member that takes it.
   record Hit(ChangeStep step, int member) {}
@@ -39,14 +40,19 @@ final class Aim {
     return isWaiting;
   }
 
+  /// A change has just begun, so the wait for a step starts again.
+  void expectStep() {
+    givesUpNs = System.nanoTime() + GIVES_UP_AFTER_NS;
+  }
+
   /// Waits for a step, if possible one of these. Null if none is taken for long.
   @Nullable Hit await(Set<ChangeStep> wanted) throws InterruptedException {
     members.forEach(member -> positions.put(member, member.logFile().toFile().length()));
+    expectStep();
     isWaiting = true;
     try {
-      long beginNs = System.nanoTime();
-      long insistsUntilNs = beginNs + GIVES_UP_AFTER_NS;
-      while (System.nanoTime() - beginNs < GIVES_UP_AFTER_NS) {
+      long insistsUntilNs = Long.MAX_VALUE;
+      while (System.nanoTime() < givesUpNs) {
         for (Member member : members) {
           String lines = newLines(member);
           for (ChangeStep step : ChangeStep.values()) {

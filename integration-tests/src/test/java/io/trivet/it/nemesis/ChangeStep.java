@@ -3,28 +3,27 @@ package io.trivet.it.nemesis;
 import io.trivet.raft.map.ClusterMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// A step of a move or a split at which a fault is aimed, and the log line that announces it.
 enum ChangeStep {
-  ENLISTMENT(false, "adding a member|giving a voter a copy"),
+  ENLISTMENT(false, "adding a member node=", "giving a voter a copy"),
   TRANSFER(false, "checkpoint copied"),
   VOTE_CHANGE(false, "changing the Raft membership"),
   HAND_OVER(false, "releasing the primary role for a planned failover"),
-  RETIREMENT(false, "removing a member|making a copy a voter"),
+  RETIREMENT(false, "removing a member node=", "making a copy a voter"),
   CLONING(true, "cloning for a split child"),
   HOLD(true, "holding commands for a split"),
   PROPOSAL(true, "releasing the primary role for a split"),
-  ADOPTION(true, "adopting the clone"),
+  ADOPTION(true, "the clone of a split shard="),
   TRIM(true, "data trimmed");
 
   private final boolean isOfSplit;
-  private final Pattern line;
+  private final List<String> messages;
 
-  ChangeStep(boolean isOfSplit, String line) {
+  ChangeStep(boolean isOfSplit, String... messages) {
     this.isOfSplit = isOfSplit;
-    this.line = Pattern.compile(line);
+    this.messages = List.of(messages);
   }
 
   /// The steps of splits, or those of moves.
@@ -36,9 +35,14 @@ enum ChangeStep {
     return isOfSplit;
   }
 
+  /// Parts of the server's messages.
+  List<String> messages() {
+    return messages;
+  }
+
   /// Whether these lines of a log announce it.
   boolean isIn(String lines) {
-    return line.matcher(lines).find();
+    return messages.stream().anyMatch(lines::contains);
   }
 
   /// Whether the map has an open change of its kind. A resync or a failover may be part of none.

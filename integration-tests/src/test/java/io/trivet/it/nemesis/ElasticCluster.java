@@ -89,7 +89,7 @@ final class ElasticCluster implements Target {
 
   @Override
   public String name() {
-    return "%s, from %d nodes and %d copies".formatted(cluster.name(), firstNodes, firstCopies);
+    return "%s, from %d nodes, copies %d".formatted(cluster.name(), firstNodes, firstCopies);
   }
 
   @Override

@@ -251,6 +251,7 @@ final class Operator {
         if (!scene.lose(member)) {
           member.unpark();
         }
+        aim.expectStep();
       }
     });
     return member.isParked();
@@ -277,6 +278,7 @@ final class Operator {
   private OptionalLong begin(List<String> request) throws InterruptedException {
     OptionalLong id = requests.apply(request);
     if (id.isPresent()) {
+      aim.expectStep();
       await("the map of " + request.getFirst(), () -> cluster.map().version() >= id.getAsLong());
     }
     return id;
