@@ -8,6 +8,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.unix.UnixChannel;
 import io.trivet.raft.SlotRange;
+import io.trivet.raft.peer.SocketText;
 import io.trivet.server.command.Answer;
 import io.trivet.server.dispatch.Client;
 import io.trivet.server.dispatch.Dispatcher;
@@ -30,6 +31,7 @@ import io.trivet.server.session.Outbox;
 import io.trivet.server.session.Session;
 import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.thread.ThreadRoots;
+import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ConnectionType;
 import java.io.IOException;
 import java.util.Objects;
@@ -39,6 +41,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// One client's socket: decodes in place what arrives, has it executed, and sends what may leave.
 ///
@@ -55,6 +59,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: its event loop.
 final class Connection extends ChannelInboundHandlerAdapter implements Client, Outbox.Sender {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
   /// What is read ahead while the node is busy with a request.
   private static final int READ_AHEAD_BYTES = 1 << 20;
@@ -607,6 +613,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
       isExecuting = false; // and another member may let the client wait
     }
     if (isExecuting || (outbox.holdsData() && !isAnswering)) {
+      if (entrance == Entrance.PEER) {
+        ClusterAccess cluster = session.server().cluster();
+        LOG.warn(
+            "this member no longer serves, and closes a forwarding connection with commands"
+                + " outstanding; its writes get INDOUBT shard={} remote={}",
+            cluster == null ? 0 : cluster.shard(),
+            SocketText.of(channel.remoteAddress()));
+      }
       abort();
     } else if (!isClosing) {
       session.reply(Reply.error(ErrorText.CLUSTER_DOWN), 0);

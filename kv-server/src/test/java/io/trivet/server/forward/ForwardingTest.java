@@ -2,6 +2,9 @@ package io.trivet.server.forward;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.trivet.server.redis.RedisTalk;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
@@ -22,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 /// A client that knows nothing of the cluster, on the port of one of its nodes.
 @Timeout(60)
@@ -159,6 +163,26 @@ final class ForwardingTest {
     requests.add("GETRANGE " + key + " 0 -99");
     assertThat(client.askAll(requests))
         .containsExactly("first", "second", IN_DOUBT, IN_DOUBT, "(nil)", "");
+  }
+
+  @Test
+  void aWriteThatIsLeftInDoubtIsLogged() throws IOException {
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    Logger logger = (Logger) LoggerFactory.getLogger(Lane.class);
+    log.start();
+    logger.addAppender(log);
+    try {
+      members.replaceOnce(2, 2, "", "INCR");
+      assertThat(client.ask("INCR", members.key(2, 1))).isEqualTo(IN_DOUBT);
+      assertThat(client.ask("PING")).isEqualTo("PONG"); // the event loop has come round
+    } finally {
+      logger.detachAppender(log);
+    }
+    assertThat(log.list)
+        .singleElement()
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .asString()
+        .contains("INDOUBT target=shard-2 clients=1");
   }
 
   @Test
