@@ -120,6 +120,7 @@ final class GrowAndShrinkIT {
       }
     }
     softly.check(this::assertNoLeftovers);
+    softly.assertThat(cluster.logs().lines().filter(line -> line.contains(" ERROR "))).isEmpty();
     softly.assertAll();
   }
 
