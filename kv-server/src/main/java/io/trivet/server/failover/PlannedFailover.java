@@ -47,6 +47,10 @@ final class PlannedFailover implements FailoverControl {
   /// command would then write beyond the sequence that the step names.
   private static final long STEP_HOLD_MS = 60_000;
 
+  /// How long beyond the timeout commands stay held for a successor, unless the attempt or the
+  /// epoch ends before. A write that ran after the release would be in doubt.
+  private static final long RELEASE_HOLD_MS = 5_000;
+
   private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final String IN_FLIGHT = "earlier commands are still in flight";
   private static final String NO_LONGER_PRIMARY = "this node is no longer the primary";
@@ -192,7 +196,7 @@ final class PlannedFailover implements FailoverControl {
     if (stage == GroupFacts.Failover.WAITING_FOR_STANDBY) {
       held = scope;
       long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - group.nowNs());
-      clients.pause(scope, plan instanceof Step ? STEP_HOLD_MS : leftMs);
+      clients.pause(scope, plan instanceof Step ? STEP_HOLD_MS : leftMs + RELEASE_HOLD_MS);
       answers.begin();
     }
   }

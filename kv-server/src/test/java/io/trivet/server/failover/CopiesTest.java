@@ -10,6 +10,7 @@ import io.trivet.raft.WritePolicy;
 import io.trivet.raft.agent.HandOver;
 import io.trivet.server.replication.Transfers;
 import io.trivet.server.view.FailoverControl;
+import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.VerifyControl;
 import io.trivet.storage.log.GroupLog;
 import java.io.IOException;
@@ -56,6 +57,28 @@ final class CopiesTest {
             assertThat(scene.config().primary()).isEqualTo(named);
             scene.awaitAllInSync();
           }
+        });
+  }
+
+  @Test
+  void plannedFailoverHoldsCommandsBeyondItsTimeoutOnceItReleases() {
+    SimScene.play(
+        CopiesTest.class,
+        2,
+        scene -> {
+          SimServer primary = scene.primary();
+          var _ = primary.access().failovers().begin(new FailoverControl.Request(null, 400, false));
+          scene.simulation.await(
+              MS / 100,
+              400 * MS,
+              () -> primary.access().facts().failover() == GroupFacts.Failover.HANDING_OVER,
+              () -> "no release");
+
+          primary.machine().pause(600 * MS);
+          scene.simulation.pass(500 * MS);
+
+          assertThat(primary.service().isPaused()).isTrue();
+          scene.await("the end of the hold", () -> !primary.service().isPaused());
         });
   }
 
