@@ -70,7 +70,7 @@ final class ReconcilerTest {
     raiseFloor();
   }
 
-  /// Trap 13. Nothing else makes these members connect while their leader lives.
+  /// Trap 14. Nothing else makes these members connect while their leader lives.
   @Test
   void followersConnectToANewVoterBeforeTheLeadershipMoves() throws Exception {
     peers.lead(0);
