@@ -43,9 +43,10 @@ import org.junit.jupiter.api.io.TempDir;
 /// failure keeps the nodes' logs and data.
 @Tag("clients")
 final class GrowAndShrinkIT {
-  /// Longer than the defaults, or a busy machine would add elections and unplanned failovers.
+  /// Longer than the defaults, or a busy machine would add lapsed leases, elections and failovers.
   private static final List<String> TIMEOUTS =
-      List.of("--group-promise-ms=5000", "--group-election-timeout-ms=1000");
+      List.of(
+          "--group-lease-ms=2000", "--group-promise-ms=5000", "--group-election-timeout-ms=1000");
 
   private static final List<Integer> LAST_NODES = List.of(4, 5, 6);
 
