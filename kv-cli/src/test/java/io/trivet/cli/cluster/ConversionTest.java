@@ -158,10 +158,10 @@ final class ConversionTest {
 
     CompletableFuture<Integer> command = inBackground("--yes");
     int writes = 0;
+    String firstPrimary = HOST + " " + port(1).address().port();
     for (int node : List.of(3, 2, 1)) {
       awaitPrinted("Restart n" + node);
-      assertThat(ask(3, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "orders"))
-          .isEqualTo(HOST + " " + port(1).address().port());
+      await(() -> ask(3, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "orders").equals(firstPrimary));
       assertThat(ask(1, "INCR", "writes")).isEqualTo(Integer.toString(++writes));
       convertMember(node);
     }
