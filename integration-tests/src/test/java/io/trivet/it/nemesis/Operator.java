@@ -35,6 +35,7 @@ final class Operator {
   /// With more, the clients' few keys leave a shard without writes for long.
   private static final int ENOUGH_SHARDS = 4;
 
+  private static final long WHOLE_WITHIN_NS = TimeUnit.SECONDS.toNanos(15);
   private static final long OFFERS_WITHIN_NS = TimeUnit.SECONDS.toNanos(30);
 
   /// Counts from the end of the faults.
@@ -247,7 +248,7 @@ final class Operator {
   /// Says whether the node is lost now: not if a shard could not do without it.
   private boolean lose(Member member) throws InterruptedException {
     inTurn(() -> {
-      if (!isStopped && cluster.isSettled() && cluster.isRedundant() && scene.health().isWhole()) {
+      if (becomesWhole()) {
         if (!scene.lose(member)) {
           member.unpark();
         }
@@ -255,6 +256,20 @@ final class Operator {
       }
     });
     return member.isParked();
+  }
+
+  /// The last fault's victim may still be catching up.
+  private boolean becomesWhole() throws InterruptedException {
+    long endNs = System.nanoTime() + WHOLE_WITHIN_NS;
+    while (!isStopped
+        && System.nanoTime() < endNs
+        && cluster.shards().stream().allMatch(shard -> cluster.copies(shard) > 1)) {
+      if (cluster.isSettled() && scene.health().isWhole() && cluster.isRedundant()) {
+        return true;
+      }
+      Nemesis.last(4 * LOOK_MS);
+    }
+    return false;
   }
 
   private void bringBack(Member member) throws InterruptedException {
