@@ -8,7 +8,6 @@ import io.trivet.storage.log.EpochTable;
 import io.trivet.storage.member.CloneInstall;
 import io.trivet.storage.member.DataDirectory;
 import io.trivet.storage.platform.BootId;
-import io.trivet.storage.snapshot.RunningClone;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -18,7 +17,7 @@ import java.util.UUID;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// The copy that a [RunningClone] becomes in the child shard of a split (ADR 0068). Its identity is
+/// The copy that a running clone becomes in the child shard of a split (ADR 0068). Its identity is
 /// drawn before the split is decided, because the decision names it.
 ///
 /// ```
