@@ -45,6 +45,7 @@ final class LocalClusterTest {
     cluster().stop();
   }
 
+  @Tag("servers")
   @Test
   void nodeThatIsKilledAndLosesItsDiskTakesNothingWithItAndIsBroughtBack() throws IOException {
     cluster().awaitWhole();
