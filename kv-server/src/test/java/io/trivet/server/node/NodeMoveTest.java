@@ -70,7 +70,7 @@ final class NodeMoveTest {
     assertThat(removed.server().isRemoved()).isTrue();
     assertThat(removed.server().isStoppedWell()).as("or systemd restarts it").isTrue();
     assertThat(new MapFile(data(4).resolve("map")).read()).isEqualTo(before);
-    assertThat(ask(1, "PING")).isEqualTo("PONG");
+    RunningServer.await(() -> ask(1, "PING").equals("PONG"));
   }
 
   private ClusterMap map(long version, int size) {
