@@ -40,6 +40,10 @@ final class RosterDriver {
   private RaftMembership membership = RaftMembership.UNKNOWN;
   private @Nullable RosterStep step;
   private @Nullable RosterStatus status;
+
+  /// Whether the step is `Done`, which only another configuration or intent changes.
+  private boolean isDone;
+
   private @Nullable Member preferred;
   private long preferredSinceNs;
   private long fourVotesSinceNs;
@@ -67,12 +71,14 @@ final class RosterDriver {
       grantNotBeforeNs = nowNs + STALL_NS;
     }
     config = newer;
+    isDone = false;
     watchPreferred(nowNs);
   }
 
   /// The newest intent that this node knows.
   void intend(ShardIntent newest) {
     intent = newest;
+    isDone = false;
     watchPreferred(world.scheduler().nowNs());
   }
 
@@ -90,20 +96,27 @@ final class RosterDriver {
     if (wanted == null || isStarting) {
       return null;
     }
+    RosterStep next = isDone ? Objects.requireNonNull(step) : decide(wanted, nowNs);
+    ShardState shard = config.shard();
+    if (shard != null) {
+      long inSyncMs = preferred == null ? 0 : (nowNs - preferredSinceNs) / AgentTimes.ns(1);
+      boolean isSettled = isDone || isSettled(shard.roster());
+      status = new RosterStatus(shard, isSettled, next, inSyncMs, config.at().version());
+    }
+    return next;
+  }
+
+  private RosterStep decide(ShardIntent wanted, long nowNs) {
     ShardState shard = config.shard();
     if (shard != null && !isSettled(shard.roster())) {
       membership = world.quorum().membership();
     }
     RosterStep next = RosterRule.next(config, wanted, progress(wanted, nowNs));
+    isDone = next instanceof RosterStep.Done;
     if (!next.equals(step)) {
       step = next;
       LOG.atLevel(RosterStepText.isRoutine(next) ? Level.DEBUG : Level.INFO)
           .log("{} config={} map={}", RosterStepText.of(next), config.at(), wanted.mapVersion());
-    }
-    if (shard != null) {
-      long inSyncMs = preferred == null ? 0 : (nowNs - preferredSinceNs) / AgentTimes.ns(1);
-      status =
-          new RosterStatus(shard, isSettled(shard.roster()), next, inSyncMs, config.at().version());
     }
     return next;
   }
