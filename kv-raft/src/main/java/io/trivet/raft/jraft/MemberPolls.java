@@ -22,6 +22,10 @@ final class MemberPolls {
   private static final int ANSWER_MS = 1_000;
   private static final long FRESH_NS = TimeUnit.SECONDS.toNanos(2);
 
+  /// A member that has caught up is asked less often. The leader polls for as long as a copy is
+  /// being transferred, and many times a second.
+  private static final long CAUGHT_UP_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
   private final Message question;
   private final NettyRpcClient peers;
   private final Executor thread;
@@ -37,7 +41,7 @@ final class MemberPolls {
     this.thread = thread;
   }
 
-  /// Asks these members again, and returns the recent answers that they gave before.
+  /// Asks these members again where that is due, and returns the recent answers that they gave before.
   ///
   /// A member of a quorum that was lost and rebuilt is left out until it has a new generation
   /// ([ProgressExchange]), because its log is of another history.
@@ -50,14 +54,18 @@ final class MemberPolls {
     List<Report> reports = new ArrayList<>();
     for (PeerAddress member : members) {
       Answer answer = answers.get(member.node());
+      boolean isDue = true;
       if (answer != null && !Salvage.isRebuiltBetween(answer.progress().term(), own.term())) {
         MemberProgress theirs = answer.progress();
         boolean isCaughtUp =
             theirs.applied() >= neededIndex
                 && theirs.stored() >= Math.max(neededIndex, answer.leaderApplied());
         reports.add(new Report(member.withGeneration(theirs.generation()), isCaughtUp));
+        isDue = !isCaughtUp || nowNs - answer.askedNs() >= CAUGHT_UP_NS;
       }
-      ask(member, own.applied(), nowNs);
+      if (isDue) {
+        ask(member, own.applied(), nowNs);
+      }
     }
     return reports;
   }
