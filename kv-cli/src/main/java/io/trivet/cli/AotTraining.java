@@ -77,31 +77,23 @@ final class AotTraining implements Callable<Integer> {
     kv("import", file, work, "--dir=" + directory.resolve("imported"));
   }
 
-  /// Three nodes in this process become a cluster, which forwards commands and splits a shard.
-  /// Clients would otherwise wait while the first split loads its classes.
+  /// Three nodes in this process become a cluster, which forwards commands, splits a shard and
+  /// moves members to a fourth node. Clients would otherwise wait while the first split or move
+  /// loads its classes.
   private static void trainCluster(Path directory) throws IOException {
-    int port = LocalPorts.freeRow(FIRST_PORT, NODES * PORTS_OF_A_NODE);
+    int port = LocalPorts.freeRow(FIRST_PORT, (NODES + 1) * PORTS_OF_A_NODE);
     List<String> create = new ArrayList<>(List.of("cluster", "create", "--yes", "--wait=600"));
     create.add("--shards=2");
     List<Closeable> nodes = new ArrayList<>();
     try {
+      for (int i = 0; i <= NODES; i++) {
+        nodes.add(startClusterNode(i, port + i * PORTS_OF_A_NODE, directory));
+      }
       for (int i = 0; i < NODES; i++) {
-        int own = port + i * PORTS_OF_A_NODE;
-        String id = LocalNodes.id(i);
-        create.add("127.0.0.1:" + own);
-        nodes.add(
-            start(
-                own,
-                directory.resolve(id),
-                "--cluster-enabled",
-                "yes",
-                "--node-id",
-                id,
-                "--cluster-port",
-                "" + (own + PORTS_OF_A_NODE - 1)));
+        create.add("127.0.0.1:" + (port + i * PORTS_OF_A_NODE));
       }
       kv(create.toArray(new String[0]));
-      trainSplit(port);
+      trainChanges(port, "127.0.0.1:" + (port + NODES * PORTS_OF_A_NODE));
     } finally {
       for (Closeable node : nodes) {
         node.close();
@@ -109,11 +101,31 @@ final class AotTraining implements Callable<Integer> {
     }
   }
 
+  private static Closeable startClusterNode(int index, int port, Path directory)
+      throws IOException {
+    String id = LocalNodes.id(index);
+    return start(
+        port,
+        directory.resolve(id),
+        "--cluster-enabled",
+        "yes",
+        "--node-id",
+        id,
+        "--shard-ports",
+        "" + (PORTS_OF_A_NODE - 2),
+        "--cluster-port",
+        "" + (port + PORTS_OF_A_NODE - 1));
+  }
+
   /// On a busy machine a command may time out, which must not cost the rest of the training.
-  private static void trainSplit(int port) {
+  private static void trainChanges(int port, String newNode) {
+    String node = "127.0.0.1:" + port;
     try {
       bench(port, "--populate=2000", "--keys=2000", "--mix=get=50,set=50");
-      kv("cluster", "reshard", "127.0.0.1:" + port, "--shard=1", "--yes", "--timeout=30");
+      kv("cluster", "reshard", node, "--shard=1", "--yes", "--timeout=30");
+      kv("cluster", "add-node", newNode, node, "--yes", "--timeout=30");
+      kv("cluster", "rebalance", node, "--yes", "--timeout=30");
+      kv("cluster", "failover", node, "--shard=1");
       bench(port, "--keys=2000", "--mix=get=50,set=50");
     } catch (IOException _) {
       // The command has printed the reason.
