@@ -8,6 +8,7 @@ import re
 import signal
 import socket
 import subprocess
+import sys
 import tempfile
 import time
 from pathlib import Path
@@ -17,6 +18,7 @@ ROOT = HERE.parent.parent
 KV = os.environ.get("KV", str(ROOT / "kv"))
 WAIT_SECONDS = 120
 SHARD_PORTS = 16
+IDLE_CORES = 0.25
 
 
 class Failure(Exception):
@@ -84,6 +86,22 @@ def resident_bytes(pid):
 def cpu_seconds(pid):
     fields = Path(f"/proc/{pid}/stat").read_text().rsplit(") ", 1)[1].split()
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+
+def wait_until_idle(servers):
+    """Waits for the end of compactions, AOF rewrites and JIT compilation, which would disturb a measurement."""
+    pids = [server.process.pid for server in servers if server.process.poll() is None]
+
+    def is_idle():
+        before = sum(map(cpu_seconds, pids))
+        time.sleep(1)
+        has_children = any(Path(f"/proc/{pid}/task/{pid}/children").read_text() for pid in pids)
+        return sum(map(cpu_seconds, pids)) - before < IDLE_CORES and not has_children
+
+    try:
+        wait_until("idle servers", is_idle)
+    except Failure as failure:
+        print(f"{failure}; measuring all the same", file=sys.stderr)
 
 
 class Server:

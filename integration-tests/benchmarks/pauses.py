@@ -11,7 +11,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime
 
-from harness import WAIT_SECONDS, Cluster, Failure, table
+from harness import WAIT_SECONDS, Cluster, Failure, bench, table, wait_until_idle
 
 SLOTS = 16_384
 RANGES = 8
@@ -129,25 +129,35 @@ def fill(port, slots, keys):
         raise Failure(f"cannot fill the cluster: {done.stdout[-500:]} {done.stderr[-500:]}")
 
 
+def warm_up(section, cluster, writers):
+    """Has the JIT compilers of the first three nodes finish with the path of a write."""
+    for name in ("n1", "n2", "n3"):
+        bench(cluster.nodes[name].port, "--command", "incr", "-r", 1_000, "--warmup", "0s", "--duration", section.size("6s", "200ms"))
+    writers.longest_ms(time.sleep, section.size(5, 1))
+    wait_until_idle(cluster.nodes.values())
+
+
 def milliseconds(pauses):
     return ", ".join(f"{pause:.0f}" for pause in pauses) + " ms"
 
 
-def move(section, _):
-    """Each replacement moves a primary, a standby and a voter."""
+def move(shards, section, _):
+    """With three shards, each replacement moves a primary, a standby and a voter. With one, it moves the primary."""
     keys = section.size(50_000, 1_000)
     cluster = Cluster(section)
-    cluster.create("--shards", 3)
+    cluster.create("--shards", shards)
     leaving = ["n1", "n2"][:section.size(2, 1)]
     staying = [name for name in cluster.nodes if name not in leaving]
     joining = cluster.start_nodes(len(leaving))
     fill(cluster.nodes["n3"].port, range(SLOTS), keys)
     writers = Writers(section, [cluster.nodes[name].port for name in staying])
-    writers.longest_ms(time.sleep, section.size(3, 1))  # warms up the JVMs
+    warm_up(section, cluster, writers)
     idle = writers.longest_ms(time.sleep, section.size(3, 1))
-    pauses = [writers.longest_ms(cluster.change, "replace-node", cluster.address("n3"), old, cluster.address(new))
-              for old, new in zip(leaving, joining)]
-    method = f"The slowest write through a node port, with three shards and {keys:,} keys of {VALUE_BYTES} bytes:"
+    pauses = []
+    for old, new in zip(leaving, joining):
+        wait_until_idle(cluster.nodes.values())
+        pauses.append(writers.longest_ms(cluster.change, "replace-node", cluster.address("n3"), old, cluster.address(new)))
+    method = f"The slowest write through a node port, with {shards} shard(s) and {keys:,} keys of {VALUE_BYTES} bytes:"
     return table(method, ["During", "Slowest write"], [
         ["No change", milliseconds([idle])],
         ["Each `kv cluster replace-node`", milliseconds(pauses)]])
@@ -161,7 +171,7 @@ def split(section, _):
     fill(cluster.nodes["n1"].port, range(SLOTS // 2), keys)
     fill(cluster.nodes["n2"].port, range(SLOTS // 2, SLOTS), 10 * keys)
     writers = Writers(section, [node.port for node in cluster.nodes.values()])
-    writers.longest_ms(time.sleep, section.size(5, 1))  # warms up the JVMs
+    warm_up(section, cluster, writers)
     idle = writers.longest_ms(time.sleep, section.size(3, 1))
     # The first round makes shard 3 from 2, and 4 from 1. The large shard goes first, so a cold JVM counts against it.
     rounds = [[writers.longest_ms(cluster.change, "reshard", cluster.address("n1"), "--shard", shard) for shard in pair]

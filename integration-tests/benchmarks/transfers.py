@@ -6,13 +6,12 @@ import itertools
 import os
 import statistics
 import subprocess
-import sys
 import time
 from datetime import datetime
 from pathlib import Path
 
-from harness import (KV, WAIT_SECONDS, Cluster, Failure, Server, bench, call, cpu_seconds, find, free_ports, info, run,
-                     spread, table, wait_until)
+from harness import (KV, WAIT_SECONDS, Cluster, Failure, Server, bench, call, find, free_ports, info, run, spread, table,
+                     wait_until, wait_until_idle)
 
 MB = 1_000_000
 KEY_BYTES = 16
@@ -20,7 +19,6 @@ VALUE_BYTES = 1_000
 BATCH_KEYS = 1_000
 POLL_SECONDS = 0.05
 MOVE_SECONDS = 600
-IDLE_CORES = 0.25
 
 
 # Data
@@ -44,22 +42,6 @@ def fill(port, megabytes, value_bytes):
 def require_keys(port, keys):
     if int(call(port, "dbsize")) != keys:
         raise Failure(f"the server on port {port} has not {keys} keys after the move")
-
-
-def wait_until_idle(servers):
-    """Waits for the end of compactions, AOF rewrites and JIT compilation, which would disturb a measurement."""
-    pids = [server.process.pid for server in servers if server.process.poll() is None]
-
-    def is_idle():
-        before = sum(map(cpu_seconds, pids))
-        time.sleep(1)
-        has_children = any(Path(f"/proc/{pid}/task/{pid}/children").read_text() for pid in pids)
-        return sum(map(cpu_seconds, pids)) - before < IDLE_CORES and not has_children
-
-    try:
-        wait_until("idle servers", is_idle)
-    except Failure as failure:
-        print(f"{failure}; measuring all the same", file=sys.stderr)
 
 
 def wait_for_move(is_done, poll_seconds=POLL_SECONDS):
@@ -220,17 +202,28 @@ class Load:
             raise Failure(f"the load has met errors: {rows}")
         return float(rows[-1]["ops_per_second"])
 
-    def p99_us(self, *periods):
-        """Of the seconds whose middle lies in one of the periods, which are pairs of time.time()."""
-        counts = collections.Counter()
+    def seconds(self, measured):
+        """The latency histogram of each second whose middle lies in a period, which is a pair of time.time()."""
+        began, ended = measured
+        histograms = collections.defaultdict(collections.Counter)
         for row in csv.DictReader(self.timeline.read_text().splitlines()):
-            if any(began <= int(row["end_ms"]) / 1000 - 0.5 < ended for began, ended in periods):
-                counts[int(row["latency_us"])] += int(row["operations"])
-        latencies = sorted(counts)
-        for latency, operations in zip(latencies, itertools.accumulate(map(counts.get, latencies))):
-            if operations >= 0.99 * counts.total():
-                return latency
-        raise Failure("the load has not run during a measurement")
+            if began <= int(row["end_ms"]) / 1000 - 0.5 < ended:
+                histograms[row["end_ms"]][int(row["latency_us"])] += int(row["operations"])
+        if not histograms:
+            raise Failure("the load has not run during a measurement")
+        return histograms.values()
+
+    def p99_us(self, measured):
+        return p99(sum(self.seconds(measured), collections.Counter()))
+
+    def median_p99_us(self, measured):
+        return statistics.median(map(p99, self.seconds(measured)))
+
+
+def p99(histogram):
+    latencies = sorted(histogram)
+    totals = itertools.accumulate(map(histogram.get, latencies))
+    return next(latency for latency, total in zip(latencies, totals) if total >= 0.99 * histogram.total())
 
 
 def period(action, *parameters):
@@ -256,11 +249,13 @@ def move_latency(section, arguments):
         rounds.append((period(time.sleep, seconds), period(shard.move, shard.copy("slave"), 0.5)))
     time.sleep(1)
     load.stop()
-    p99s = [(load.p99_us(moving), load.p99_us(idle)) for idle, moving in rounds]
+    rows = []
+    for name, measure in (("Whole period", load.p99_us), ("Median second", load.median_p99_us)):
+        p99s = [(measure(moving), measure(idle)) for idle, moving in rounds]
+        rows.append([name, *(", ".join(f"{us / 1000:.1f}" for us in column) + " ms" for column in zip(*p99s)), ratio(p99s)])
     method = (f"p99 latency of 90% GET and 10% SET at {full / 4:,.0f} operations per second, a quarter of full load,"
               f" while {megabytes:,} MB move at the default `transfer-rate`:")
-    cells = [", ".join(f"{us / 1000:.2f}" for us in column) + " ms" for column in zip(*p99s)]
-    return table(method, ["During the move", "Before the move", "Ratio"], [[*cells, ratio(p99s)]])
+    return table(method, ["p99 of", "During the move", "Before the move", "Ratio"], rows)
 
 
 def move_catch_up(section, arguments):

@@ -41,7 +41,8 @@ final class MemberPolls {
     this.thread = thread;
   }
 
-  /// Asks these members again where that is due, and returns the recent answers that they gave before.
+  /// Asks these members again where that is due, and returns the recent answers that they gave
+  /// before.
   ///
   /// A member of a quorum that was lost and rebuilt is left out until it has a new generation
   /// ([ProgressExchange]), because its log is of another history.
