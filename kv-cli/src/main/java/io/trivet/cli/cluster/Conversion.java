@@ -83,12 +83,15 @@ record Conversion(ClientPort from, List<ClientPort> others, boolean isDryRun, Js
       out.println("The conversion is cancelled. Keep the configuration without cluster-enabled.");
       for (MapNode node : added(map)) {
         try {
-          release(node, map, sources.getFirst());
-          out.println(node.id() + " is stopping, and is empty when it starts again.");
+          String outcome =
+              release(node, map, sources.getFirst())
+                  ? " is stopping, and is empty when it starts again."
+                  : " does not have the map of this conversion, and stays as it is.";
+          out.println(node.id() + outcome);
         } catch (IOException e) {
           left.add(node.id().text());
           out.printf(
-              "%s was not reset: %s. Before you use it again, stop it and empty its dir.%n",
+              "%s was not reset: %s. Unless it has been reused since, stop it and empty its dir.%n",
               node.id(), e.getMessage());
         }
       }
@@ -116,7 +119,9 @@ record Conversion(ClientPort from, List<ClientPort> others, boolean isDryRun, Js
   }
 
   /// Stops a new node, and has it forget the map. It has the users of the node with the data.
-  private void release(MapNode node, ClusterMap map, ConversionNode source) throws IOException {
+  ///
+  /// @return false if the node at its address does not have that map, and may have other data
+  private boolean release(MapNode node, ClusterMap map, ConversionNode source) throws IOException {
     ClientPort port =
         new ClientPort(
             new ServerAddress(node.client().host(), node.client().port()),
@@ -124,10 +129,11 @@ record Conversion(ClientPort from, List<ClientPort> others, boolean isDryRun, Js
     ConversionNode added = ConversionNode.ask(port, node.id());
     ClusterMap own = added.map();
     if (own == null || !own.clusterId().equals(map.clusterId())) {
-      throw new IOException(added + " does not have the map of this conversion");
+      return false;
     }
     added.cancel();
     added.stop();
+    return true;
   }
 
   private static <T> T checked(Polling.Question<T> question) throws IOException {

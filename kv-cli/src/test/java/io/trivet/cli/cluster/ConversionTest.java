@@ -138,6 +138,26 @@ final class ConversionTest {
   }
 
   @Test
+  void aCancellationLeavesAReusedNodeAlone() throws Exception {
+    start(1, peerPort(1));
+    start(2, CLUSTER, "node-id n2", peerPort(2));
+    start(3, CLUSTER, "node-id n3", peerPort(3));
+    assertThatThrownBy(() -> convert(address(2), address(3), "--yes", "--timeout", "0"))
+        .hasMessageContaining("Run the same command again");
+    running.remove(2).stop();
+    start(3, "dir " + folder.resolve("reused"));
+    ask(3, "SET", "key", "1");
+
+    assertThat(convert("--cancel", "--json")).isZero();
+
+    assertThat(printed.toString())
+        .containsPattern("\"nodes_to_empty\":\\s*\\[\\s*\"n2\"\\s*]")
+        .contains("n2 was not reset")
+        .doesNotContain("n3 was not reset");
+    assertThat(ask(3, "GET", "key")).isEqualTo("1");
+  }
+
+  @Test
   void aGroupBecomesAClusterWhileItServes() throws Exception {
     List<CompletableFuture<?>> starts = new ArrayList<>();
     for (int node : List.of(1, 2, 3)) {
