@@ -17,17 +17,25 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
-import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.UnifiedJedis;
 
 /// Appends rising numbers to lists in all shards, so that the lists show a write that is lost,
-/// repeated or reordered. The libraries have a password, and otherwise their default settings.
+/// repeated or reordered. The libraries have a password, and otherwise their default settings but
+/// for [#JEDIS_REPLY_MS].
 ///
 /// Threads: one caller's; the test's after that has ended.
 final class ListWriter {
   private static final String HOST = "127.0.0.1";
+
+  /// In cluster mode Jedis resends a write whose reply takes 2 s, so a stalled machine would show a
+  /// duplicate. It still resends after MOVED or a closed connection: a server that does either
+  /// after executing the write fails the test. The other libraries resend after no timeout.
+  private static final int JEDIS_REPLY_MS = 60_000;
+
+  /// The default. It would otherwise grow with the timeout, and with it the pauses between retries.
+  private static final Duration JEDIS_RETRIES = Duration.ofSeconds(10);
 
   private final String name;
   private final BiConsumer<String, String> push;
@@ -60,11 +68,15 @@ final class ListWriter {
 
   private static ListWriter jedis(ClientMode mode, int port) {
     HostAndPort address = new HostAndPort(HOST, port);
-    JedisClientConfig login = DefaultJedisClientConfig.builder().password(PASSWORD).build();
+    var login = DefaultJedisClientConfig.builder().password(PASSWORD);
     UnifiedJedis client =
         mode == ClientMode.ONE_SERVER
-            ? RedisClient.builder().hostAndPort(address).clientConfig(login).build()
-            : RedisClusterClient.builder().nodes(Set.of(address)).clientConfig(login).build();
+            ? RedisClient.builder().hostAndPort(address).clientConfig(login.build()).build()
+            : RedisClusterClient.builder()
+                .nodes(Set.of(address))
+                .clientConfig(login.socketTimeoutMillis(JEDIS_REPLY_MS).build())
+                .maxTotalRetriesDuration(JEDIS_RETRIES)
+                .build();
     return new ListWriter("Jedis/" + mode, client::rpush, client::close);
   }
 
