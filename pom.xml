@@ -78,6 +78,9 @@
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
     <!-- Half the CPU of a simulation goes to the optimising compiler; less inlining saves a fifth of all. -->
     <jvm.simulation.flags>-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000</jvm.simulation.flags>
+    <!-- Two forks leave G1's threads no core. The initial heap keeps full collections rare,
+         and they leave no garbage behind, because some tests measure the heap. -->
+    <jvm.throughput.flags>-XX:+UseSerialGC -XX:InitialRAMPercentage=5 -XX:MarkSweepDeadRatio=0</jvm.throughput.flags>
     <jvm.test.flags/>
     <aws.hidden.variables>AWS_ACCESS_KEY_ID,AWS_SECRET_ACCESS_KEY,AWS_SESSION_TOKEN,AWS_PROFILE,AWS_ROLE_ARN,AWS_WEB_IDENTITY_TOKEN_FILE,AWS_CONTAINER_CREDENTIALS_RELATIVE_URI,AWS_CONTAINER_CREDENTIALS_FULL_URI,AWS_ENDPOINT_URL_S3,AWS_IGNORE_CONFIGURED_ENDPOINT_URLS</aws.hidden.variables>
     <!-- A test that needs S3 or STS replaces it with the address of its mock. -->
@@ -377,6 +380,9 @@
               <!-- processing, classfile, path: about other people's jars. restricted: native access is our trade. -->
               <arg>-Xlint:all,-processing,-classfile,-path,-restricted</arg>
               <arg>-Werror</arg>
+              <!-- For a forked javac, which is short-lived and needs no short pauses. -->
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <arg>-J-XX:+UseParallelGC</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -591,7 +597,6 @@
                     <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
                     <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
                     <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                    <arg>-J-XX:TieredStopAtLevel=1</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>

@@ -15,6 +15,8 @@
 
   <properties>
     <forkCount>2</forkCount>
+    <!-- These tests end before the optimising compiler has paid. -->
+    <jvm.test.flags>-XX:TieredStopAtLevel=1</jvm.test.flags>
   </properties>
 
   <dependencies>

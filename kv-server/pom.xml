@@ -16,6 +16,7 @@
   <properties>
     <!-- Most tests run on one thread. -->
     <forkCount>2</forkCount>
+    <jvm.test.flags>${jvm.simulation.flags} ${jvm.throughput.flags}</jvm.test.flags>
   </properties>
 
   <dependencies>
