@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Test;
 /// docs/internals/invariants.md and the numbers that the code cites are the same.
 final class InvariantsTest {
   private static final Path PAGE = Path.of("docs", "internals", "invariants.md");
-  private static final Pattern ROW = Pattern.compile("^\\| (I\\d+) \\|");
+  private static final Pattern ROW = Pattern.compile("^\\| ([IE]\\d+) \\|");
 
-  /// As it stands in a comment: `(I5)`, `I1, I2`.
-  private static final Pattern CITATION = Pattern.compile("\\bI[1-9]\\d?\\b");
+  /// As it stands in a comment: `(I5)`, `I1, E2`.
+  private static final Pattern CITATION = Pattern.compile("\\b[IE][1-9]\\d?\\b");
 
   @Test
   void citesTheInvariantsOfThePageAndNoOthers() {

@@ -346,7 +346,8 @@ final class LiveMembers implements AutoCloseable {
     replace(node, shard, (_, _) -> {});
   }
 
-  private ShardFacts shard(int number) {
+  /// A shard as node 1 knows it.
+  ShardFacts shard(int number) {
     return Objects.requireNonNull(tables.getFirst().facts().shard(number));
   }
 

@@ -1,6 +1,7 @@
 package io.trivet.server.forward;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.server.node.NodeFixture;
 import io.trivet.server.redis.RedisTalk;
@@ -83,17 +84,39 @@ final class SplitRoutingTest {
   @CsvSource({"DBSIZE, 2, 1", "FLUSHALL, OK, 0"})
   void commandForAllShardsCoversBothPartsOnce(String command, String reply, long keysOfChild)
       throws IOException {
+    NodeFixture child = splitWithAKeyInEachPart();
+    sendUntilRefused(2, command);
+    members.announceSplit(2);
+    requireCoverage(child, reply, keysOfChild);
+  }
+
+  /// The positive control of E11. The planted bug: the parent goes on accepting requests that
+  /// assume the range in the map.
+  @ParameterizedTest
+  @CsvSource({"DBSIZE, 2, 1", "FLUSHALL, OK, 0"})
+  void parentThatAcceptsItsFormerRangeIsCaught(String command, String reply, long keysOfChild)
+      throws IOException {
+    NodeFixture child = splitWithAKeyInEachPart();
+    members.member(2, 2).node().group().range(members.shard(2).range());
+    send(command);
+    assertThatThrownBy(() -> requireCoverage(child, reply, keysOfChild))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContaining("E11");
+  }
+
+  /// Splits shard 2, and returns the child.
+  private NodeFixture splitWithAKeyInEachPart() throws IOException {
     client.ask("SET", members.keyOfHalf(2, false), "1");
     NodeFixture child = members.split(2);
     child.connect().ask("SET", members.keyOfHalf(2, true), "1");
-
-    sendUntilRefused(2, command);
-    members.announceSplit(2);
-
-    assertThat(client.next()).isEqualTo(reply);
-    assertThat(child.access().storage().keys(0)).isEqualTo(keysOfChild);
+    return child;
   }
 
+  private void requireCoverage(NodeFixture child, String reply, long keysOfChild)
+      throws IOException {
+    assertThat(client.next()).as("E11: the reply").isEqualTo(reply);
+    assertThat(child.access().storage().keys(0)).as("E11: the child's keys").isEqualTo(keysOfChild);
+  }
   @Test
   void scanGoesOnIntoTheChild() throws IOException {
     List<String> keys =
