@@ -72,13 +72,14 @@ final class HelpFlagTest {
 
   @Test
   void flagAloneIsHelpInEveryCommand() {
-    List<CommandLine> commands = new ArrayList<>(List.of(Main.commandLine()));
+    CommandLine root = Main.commandLine();
+    List<CommandLine> commands = new ArrayList<>(List.of(root));
     for (int i = 0; i < commands.size(); i++) {
       CommandSpec command = commands.get(i).getCommandSpec();
       commands.addAll(command.subcommands().values());
       if (command.findOption("-h") != null) {
         out.getBuffer().setLength(0);
-        assertThat(run((command.qualifiedName() + " -h").substring("kv ".length()))).isZero();
+        assertThat(run(root, (command.qualifiedName() + " -h").substring("kv ".length()))).isZero();
         assertThat(out.toString()).contains("Usage: " + command.qualifiedName());
       }
     }
@@ -121,7 +122,11 @@ final class HelpFlagTest {
   }
 
   private int run(String line) {
-    return Main.commandLine()
+    return run(Main.commandLine(), line);
+  }
+
+  private int run(CommandLine root, String line) {
+    return root
         .setOut(new PrintWriter(out, true))
         .setErr(new PrintWriter(err, true))
         .execute(line.replace("DIR", folder.toString()).split(" "));

@@ -1,5 +1,6 @@
 package io.trivet.it.architecture;
 
+import org.jspecify.annotations.Nullable;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
@@ -15,10 +16,20 @@ final class SourceTree {
       List.of("kv-storage", "kv-raft", "kv-server", "kv-cli");
   private static final Path ROOT = findRoot();
 
+  private static @Nullable JavaClasses mainClasses;
+
   private SourceTree() {}
 
-  /// The compiled main code of all modules, without their tests.
-  static JavaClasses mainClasses() {
+  /// The compiled main code of all modules, without their tests. It is imported once, because that
+  /// takes seconds.
+  static synchronized JavaClasses mainClasses() {
+    if (mainClasses == null) {
+      mainClasses = importMainClasses();
+    }
+    return mainClasses;
+  }
+
+  private static JavaClasses importMainClasses() {
     List<Path> folders =
         MODULES.stream()
             .map(module -> ROOT.resolve(module).resolve("target/classes"))

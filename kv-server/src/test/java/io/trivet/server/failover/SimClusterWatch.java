@@ -102,8 +102,10 @@ final class SimClusterWatch {
       }
     }
     check(slots == SlotRange.SLOTS, "%s has %d slots", node, slots);
-    for (int slot = 0; slot < SlotRange.SLOTS; slot++) {
-      check(facts.ofSlot(slot) != null, "%s does not have slot %d", node, slot);
+    int slot = 0;
+    while (slot < SlotRange.SLOTS && facts.ofSlot(slot) != null) {
+      slot++;
     }
+    check(slot == SlotRange.SLOTS, "%s does not have slot %d", node, slot);
   }
 }

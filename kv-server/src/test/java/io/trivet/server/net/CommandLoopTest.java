@@ -1,5 +1,6 @@
 package io.trivet.server.net;
 
+import java.util.concurrent.TimeUnit;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -44,7 +45,7 @@ final class CommandLoopTest {
     }
     listener.close();
     node.close();
-    loops.shutdownGracefully().sync();
+    loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).sync();
   }
 
   @Test

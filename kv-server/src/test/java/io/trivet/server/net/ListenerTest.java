@@ -52,7 +52,7 @@ final class ListenerTest {
       for (Thread client : clients) {
         client.join();
       }
-      loops.shutdownGracefully().sync();
+      loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).sync();
     }
   }
 

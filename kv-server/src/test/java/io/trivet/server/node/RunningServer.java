@@ -1,5 +1,6 @@
 package io.trivet.server.node;
 
+import java.util.concurrent.locks.LockSupport;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
@@ -29,6 +30,7 @@ final class RunningServer implements AutoCloseable {
   private static final int END_PORT = 29_000;
   private static final int ROW = 4;
   private static final int MOST_CLAIMS = 100;
+  private static final long LOOK_EVERY_NS = 500_000;
   private static final Queue<DatagramSocket> CLAIMS = new ArrayDeque<>();
 
   private final int port;
@@ -168,7 +170,7 @@ final class RunningServer implements AutoCloseable {
       if (Thread.interrupted()) {
         throw new AssertionError("it did not come true in time");
       }
-      Thread.onSpinWait();
+      LockSupport.parkNanos(LOOK_EVERY_NS);
     }
   }
 
