@@ -126,8 +126,7 @@ final class HelpFlagTest {
   }
 
   private int run(CommandLine root, String line) {
-    return root
-        .setOut(new PrintWriter(out, true))
+    return root.setOut(new PrintWriter(out, true))
         .setErr(new PrintWriter(err, true))
         .execute(line.replace("DIR", folder.toString()).split(" "));
   }

@@ -1,6 +1,5 @@
 package io.trivet.it.architecture;
 
-import org.jspecify.annotations.Nullable;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
@@ -9,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The project's own sources and compiled classes, as the last build left them.
 final class SourceTree {

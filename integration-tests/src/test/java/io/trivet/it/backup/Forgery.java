@@ -31,7 +31,7 @@ final class Forgery {
     repository.put(chunk, log);
     BackupManifest.Shard forged =
         new BackupManifest.Shard(
-            0, shard.image(), shard.files(), List.of(chunk), shard.sequence(), shard.last());
+            0, shard.image(), shard.files(), List.of(chunk), shard.sequence(), shard.last(), null);
     repository.commit(
         new BackupManifest(
             backup.id(), backup.origin(), backup.timeMs(), "", true, List.of(forged)));

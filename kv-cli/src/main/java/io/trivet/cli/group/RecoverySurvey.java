@@ -38,19 +38,7 @@ public record RecoverySurvey(
       long voters,
       int shard,
       List<String> copies,
-      boolean isUnfinishedSplit) {
-
-    /// Of a group with fixed members.
-    Quorum(
-        String node,
-        String groupId,
-        boolean hasMajority,
-        long rejoining,
-        long version,
-        List<String> inSync) {
-      this(node, groupId, hasMajority, rejoining, version, inSync, 0, 0, List.of(), false);
-    }
-  }
+      boolean isUnfinishedSplit) {}
 
   /// What a data member answers to FAILOVER FORCE.
   ///

@@ -131,7 +131,7 @@ final class RecoveryPlanTest {
   void quorumWithoutASurvivorIsNotBlamedOnTheNetwork() {
     for (String node : List.of("n1", "n2", "n3")) {
       infos.put(node, Map.of("epoch", "0"));
-      quorums.add(new Quorum(node, "main", false, 2, 0, List.of()));
+      quorums.add(quorum(node, "main", false, 2, 0, List.of()));
     }
     assertThat(plan().hasWork()).isFalse();
     assertThat(plan().text()).contains("all its members have lost their Raft state");
@@ -143,7 +143,7 @@ final class RecoveryPlanTest {
   @Test
   void mapIsNotRebuiltWhileAnotherVoterIsDown() {
     Stream.of("n2", "n3", "n4", "n5").forEach(node -> infos.put(node, Map.of("epoch", "0")));
-    quorums.add(new Quorum("n2", "map-1", false, 3, 7, List.of()));
+    quorums.add(quorum("n2", "map-1", false, 3, 7, List.of()));
     assertThat(planOfFiveVoters().rebuilds()).isEmpty();
     assertThat(planOfFiveVoters().text()).contains("start n1");
 
@@ -155,7 +155,7 @@ final class RecoveryPlanTest {
   @Test
   void mapIsNotRebuiltWhileTheNodesThatMayKnowOfASplitAreDown() {
     Stream.of("n1", "n2", "n3").forEach(node -> infos.put(node, Map.of("epoch", "0")));
-    quorums.add(new Quorum("n2", "map-1", false, 2, 7, List.of()));
+    quorums.add(quorum("n2", "map-1", false, 2, 7, List.of()));
 
     assertThat(planOfShard(List.of("n3", "n4"), "n5").rebuilds()).isEmpty();
 
@@ -250,7 +250,7 @@ final class RecoveryPlanTest {
             reason,
             "resume_wait_message",
             message));
-    quorums.add(new Quorum(node, "main", true, 0, 0, List.of()));
+    quorums.add(quorum(node, "main", true, 0, 0, List.of()));
     copies.add(new Copy(0, node, 1, sequence, sequence, acknowledged, true));
   }
 
@@ -258,7 +258,7 @@ final class RecoveryPlanTest {
     infos.clear();
     quorums.clear();
     infos.put(node, Map.of("epoch", "0"));
-    quorums.add(new Quorum(node, "main", false, rejoining, 7, List.of(inSync)));
+    quorums.add(quorum(node, "main", false, rejoining, 7, List.of(inSync)));
   }
 
   private RecoveryPlan plan() {
@@ -276,5 +276,17 @@ final class RecoveryPlanTest {
     return infos.containsKey(node)
         ? new MemberView(member, infos.get(node), "")
         : new MemberView(member, Map.of(), "does not answer");
+  }
+
+  /// As a node reports it that tells neither its voters nor its copies.
+  private static Quorum quorum(
+      String node,
+      String groupId,
+      boolean hasMajority,
+      long rejoining,
+      long version,
+      List<String> inSync) {
+    return new Quorum(
+        node, groupId, hasMajority, rejoining, version, inSync, 0, 0, List.of(), false);
   }
 }

@@ -34,20 +34,7 @@ public final class PrimaryReturnRule {
       int attempts,
       long sinceAttemptMs,
       boolean isSuspended,
-      boolean isRequested) {
-
-    /// One that no operation waits for.
-    Candidate(
-        int shard,
-        GroupConfig config,
-        ShardIntent intent,
-        long inSyncMs,
-        int attempts,
-        long sinceAttemptMs,
-        boolean isSuspended) {
-      this(shard, config, intent, inSyncMs, attempts, sinceAttemptMs, isSuspended, false);
-    }
-  }
+      boolean isRequested) {}
 
   private PrimaryReturnRule() {}
 

@@ -18,9 +18,4 @@ public record ShardProgress(
   public ShardProgress {
     archiveSources = Set.copyOf(archiveSources);
   }
-
-  /// The progress of a change that only Raft's membership can delay.
-  public static ShardProgress of(RaftMembership membership) {
-    return new ShardProgress(membership, Set.of(), false, false);
-  }
 }

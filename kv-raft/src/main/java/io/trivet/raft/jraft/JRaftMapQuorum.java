@@ -1,7 +1,6 @@
 package io.trivet.raft.jraft;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MalformedMapException;
@@ -210,17 +209,6 @@ public final class JRaftMapQuorum implements MapQuorum {
   public boolean isLeader() {
     RaftQuorum<ClusterMap, MapOutcome> raft = raft();
     return raft != null && raft.isLeader();
-  }
-
-  @Override
-  public @Nullable NodeId leader() {
-    RaftQuorum<ClusterMap, MapOutcome> raft = raft();
-    NodeAddress leader = raft == null ? null : raft.leader();
-    return newest.get().nodes().stream()
-        .filter(node -> node.peer().equals(leader))
-        .map(MapNode::id)
-        .findFirst()
-        .orElse(null);
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.trivet.raft.jraft;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.google.protobuf.ByteString;
-import io.trivet.raft.NodeAddress;
 import io.trivet.raft.jraft.MemberLifecycle.Running;
 import io.trivet.raft.peer.PeerPulse;
 import io.trivet.raft.peer.PeerTransport;
@@ -196,15 +195,6 @@ final class RaftQuorum<S, O> implements AutoCloseable {
   /// This member's Raft node.
   RaftMember member() {
     return running().member();
-  }
-
-  /// The peer address of the leader, which may be this member; null if none is known.
-  @Nullable NodeAddress leader() {
-    PeerId followed = running().machine().followed();
-    if (followed != null) {
-      return PeerAddress.node(followed);
-    }
-    return isLeader() ? self().node() : null;
   }
 
   /// Where it calls back.

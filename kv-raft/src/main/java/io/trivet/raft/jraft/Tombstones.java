@@ -84,9 +84,4 @@ public final class Tombstones {
   public boolean contains(String groupId) {
     return versions.containsKey(groupId);
   }
-
-  /// The newest version that dropped this node from the group; 0 if none has.
-  public long retiredAt(String groupId) {
-    return versions.getOrDefault(groupId, 0L);
-  }
 }

@@ -31,9 +31,6 @@ public interface MapQuorum extends AutoCloseable {
   /// but what it proposes is checked like any other proposal.
   boolean isLeader();
 
-  /// The keeper that leads, which may be this one; null if none is known.
-  @Nullable NodeId leader();
-
   /// The keepers that vote, by the newest committed Raft membership known here. Null while that is
   /// joint or a later one is not committed yet, and until this keeper has caught up.
   @Nullable List<NodeId> actualKeepers();

@@ -22,19 +22,7 @@ public sealed interface NodeStatus {
       int maxCopies,
       PeerVersions versions,
       boolean takesPrimaries)
-      implements NodeStatus {
-
-    /// A node that takes primaries.
-    public Up(
-        NodeAddress client,
-        NodeAddress peerAddress,
-        int shardPorts,
-        long freeDiskBytes,
-        int maxCopies,
-        PeerVersions versions) {
-      this(client, peerAddress, shardPorts, freeDiskBytes, maxCopies, versions, true);
-    }
-  }
+      implements NodeStatus {}
 
   /// It is not heard.
   ///

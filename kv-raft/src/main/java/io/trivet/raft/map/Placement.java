@@ -36,12 +36,8 @@ public final class Placement {
 
   /// Spreads all slots over so many shards, and these over the nodes.
   ///
+  /// @param copies one to three of each shard; only two fit a map in format 1
   /// @throws PlacementException if the nodes or their zones are too few
-  public static List<MapShard> of(List<MapNode> nodes, int shards) throws PlacementException {
-    return of(nodes, shards, ClusterMap.DEFAULT_COPIES);
-  }
-
-  /// The same with one to three copies of each shard. Only two fit a map in format 1.
   public static List<MapShard> of(List<MapNode> nodes, int shards, int copies)
       throws PlacementException {
     checkNodes(nodes);

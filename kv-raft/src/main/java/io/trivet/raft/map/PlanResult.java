@@ -13,11 +13,6 @@ public sealed interface PlanResult {
       moves = List.copyOf(moves);
       warnings = List.copyOf(warnings);
     }
-
-    /// What the moves send over the network.
-    public long bytes() {
-      return moves.stream().mapToLong(Move::bytes).sum();
-    }
   }
 
   /// The same request is already running, so a repeated command can wait for it.

@@ -62,11 +62,7 @@ sealed interface HandshakeMessage {
   /// @param isRemoved whether the connector was removed from the cluster
   record Challenge(
       String key, String nonce, String process, @Nullable NodeId node, boolean isRemoved)
-      implements HandshakeMessage {
-    Challenge(String key, String nonce, String process) {
-      this(key, nonce, process, null, false);
-    }
-  }
+      implements HandshakeMessage {}
 
   record Proof(List<String> macs) implements HandshakeMessage {
     /// One MAC is for the key.

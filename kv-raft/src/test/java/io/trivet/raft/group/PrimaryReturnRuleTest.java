@@ -29,7 +29,8 @@ final class PrimaryReturnRuleTest {
 
   @Test
   void returnsAfterAMinuteInSync() {
-    assertThat(returns(new Candidate(1, PAIR, INTENT, MINUTE_MS - 1, 0, 0, false))).isFalse();
+    assertThat(returns(new Candidate(1, PAIR, INTENT, MINUTE_MS - 1, 0, 0, false, false)))
+        .isFalse();
     assertThat(returns(due(1, PAIR))).isTrue();
     assertThat(returns(due(1, shrinking(PAIR, B)))).isFalse();
   }
@@ -52,15 +53,16 @@ final class PrimaryReturnRuleTest {
 
   @Test
   void waitsTwiceAsLongAfterEachAttempt() {
-    assertThat(returns(new Candidate(1, PAIR, INTENT, MINUTE_MS, 3, 4 * MINUTE_MS - 1, false)))
+    assertThat(
+            returns(new Candidate(1, PAIR, INTENT, MINUTE_MS, 3, 4 * MINUTE_MS - 1, false, false)))
         .isFalse();
-    assertThat(returns(new Candidate(1, PAIR, INTENT, MINUTE_MS, 3, 4 * MINUTE_MS, false)))
+    assertThat(returns(new Candidate(1, PAIR, INTENT, MINUTE_MS, 3, 4 * MINUTE_MS, false, false)))
         .isTrue();
   }
 
   @Test
   void staysWhileItIsSuspended() {
-    assertThat(returns(new Candidate(1, PAIR, INTENT, MINUTE_MS, 0, 0, true))).isFalse();
+    assertThat(returns(new Candidate(1, PAIR, INTENT, MINUTE_MS, 0, 0, true, false))).isFalse();
   }
 
   @Test
@@ -72,13 +74,16 @@ final class PrimaryReturnRuleTest {
   void waitsUntilANewCopyIsInSync() {
     GroupConfig receiving = after(wanting(PAIR, 3), new RosterChange.SetCopy(V));
     ShardIntent three = new ShardIntent(6, List.of(copy(A), copy(B), copy(V)), ALL, B, null);
-    assertThat(returns(new Candidate(1, receiving, three, MINUTE_MS, 0, 0, false))).isFalse();
-    assertThat(returns(new Candidate(1, admitting(receiving, V), three, MINUTE_MS, 0, 0, false)))
+    assertThat(returns(new Candidate(1, receiving, three, MINUTE_MS, 0, 0, false, false)))
+        .isFalse();
+    assertThat(
+            returns(
+                new Candidate(1, admitting(receiving, V), three, MINUTE_MS, 0, 0, false, false)))
         .isTrue();
   }
 
   private static Candidate due(int shard, GroupConfig config) {
-    return new Candidate(shard, config, INTENT, MINUTE_MS, 0, 0, false);
+    return new Candidate(shard, config, INTENT, MINUTE_MS, 0, 0, false, false);
   }
 
   private static boolean returns(Candidate candidate) {

@@ -78,7 +78,7 @@ final class RosterRuleTest {
 
   @Test
   void reportAboutAnEarlierRosterProvesNothing() {
-    ShardProgress earlier = ShardProgress.of(stable(moving()));
+    ShardProgress earlier = progress(stable(moving()));
     assertThat(RosterRule.next(FOUR_VOTES, intent(PAIR, B_TO_Y), earlier))
         .isEqualTo(new Wait(Reason.RAFT_MEMBERSHIP, null));
   }
@@ -150,7 +150,7 @@ final class RosterRuleTest {
 
   @Test
   void waitsWithAnOlderMapAndWithOlderPeers() {
-    ShardProgress progress = ShardProgress.of(stable(PAIR));
+    ShardProgress progress = progress(stable(PAIR));
     assertThat(RosterRule.next(wanting(PAIR, 2), intent(PAIR, B_TO_Y), progress))
         .isEqualTo(new Wait(Reason.STALE_MAP, null));
     assertThat(RosterRule.next(Configs.pair(AckLevel.WRITTEN), intent(PAIR, AS_IT_IS), progress))
@@ -208,7 +208,7 @@ final class RosterRuleTest {
 
   /// Copies catch up only while the rule waits.
   private static GroupConfig step(GroupConfig config, ShardIntent intent, NodeId... dead) {
-    return switch (RosterRule.next(config, intent, ShardProgress.of(stable(config, dead)))) {
+    return switch (RosterRule.next(config, intent, progress(stable(config, dead)))) {
       case Change(FollowMap(int copies)) -> wanting(config, copies);
       case Change(RosterChange change) -> after(config, change);
       case MovePrimary(NodeId to) ->
@@ -223,14 +223,13 @@ final class RosterRuleTest {
   }
 
   private static RosterStep next(GroupConfig config, List<ShardMember> wanted, NodeId... behind) {
-    return RosterRule.next(
-        config, intent(config, wanted), ShardProgress.of(stable(config, behind)));
+    return RosterRule.next(config, intent(config, wanted), progress(stable(config, behind)));
   }
 
   private static RosterStep nextOfSplit(
       GroupConfig config, SlotRange range, @Nullable PendingSplit pending) {
     ShardIntent intent = new ShardIntent(5, AS_IT_IS, range, null, pending);
-    return RosterRule.next(config, intent, ShardProgress.of(stable(config)));
+    return RosterRule.next(config, intent, progress(stable(config)));
   }
 
   private static ShardIntent intent(GroupConfig config, List<ShardMember> wanted) {
@@ -241,5 +240,10 @@ final class RosterRuleTest {
     Set<NodeId> caughtUp = new HashSet<>(NODES);
     List.of(behind).forEach(caughtUp::remove);
     return new RaftMembership(config.roster().version(), true, caughtUp);
+  }
+
+  /// The progress of a change that only Raft's membership can delay.
+  private static ShardProgress progress(RaftMembership membership) {
+    return new ShardProgress(membership, Set.of(), false, false);
   }
 }

@@ -124,7 +124,7 @@ final class ClusterRecoveryTest {
     startChild(0, 1, 2);
     Proposal founding =
         SplitRule.founding(split, split.shard().split().clones().members().getFirst());
-    Await.until("it has a majority", () -> child(0).leader() != null);
+    Await.until("it has a majority", () -> child(0).member().committed().index() > 0);
     children.getFirst().propose(founding, _ -> {});
     Await.until("bootstrapped", () -> child(0).state().epoch() > 0);
     Await.until("rebuilt", () -> recovery(1).rebuild(GROUP) == null);

@@ -57,7 +57,7 @@ final class KeeperChangeTest {
                 1,
                 ids.subList(0, 3),
                 nodes,
-                Placement.of(nodes, 3),
+                Placement.of(nodes, 3, 2),
                 new TreeMap<>(Map.of(ClusterMap.PEER_VERSION, "3")))
             .edit()
             .elastic()
@@ -70,10 +70,11 @@ final class KeeperChangeTest {
     JRaftMapQuorum last = keepers.getLast();
     ClusterMap further = moving.edit().keepers(ids.subList(0, 4)).build();
     assertThat(last.follow(further)).as("it need not start again").isTrue();
-    Await.until("replaced", () -> wanted.equals(last.actualKeepers()) && last.leader() != null);
+    Await.until("replaced", () -> wanted.equals(last.actualKeepers()));
+    Await.until(
+        "a new voter leads",
+        () -> keepers.subList(3, 6).stream().anyMatch(JRaftMapQuorum::isLeader));
 
-    assertThat(keepers.get(ids.indexOf(last.leader())).isLeader()).isTrue();
-    assertThat(last.leader()).isIn(wanted);
     ClusterMap moved = commit(5, moving.edit().keepers(wanted).build());
     for (int i = 0; i < 3; i++) {
       keepers.get(i).close();

@@ -43,7 +43,7 @@ final class ThreeKeepers implements AutoCloseable {
     List<NodeId> keepers = nodes.stream().map(MapNode::id).toList();
     first =
         new ClusterMap(
-            "5b1f0c2d".repeat(5), 1, keepers, nodes, Placement.of(nodes, 3), new TreeMap<>());
+            "5b1f0c2d".repeat(5), 1, keepers, nodes, Placement.of(nodes, 3, 2), new TreeMap<>());
   }
 
   /// The next map, with one setting more.

@@ -3,6 +3,7 @@ package io.trivet.raft.jraft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,7 +24,8 @@ final class TombstonesTest {
     Tombstones.open(file).add("shard-2", 0);
 
     Tombstones reopened = Tombstones.open(file);
-    assertThat(reopened.retiredAt("shard-1")).isEqualTo(9);
+    assertThat(StandardCharsets.UTF_8.decode(new SealedFile(file, 22).read()).toString())
+        .isEqualTo("shard-1 9\nshard-2 0\n");
     assertThat(Stream.of("shard-2", "shard-3").map(reopened::contains))
         .containsExactly(true, false);
 

@@ -22,7 +22,7 @@ final class PlacementTest {
 
   @Test
   void givesEachOfThreeNodesOneShardOfEachKind() throws PlacementException {
-    assertThat(Placement.of(SampleMap.nodes(3), 3))
+    assertThat(Placement.of(SampleMap.nodes(3), 3, 2))
         .extracting(shard -> shard.number() + " " + shard.slots() + " " + shard.members())
         .containsExactly(
             "1 [0-5460] [n1, n2, n3]",
@@ -32,7 +32,7 @@ final class PlacementTest {
 
   @Test
   void spreadsTheShardsOfADeadNodeOverTheOthers() throws PlacementException {
-    List<MapShard> shards = Placement.of(SampleMap.nodes(4), 12);
+    List<MapShard> shards = Placement.of(SampleMap.nodes(4), 12, 2);
     for (MapNode dead : SampleMap.nodes(4)) {
       List<MapShard> lost =
           shards.stream().filter(shard -> shard.preferred().equals(dead.id())).toList();
@@ -54,7 +54,7 @@ final class PlacementTest {
       Collections.shuffle(named, random);
       List<MapNode> nodes = SampleMap.nodes(named.toArray(String[]::new));
       int shardCount = 1 + random.nextInt(40);
-      List<MapShard> shards = Placement.of(nodes, shardCount);
+      List<MapShard> shards = Placement.of(nodes, shardCount, 2);
       Map<NodeId, String> zoneOf =
           nodes.stream().collect(Collectors.toMap(MapNode::id, MapNode::zone));
       assertThat(shards)
@@ -98,11 +98,11 @@ final class PlacementTest {
 
   @Test
   void refusesNodesThatWouldFailTogether() {
-    assertThatThrownBy(() -> Placement.of(SampleMap.nodes(2), 1))
+    assertThatThrownBy(() -> Placement.of(SampleMap.nodes(2), 1, 2))
         .hasMessage("a shard has its members on three nodes, and there are 2");
-    assertThatThrownBy(() -> Placement.of(SampleMap.nodes("a", "b", "a", "b"), 1))
+    assertThatThrownBy(() -> Placement.of(SampleMap.nodes("a", "b", "a", "b"), 1, 2))
         .hasMessage("a shard has its members in three zones, and there are only a, b");
-    assertThatThrownBy(() -> Placement.of(SampleMap.nodes("a", "b", "", "c"), 1))
+    assertThatThrownBy(() -> Placement.of(SampleMap.nodes("a", "b", "", "c"), 1, 2))
         .hasMessage("some nodes name their zone, and not n3");
   }
 

@@ -25,7 +25,8 @@ final class PlannerTest {
   }
 
   private static NodeStatus.Up older(NodeStatus.Up up) {
-    return new NodeStatus.Up(up.client(), up.peerAddress(), 0, GIGABYTE, 9, new PeerVersions(1, 2));
+    return new NodeStatus.Up(
+        up.client(), up.peerAddress(), 0, GIGABYTE, 9, new PeerVersions(1, 2), true);
   }
 
   @Test
@@ -91,7 +92,13 @@ final class PlannerTest {
   private static NodeStatus.Up besideN3(int distance) {
     NodeStatus.Up up = machine("10.0.0.3");
     return new NodeStatus.Up(
-        up.client().above(distance), up.peerAddress().above(distance), 0, 0, 9, up.versions());
+        up.client().above(distance),
+        up.peerAddress().above(distance),
+        0,
+        0,
+        9,
+        up.versions(),
+        true);
   }
 
   @Test
@@ -179,13 +186,14 @@ final class PlannerTest {
 
   @Test
   void changesTheNumberOfCopiesWithoutMovingMembers() {
-    assertThat(cluster.run(planner -> planner.setCopies(3)).bytes()).isEqualTo(3 * GIGABYTE);
+    assertThat(SimCluster.bytes(cluster.run(planner -> planner.setCopies(3))))
+        .isEqualTo(3 * GIGABYTE);
     assertThat(cluster.count(MapShard::copies)).containsOnly(3);
     cluster.minInSync = 2;
     refuses(cluster.planner().setCopies(1), "has min-in-sync 2");
     refuses(cluster.planner().setCopies(4), "from 1 to 3 copies");
     cluster.minInSync = 1;
-    assertThat(cluster.run(planner -> planner.setCopies(1)).bytes()).isZero();
+    assertThat(SimCluster.bytes(cluster.run(planner -> planner.setCopies(1)))).isZero();
     assertThat(cluster.count(MapShard::copies)).containsOnly(1);
     assertThat(cluster.map.copies()).isEqualTo(1);
     assertThat(cluster.map.freedPorts()).isEmpty();

@@ -58,7 +58,7 @@ final class RebalanceTest {
     zones.replaceAll(zone -> hasZones ? zone : "");
     List<MapNode> nodes = SampleMap.nodes(zones.toArray(String[]::new));
     List<MapShard> shards = new ArrayList<>();
-    for (MapShard even : Placement.of(nodes, 4)) {
+    for (MapShard even : Placement.of(nodes, 4, 2)) {
       List<MapNode> shuffled = new ArrayList<>(nodes);
       Collections.shuffle(shuffled, random);
       List<MapNode> chosen = new ArrayList<>();
@@ -135,7 +135,7 @@ final class RebalanceTest {
     cluster.add(4, "");
     PlanResult.Accepted plan = cluster.run(Planner::rebalance);
     assertThat(plan.moves()).filteredOn(move -> !(move instanceof Move.Primary)).hasSize(1);
-    assertThat(plan.bytes()).isEqualTo(SimCluster.GIGABYTE);
+    assertThat(SimCluster.bytes(plan)).isEqualTo(SimCluster.GIGABYTE);
     assertThat(cluster.map.operation().doneBytes()).isEqualTo(SimCluster.GIGABYTE);
     assertThat(cluster.count(MapShard::copies)).containsExactlyInAnyOrder(2, 2, 1, 1);
   }
@@ -163,7 +163,8 @@ final class RebalanceTest {
           new MapNode(SimCluster.node(i), "z4", up.client(), up.peerAddress()).withShardPorts(16));
     }
     cluster.commit(edit.build());
-    assertThat(cluster.request(Planner::rebalance).bytes()).isEqualTo(20 * 8 * SimCluster.GIGABYTE);
+    assertThat(SimCluster.bytes(cluster.request(Planner::rebalance)))
+        .isEqualTo(20 * 8 * SimCluster.GIGABYTE);
   }
 
   @Test

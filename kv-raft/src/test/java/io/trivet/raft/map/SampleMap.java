@@ -40,7 +40,7 @@ final class SampleMap {
         version,
         nodes.stream().map(MapNode::id).toList(),
         nodes,
-        Placement.of(nodes, shards),
+        Placement.of(nodes, shards, 2),
         new TreeMap<>());
   }
 }

@@ -82,7 +82,8 @@ final class SimCluster {
         ports,
         freeDiskBytes,
         maxCopies,
-        PeerVersions.KNOWN);
+        PeerVersions.KNOWN,
+        true);
   }
 
   /// Starts a machine that is not in the cluster yet.
@@ -290,5 +291,10 @@ final class SimCluster {
   /// How many shards each node really leads.
   List<Integer> primaries() {
     return count(shard -> List.of(shards.get(shard.number()).config().primary()));
+  }
+
+  /// What the moves of a plan send over the network.
+  static long bytes(PlanResult.Accepted plan) {
+    return plan.moves().stream().mapToLong(move -> move.bytes()).sum();
   }
 }

@@ -105,7 +105,8 @@ final class SimShard {
       caughtUp.removeIf(node -> !up.contains(node));
       membership = new RaftMembership(config.roster().version(), true, caughtUp);
     }
-    switch (RosterRule.next(config, intent, ShardProgress.of(membership))) {
+    switch (RosterRule.next(
+        config, intent, new ShardProgress(membership, Set.of(), false, false))) {
       case RosterStep.Change(RosterChange change) -> commit(intent, change);
       case RosterStep.MovePrimary(NodeId to) -> appoint(to, config.inSync().nodes());
       case RosterStep.PrepareSplit(int child, SlotRange range) -> {

@@ -140,7 +140,7 @@ final class PeerHandshakeTest {
             .isEqualTo(HandshakeMessage.MAGIC);
         assertThat(read(socket)).startsWith("hello ");
         String key = NodeKey.generate(RANDOM).publicText();
-        assertThat(exchange(socket, new Challenge(key, "n", "p").text()))
+        assertThat(exchange(socket, new Challenge(key, "n", "p", null, false).text()))
             .isEqualTo("refused changed_key");
       }
     }

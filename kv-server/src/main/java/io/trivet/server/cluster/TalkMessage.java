@@ -78,11 +78,6 @@ sealed interface TalkMessage {
       unreached = List.copyOf(unreached);
       unheard = List.copyOf(unheard);
     }
-
-    /// Of a node that asks for no reports.
-    State(long mapVersion, Served served, List<Tenure> unreached, @Nullable NodeAddress moved) {
-      this(mapVersion, served, unreached, List.of(), moved);
-    }
   }
 
   /// The sender is there.

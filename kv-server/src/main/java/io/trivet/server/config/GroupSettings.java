@@ -56,18 +56,6 @@ public record GroupSettings(
     members = List.copyOf(members);
   }
 
-  /// Those of a member that the group has had from its beginning.
-  public GroupSettings(
-      String groupId,
-      GroupMember self,
-      List<GroupMember> members,
-      CommitPolicy policy,
-      int leaseMs,
-      int promiseMs,
-      int electionTimeoutMs) {
-    this(groupId, self, members, policy, leaseMs, promiseMs, electionTimeoutMs, Bootstrap.GROUP, 0);
-  }
-
   /// About how long the group takes to replace a primary that has fallen silent.
   public int failoverMs() {
     return promiseMs + electionTimeoutMs + leaseMs;

@@ -81,11 +81,6 @@ final class AddressWatchTest {
     }
 
     @Override
-    public @Nullable NodeId leader() {
-      return null;
-    }
-
-    @Override
     public @Nullable List<NodeId> actualKeepers() {
       return null;
     }

@@ -133,7 +133,7 @@ public final class Maps {
           version,
           nodes.subList(0, 3).stream().map(MapNode::id).toList(),
           nodes,
-          Placement.of(nodes, shards),
+          Placement.of(nodes, shards, 2),
           new TreeMap<>());
     } catch (PlacementException e) {
       throw new IllegalArgumentException(e);

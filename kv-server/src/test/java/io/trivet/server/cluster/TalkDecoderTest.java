@@ -21,15 +21,21 @@ final class TalkDecoderTest {
   private static final List<TalkMessage> MESSAGES =
       List.of(
           HELLO,
-          new TalkMessage.State(7, new Served(List.of(), List.of()), List.of(), null),
+          new TalkMessage.State(7, new Served(List.of(), List.of()), List.of(), List.of(), null),
           new TalkMessage.State(
               7,
               new Served(List.of(new Tenure(1, 4), new Tenure(12, 5)), List.of(2, 9)),
               List.of(new Tenure(3, 8)),
+              List.of(),
               new NodeAddress("::1", 7000)),
-          new TalkMessage.State(7, new Served(List.of(), List.of(2), List.of(2)), List.of(), null),
           new TalkMessage.State(
-              7, new Served(List.of(), List.of(), List.of(), List.of(5)), List.of(), null),
+              7, new Served(List.of(), List.of(2), List.of(2)), List.of(), List.of(), null),
+          new TalkMessage.State(
+              7,
+              new Served(List.of(), List.of(), List.of(), List.of(5)),
+              List.of(),
+              List.of(),
+              null),
           new TalkMessage.Beat(List.of()),
           new TalkMessage.Beat(List.of(new TalkMessage.Report(new NodeId("n2"), new Tenure(3, 8)))),
           new TalkMessage.Want(),

@@ -6,6 +6,7 @@ import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.NodeId;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
+import io.trivet.server.config.GroupSettings.Bootstrap;
 import io.trivet.server.replication.LinkListener.Loss;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -55,7 +56,15 @@ final class BootstrapProbeTest {
     List<GroupMember> members = Simulation.members(copies);
     var settings =
         new GroupSettings(
-            "main", members.get(self - 1), members, CommitPolicy.DEFAULT, 250, 500, 300);
+            "main",
+            members.get(self - 1),
+            members,
+            CommitPolicy.DEFAULT,
+            250,
+            500,
+            300,
+            Bootstrap.GROUP,
+            0);
     return new BootstrapProbe(
         () -> settings,
         () -> awaitsData,

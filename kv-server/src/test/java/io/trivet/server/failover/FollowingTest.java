@@ -11,6 +11,7 @@ import io.trivet.raft.group.Lineage.EpochStart;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
+import io.trivet.server.config.GroupSettings.Bootstrap;
 import io.trivet.server.replication.ImageFeed;
 import io.trivet.server.replication.ImageTarget;
 import io.trivet.server.replication.StandbyCopy;
@@ -186,7 +187,8 @@ final class FollowingTest {
             new NodeAddress("n1", 1),
             new NodeAddress("n1", 2));
     var settings =
-        new GroupSettings("main", self, List.of(self), CommitPolicy.DEFAULT, 250, 500, 300);
+        new GroupSettings(
+            "main", self, List.of(self), CommitPolicy.DEFAULT, 250, 500, 300, Bootstrap.GROUP, 0);
     MemberData data = data(storage);
     MemberFiles files = files(storage, new SimDisk(random));
     return new Following(

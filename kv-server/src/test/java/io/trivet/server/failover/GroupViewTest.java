@@ -13,6 +13,7 @@ import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
+import io.trivet.server.config.GroupSettings.Bootstrap;
 import io.trivet.storage.time.SettableClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +30,16 @@ final class GroupViewTest {
   private final List<String> told = new ArrayList<>();
   private final GroupView view =
       new GroupView(
-          new GroupSettings("main", MEMBERS.get(2), MEMBERS, CommitPolicy.DEFAULT, 250, 500, 300),
+          new GroupSettings(
+              "main",
+              MEMBERS.get(2),
+              MEMBERS,
+              CommitPolicy.DEFAULT,
+              250,
+              500,
+              300,
+              Bootstrap.GROUP,
+              0),
           new Clients(),
           FailoverCall.plain(List.of()),
           _ -> {},

@@ -14,6 +14,7 @@ import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
+import io.trivet.server.config.GroupSettings.Bootstrap;
 import io.trivet.server.session.Router;
 import io.trivet.server.view.ServingState;
 import io.trivet.storage.time.SettableClock;
@@ -165,7 +166,16 @@ final class RoleStateTest {
 
   private RoleState of(int self) {
     return new RoleState(
-        new GroupSettings("main", MEMBERS.get(self), MEMBERS, CommitPolicy.DEFAULT, 250, 500, 300),
+        new GroupSettings(
+            "main",
+            MEMBERS.get(self),
+            MEMBERS,
+            CommitPolicy.DEFAULT,
+            250,
+            500,
+            300,
+            Bootstrap.GROUP,
+            0),
         clock);
   }
 

@@ -1,6 +1,7 @@
 package io.trivet.server.failover;
 
 import io.trivet.raft.PeerVersions;
+import io.trivet.raft.agent.RosterStatus;
 import io.trivet.raft.map.MapQuorum;
 import io.trivet.server.cluster.leader.Capacity;
 import io.trivet.server.cluster.leader.LocalNode;
@@ -27,12 +28,13 @@ final class SimControl implements LocalNode {
   @Override
   public List<Primary> primaries() {
     List<Primary> primaries = new ArrayList<>();
-    node.host
-        .rosterStatuses()
-        .forEach((shard, roster) -> {
-          GroupFacts facts = node.members.get(shard).group().facts();
-          primaries.add(new Primary(shard, roster, facts, 1, SHARD_BYTES, 0, false));
-        });
+    node.members.forEach((shard, member) -> {
+      RosterStatus roster = member.rosterStatus();
+      GroupFacts facts = roster == null ? null : member.group().facts();
+      if (facts != null) {
+        primaries.add(new Primary(shard, roster, facts, 1, SHARD_BYTES, 0, false));
+      }
+    });
     return primaries;
   }
 

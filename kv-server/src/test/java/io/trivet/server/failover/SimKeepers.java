@@ -105,11 +105,6 @@ final class SimKeepers {
       }
 
       @Override
-      public @Nullable NodeId leader() {
-        return SimKeepers.this.leader();
-      }
-
-      @Override
       public List<NodeId> actualKeepers() {
         return newest.wantedKeepers();
       }

@@ -235,7 +235,8 @@ final class SimNode implements MemberRunner {
                 .append(shard.primary().node().id())
                 .append(" in epoch ")
                 .append(shard.epoch()));
-    return text.append(' ').append(host.rosterStatuses()).toString();
+    members.forEach((shard, member) -> text.append(", " + shard + ": " + member.rosterStatus()));
+    return text.toString();
   }
 
   /// The clients of a voter.

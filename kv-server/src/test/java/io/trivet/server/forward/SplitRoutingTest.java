@@ -117,6 +117,7 @@ final class SplitRoutingTest {
     assertThat(client.next()).as("E11: the reply").isEqualTo(reply);
     assertThat(child.access().storage().keys(0)).as("E11: the child's keys").isEqualTo(keysOfChild);
   }
+
   @Test
   void scanGoesOnIntoTheChild() throws IOException {
     List<String> keys =

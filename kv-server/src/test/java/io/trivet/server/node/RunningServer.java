@@ -1,6 +1,5 @@
 package io.trivet.server.node;
 
-import java.util.concurrent.locks.LockSupport;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
@@ -21,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /// A whole node in this process, on free ports of the loopback, with its data and its configuration

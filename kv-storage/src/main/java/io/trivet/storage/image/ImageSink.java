@@ -99,10 +99,6 @@ public final class ImageSink implements AutoCloseable {
     }
   }
 
-  public ImageManifest manifest() {
-    return manifest;
-  }
-
   /// Where the next chunk must begin: in a file that has bytes, or behind the last file.
   public ImagePosition position() {
     return position;

@@ -41,17 +41,6 @@ public record BackupManifest(
       @Nullable FrameMark last,
       @Nullable SlotSpan slots) {
 
-    /// One whose slots are not recorded.
-    public Shard(
-        int number,
-        ImageManifest image,
-        List<List<Chunk>> files,
-        List<Chunk> log,
-        long sequence,
-        @Nullable FrameMark last) {
-      this(number, image, files, log, sequence, last, null);
-    }
-
     /// Of its files and its log.
     public long bytes() {
       return image.totalBytes() + sequence - image.redoSequence();

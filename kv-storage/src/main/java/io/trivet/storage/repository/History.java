@@ -22,11 +22,6 @@ public record History(
     splits = List.copyOf(splits);
   }
 
-  /// One that records no split.
-  public History(String id, long begunMs, long reachMs, FrameMark last) {
-    this(id, begunMs, reachMs, last, List.of());
-  }
-
   /// The id of a new one.
   public static String newId(int shard, long nowMs, RandomGenerator random) {
     return shard + "-" + Repository.newId(nowMs, random);

@@ -39,7 +39,7 @@ class ImageSinkTest {
   @Test
   void whatWasSentIsThere() throws IOException {
     try (ImageSink sink = open(disk, ONE)) {
-      assertThat(sendAll(sink)).isEqualTo(10);
+      assertThat(sendAll(sink, ONE)).isEqualTo(10);
       assertThat(ImageMark.read(disk)).isNull();
       sink.complete();
       sink.complete();
@@ -55,7 +55,7 @@ class ImageSinkTest {
   void itIsKnownWhatWasBegun() throws IOException {
     assertThat(ImageSink.begun(disk)).isNull();
     try (ImageSink sink = open(disk, ONE)) {
-      sendOne(sink);
+      sendOne(sink, ONE);
     }
     assertThat(ImageSink.begun(disk)).isEqualTo(ONE);
     disk.rot(ImageSink.MANIFEST, 20, 1);
@@ -80,13 +80,13 @@ class ImageSinkTest {
   void anotherSinkTakesUpBehindWhatIsDurable() throws IOException {
     try (ImageSink sink = open(disk, ONE)) {
       for (int i = 0; i < 5; i++) {
-        sendOne(sink);
+        sendOne(sink, ONE);
       }
     }
     disk.losePower();
     try (ImageSink sink = open(disk, ONE)) {
       assertThat(sink.position()).isEqualTo(new ImagePosition(0, 300));
-      sendAll(sink);
+      sendAll(sink, ONE);
       sink.complete();
     }
     checkWhole(disk, ONE);
@@ -98,7 +98,7 @@ class ImageSinkTest {
     try (ImageSink sink = open(disk, OTHER)) {
       assertThat(sink.position()).isEqualTo(ImagePosition.START);
       assertThat(ImageMark.read(disk)).isNull();
-      sendAll(sink);
+      sendAll(sink, OTHER);
       sink.complete();
     }
     disk.losePower();
@@ -108,7 +108,7 @@ class ImageSinkTest {
   @Test
   void syncedChunksAreNotSentAgain() throws IOException {
     try (ImageSink sink = open(disk, ONE)) {
-      sendOne(sink);
+      sendOne(sink, ONE);
       sink.sync();
     }
     disk.losePower();
@@ -125,7 +125,7 @@ class ImageSinkTest {
       LogSpool spool = sink.spool(() -> Long.MAX_VALUE);
       spool.append(ONE.redoSequence(), ByteBuffer.allocate(40), true);
       spool.append(ONE.redoSequence() + 40, ByteBuffer.allocate(7), false);
-      sendAll(sink);
+      sendAll(sink, ONE);
       sink.complete();
     }
     disk.losePower();
@@ -143,7 +143,7 @@ class ImageSinkTest {
 
       assertThat(spool.isFull()).isTrue();
       assertThat(spool.writtenSequence()).isEqualTo(ONE.redoSequence());
-      sendAll(sink);
+      sendAll(sink, ONE);
       sink.complete();
     }
     checkWhole(disk, ONE);
@@ -152,7 +152,7 @@ class ImageSinkTest {
   @Test
   void aChunkOutOfTurnIsRefused() throws IOException {
     try (ImageSink sink = open(disk, ONE)) {
-      sendOne(sink);
+      sendOne(sink, ONE);
       refuses(sink, ONE, 0, 0);
       refuses(sink, ONE, 0, 200);
       refuses(sink, ONE, 2, 0);
@@ -160,7 +160,7 @@ class ImageSinkTest {
       ByteBuffer tooLong = ByteBuffer.allocate(700);
       assertThatThrownBy(() -> sink.receive(0, 100, tooLong))
           .isInstanceOf(CorruptImageException.class);
-      sendAll(sink);
+      sendAll(sink, ONE);
       assertThatThrownBy(() -> sink.receive(5, 0, tooLong))
           .isInstanceOf(CorruptImageException.class);
     }
@@ -169,10 +169,10 @@ class ImageSinkTest {
   @Test
   void anImageThatIsNotAllThereIsNotComplete() throws IOException {
     try (ImageSink sink = open(disk, ONE)) {
-      sendOne(sink);
+      sendOne(sink, ONE);
       assertThatThrownBy(sink::complete).isInstanceOf(CorruptImageException.class);
       assertThat(ImageMark.read(disk)).isNull();
-      sendAll(sink);
+      sendAll(sink, ONE);
       sink.complete();
     }
     checkWhole(disk, ONE);
@@ -187,12 +187,12 @@ class ImageSinkTest {
   @Test
   void aFileThatLostItsEndSinceBeginsAgain() throws IOException {
     try (ImageSink sink = open(disk, ONE)) {
-      sendAll(sink);
+      sendAll(sink, ONE);
     }
     disk.put("000001.sst", new byte[599]);
     try (ImageSink sink = open(disk, ONE)) {
       assertThat(sink.position()).isEqualTo(ImagePosition.START);
-      sendAll(sink);
+      sendAll(sink, ONE);
       sink.complete();
     }
     checkWhole(disk, ONE);
@@ -202,8 +202,8 @@ class ImageSinkTest {
   void aSinkThatFailedTakesNothingAnyMore() throws IOException {
     try (ImageSink sink = open(disk, ONE)) {
       disk.failAt(disk.calls() + 2, SimFault.EIO);
-      assertThatThrownBy(() -> sendAll(sink)).isInstanceOf(IOException.class);
-      assertThatThrownBy(() -> sendOne(sink)).hasMessageContaining("earlier call failed");
+      assertThatThrownBy(() -> sendAll(sink, ONE)).isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> sendOne(sink, ONE)).hasMessageContaining("earlier call failed");
       assertThatThrownBy(sink::complete).hasMessageContaining("earlier call failed");
     }
     takeAll(disk, ONE);
@@ -251,7 +251,7 @@ class ImageSinkTest {
   private static void takeAll(SimDisk into, ImageManifest manifest) throws IOException {
     try (ImageSink sink = open(into, manifest)) {
       if (!sink.isComplete()) {
-        sendAll(sink);
+        sendAll(sink, manifest);
         sink.complete();
       }
     }
@@ -264,18 +264,18 @@ class ImageSinkTest {
   }
 
   /// Sends the rest; returns the number of chunks.
-  private static int sendAll(ImageSink sink) throws IOException {
+  private static int sendAll(ImageSink sink, ImageManifest of) throws IOException {
     int chunks = 0;
     while (sink.position().file() < FILES.size()) {
-      sendOne(sink);
+      sendOne(sink, of);
       chunks++;
     }
     return chunks;
   }
 
-  private static void sendOne(ImageSink sink) throws IOException {
+  private static void sendOne(ImageSink sink, ImageManifest of) throws IOException {
     ImagePosition next = sink.position();
-    ByteBuffer bytes = bytes(sink.manifest(), next.file(), next.offset());
+    ByteBuffer bytes = bytes(of, next.file(), next.offset());
     sink.receive(next.file(), next.offset(), bytes);
   }
 

@@ -22,7 +22,7 @@ final class ParallelRequestsTest {
   private static final int PARTS = 50;
   private static final int PART_BYTES = 10;
   private static final History HISTORY =
-      new History("0-history", 0, 0, new FrameMark(0, PARTS * PART_BYTES, 1, 0, 0));
+      new History("0-history", 0, 0, new FrameMark(0, PARTS * PART_BYTES, 1, 0, 0), List.of());
 
   private final MemoryStore objects = new MemoryStore();
   private final byte[] log = new byte[PARTS * PART_BYTES];

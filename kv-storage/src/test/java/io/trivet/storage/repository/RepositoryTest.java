@@ -43,7 +43,8 @@ class RepositoryTest {
             30,
             "map\n",
             true,
-            List.of(new BackupManifest.Shard(2, image, List.of(List.of()), chunks, 300, last)));
+            List.of(
+                new BackupManifest.Shard(2, image, List.of(List.of()), chunks, 300, last, null)));
     String text =
         """
         trivet-backup 1
@@ -181,7 +182,7 @@ class RepositoryTest {
       shards.add(shard(shards.size() + 1, log, 3));
       byte[] archived = Arrays.copyOf(log, frames * FRAME_BYTES);
       String id = History.newId(shards.size(), 0, random);
-      History history = new History(id, 0, frames * 10L, last(archived));
+      History history = new History(id, 0, frames * 10L, last(archived), List.of());
       repository.archive().publish(history);
       part(history, log, 0, archived.length);
     }
@@ -358,11 +359,12 @@ class RepositoryTest {
     repository.put(Chunk.of(bytes), bytes);
     ImageManifest image = new ImageManifest(0, 0, 0, 0, EpochTable.empty(), List.of());
     return new BackupManifest.Shard(
-        number, image, List.of(), List.of(Chunk.of(bytes)), bytes.length, last(bytes));
+        number, image, List.of(), List.of(Chunk.of(bytes)), bytes.length, last(bytes), null);
   }
 
   private History history(byte[] of, long begunMs, long reachMs) throws IOException {
-    History history = new History(History.newId(0, begunMs, random), begunMs, reachMs, last(of));
+    History history =
+        new History(History.newId(0, begunMs, random), begunMs, reachMs, last(of), List.of());
     repository.archive().publish(history);
     return history;
   }

@@ -5,7 +5,6 @@ import io.trivet.raft.ConfigQuorum;
 import io.trivet.raft.ConfigQuorum.Reading;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.agent.AgentScheduler;
-import io.trivet.raft.agent.RosterStatus;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.FreedPort;
 import io.trivet.raft.map.MapShard;
@@ -28,7 +27,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -142,19 +140,6 @@ public final class MemberHost {
     }
     return new Served(
         tenures, readable, isDraining ? List.of() : returns.wanted(), splits.splitOff());
-  }
-
-  /// How far each shard whose primary is on this node has followed the map, by its number: what the
-  /// map's leader needs to know.
-  public SortedMap<Integer, RosterStatus> rosterStatuses() {
-    SortedMap<Integer, RosterStatus> statuses = new TreeMap<>();
-    for (HostedShard shard : shards.values()) {
-      RosterStatus status = shard.rosterStatus();
-      if (status != null) {
-        statuses.put(shard.number, status);
-      }
-    }
-    return statuses;
   }
 
   /// No other member reaches the client port of this primary: a standby is to take over.

@@ -16,6 +16,7 @@ import io.trivet.server.cluster.host.StoredMember.Data;
 import io.trivet.server.commit.StandbyCopies;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
+import io.trivet.server.config.GroupSettings.Bootstrap;
 import io.trivet.server.view.FailoverControl;
 import io.trivet.server.view.ForceControl;
 import io.trivet.server.view.GroupAccess;
@@ -63,7 +64,16 @@ final class PrimaryReturnsTest {
     List<GroupMember> members = shard.spec.members();
     copy.facts =
         new GroupFacts(
-            new GroupSettings("g", members.getFirst(), members, CommitPolicy.DEFAULT, 1, 1, 1),
+            new GroupSettings(
+                "g",
+                members.getFirst(),
+                members,
+                CommitPolicy.DEFAULT,
+                1,
+                1,
+                1,
+                Bootstrap.GROUP,
+                0),
             primary.equals(N1) ? GroupFacts.Role.PRIMARY : GroupFacts.Role.STANDBY,
             epoch,
             primary,
