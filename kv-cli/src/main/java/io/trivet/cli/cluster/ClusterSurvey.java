@@ -117,10 +117,16 @@ public record ClusterSurvey(
         Placement.zoneWithKeeperMajority(map));
   }
 
-  /// Whether all slots are served, each standby is in sync, each member has its vote, and no copy
-  /// is corrupt. Members that a change is adding or removing do not count.
+  /// Whether all nodes answer, all slots are served, each standby is in sync, each member has its
+  /// vote, and no copy is corrupt. What a change is adding or removing does not count.
   boolean isWhole() {
-    return shards.stream().allMatch(ShardView::isWhole) && problems().isEmpty();
+    return areNodesUp() && shards.stream().allMatch(ShardView::isWhole) && problems().isEmpty();
+  }
+
+  /// A repair leaves a dead node without members, but clients may still use its node port.
+  private boolean areNodesUp() {
+    return IntStream.range(0, nodes.size())
+        .allMatch(i -> nodes.get(i).problem().isEmpty() || map.nodes().get(i).isDraining());
   }
 
   private List<String> problems() {

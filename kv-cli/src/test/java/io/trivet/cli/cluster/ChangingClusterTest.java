@@ -49,6 +49,19 @@ final class ChangingClusterTest {
   }
 
   @Test
+  void nodeWithoutMembersThatIsDownIsUnhealthyUnlessItIsBeingRemoved()
+      throws MalformedMapException {
+    ClusterSurvey up = survey("n1:1:copy:copy,n2:1:copy:copy,n3:1:voter:voter", "n1,n2");
+    List<NodeInfo> nodes = new ArrayList<>(up.nodes());
+    nodes.set(3, new NodeInfo(Map.of(), "a4:7000 does not answer"));
+    ClusterMap draining = up.map().edit().put(up.map().nodes().getLast().draining(true)).build();
+
+    assertThat(up.isWhole()).isTrue();
+    assertThat(new ClusterSurvey(up.map(), nodes, up.shards()).isWhole()).isFalse();
+    assertThat(new ClusterSurvey(draining, nodes, up.shards()).isWhole()).isTrue();
+  }
+
+  @Test
   void moveIsHealthyWhileEitherTheOldOrTheNewCopyIsInSync() throws MalformedMapException {
     assertThat(survey(MOVING, "n1,n2").isWhole()).isTrue();
     assertThat(survey(MOVING, "n1,n4").isWhole()).isTrue();
