@@ -180,6 +180,23 @@ tests:
           - {value: 1, labels: '{alertname="TrivetOneCopyLeft", job="trivet", shard="1"}'}
           - {value: 1, labels: '{alertname="TrivetOneCopyLeft", job="trivet-group"}'}
 
+  - name: shard 1 is meant to have one copy; shard 2 is not, whatever the stale map of n2 says
+    interval: 1m
+    input_series:
+      - *scraped
+      - {series: 'trivet_group_serving{job="trivet", instance="n1", shard="1"}', values: 1x6}
+      - {series: 'trivet_group_serving{job="trivet", instance="n1", shard="2"}', values: 1x6}
+      - {series: 'trivet_group_in_sync_members{job="trivet", instance="n1", shard="1"}', values: 1x6}
+      - {series: 'trivet_group_in_sync_members{job="trivet", instance="n1", shard="2"}', values: 1x6}
+      - {series: 'trivet_cluster_shard_copies{job="trivet", instance="n1", shard="1"}', values: 1x6}
+      - {series: 'trivet_cluster_shard_copies{job="trivet", instance="n1", shard="2"}', values: 2x6}
+      - {series: 'trivet_cluster_shard_copies{job="trivet", instance="n2", shard="2"}', values: 1x6}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - {value: 1, labels: '{alertname="TrivetOneCopyLeft", job="trivet", shard="2"}'}
+
   - name: one standby falls behind, another is a little late
     interval: 1m
     input_series:

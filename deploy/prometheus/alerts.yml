@@ -84,7 +84,9 @@ groups:
 
       # Only the primary's value counts: a partitioned member reports a stale one.
       - alert: TrivetOneCopyLeft
-        expr: max by (job, shard) (trivet_group_in_sync_members and trivet_group_serving == 1) < 2
+        expr: >-
+          max by (job, shard) (trivet_group_in_sync_members and trivet_group_serving == 1
+          unless on (job, instance, shard) trivet_cluster_shard_copies == 1) < 2
         for: 5m
         labels: {severity: critical}
         annotations:

@@ -43,12 +43,9 @@ public record ShardView(MapShard shard, GroupSurvey group) {
     return shard.voters().stream().map(NodeId::text).toList();
   }
 
-  /// How many copies it has when nothing has failed. During a change that is the lower of the
-  /// numbers before and after, since a new copy joins before an old one leaves.
+  /// See [MapShard#requiredCopies].
   public int requiredCopies() {
-    long reported =
-        shard.placement().stream().filter(member -> member.reported() == MemberRole.COPY).count();
-    return (int) Math.min(reported, shard.wantedCopies().size());
+    return shard.requiredCopies();
   }
 
   /// Whether a member is joining, leaving, or gaining or losing its copy.

@@ -100,6 +100,13 @@ public record MapShard(
     return nodes(member -> member.wanted() == MemberRole.COPY);
   }
 
+  /// How many copies it has when nothing has failed. During a change that is the lower of the
+  /// numbers before and after, since a new copy joins before an old one leaves.
+  public int requiredCopies() {
+    int reported = nodes(member -> member.reported() == MemberRole.COPY).size();
+    return Math.min(reported, wantedCopies().size());
+  }
+
   /// The wanted copies that have to receive the data.
   public List<NodeId> receivers() {
     return nodes(MapMember::isReceiving);

@@ -300,6 +300,12 @@ public final class MetricSpecs {
       gauge("trivet_cluster_shard_slots", "Slots of each shard of the map, wherever it is.")
           .by("shard");
 
+  public static final MetricSpec SHARD_COPIES =
+      gauge(
+              "trivet_cluster_shard_copies",
+              "Copies of each shard that are in sync when nothing has failed.")
+          .by("shard");
+
   public static final MetricSpec READY =
       gauge("trivet_ready", "1 while /ready answers 200, else 0.");
 
@@ -410,6 +416,7 @@ public final class MetricSpecs {
             Scope.CLUSTER,
             List.of(
                 SHARD_SLOTS,
+                SHARD_COPIES,
                 MAP_REPAIRS,
                 MAP_LEADER,
                 REPAIRS_RUNNING,
