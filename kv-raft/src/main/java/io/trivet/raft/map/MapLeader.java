@@ -53,7 +53,8 @@ public final class MapLeader {
       LostSplits.restore(edit, seen);
     }
     operation.complete();
-    moveKeepers(map, edit, seen, repairs.isPaused() ? Long.MAX_VALUE : repairAfterMs);
+    long lostMs = repairs.isPaused() ? Long.MAX_VALUE : repairAfterMs;
+    moveKeepers(map, edit, seen, wantedKeepers(map, edit, seen, lostMs, operation));
     repairs.withdraw();
     NodeLoads loads = new NodeLoads(edit, seen);
     repairs.start(loads);
@@ -96,10 +97,20 @@ public final class MapLeader {
     }
   }
 
-  /// Also removes the draining nodes that nothing names any more.
-  private static void moveKeepers(ClusterMap map, MapEdit edit, Observations seen, long lostMs) {
+  /// A node that is being replaced keeps its vote for its successor, or five would shrink to three.
+  private static List<NodeId> wantedKeepers(
+      ClusterMap map, MapEdit edit, Observations seen, long lostMs, OperationRunner operation) {
+    List<NodeId> present = map.wantedKeepers();
     List<NodeId> wanted =
-        Keepers.wanted(edit.nodes(), map.wantedKeepers(), seen, id -> seen.isMissing(id, lostMs));
+        Keepers.wanted(edit.nodes(), present, seen, id -> seen.isMissing(id, lostMs));
+    return wanted.size() < present.size() && operation.awaitedSuccessor() != null
+        ? present
+        : wanted;
+  }
+
+  /// Also removes the draining nodes that nothing names any more.
+  private static void moveKeepers(
+      ClusterMap map, MapEdit edit, Observations seen, List<NodeId> wanted) {
     edit.wantedKeepers(wanted);
     List<NodeId> actual = seen.keepers();
     if (actual == null || actual.isEmpty() || !actual.stream().allMatch(edit::hasNode)) {

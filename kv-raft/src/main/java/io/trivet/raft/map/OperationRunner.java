@@ -60,6 +60,17 @@ final class OperationRunner {
     return shard.isSettled();
   }
 
+  /// The new node of an open replacement while it is down and not yet given up; else null.
+  @Nullable NodeId awaitedSuccessor() {
+    Operation open = edit.openOperation();
+    return open != null
+            && open.goal() instanceof Goal.ReplaceNode(_, NodeId successor)
+            && !seen.isUp(successor)
+            && !seen.isMissing(successor, repairAfterMs)
+        ? successor
+        : null;
+  }
+
   /// Starts what can start, or ends the operation.
   void advance(NodeLoads loads) {
     Operation open = edit.openOperation();
@@ -70,6 +81,10 @@ final class OperationRunner {
     if (isIdle && isReached(open.goal())) {
       end(open);
       return;
+    }
+    NodeId awaited = awaitedSuccessor();
+    if (isIdle && awaited != null) {
+      obstacles.add(new Obstacle(Obstacle.CLUSTER, awaited + " is down"));
     }
     if (!isSplit(open.goal()) && (isIdle || isObsolete(open.queued()))) {
       try {

@@ -235,6 +235,39 @@ final class MapLeaderTest {
     assertThat(cluster.map.shards()).extracting(MapShard::number).containsExactly(1, 3);
   }
 
+  @Test
+  void fiveKeepersStayFiveWhileAReplacementIsDown() throws PlacementException {
+    SimCluster cluster = replacingAKeeperByANodeThatIsDown();
+    cluster.runFor(REPAIR_AFTER_MS / 2);
+    assertThat(cluster.map.wantedKeepers()).hasSize(5);
+    assertThat(cluster.obstacles).extracting(Obstacle::reason).containsExactly("n6 is down");
+
+    cluster.start(node(6));
+    cluster.settle();
+
+    assertThat(cluster.map.keepers()).hasSize(5).contains(node(6)).doesNotContain(node(5));
+  }
+
+  @Test
+  void aReplacementThatStaysDownIsNotAwaitedForEver() throws PlacementException {
+    SimCluster cluster = replacingAKeeperByANodeThatIsDown();
+    cluster.skip(REPAIR_AFTER_MS);
+    cluster.settle();
+    assertThat(cluster.map.keepers()).hasSize(3);
+    assertThat(cluster.map.node(node(5))).isNull();
+  }
+
+  /// n5 votes on the map and has no member.
+  private static SimCluster replacingAKeeperByANodeThatIsDown() throws PlacementException {
+    SimCluster cluster = SimCluster.of(SampleMap.nodes(3), 1, 1);
+    cluster.add(4, "");
+    cluster.add(5, "");
+    cluster.settle();
+    cluster.request(planner -> planner.replaceNode(node(5), node(6), "", cluster.boot(6)));
+    cluster.stop(node(6));
+    return cluster;
+  }
+
   /// Raft may have added it by the time the new map is committed.
   @Test
   void aWantedKeeperThatIsDrainedKeepsItsVoteUntilRaftIsSeenWithoutIt() throws PlacementException {
