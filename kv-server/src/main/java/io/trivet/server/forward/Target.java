@@ -3,6 +3,7 @@ package io.trivet.server.forward;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.ConvertedFrom;
 import io.trivet.raft.map.MapNode;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
@@ -71,7 +72,10 @@ sealed interface Target {
 
     @Override
     public String absence(ClusterFacts facts) {
-      return ShardError.of(new CommandError(ErrorText.CLUSTER_DOWN), shard, facts).text();
+      ClusterMap map = facts.map();
+      return map != null && ConvertedFrom.isUnfinished(map)
+          ? ErrorText.LOADING.text()
+          : ShardError.of(new CommandError(ErrorText.CLUSTER_DOWN), shard, facts).text();
     }
 
     @Override

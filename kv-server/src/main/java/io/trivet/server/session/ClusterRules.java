@@ -111,6 +111,9 @@ final class ClusterRules {
     if (!usesData && session.entrance() != Entrance.MEMBER) {
       return member.route(); // messages reach all nodes, whoever has their slot
     }
+    if (usesData && isEarly() && session.awaitsConversion()) {
+      return rejected(member, ErrorText.LOADING);
+    }
     ClusterFacts facts = cluster.facts();
     boolean joinsSlots = session.entrance().joinsSlots();
     int slot = keySlot.of(spec, request, transaction, joinsSlots ? facts : null, range);

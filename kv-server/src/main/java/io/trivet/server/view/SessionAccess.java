@@ -1,6 +1,8 @@
 package io.trivet.server.view;
 
 import io.trivet.raft.NodeAddress;
+import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.ConvertedFrom;
 import io.trivet.server.acl.Account;
 import io.trivet.server.acl.User;
 import io.trivet.server.config.ClusterOptions;
@@ -54,6 +56,14 @@ public interface SessionAccess extends Recipient {
   /// Whether the client came to a node of a cluster that waits for its map or for its members. It
   /// reaches no shard, and is closed when the node's own port opens.
   boolean isEarly();
+
+  /// Whether [#isEarly] holds because a conversion is unfinished. The client may know only a single
+  /// server, and its library then waits out LOADING but not CLUSTERDOWN.
+  default boolean awaitsConversion() {
+    ClusterAccess cluster = server().cluster();
+    ClusterMap map = cluster == null ? null : cluster.facts().map();
+    return isEarly() && map != null && ConvertedFrom.isUnfinished(map);
+  }
 
   /// What the server is to this client: the node's own port takes every command, whatever its
   /// member is just now.

@@ -3,6 +3,7 @@ package io.trivet.server.forward;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.NodeId;
+import io.trivet.raft.map.ConvertedFrom;
 import io.trivet.server.cluster.ClusterTable;
 import io.trivet.server.cluster.Maps;
 import io.trivet.server.cluster.Served;
@@ -13,6 +14,20 @@ import org.junit.jupiter.api.Test;
 
 final class TargetTest {
   private final ClusterTable table = new ClusterTable(new NodeId("n1"), new SettableClock());
+
+  @Test
+  void shardIsLoadingUntilItsConversionIsFinished() {
+    NodeId self = new NodeId("n1");
+    ClusterTable converted = new ClusterTable(self, new SettableClock());
+    Target shard = new Target.Primary(1, null);
+    converted.adopt(Maps.of(3, 1));
+    assertThat(shard.absence(converted.facts())).startsWith("CLUSTERDOWN");
+
+    converted.adopt(
+        Maps.of(3, 1).edit().setting(ConvertedFrom.SETTING, ConvertedFrom.node(self)).build());
+
+    assertThat(shard.absence(converted.facts())).startsWith("LOADING");
+  }
 
   @Test
   void messagesGoToNodesWithoutShardsToo() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.ConvertedFrom;
 import io.trivet.server.cluster.Maps;
 import io.trivet.server.cluster.Served;
 import io.trivet.server.node.NodeClient;
@@ -323,6 +324,22 @@ final class ClusterRulesTest {
       assertThat(early.ask("CLUSTER", "SLOTS")).startsWith("*3");
       assertThat(own.node().connect(Entrance.NODE).ask("CLUSTER", "INFO"))
           .contains("cluster_state:ok");
+    }
+  }
+
+  @Test
+  void nodeThatAwaitsItsMembersAfterAConversionIsLoading() {
+    try (ShardPort own = new ShardPort(0, 1)) {
+      NodeClient early = own.node().connect();
+      assertThat(early.ask("INFO", "persistence")).contains("\nloading:0");
+      String source = ConvertedFrom.node(new NodeId("n1"));
+      own.table().adopt(Maps.of(3, 1).edit().setting(ConvertedFrom.SETTING, source).build());
+
+      assertThat(List.of("GET foo", "MSET foo 1 bar 2", "DBSIZE"))
+          .allSatisfy(line -> assertThat(early.ask(line.split(" "))).startsWith("-LOADING"));
+      assertThat(early.ask("INFO", "persistence")).contains("\nloading:1");
+      assertThat(own.node().connect(Entrance.NODE).ask("INFO", "persistence"))
+          .contains("\nloading:0");
     }
   }
 

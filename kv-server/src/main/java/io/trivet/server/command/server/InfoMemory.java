@@ -88,7 +88,8 @@ final class InfoMemory {
             ? -1
             : TimeUnit.MILLISECONDS.toSeconds(storage.lastCheckpointMs());
     text.section("Persistence");
-    text.zeros("loading", "async_loading", "current_cow_peak", "current_cow_size");
+    text.flag("loading", session.awaitsConversion());
+    text.zeros("async_loading", "current_cow_peak", "current_cow_size");
     text.zeros("current_cow_size_age");
     text.field("current_fork_perc", 0, 2);
     text.zeros("current_save_keys_processed", "current_save_keys_total");
