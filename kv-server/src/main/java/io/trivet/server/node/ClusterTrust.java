@@ -36,6 +36,11 @@ record ClusterTrust(NodeId self, Membership membership, Discovery discovery, Kno
     return all.stream().map(NodeAddress::host).distinct().toList();
   }
 
+  @Override
+  public boolean canGrow() {
+    return true;
+  }
+
   /// {@inheritDoc} None while connections without that handshake are still accepted.
   @Override
   public Set<NodeId> acquaintances() {

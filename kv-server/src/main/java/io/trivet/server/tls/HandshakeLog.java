@@ -5,6 +5,8 @@ import java.net.SocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,16 +17,21 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /// Counts handshakes that failed, and logs them: of each kind one line in ten seconds, which tells
-/// how many there were without a line.
+/// how many there were without a line. A node that is yet to be added tries every second, and gets
+/// one line in all.
 ///
 /// Threads: any.
 final class HandshakeLog {
   private static final Logger LOG = LoggerFactory.getLogger(HandshakeLog.class);
   private static final long QUIET_NS = TimeUnit.SECONDS.toNanos(10);
 
+  /// Further ones are logged like other failures.
+  private static final int MOST_NEW_NODES = 100;
+
   private final String who;
   private final LongSupplier clockNs;
   private final Map<HandshakeFailure, Kind> kinds = new EnumMap<>(HandshakeFailure.class);
+  private final Set<String> newNodeReasons = ConcurrentHashMap.newKeySet();
 
   /// What there was of one kind.
   private static final class Kind {
@@ -59,7 +66,16 @@ final class HandshakeLog {
     HandshakeFailure failure = HandshakeFailure.of(cause);
     Kind kind = kind(failure);
     kind.count.incrementAndGet();
-    if (kind.mayLog(clockNs.getAsLong())) {
+    if (isOfNewNode(cause)) {
+      if (newNodeReasons.add(reason(cause))) {
+        LOG.info(
+            "{} connection refused remote={} why={} reason={}",
+            who,
+            SocketText.of(remote),
+            failure,
+            reason(cause));
+      }
+    } else if (kind.mayLog(clockNs.getAsLong())) {
       LOG.atLevel(cause instanceof ClosedChannelException ? Level.INFO : Level.WARN)
           .log(
               "{} connection refused remote={} why={} reason={} unlogged={}",
@@ -71,6 +87,12 @@ final class HandshakeLog {
     } else {
       kind.unlogged.incrementAndGet();
     }
+  }
+
+  private boolean isOfNewNode(Throwable failure) {
+    return innermost(failure) instanceof NotAMemberException refusal
+        && refusal.mayBeNewNode()
+        && newNodeReasons.size() < MOST_NEW_NODES;
   }
 
   /// How many of a kind there were.
@@ -94,12 +116,17 @@ final class HandshakeLog {
     if (failure instanceof ClosedChannelException) {
       return "the connection was closed during the handshake";
     }
+    Throwable innermost = innermost(failure);
+    String message = innermost.getMessage();
+    String name = innermost.getClass().getSimpleName();
+    return message == null ? name : message.replaceAll("\\s+", " ");
+  }
+
+  private static Throwable innermost(Throwable failure) {
     Throwable innermost = failure;
     while (innermost.getCause() != null) {
       innermost = innermost.getCause();
     }
-    String message = innermost.getMessage();
-    String name = innermost.getClass().getSimpleName();
-    return message == null ? name : message.replaceAll("\\s+", " ");
+    return innermost;
   }
 }

@@ -29,15 +29,22 @@ final class MemberTrust extends X509ExtendedTrustManager {
   public void checkClientTrusted(X509Certificate[] chain, String keyKind, SSLEngine engine)
       throws CertificateException {
     authorities.checkClientTrusted(chain, keyKind, engine);
-    requireAny(CertificateNames.of(chain[0]));
+    CertificateNames names = CertificateNames.of(chain[0]);
+    if (nodes.canGrow()
+        && nodes.members().keySet().stream().noneMatch(names::hasId)
+        && nodes.acquaintances().stream().noneMatch(names::hasId)) {
+      throw new NotAMemberException(
+          "its certificate is of no member, but of %s. That is normal for a new cluster node until kv cluster add-node or replace-node"
+              .formatted(names),
+          true);
+    }
+    requireAny(names);
   }
 
   private void requireAny(CertificateNames names) throws CertificateException {
     if (nodes.members().keySet().stream().noneMatch(node -> names.areOf(node, nodes))
         && nodes.acquaintances().stream().noneMatch(names::hasId)) {
-      throw new NotAMemberException(
-          "its certificate is of no member, but of %s. That is normal for a new cluster node until kv cluster add-node or replace-node"
-              .formatted(names));
+      throw new NotAMemberException("its certificate is of no member, but of " + names);
     }
   }
 

@@ -6,7 +6,19 @@ import java.security.cert.CertificateException;
 final class NotAMemberException extends CertificateException {
   private static final long serialVersionUID = 1L;
 
+  private final boolean mayBeNewNode;
+
   NotAMemberException(String message) {
+    this(message, false);
+  }
+
+  NotAMemberException(String message, boolean mayBeNewNode) {
     super(message);
+    this.mayBeNewNode = mayBeNewNode;
+  }
+
+  /// Whether it connected to a cluster and names none of its nodes, as one that is yet to be added.
+  boolean mayBeNewNode() {
+    return mayBeNewNode;
   }
 }

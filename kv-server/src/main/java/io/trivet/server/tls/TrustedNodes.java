@@ -24,6 +24,11 @@ public interface TrustedNodes {
     return Set.of();
   }
 
+  /// Whether nodes can be added. A new node asks its seeds for the map before it is a member.
+  default boolean canGrow() {
+    return false;
+  }
+
   /// The members of a standalone group, which never change or move.
   static TrustedNodes of(List<GroupMember> group) {
     Map<NodeId, NodeAddress> members =

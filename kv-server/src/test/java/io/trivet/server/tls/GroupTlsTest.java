@@ -3,6 +3,7 @@ package io.trivet.server.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -140,6 +141,54 @@ final class GroupTlsTest {
     TestAuthority.Issued elsewhere = authority.issue("n2", "10.0.0.2");
     Node otherHost = nodes.node("n2", nodes.members("n2", "10.0.0.2"), authority, elsewhere);
     assertRefused(otherHost, HandshakeFailure.NOT_A_MEMBER);
+  }
+
+  @Test
+  void clusterLogsANodeThatIsYetToBeAddedOnceAndWarnsOfAMembersWrongHost() throws Exception {
+    nodes.trust = Growing::new;
+    n1 = nodes.serve(nodes.member("n1", authority, authority.issue("n1", HOST)));
+    nodes.trust = UnaryOperator.identity();
+    TestAuthority.Issued n9 = authority.issue("n9", HOST);
+    TestAuthority.Issued elsewhere = authority.issue("n2", "10.0.0.2");
+    Logger log = (Logger) LoggerFactory.getLogger(HandshakeLog.class);
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    log.addAppender(lines);
+    log.setLevel(Level.INFO);
+    try {
+      for (Node refused :
+          List.of(
+              nodes.node("n9", nodes.members("n9", HOST), authority, n9),
+              nodes.node("n9", nodes.members("n9", HOST), authority, n9),
+              nodes.node("n2", nodes.members("n2", "10.0.0.2"), authority, elsewhere))) {
+        assertRefused(refused, HandshakeFailure.NOT_A_MEMBER);
+      }
+    } finally {
+      log.setLevel(null);
+      log.detachAppender(lines);
+    }
+    assertThat(lines.list)
+        .filteredOn(line -> line.getFormattedMessage().contains("NOT_A_MEMBER"))
+        .extracting(ILoggingEvent::getLevel)
+        .containsExactly(Level.INFO, Level.WARN);
+  }
+
+  /// The same members, as those of a cluster.
+  private record Growing(TrustedNodes configured) implements TrustedNodes {
+    @Override
+    public Map<NodeId, NodeAddress> members() {
+      return configured.members();
+    }
+
+    @Override
+    public List<String> hostsOf(NodeId node) {
+      return configured.hostsOf(node);
+    }
+
+    @Override
+    public boolean canGrow() {
+      return true;
+    }
   }
 
   @Test
