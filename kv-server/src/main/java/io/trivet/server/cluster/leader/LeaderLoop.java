@@ -333,13 +333,15 @@ final class LeaderLoop {
         missing.add("node=" + node.id() + ",seconds=" + TimeUnit.MILLISECONDS.toSeconds(forMs));
       }
     }
+    List<Obstacle> obstacles = new ArrayList<>(step.obstacles());
+    obstacles.addAll(progress.stalls(map, observer.shards(nowNs), nowNs));
     return reply
         .numbered("unreported", down)
         .numbered("missing", missing)
         .line("repair_after", TimeUnit.MILLISECONDS.toSeconds(local.repairAfterMs()))
         .numbered(
             "obstacle",
-            step.obstacles().stream()
+            obstacles.stream()
                 .map(each -> "shard=" + each.shard() + ",reason=" + each.reason())
                 .toList())
         .reply();

@@ -1,18 +1,25 @@
 package io.trivet.server.cluster.leader;
 
+import io.trivet.raft.NodeId;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.Move;
+import io.trivet.raft.map.Obstacle;
 import io.trivet.raft.map.Operation;
 import io.trivet.server.replication.TransferProgress;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// How far the running moves and the open operation are, by the primaries' reports. The map counts
 /// only completed moves.
 final class Progress {
+  /// Healthy moves also wait for an upload or a planned failover, but not for so long.
+  private static final long EXPLAINED_AFTER_SECONDS = 15;
+
   /// What has to change for an operation not to count as stalled.
   private record Mark(long operation, int doneMoves, long doneBytes) {}
 
@@ -76,6 +83,35 @@ final class Progress {
   /// For how long the open operation has neither completed a move nor sent data; 0 without one.
   long stalledSeconds(long nowNs) {
     return mark.operation() == 0 ? 0 : TimeUnit.NANOSECONDS.toSeconds(nowNs - markedNs);
+  }
+
+  /// What the primaries of the running moves wait for, once the open operation has stalled.
+  List<Obstacle> stalls(ClusterMap map, Map<Integer, ShardReport> reports, long nowNs) {
+    Operation open = map.openOperation();
+    if (open == null || stalledSeconds(nowNs) < EXPLAINED_AFTER_SECONDS) {
+      return List.of();
+    }
+    List<Obstacle> found = new ArrayList<>();
+    for (Move move : open.running()) {
+      ShardReport report = reports.get(move.shard());
+      String reason = report == null ? null : stall(move, report);
+      if (reason != null) {
+        found.add(new Obstacle(move.shard(), reason));
+      }
+    }
+    return found;
+  }
+
+  private static @Nullable String stall(Move move, ShardReport report) {
+    NodeId primary = report.status().primary();
+    String failover = "the planned failover from " + primary + " has not succeeded; see its log";
+    return switch (report.delay()) {
+      case MIN_IN_SYNC -> "min-in-sync is higher than the wanted number of copies";
+      case UNARCHIVED_WAL -> "the leaving copy has WAL that is not archived yet";
+      case PLANNED_FAILOVER -> failover;
+      case NONE ->
+          move instanceof Move.Primary(_, NodeId node) && !node.equals(primary) ? failover : null;
+    };
   }
 
   /// Adds the newest operation and the repairs of the map that was last followed.

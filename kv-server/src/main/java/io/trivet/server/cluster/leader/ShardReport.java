@@ -4,6 +4,8 @@ import io.trivet.raft.MalformedConfigException;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.ShardState;
 import io.trivet.raft.ShardStateCodec;
+import io.trivet.raft.group.RosterStep;
+import io.trivet.raft.group.RosterStep.Reason;
 import io.trivet.raft.map.ShardStatus;
 import io.trivet.server.replication.TransferProgress;
 import io.trivet.server.view.GroupFacts;
@@ -21,8 +23,8 @@ import java.util.stream.Collectors;
 /// What a shard's primary tells the map's leader, as one line:
 ///
 /// ```
-/// SHARD CONFIG-VERSION IMPORTING SENT TO-SEND RATE PRIMARY STATE SETTLED MIN-IN-SYNC BYTES
-///     MULTI-SLOT IN-SYNC-COUNT NODE... MISSING-COUNT (NODE MS)...
+/// SHARD CONFIG-VERSION IMPORTING SENT TO-SEND RATE DELAY PRIMARY STATE SETTLED MIN-IN-SYNC
+///     BYTES MULTI-SLOT IN-SYNC-COUNT NODE... MISSING-COUNT (NODE MS)...
 /// ```
 ///
 /// STATE is the [ShardStateCodec] in Base64. On the wire: never change, never reuse.
@@ -34,7 +36,27 @@ record ShardReport(
     long configVersion,
     boolean isImporting,
     TransferProgress transfer,
+    Delay delay,
     ShardStatus status) {
+  /// What the primary waits for, if that may not pass without an operator and the leader cannot see
+  /// it. The names are on the wire.
+  enum Delay {
+    NONE,
+    MIN_IN_SYNC,
+    UNARCHIVED_WAL,
+    PLANNED_FAILOVER;
+
+    static Delay of(RosterStep step) {
+      return switch (step) {
+        case RosterStep.MovePrimary _ -> PLANNED_FAILOVER;
+        case RosterStep.Wait wait when wait.reason() == Reason.MIN_IN_SYNC -> MIN_IN_SYNC;
+        case RosterStep.Wait wait when wait.reason() == Reason.UNARCHIVED_WAL -> UNARCHIVED_WAL;
+        case RosterStep.Wait _, RosterStep.Change _, RosterStep.PrepareSplit _, RosterStep.Done _ ->
+            NONE;
+      };
+    }
+  }
+
 
   /// The report of a primary on this node.
   ///
@@ -54,6 +76,7 @@ record ShardReport(
             transfers.stream().mapToLong(TransferProgress::doneBytes).sum(),
             transfers.stream().mapToLong(TransferProgress::totalBytes).sum(),
             transfers.stream().mapToLong(TransferProgress::bytesPerSecond).sum()),
+        Delay.of(primary.roster().step()),
         new ShardStatus(
             self,
             primary.roster().shard(),
@@ -69,7 +92,7 @@ record ShardReport(
     List<Object> words = new ArrayList<>();
     words.addAll(List.of(shard, configVersion, isImporting ? 1 : 0));
     words.addAll(List.of(transfer.doneBytes(), transfer.totalBytes(), transfer.bytesPerSecond()));
-    words.add(status.primary());
+    words.addAll(List.of(delay.name(), status.primary()));
     words.add(Base64.getEncoder().encodeToString(ShardStateCodec.encode(status.state())));
     words.addAll(List.of(status.isSettled() ? 1 : 0, status.minInSync(), status.bytes()));
     words.addAll(List.of(status.multiSlotCommands(), status.inSync().size()));
@@ -90,6 +113,7 @@ record ShardReport(
             fields.number(),
             fields.flag(),
             new TransferProgress(false, fields.number(), fields.number(), fields.number()),
+            Delay.valueOf(fields.word()),
             status(fields));
     fields.end();
     return report;

@@ -7,9 +7,11 @@ import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.Roster;
 import io.trivet.raft.ShardState;
+import io.trivet.raft.group.RosterStep;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapShard;
 import io.trivet.raft.map.MapText;
+import io.trivet.raft.map.Obstacle;
 import io.trivet.raft.map.ShardStatus;
 import io.trivet.server.cluster.Maps;
 import io.trivet.server.replication.TransferProgress;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /// The control plane's messages, and the progress that follows from its reports.
@@ -100,6 +103,35 @@ final class ControlMessageTest {
   }
 
   @Test
+  void stalledMoveIsExplainedByWhatItsPrimaryWaitsFor() throws Exception {
+    String copy = "copy 1 n1 n4 1000";
+    RosterStep archive = new RosterStep.Wait(RosterStep.Reason.UNARCHIVED_WAL, null);
+    assertThat(stalls(copy, archive, 14)).isEmpty();
+    assertThat(stalls(copy, archive, 15)).contains("not archived");
+    assertThat(stalls(copy, new RosterStep.Wait(RosterStep.Reason.MIN_IN_SYNC, null), 15))
+        .contains("min-in-sync");
+    assertThat(stalls(copy, new RosterStep.MovePrimary(new NodeId("n2")), 15))
+        .contains("planned failover from n1");
+    assertThat(stalls("primary 1 n2", new RosterStep.Done(), 15))
+        .contains("planned failover from n1");
+    assertThat(stalls(copy, new RosterStep.Wait(RosterStep.Reason.COPY_BEHIND, null), 15))
+        .isEmpty();
+  }
+
+  private static String stalls(String move, RosterStep step, int seconds) throws Exception {
+    ClusterMap moving =
+        MapText.decode(
+            MapText.encode(MAP)
+                + "operation 2 running 0 0 0 rebalance admin\nrunning %s\n".formatted(move));
+    Map<Integer, ShardReport> reports = Map.of(1, ShardReport.decode(report(step).encode()));
+    Progress progress = new Progress();
+    progress.follow(moving, reports, 0);
+    return progress.stalls(moving, reports, seconds * SECOND_NS).stream()
+        .map(Obstacle::reason)
+        .collect(Collectors.joining());
+  }
+
+  @Test
   void ownPauseDoesNotCountAsAnotherNodesAbsence() {
     Absences absences = new Absences();
     absences.look(MAP, _ -> false, 0);
@@ -141,6 +173,15 @@ final class ControlMessageTest {
   }
 
   private static ShardReport report(long doneBytes, long totalBytes, long bytesPerSecond) {
+    TransferProgress transfer = new TransferProgress(false, doneBytes, totalBytes, bytesPerSecond);
+    return report(transfer, new RosterStep.Done());
+  }
+
+  private static ShardReport report(RosterStep step) {
+    return report(new TransferProgress(false, 0, 0, 0), step);
+  }
+
+  private static ShardReport report(TransferProgress transfer, RosterStep step) {
     MapShard shard = MAP.shard(1);
     ShardState state =
         ShardState.of(Roster.founding(MAP.intent(shard).members(), 1), shard.range());
@@ -149,7 +190,8 @@ final class ControlMessageTest {
         1,
         3,
         true,
-        new TransferProgress(false, doneBytes, totalBytes, bytesPerSecond),
+        transfer,
+        ShardReport.Delay.of(step),
         new ShardStatus(
             shard.preferred(), state, true, Set.copyOf(shard.copies()), 2, 77, missingMs, 4));
   }
