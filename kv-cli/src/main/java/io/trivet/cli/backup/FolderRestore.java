@@ -31,8 +31,10 @@ final class FolderRestore {
   }
 
   /// @param node of the cluster whose `dir` it is; null for a backup without a cluster
-  void run(@Nullable String node) throws IOException {
-    ClusterMap map = RestoredMap.of(plan);
+  /// @param addresses see [RestoredMap#at]; only with a node
+  void run(@Nullable String node, List<String> addresses) throws IOException {
+    ClusterMap archived = RestoredMap.of(plan);
+    ClusterMap map = archived == null ? null : RestoredMap.at(archived, addresses);
     if (map == null && node != null) {
       throw new IOException("this is not a cluster backup: omit --node");
     }
@@ -61,7 +63,7 @@ final class FolderRestore {
           "Restore each of %s before any starts, and see that the first line above is the same for all: nodes restored to different points in time start without an error"
               .formatted(names(map)));
       out.println(
-          "The nodes find each other only at the peer addresses with which they joined: "
+          "The nodes find each other only at these peer addresses, which --address changes: "
               + map.nodes().stream()
                   .map(each -> each.id() + " " + each.peerAddress())
                   .collect(Collectors.joining(", ")));

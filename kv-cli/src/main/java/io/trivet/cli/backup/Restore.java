@@ -9,6 +9,8 @@ import io.trivet.storage.repository.RestorePlan;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -49,6 +51,12 @@ public final class Restore implements Callable<Integer> {
   private @Nullable String node;
 
   @Option(
+      names = "--address",
+      paramLabel = "ID=HOST:PORT[@PEER_PORT]",
+      description = "With --node: a node's new address. Repeatable; give the same on all nodes.")
+  private List<String> addresses = new ArrayList<>();
+
+  @Option(
       names = "--into",
       paramLabel = "HOST:PORT",
       description = "Instead of --dir: address or URL of an empty, running node, group or cluster.")
@@ -64,8 +72,12 @@ public final class Restore implements Callable<Integer> {
   public Integer call() throws IOException {
     PrintWriter out = Printing.out(spec);
     boolean isIntoServer = into != null || server.isGiven();
+    if (node == null && !addresses.isEmpty()) {
+      throw new ParameterException(
+          Objects.requireNonNull(spec).commandLine(), "--address needs --dir and --node");
+    }
     if (dir != null && !isIntoServer) {
-      new FolderRestore(moment.choose(place), dir, out).run(node);
+      new FolderRestore(moment.choose(place), dir, out).run(node, addresses);
     } else if (isIntoServer && dir == null && node == null) {
       ClientPort target = server.port(into, login);
       RestorePlan plan = moment.choose(place);

@@ -18,6 +18,7 @@ import io.trivet.storage.repository.ShardCopy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// The map of a restored cluster when the archived one is behind or ahead of the data.
@@ -81,6 +82,40 @@ final class RestoredMapTest {
     assertThatThrownBy(() ->
             restored(OLD, new Copy(1, null), new Copy(2, "8192-9999"), new Copy(3, "10001-16383")))
         .hasMessageContaining("slot 10000 is in no shard");
+  }
+
+  @Test
+  void nodesGetTheAddressesThatTheOperatorNames() throws IOException {
+    for (ClusterMap map : List.of(SlotCoverage.decode(OLD), splitTwice())) {
+      ClusterMap moved = RestoredMap.at(map, List.of("a=b:1", "b=[fd00::2]:7000@17000"));
+
+      ClusterMap stored = SlotCoverage.decode(MapText.encode(moved));
+      assertThat(stored.nodes())
+          .extracting(node -> node.client() + " " + node.peer() + " " + node.peerAddress())
+          .containsExactly(
+              "b:1 b:1000 b:1000",
+              "[fd00::2]:7000 [fd00::2]:17000 [fd00::2]:17000",
+              "c:1 c:1000 c:1000");
+      assertThat(stored.version()).isEqualTo(map.version());
+      assertThat(stored.shards()).isEqualTo(map.shards());
+    }
+  }
+
+  @Test
+  void unusableAddressesAreRefused() throws IOException {
+    ClusterMap map = splitTwice();
+    Map.of(
+            "a=x", "is not ID=HOST:PORT",
+            "d=x:1", "has no node d",
+            "a=x:2", "name its peer port too",
+            "a=x:1@70000", "70000 is not a port",
+            "a=x:1 a=y:1", "names a twice",
+            "a=b:1", "twice: b:1",
+            "a=b:2@2000", "port")
+        .forEach((options, message) ->
+            assertThatThrownBy(() -> RestoredMap.at(map, List.of(options.split(" "))))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining(message));
   }
 
   private static ClusterMap splitTwice() throws IOException {

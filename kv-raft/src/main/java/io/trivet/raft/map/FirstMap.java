@@ -1,5 +1,6 @@
 package io.trivet.raft.map;
 
+import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.SlotRange;
@@ -135,6 +136,29 @@ public final class FirstMap {
     }
     add(edit, unlisted);
     return checked(edit.build());
+  }
+
+  /// The map of a restored cluster with some nodes at other addresses. No quorum exists yet, so
+  /// their peer ids change too, unless a removed node has that id.
+  ///
+  /// @param moved nodes of the map, from [MapNode#at]
+  public static ClusterMap readdressed(ClusterMap map, List<MapNode> moved)
+      throws PlacementException {
+    MapEdit edit = new MapEdit(map, map.version());
+    for (MapNode node : moved) {
+      NodeAddress address = node.peerAddress();
+      boolean isTaken = map.removed().stream().anyMatch(each -> each.peer().equals(address));
+      NodeAddress peerId = isTaken ? node.peer() : address;
+      edit.put(
+          new MapNode(
+              node.id(), node.zone(), node.client(), peerId, address, node.shardPorts(), false));
+    }
+    ClusterMap next = checked(edit.build());
+    String conflict = PortBlocks.conflict(edit, edit.nodes());
+    if (conflict != null) {
+      throw new PlacementException(conflict);
+    }
+    return next;
   }
 
   private static MapShard listedAncestor(ClusterMap map, int number, Map<Integer, Integer> parents)
