@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 final class RestoredMap {
   private static final Pattern ADDRESS = Pattern.compile("([^=]+)=([^@]+)(?:@([0-9]{1,5}))?");
 
-
   private RestoredMap() {}
 
   /// Null for a node or a group.
@@ -90,7 +89,8 @@ final class RestoredMap {
         map.nodes().stream()
             .filter(each -> each.id().text().equals(id))
             .findFirst()
-            .orElseThrow(() -> new IOException("--address: the restored cluster has no node " + id));
+            .orElseThrow(
+                () -> new IOException("--address: the restored cluster has no node " + id));
     if (parts.group(3) == null && client.port() != node.client().port()) {
       throw new IOException(
           "--address: %s had port %d. With another port, name its peer port too: %s@PEER_PORT"

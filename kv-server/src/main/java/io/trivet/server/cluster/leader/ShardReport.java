@@ -57,7 +57,6 @@ record ShardReport(
     }
   }
 
-
   /// The report of a primary on this node.
   ///
   /// @param missingMs of the shard's nodes that this one does not hear
