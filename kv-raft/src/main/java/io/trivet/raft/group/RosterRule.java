@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// 1. Follow the intent's map version, and close a split that is published or cancelled.
 /// 2. Give voters the copies that are wanted of them.
-/// 3. Replace members, one at a time: enlist, grant the vote, retire.
+/// 3. Replace members, one at a time: hand over, enlist, grant the vote, retire.
 /// 4. Drop the copies of members that are to be voters, once all wanted copies are in sync.
 /// 5. Split.
 ///
@@ -130,7 +130,21 @@ public final class RosterRule {
       return new Wait(Reason.RAFT_MEMBERSHIP, null);
     }
     RosterStep enlist = enlist();
-    return enlist == null ? dropSurplusCopy() : enlist;
+    if (enlist == null) {
+      return dropSurplusCopy();
+    }
+    return enlist instanceof Change && handsOverFirst() ? movePrimary() : enlist;
+  }
+
+  /// Whether a leaving primary hands over before the move. Afterwards, paused writes would also
+  /// wait for the new member, which has just started. A shard that lacks a copy gets that first.
+  private boolean handsOverFirst() {
+    List<NodeId> inSync = config.inSync().nodes();
+    return !intent.copies().contains(config.primary())
+        && inSync.equals(roster.copies())
+        && inSync.size() >= config.policy().minInSync()
+        && inSync.stream().anyMatch(intent.copies()::contains)
+        && !progress.archiveSources().contains(config.primary());
   }
 
   /// Copies come first, so that the number of copies does not fall on the way.

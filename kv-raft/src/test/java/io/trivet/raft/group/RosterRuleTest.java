@@ -84,6 +84,17 @@ final class RosterRuleTest {
   }
 
   @Test
+  void leavingPrimaryHandsOverBeforeTheMoveUnlessThatWouldDelayTheNewCopy() {
+    List<ShardMember> aToY = List.of(copy(B), copy(Y), voter(V));
+    Change enlist = new Change(new Enlist(copy(Y)));
+    assertThat(next(PAIR, aToY)).isEqualTo(new MovePrimary(B));
+    assertThat(next(shrinking(PAIR, B), aToY)).isEqualTo(enlist);
+    assertThat(next(PAIR, List.of(copy(Y), copy(Z), voter(V)))).isEqualTo(enlist);
+    ShardProgress unarchived = new ShardProgress(stable(PAIR), Set.of(A), false, false);
+    assertThat(RosterRule.next(PAIR, intent(PAIR, aToY), unarchived)).isEqualTo(enlist);
+  }
+
+  @Test
   void leavingPrimaryHandsOverToAVotingCopyBeforeTheFourthVote() {
     assertThat(next(moving(), List.of(copy(B), copy(Y), voter(V)))).isEqualTo(new MovePrimary(B));
   }
