@@ -10,11 +10,11 @@ import subprocess
 import time
 from pathlib import Path
 
-from harness import KV, Cluster, Failure, call, find, spread, table
+from harness import KV, Cluster, Failure, call, find, ratio, table
 
 KEYS = 100_000
 LEAST_REQUESTS = 2_000
-HEADER = ["Load", "This build", "The release", "Ratio"]
+HEADER = ["Load", "This build", "The release", "Ratio", "Event loops alone"]
 
 # A cluster of three shards has the tag b in shard 1, whose primary is on n1, and c in shard 2, on n2.
 LOCAL, FORWARDED = "{b}", "{c}"
@@ -36,12 +36,13 @@ class Build:
                 os.sched_setaffinity(int(thread.name), {core})
 
     def cpu_ns(self):
-        """By thread, without the JIT compilers: their work ends, and is not that of a command."""
+        """By thread and its name, without the JIT compilers: their work ends, and is not that of a command."""
         used = {}
         for thread in self.threads():
             with contextlib.suppress(FileNotFoundError, ProcessLookupError):
-                if "CompilerThre" not in (thread / "comm").read_text():
-                    used[thread] = int((thread / "schedstat").read_text().split()[0])
+                name = (thread / "comm").read_text()
+                if "CompilerThre" not in name:
+                    used[thread, name] = int((thread / "schedstat").read_text().split()[0])
         return used
 
     def checkpoint(self):
@@ -55,7 +56,7 @@ class Build:
 
 
 def load_both(builds, command, *load):
-    """Sends the same requests to both builds, and returns the nanoseconds of CPU that each has used.
+    """Sends the same requests to both builds, and returns the nanoseconds of CPU that each has used in all, and in its event loops.
 
     SETs end with a checkpoint. Left to its timer, it would fall into a different turn in each build.
     """
@@ -72,7 +73,9 @@ def load_both(builds, command, *load):
     if command == "SET":
         for build in builds:
             build.checkpoint()
-    return [sum(ns - earlier.get(thread, 0) for thread, ns in build.cpu_ns().items()) for build, earlier in zip(builds, before)]
+    used = [[(name, ns - earlier.get((thread, name), 0)) for (thread, name), ns in build.cpu_ns().items()]
+            for build, earlier in zip(builds, before)]
+    return [sum(ns for name, ns in threads if name.startswith(prefix)) for prefix in ("", "loop-") for threads in used]
 
 
 def compare(section, arguments, builds, tags):
@@ -83,7 +86,7 @@ def compare(section, arguments, builds, tags):
     requests = {load: LEAST_REQUESTS for _, load in loads}
 
     def turn(load):
-        """Nanoseconds per request of each build. Also sizes the next turn."""
+        """Nanoseconds per request of each build, then of its event loops. Also sizes the next turn."""
         began, count = time.monotonic(), requests[load]
         used = load_both(builds, *load, count, cores[0])
         requests[load] = max(LEAST_REQUESTS, round(count * seconds / (time.monotonic() - began)))
@@ -97,9 +100,9 @@ def compare(section, arguments, builds, tags):
     rounds = [[turn(load) for _, load in loads] for _ in range(section.size(5, 1))]
     rows = []
     for (name, (command, _, pipeline)), turns in zip(loads, zip(*rounds)):
-        ratios = [new / old for new, old in turns]
-        rows.append([f"{command}{name}, pipeline {pipeline}", *(f"{statistics.median(ns) / 1000:.2f} µs" for ns in zip(*turns)),
-                     spread(statistics.median(ratios), min(ratios), max(ratios))])
+        new, old, new_loops, old_loops = zip(*turns)
+        rows.append([f"{command}{name}, pipeline {pipeline}", *(f"{statistics.median(ns) / 1000:.2f} µs" for ns in (new, old)),
+                     ratio(zip(new, old)), ratio(zip(new_loops, old_loops))])
     return rows
 
 

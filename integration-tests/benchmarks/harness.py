@@ -7,6 +7,7 @@ import random
 import re
 import signal
 import socket
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -243,6 +244,11 @@ def populate(port, keys):
 
 def spread(median, least, most):
     return f"{median:.2f} ({least:.2f}, {most:.2f})"
+
+
+def ratio(pairs):
+    ratios = [a / b for a, b in pairs]
+    return spread(statistics.median(ratios), min(ratios), max(ratios))
 
 
 def table(method, header, rows):

@@ -10,7 +10,7 @@ import time
 from datetime import datetime
 from pathlib import Path
 
-from harness import (KV, WAIT_SECONDS, Cluster, Failure, Server, bench, call, find, free_ports, info, run, spread, table,
+from harness import (KV, WAIT_SECONDS, Cluster, Failure, Server, bench, call, find, free_ports, info, ratio, run, table,
                      wait_until, wait_until_idle)
 
 MB = 1_000_000
@@ -173,11 +173,6 @@ def move_time(section, arguments):
     method = f"Moving {megabytes:,} MB to a new node: {keys:,} keys with random values of {arguments.value_bytes:,} bytes."
     times = [", ".join(f"{each:.1f}" for each in column) + " s" for column in zip(*rounds)]
     return table(method, ["Trivet", f"Valkey {version}", "Ratio"], [[*times, ratio(rounds)]])
-
-
-def ratio(pairs):
-    ratios = [a / b for a, b in pairs]
-    return spread(statistics.median(ratios), min(ratios), max(ratios))
 
 
 # Load during a throttled move
