@@ -39,6 +39,9 @@ final class RequestWriter {
     readsStreams = syntax.name().startsWith("xread");
     syntax.names().forEach(name -> words.add(vocabulary.inAnyCase(name)));
     add(shuffled(syntax.arguments()));
+    if (syntax.name().equals("xadd")) {
+      approximateLimitedTrim();
+    }
     if (random.nextInt(20) == 0) {
       spoil();
     }
@@ -118,6 +121,19 @@ final class RequestWriter {
 
   private String word(Argument argument) {
     return vocabulary.word(argument, group);
+  }
+
+  /// LIMIT needs `~`, and XADD has so many other ways to fail that it would hardly ever succeed
+  /// with it. XTRIM covers the error.
+  private void approximateLimitedTrim() {
+    if (words.stream().anyMatch("LIMIT"::equalsIgnoreCase)) {
+      words.removeIf(word -> word.equals("=") || word.equals("~"));
+      for (int i = words.size() - 1; i > 1; i--) {
+        if (words.get(i).matches("(?i)MAXLEN|MINID")) {
+          words.add(i + 1, "~");
+        }
+      }
+    }
   }
 
   /// No request waits longer than some milliseconds.
