@@ -62,6 +62,7 @@ final class NemesisRun {
   RunReport run(Ground ground, TargetMaker maker, Nemesis nemesis, GapTable gaps)
       throws IOException, InterruptedException {
     long beginNs = System.nanoTime();
+    long offsetMs = wallClockOffsetMs();
     HistoryRecorder recorder = new HistoryRecorder(seed);
     boolean isClean = false;
     // Runs of different targets share a seed: none may take away what another has left.
@@ -78,7 +79,8 @@ final class NemesisRun {
       History history = recorder.history();
       troubles.addAll(ReadinessCheck.of(history, readiness, scene.survivals()));
       gaps.add(history, scene.gaps(), target);
-      HistoryCheck check = HistoryCheck.of(history, expiryToleranceMs(scene));
+      long stepMs = Math.abs(wallClockOffsetMs() - offsetMs);
+      HistoryCheck check = HistoryCheck.of(history, expiryToleranceMs(scene) + stepMs);
       judge(scene, check);
       RunReport report =
           new RunReport(
@@ -195,6 +197,12 @@ final class NemesisRun {
     return scene.counts().containsKey(FaultKind.CLOCK_JUMP)
         ? TimeUnit.DAYS.toMillis(1)
         : EXPIRY_TOLERANCE_MS;
+  }
+
+  /// Changes when the machine's clock is set, as after a pause of a virtual machine. Keys expire by
+  /// that clock, and the history is timed by the monotonic one.
+  private static long wallClockOffsetMs() {
+    return System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }
 
   private static void keep(Path folder, History history, RunReport report, Target target)
