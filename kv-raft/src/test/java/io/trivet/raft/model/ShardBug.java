@@ -39,7 +39,7 @@ enum ShardBug {
       }),
 
   NEW_PRIMARY_TRUSTS_ITS_OLDER_MAP(
-      Scenario.of(4, "ABc", "BDc").withFaults(1, ShardStep.MISS_MAP),
+      Scenario.of(4, "ABc", "ADc").withFaults(2, ShardStep.MISS_MAP, ShardStep.SUSPECT),
       List.of(Property.E2),
       new ShardRules() {
         @Override
