@@ -95,8 +95,13 @@ final class MemberDiff {
       return new MemberStep.Clear(stored.data() == Data.DOUBTFUL, stored.with(Data.NONE));
     }
     Roster roster = state.committed().roster();
-    // The copy of a child comes from a clone, never from its roster.
-    return roster == null || shard.isChild() ? REST : follow(roster, stored);
+    return roster == null || awaitsPublication(roster, stored) ? REST : follow(roster, stored);
+  }
+
+  /// A child's copies come from its clones, which [CloneRule] puts first. Only a lost one is
+  /// replaced before the map lists the child: the others may need its report to resume (I38).
+  private boolean awaitsPublication(Roster roster, StoredMember stored) {
+    return shard.isChild() && (stored.hasCopy() || !roster.hasCopy(self));
   }
 
   /// The founders of a shard have their roles from the map, since there is no roster yet.

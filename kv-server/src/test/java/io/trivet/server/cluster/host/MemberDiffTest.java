@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.SlotRange;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapShard;
 import io.trivet.raft.map.MemberRole;
@@ -21,6 +22,7 @@ import io.trivet.server.cluster.Maps;
 import io.trivet.server.cluster.host.StoredMember.Data;
 import io.trivet.server.config.GroupSettings.Bootstrap;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -156,6 +158,33 @@ final class MemberDiffTest {
         .isEqualTo(new MemberStep.Retire(null, 0, false));
     assertThat(next.apply(StoredMember.unrecorded(true))).isEqualTo(REST);
     assertThat(next.apply(VOTER)).isEqualTo(REST);
+  }
+
+  /// The other copies may wait for its report before one of them becomes primary (I38).
+  @Test
+  void bootstrappedChildGetsAnEmptyCopyWhereTheCloneIsLost() {
+    MapShard child =
+        new MapShard(
+            2,
+            "",
+            List.of(new SlotRange(8192, 16383)),
+            MapShard.State.PENDING,
+            1,
+            ACTIVE.shard(1).placement(),
+            N1,
+            MapShard.Versions.FIRST);
+    ClusterMap map = ACTIVE.edit().put(child).build();
+    BiFunction<StoredMember, GroupConfig, MemberStep> next =
+        (stored, committed) -> {
+          MemberSpec spec = MemberSpec.of(map, child, N2, stored);
+          return MemberDiff.next(map, N2, 2, new MemberDiff.State(stored, spec, committed, true));
+        };
+    StoredMember wiped = StoredMember.unrecorded(false);
+    GroupConfig bootstrapped = config(FOUNDING, N1, N2);
+    assertThat(next.apply(wiped, GroupConfig.NONE)).isEqualTo(REST);
+    assertThat(next.apply(wiped, bootstrapped)).isEqualTo(new MemberStep.Store(VOTER));
+    assertThat(next.apply(VOTER, bootstrapped)).isEqualTo(new MemberStep.Clear(true, FOUNDER));
+    assertThat(next.apply(StoredMember.unrecorded(true), bootstrapped)).isEqualTo(REST);
   }
 
   private static MemberStep stopped(ClusterMap map, NodeId node, @Nullable StoredMember stored) {
