@@ -80,7 +80,10 @@ final class NemesisRun {
       troubles.addAll(ReadinessCheck.of(history, readiness, scene.survivals()));
       gaps.add(history, scene.gaps(), target);
       long stepMs = Math.abs(wallClockOffsetMs() - offsetMs);
-      HistoryCheck check = HistoryCheck.of(history, expiryToleranceMs(scene) + stepMs);
+      if (stepMs > EXPIRY_TOLERANCE_MS) {
+        troubles.add("void: the machine's clock was set by " + stepMs + " ms; repeat the run");
+      }
+      HistoryCheck check = HistoryCheck.of(history, expiryToleranceMs(scene));
       judge(scene, check);
       RunReport report =
           new RunReport(
