@@ -124,10 +124,11 @@ final class RequestWriter {
   }
 
   /// LIMIT needs `~`, and XADD has so many other ways to fail that it would hardly ever succeed
-  /// with it. XTRIM covers the error.
+  /// with it. A request with `=` stays as it is, for the error.
   private void approximateLimitedTrim() {
-    if (words.stream().anyMatch("LIMIT"::equalsIgnoreCase)) {
-      words.removeIf(word -> word.equals("=") || word.equals("~"));
+    if (words.stream().anyMatch("LIMIT"::equalsIgnoreCase)
+        && !words.contains("=")
+        && !words.contains("~")) {
       for (int i = words.size() - 1; i > 1; i--) {
         if (words.get(i).matches("(?i)MAXLEN|MINID")) {
           words.add(i + 1, "~");
