@@ -96,6 +96,7 @@ final class PrimaryRole implements AgentListener, SessionListener {
     this.probe = probe;
     this.view = view;
     this.copies = view.copies();
+    storage.keyspace().hasOlderPeers(true); // until the configuration is known
   }
 
   /// Has the agent asked from now on.

@@ -385,10 +385,10 @@ public final class Checkpointer {
   }
 
   private Step write() throws StoreException {
-    if (!batch.strings().isWritten()) {
-      StoreBatch pieces = batch.strings().next(options.batchBytes(), options.lockBytes());
-      store.write(pieces);
-      meter.count(pieces);
+    if (batch.isExtended() && !manifest.isExtended()) {
+      extendManifest();
+    }
+    if (!writeStrings()) {
       return Step.WORKED;
     }
     if (!spilled.isEmpty() || !batch.rows().isEmpty()) {
@@ -410,6 +410,30 @@ public final class Checkpointer {
     batch.clear();
     slotsInBatch.clear();
     return next(slot == Slot.COUNT ? Phase.EXPIRIES : Phase.DRAIN);
+  }
+
+  /// In a batch of its own, because a start reads the manifest before it finishes a spilled batch.
+  private void extendManifest() throws StoreException {
+    StoreBatch row = new StoreBatch();
+    manifest.extended().write(row);
+    store.write(row);
+    manifest = manifest.extended();
+  }
+
+  /// Takes the next chunks of large strings; returns whether none is left. The batch may grow to
+  /// twice its size, because a spilled batch is written twice.
+  private boolean writeStrings() throws StoreException {
+    if (batch.strings().hasWhole()) {
+      StoreBatch pieces = batch.strings().nextOfWhole(options.batchBytes());
+      store.write(pieces);
+      meter.count(pieces);
+      return false;
+    }
+    boolean isAll = batch.strings().addChanged(batch.rows(), 2L * options.batchBytes());
+    if (!isAll) {
+      spill();
+    }
+    return isAll;
   }
 
   /// The batch that is written next shows the frame that ends there.
@@ -454,7 +478,8 @@ public final class Checkpointer {
             log.epochOf(nextRedo),
             log.lastEpoch(),
             databases.spaces(),
-            nextSlots);
+            nextSlots,
+            manifest.isExtended());
     next.write(batch.rows());
     noteStored(databases.version());
     store.write(batch.rows());

@@ -31,6 +31,7 @@ final class DirtyBatch implements DirtySink {
   private final StoreKey key = new StoreKey();
   private long version;
   private long entries;
+  private boolean isExtended;
 
   StoreBatch rows() {
     return rows;
@@ -42,7 +43,7 @@ final class DirtyBatch implements DirtySink {
     rows.take(counts);
   }
 
-  /// What is to be written before the rows.
+  /// The chunks of large strings, which are not among the rows yet.
   LargeStrings strings() {
     return strings;
   }
@@ -62,12 +63,18 @@ final class DirtyBatch implements DirtySink {
     return entries;
   }
 
+  /// Whether it has rows that need peer version 3.
+  boolean isExtended() {
+    return isExtended;
+  }
+
   void clear() {
     rows.clear();
     expiries.clear();
     counts.clear();
     version = 0;
     entries = 0;
+    isExtended = false;
   }
 
   @Override
@@ -96,12 +103,19 @@ final class DirtyBatch implements DirtySink {
     if (place.hasRows()) {
       deleteRows(place);
     }
-    key.pieces(place.space(), place.slot(), place.keyAddress(), place.keyLength(), entryVersion);
-    strings.add(key.copy(), value);
+    long chunksVersion = value.chunksVersion();
+    boolean isWhole = chunksVersion == entryVersion;
+    key.pieces(place.space(), place.slot(), place.keyAddress(), place.keyLength(), chunksVersion);
+    strings.add(key.copy(), value, isWhole);
     key.entry(place.space(), place.slot(), place.order(), place.keyAddress(), place.keyLength());
-    int at = rows.put(key.array(), key.length(), EntryRow.HEADER_BYTES + Integer.BYTES);
+    int length = EntryRow.HEADER_BYTES + Integer.BYTES + (isWhole ? 0 : Long.BYTES);
+    int at = rows.put(key.array(), key.length(), length);
     EntryRow.writeHeader(rows.array(), at, entryVersion, kind, expiresAtMs);
     EntryRow.writePieces(rows.array(), at, value.length());
+    if (!isWhole) {
+      EntryRow.writeChunksVersion(rows.array(), at, chunksVersion);
+      isExtended = true;
+    }
     list(place);
   }
 

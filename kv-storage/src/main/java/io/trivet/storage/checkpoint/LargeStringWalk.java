@@ -60,6 +60,6 @@ final class LargeStringWalk {
     StoreKey key = new StoreKey().entry(string.space(), string.slot(), order, string.key().array());
     byte[] value = store.get(key.copy());
     EntryRow entry = value == null ? null : EntryRow.read(value);
-    return entry != null && entry.isInPieces() && entry.version() == string.version();
+    return entry != null && entry.isInPieces() && entry.chunksVersion() == string.version();
   }
 }

@@ -1,86 +1,109 @@
 package io.trivet.storage.checkpoint;
 
 import io.trivet.storage.keyspace.Loan;
-import io.trivet.storage.memory.Native;
 import io.trivet.storage.store.StoreBatch;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.value.Bytes;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 
-/// Strings of a batch that are written in pieces, from the keyspace's own memory, before the rows
-/// of the batch.
+/// The chunks of a batch's large strings, which are read from the keyspace's own memory.
 ///
 /// ```
-///  's' version 7 offset 0 | offset 262144 | ...      then      'e' version 7, in pieces, length
+///  whole      's' version 7 offset 0 | 16384 | ...    then    'e' version 7, length
+///  in place   's' version 7 offset 16384              with    'e' version 9, length, chunks of 7
 /// ```
 ///
-/// The names of the pieces have the version, and only the entry's row says which version counts. So
-/// after a crash between two pieces the entry is what it was before, with all its pieces, and no
-/// batch needs to hold a whole value. What no entry names any more [LargeStringWalk] drops.
+/// A whole string is written under the entry's version, before the batch. Only the entry's row says
+/// which version counts, so after a crash between two chunks the entry is what it was before.
+/// [LargeStringWalk] drops the chunks that no entry names any more.
+///
+/// Changed chunks overwrite rows that count, so they join the batch of their entry's row (I11).
 ///
 /// Threads: the checkpoint's.
 final class LargeStrings {
 
-  /// Each piece but the last is a multiple of that, for [StateDigest].
-  private static final int STEP_BYTES = Long.BYTES;
+  private final List<Loan> loans = new ArrayList<>();
+  private final Queue<Lent> whole = new ArrayDeque<>();
 
-  private final List<Lent> strings = new ArrayList<>();
+  /// In the order of the batch, which may show a key twice.
+  private final Queue<Lent> changed = new ArrayDeque<>();
+
   private final StoreBatch pieces = new StoreBatch();
   private final StoreKey key = new StoreKey();
-  private int next;
   private int offset;
   private long bytes;
 
-  /// @param prefix of the keys of its pieces
+  /// @param prefix of the keys of its chunks
   private record Lent(Bytes prefix, Loan loan) {}
 
-  void add(byte[] prefix, Loan loan) {
-    strings.add(new Lent(Bytes.of(prefix), loan));
-    bytes += loan.length();
+  /// @param isWhole whether the chunks are new rows
+  void add(byte[] prefix, Loan loan, boolean isWhole) {
+    loans.add(loan);
+    long unread = loan.unreadBytes();
+    if (unread > 0) {
+      (isWhole ? whole : changed).add(new Lent(Bytes.of(prefix), loan));
+      bytes += unread;
+    }
   }
 
-  /// Bytes of all strings.
+  /// Bytes of all chunks.
   long bytes() {
     return bytes;
   }
 
-  /// Whether all pieces have been taken.
-  boolean isWritten() {
-    return next == strings.size();
+  /// Whether [#nextOfWhole] has chunks left.
+  boolean hasWhole() {
+    return !whole.isEmpty();
   }
 
-  /// The next pieces, about `batchBytes` of them; valid until the next call.
-  StoreBatch next(int batchBytes, int pieceBytes) {
-    int most = Math.max(STEP_BYTES, pieceBytes & -STEP_BYTES);
+  /// The next chunks of whole strings, about `batchBytes` of them; valid until the next call.
+  StoreBatch nextOfWhole(int batchBytes) {
     pieces.clear();
-    while (!isWritten() && pieces.size() < batchBytes) {
-      Lent string = strings.get(next);
+    while (hasWhole() && (pieces.isEmpty() || pieces.size() < batchBytes)) {
       if (offset == 0) {
         // a lost end of the log may have had another string at this version
-        byte[] prefix = string.prefix.array();
+        byte[] prefix = whole.element().prefix.array();
         pieces.deleteRange(prefix, StoreKey.behind(prefix));
       }
-      int length = Math.min(most, string.loan.length() - offset);
-      key.piece(string.prefix.array(), offset);
-      int at = pieces.put(key.array(), key.length(), length);
-      Native.copyOut(string.loan.address() + offset, pieces.array(), at, length);
-      offset += length;
-      if (offset == string.loan.length()) {
-        next++;
-        offset = 0;
-      }
+      putNext(whole, pieces);
     }
     return pieces;
   }
 
+  /// Adds changed chunks to the batch until it has `mostBytes`; returns whether all are added. The
+  /// whole strings come first.
+  boolean addChanged(StoreBatch rows, long mostBytes) {
+    while (!changed.isEmpty() && (rows.isEmpty() || rows.size() < mostBytes)) {
+      putNext(changed, rows);
+    }
+    return changed.isEmpty();
+  }
+
+  private void putNext(Queue<Lent> strings, StoreBatch target) {
+    Lent string = strings.element();
+    int from = string.loan.nextOffset(offset);
+    int length = string.loan.lengthAt(from);
+    key.piece(string.prefix.array(), from);
+    int at = target.put(key.array(), key.length(), length);
+    string.loan.read(from, target.array(), at);
+    offset = from + length;
+    if (string.loan.nextOffset(offset) == Loan.END) {
+      strings.remove();
+      offset = 0;
+    }
+  }
+
   /// What is to be given back, once the rows of the batch are written, or will not be.
   List<Loan> takeLoans() {
-    List<Loan> loans = strings.stream().map(Lent::loan).toList();
-    strings.clear();
-    next = 0;
+    List<Loan> taken = List.copyOf(loans);
+    loans.clear();
+    whole.clear();
+    changed.clear();
     offset = 0;
     bytes = 0;
-    return loans;
+    return taken;
   }
 }

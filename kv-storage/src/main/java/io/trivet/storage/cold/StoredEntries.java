@@ -162,15 +162,15 @@ final class StoredEntries {
 
   /// Reads a string in pieces, one at a time.
   private ColdEntry string(ColdKey key, EntryRow entry, StoreCursor cursor) throws StoreException {
+    long version = entry.chunksVersion();
     byte[] prefix =
-        new StoreKey().pieces(key.space(), key.slot(), key.key().array(), entry.version()).copy();
+        new StoreKey().pieces(key.space(), key.slot(), key.key().array(), version).copy();
     LoadedString string = newString(key, entry);
     boolean isDone = false;
     try {
       boolean isRow = cursor.seek(prefix);
       while (isRow && startsWith(cursor.key(), prefix)) {
-        byte[] piece = cursor.value();
-        if (!string.put(piece, 0, piece.length)) {
+        if (!string.putChunk(version, cursor.value())) {
           throw damaged(key, "chunks of more than " + entry.stringLength() + " bytes", null);
         }
         isRow = cursor.next();

@@ -89,7 +89,7 @@ final class SlotDigester implements AutoCloseable {
       StoreKey prefix = new StoreKey();
       return Bytes.of(
           entry.isInPieces()
-              ? prefix.pieces(space, slot, key.array(), entry.version()).copy()
+              ? prefix.pieces(space, slot, key.array(), entry.chunksVersion()).copy()
               : prefix.rows(space, slot, key.array()).copy());
     }
   }

@@ -137,11 +137,7 @@ public final class CheckpointSource {
   public void giveBack(Loan loan) {
     keyspace.locks().lock(loan.slot());
     try {
-      if (RecordDescriptor.isFlagged(loan.record(), RecordDescriptor.LENT)) {
-        RecordDescriptor.flag(loan.record(), RecordDescriptor.LENT, false);
-      } else { // out of its table
-        RecordDescriptor.free(loan.record());
-      }
+      loan.end();
     } finally {
       keyspace.locks().unlock(loan.slot());
     }
@@ -358,7 +354,8 @@ public final class CheckpointSource {
     }
 
     private void showBytes(long record, RecordKind kind) {
-      if (kind.isString() && RecordDescriptor.valueLength(record) > lockBytes) {
+      if (kind.isString()
+          && (RecordDescriptor.valueLength(record) > lockBytes || ChunkedStrings.has(record))) {
         lend(record, kind);
         return;
       }
@@ -372,17 +369,14 @@ public final class CheckpointSource {
     }
 
     private void lend(long record, RecordKind kind) {
-      RecordDescriptor.flag(record, RecordDescriptor.LENT, true);
+      StringChunks chunks = table.chunkedStrings().of(record);
+      Loan loan = chunks.lend(table.slot(), record, lockBytes, !keyspace.hasOlderPeers());
       sink.putLent(
           place(record, false),
           RecordDescriptor.version(record),
           kind,
           RecordDescriptor.expiresAtMs(record),
-          new Loan(
-              table.slot(),
-              record,
-              RecordDescriptor.valueAddress(record),
-              RecordDescriptor.valueLength(record)));
+          loan);
     }
 
     private void showCollection(long record, RecordKind kind, CollectionValue collection) {

@@ -16,7 +16,7 @@ public interface DirtySink {
   /// and its bytes are those that the entry's row has already.
   void put(Place place, long version, RecordKind kind, long expiresAtMs, Content content);
 
-  /// A live entry with a string that is too large to be copied under the lock; it is lent.
+  /// A live entry with a string that is stored in chunks; those that the store lacks are lent.
   void putLent(Place place, long version, RecordKind kind, long expiresAtMs, Loan value);
 
   /// Changed rows of a large collection, about so many bytes, to be taken now; the entry follows in

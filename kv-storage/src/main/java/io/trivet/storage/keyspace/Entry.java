@@ -290,15 +290,30 @@ final class Entry implements FrameKey {
     if (isLive()) {
       requireString();
       before = valueLength();
+      chunkIfStored();
     } else {
       prepareValue(RecordKind.STRING_RAW, 0, RecordDescriptor.NO_EXPIRY);
     }
     int after = Math.max(before, Math.addExact(offset, bytes.length()));
     long address = resizeValue(RecordKind.STRING_RAW, after);
+    if (ChunkedStrings.has(record)) {
+      table.chunkedStrings().of(record).change(Math.min(before, offset), offset + bytes.length());
+    }
     if (offset > before) {
       Native.fill(address + before, offset - before, (byte) 0);
     }
     Native.copyIn(bytes.array(), 0, bytes.length(), address + offset);
+  }
+
+  /// A stored string that is edited is likely to be edited again, so it is checkpointed in chunks
+  /// from now on. One that is only ever replaced stays in one row, which is cheaper to read.
+  private void chunkIfStored() {
+    if (valueLength() >= StringChunks.LEAST_STRING_BYTES
+        && kind().isString()
+        && !changed
+        && !table.isDirty(cell())) {
+      table.chunkedStrings().of(record);
+    }
   }
 
   /// Makes room for another value and returns where the caller writes its bytes; what the key held
@@ -325,12 +340,13 @@ final class Entry implements FrameKey {
   /// Changes the expiry of a live key; 0 removes it.
   void expireAt(long expiresAtMs) {
     if (expiresAtMs != RecordDescriptor.NO_EXPIRY || RecordDescriptor.expires(record)) {
+      chunkIfStored();
       reshape(kind(), valueLength(), expiresAtMs, true);
     }
   }
 
   /// Changes the length of a live string, keeping its bytes; returns the address of the value. New
-  /// bytes are undefined.
+  /// bytes are undefined, and only [#putRange] may write to it.
   long resizeValue(RecordKind kind, int valueLength) {
     return reshape(kind, valueLength, expiresAtMs(), true);
   }
@@ -485,13 +501,18 @@ final class Entry implements FrameKey {
   private long reshape(RecordKind kind, int valueLength, long expiresAtMs, boolean keepsValue) {
     count(kind, expiresAtMs);
     long listedMs = record == 0 ? RecordDescriptor.NO_EXPIRY : RecordDescriptor.listedMs(record);
-    boolean isTimed = RecordDescriptor.needsTimes(kind, expiresAtMs, listedMs);
+    boolean isTimed =
+        RecordDescriptor.needsTimes(kind, expiresAtMs, listedMs)
+            || RecordDescriptor.isAlwaysTimed(valueLength);
+    if (record != 0 && !keepsValue) {
+      table.chunkedStrings().forget(record);
+    }
     long bytes = RecordDescriptor.allocationBytes(keyLength, valueLength, isTimed);
     noteChange();
     if (record != 0
         && RecordDescriptor.isTimed(record) == isTimed
         && RecordDescriptor.allocationBytes(record) == bytes
-        && !RecordDescriptor.isFlagged(record, RecordDescriptor.LENT)) {
+        && (keepsValue || !RecordDescriptor.isFlagged(record, RecordDescriptor.LENT))) {
       RecordDescriptor.kind(record, kind);
       RecordDescriptor.valueLength(record, valueLength);
       if (isTimed) {
@@ -518,6 +539,9 @@ final class Entry implements FrameKey {
       if (keepsValue) {
         int kept = Math.min(RecordDescriptor.valueLength(old), RecordDescriptor.valueLength(fresh));
         Native.copy(RecordDescriptor.valueAddress(old), RecordDescriptor.valueAddress(fresh), kept);
+      }
+      if (ChunkedStrings.has(old)) {
+        table.chunkedStrings().move(old, fresh);
       }
       RecordDescriptor.free(old);
     }

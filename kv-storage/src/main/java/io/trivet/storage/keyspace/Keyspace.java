@@ -188,8 +188,8 @@ public final class Keyspace {
   }
 
   /// Whether the group is below peer version 3. A standby may then be of a release that cannot read
-  /// newer effects, and that keeps each list in memory as a whole, so that cold chunks count
-  /// against the [CollectionLimit] too.
+  /// newer effects or rows, and that keeps each list in memory as a whole, so that cold chunks
+  /// count against the [CollectionLimit] too. True on any member until it knows its configuration.
   public boolean hasOlderPeers() {
     return hasOlderPeers;
   }

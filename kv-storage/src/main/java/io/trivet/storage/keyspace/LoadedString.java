@@ -2,6 +2,7 @@ package io.trivet.storage.keyspace;
 
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /// A string on its way from the store into memory: it is read into the record that the keyspace
 /// will have, piece by piece, so that no other copy of the whole is made.
@@ -13,6 +14,7 @@ public final class LoadedString implements AutoCloseable {
 
   private long record;
   private int length;
+  private @Nullable StringChunks chunks;
 
   /// Takes the memory for a string of `valueLength` bytes.
   ///
@@ -36,6 +38,15 @@ public final class LoadedString implements AutoCloseable {
     return true;
   }
 
+  /// [#put] for the next chunk of a string whose chunks are stored under `version`. All but the
+  /// last have the length of the first.
+  public boolean putChunk(long version, byte[] chunk) {
+    if (length == 0) {
+      chunks = new StringChunks(version, chunk.length);
+    }
+    return put(chunk, 0, chunk.length);
+  }
+
   /// Whether all bytes have been put.
   public boolean isWhole() {
     return length == RecordDescriptor.valueLength(record);
@@ -49,8 +60,15 @@ public final class LoadedString implements AutoCloseable {
     }
   }
 
-  /// The record, which is the caller's now.
-  long take() {
+  /// The record, which is about to enter the table.
+  long takeFor(SlotTable table) {
+    if (chunks != null) {
+      table.chunkedStrings().add(record, chunks);
+    }
+    return take();
+  }
+
+  private long take() {
     long taken = record;
     record = 0;
     return taken;

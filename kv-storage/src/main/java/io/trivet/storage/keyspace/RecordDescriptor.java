@@ -9,7 +9,8 @@ import io.trivet.storage.memory.Native;
 ///       0      7  version: sequence of the last frame that changed the entry
 ///       7      1  kind: RecordKind code; bit 7: the two times are present; bit 6: it is wide
 ///       8      3  access clock (see AccessClock)
-///      11      1  flags: STORED, HAS_ROWS, ROWS_CURRENT, VALUE_COLD, LENT, STORED_EXPIRING
+///      11      1  flags: STORED, HAS_ROWS, ROWS_CURRENT, VALUE_COLD, LENT, STORED_EXPIRING,
+///                 CHUNKED
 ///      12      2  key length; 4 bytes in a wide record
 ///       .      2  value length; 4 bytes in a wide record
 ///       .      8  expiry, milliseconds since 1970; 0: none; only when kind has bit 7
@@ -36,12 +37,15 @@ final class RecordDescriptor {
   /// entry's row.
   static final int VALUE_COLD = 8;
 
-  /// The checkpoint reads the value without the slot's lock: the bytes are neither changed nor
+  /// The checkpoint reads the value without the slot's lock: the record is neither reused nor
   /// freed, see [Loan].
   static final int LENT = 16;
 
   /// The row that [#STORED] speaks of has an expiry.
   static final int STORED_EXPIRING = 32;
+
+  /// The string is checkpointed in chunks, see [ChunkedStrings].
+  static final int CHUNKED = 128;
 
   static final long NO_EXPIRY = 0;
 
@@ -67,7 +71,7 @@ final class RecordDescriptor {
   ///
   /// @param isTimed whether it has room for the two times
   static long allocationBytes(int keyLength, long valueLength, boolean isTimed) {
-    long narrow = narrowBytes(keyLength, valueLength, isTimed);
+    long narrow = narrowBytes(keyLength, valueLength, isTimed || isAlwaysTimed(valueLength));
     if (narrow <= EXACT_BYTES) {
       return Native.blockBytes(narrow);
     }
@@ -87,7 +91,7 @@ final class RecordDescriptor {
   /// Fills the header of a new record; the caller copies the key and the value.
   static void initialize(
       long record, RecordKind kind, int keyLength, int valueLength, long expiry, long listed) {
-    boolean isTimed = needsTimes(kind, expiry, listed);
+    boolean isTimed = needsTimes(kind, expiry, listed) || isAlwaysTimed(valueLength);
     boolean isWide = narrowBytes(keyLength, valueLength, isTimed) > EXACT_BYTES;
     int code = kind.code() | (isTimed ? TIMED : 0) | (isWide ? WIDE : 0);
     Native.putLong(record, (long) code << 56);
@@ -103,6 +107,11 @@ final class RecordDescriptor {
   /// Whether a record must have room for the two times.
   static boolean needsTimes(RecordKind kind, long expiry, long listed) {
     return expiry != NO_EXPIRY || listed != NO_EXPIRY || kind.hasFieldTimes();
+  }
+
+  /// A long value has room for the two times in any case, so that EXPIRE does not move it.
+  static boolean isAlwaysTimed(long valueLength) {
+    return valueLength >= StringChunks.LEAST_STRING_BYTES;
   }
 
   /// Takes version, access clock and flags over from the record that this one replaces.

@@ -376,7 +376,7 @@ public final class Residence {
       Native.copy(key, RecordDescriptor.keyAddress(record), keyLength);
       RecordDescriptor.version(record, cold.version());
     } else {
-      record = string.take();
+      record = string.takeFor(table);
     }
     RecordDescriptor.access(record, keyspace.accessClock().fresh(nowMs));
     if (string != null) {

@@ -32,6 +32,7 @@ final class SlotTable {
   private final long hashSeed;
   private final long recoveredSequence;
   private final ExpandedValues expanded = new ExpandedValues();
+  private final ChunkedStrings chunkedStrings = new ChunkedStrings();
   private long cells;
   private @Nullable TableParts parts;
   private int capacity;
@@ -91,6 +92,10 @@ final class SlotTable {
 
   ExpandedValues expanded() {
     return expanded;
+  }
+
+  ChunkedStrings chunkedStrings() {
+    return chunkedStrings;
   }
 
   /// Changes whenever a cell index that somebody remembers may have become wrong.
@@ -398,6 +403,7 @@ final class SlotTable {
       }
     }
     remove(cell);
+    chunkedStrings.forget(record);
     RecordDescriptor.free(record);
   }
 
@@ -444,7 +450,7 @@ final class SlotTable {
     }
     for (int cell = from; cell < to; cell++) {
       long record = record(cell);
-      if (record != 0 && !RecordDescriptor.isFlagged(record, RecordDescriptor.LENT)) {
+      if (record != 0 && !ChunkedStrings.has(record)) { // listed by address, and perhaps lent
         word(cell, Cell.withRecord(word(cell), Native.compact(record)));
       }
     }

@@ -7,6 +7,7 @@ import io.trivet.storage.keyspace.Libraries;
 import io.trivet.storage.keyspace.RecordKind;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.keyspace.StoredKeys;
+import io.trivet.storage.keyspace.StringChunks;
 import io.trivet.storage.log.EpochTable;
 import io.trivet.storage.member.ImageMark;
 import io.trivet.storage.store.CheckpointManifest;
@@ -48,7 +49,7 @@ public final class SnapshotBuilder implements AutoCloseable {
 
   private static final int EPOCH = 1;
 
-  /// A longer string is stored in pieces of this length, as by a checkpoint.
+  /// A longer string is stored in chunks, as by a checkpoint.
   private static final int PIECE_BYTES = 256 << 10;
 
   /// Rows rank by their kind first. Entries then go by slot and order, the list of expiries by
@@ -167,8 +168,9 @@ public final class SnapshotBuilder implements AutoCloseable {
       putEntry(space, key, header, string.array());
     } else {
       byte[] prefix = row.pieces(space, Slot.of(key.array()), key.array(), SEQUENCE).copy();
+      int chunkBytes = StringChunks.chunkBytes(key.length(), PIECE_BYTES);
       for (int from = 0, to; from < string.length(); from = to) {
-        to = from + Math.min(PIECE_BYTES, string.length() - from);
+        to = from + Math.min(chunkBytes, string.length() - from);
         rows.put(OTHERS, row.piece(prefix, from), NOTHING, string.slice(from, to).array());
       }
       byte[] head = Arrays.copyOf(header, header.length + Integer.BYTES);

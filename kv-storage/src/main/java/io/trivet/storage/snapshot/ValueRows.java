@@ -91,7 +91,7 @@ final class ValueRows {
       return;
     }
     long bytes = 0;
-    byte[] prefix = new StoreKey().pieces(space, slot(), key.array(), entry.version()).copy();
+    byte[] prefix = new StoreKey().pieces(space, slot(), key.array(), entry.chunksVersion()).copy();
     try (StoreCursor rows = cursor(prefix)) {
       while (rows.next()) {
         byte[] piece = rows.value();

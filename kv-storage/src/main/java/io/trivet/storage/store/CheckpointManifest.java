@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```
 ///  offset  bytes  field
-///       0      4  format: 1, or 2 if slots were dropped
+///       0      4  format: 1; 2 if slots were dropped; 3 if it is extended
 ///       4      8  seed of the key hash, drawn when the directory was made
 ///      12      8  redo sequence: every frame up to it is in the rows
 ///      20      4  epoch of the frame that ends at the redo sequence; 0: unknown, or no frame
 ///      24      4  newest epoch that this node had begun
 ///      28      4  n, the number of databases; 0: the log has yet to say
 ///      32    4 n  the space of each
-///       .      4  in format 2: the slots `[from, to)` that the data covers, 2 bytes each
+///       .      4  from format 2 on: the slots `[from, to)` that the data covers, 2 bytes each
 ///       .      4  CRC-32C of all before
 /// ```
 ///
@@ -27,22 +27,43 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param spaces by the number of the database
 /// @param slots rows of other slots are not part of the data, except for the function libraries
+/// @param isExtended whether the store may have rows that need peer version 3. It is written before
+///   the first such row, so that an older release refuses the store instead of misreading it
 public record CheckpointManifest(
     long hashSeed,
     long redoSequence,
     int redoEpoch,
     int lastEpoch,
     List<Integer> spaces,
-    SlotSpan slots) {
+    SlotSpan slots,
+    boolean isExtended) {
 
   private static final byte[] ROW = {StoreKey.MANIFEST};
 
   private static final int FORMAT_OF_ALL_SLOTS = 1;
-  private static final int FORMAT = 2;
+  private static final int FORMAT_WITH_SLOTS = 2;
+  private static final int FORMAT = 3;
   private static final int FIXED_BYTES = 32;
 
   public CheckpointManifest {
     spaces = List.copyOf(spaces);
+  }
+
+  /// A manifest that is not extended.
+  public CheckpointManifest(
+      long hashSeed,
+      long redoSequence,
+      int redoEpoch,
+      int lastEpoch,
+      List<Integer> spaces,
+      SlotSpan slots) {
+    this(hashSeed, redoSequence, redoEpoch, lastEpoch, spaces, slots, false);
+  }
+
+  /// The same checkpoint, in a store that may have rows of peer version 3.
+  public CheckpointManifest extended() {
+    return new CheckpointManifest(
+        hashSeed, redoSequence, redoEpoch, lastEpoch, spaces, slots, true);
   }
 
   /// The manifest of an empty directory.
@@ -56,12 +77,13 @@ public record CheckpointManifest(
   }
 
   private byte[] encode() {
-    int format = slots.equals(SlotSpan.ALL) ? FORMAT_OF_ALL_SLOTS : FORMAT;
+    int oldest = slots.equals(SlotSpan.ALL) ? FORMAT_OF_ALL_SLOTS : FORMAT_WITH_SLOTS;
+    int format = isExtended ? FORMAT : oldest;
     ByteBuffer bytes = ByteBuffer.allocate(FIXED_BYTES + (int) restBytes(format, spaces.size()));
     bytes.putInt(format).putLong(hashSeed).putLong(redoSequence);
     bytes.putInt(redoEpoch).putInt(lastEpoch).putInt(spaces.size());
     spaces.forEach(bytes::putInt);
-    if (format == FORMAT) {
+    if (format >= FORMAT_WITH_SLOTS) {
       bytes.putChar((char) slots.from()).putChar((char) slots.to());
     }
     bytes.putInt(sum(bytes.array(), bytes.position()));
@@ -115,13 +137,14 @@ public record CheckpointManifest(
       return null;
     }
     SlotSpan slots =
-        format == FORMAT ? new SlotSpan(bytes.getChar(), bytes.getChar()) : SlotSpan.ALL;
-    return new CheckpointManifest(hashSeed, redoSequence, redoEpoch, lastEpoch, spaces, slots);
+        format >= FORMAT_WITH_SLOTS ? new SlotSpan(bytes.getChar(), bytes.getChar()) : SlotSpan.ALL;
+    return new CheckpointManifest(
+        hashSeed, redoSequence, redoEpoch, lastEpoch, spaces, slots, format == FORMAT);
   }
 
   /// The bytes that follow the fixed fields.
   private static long restBytes(int format, int databases) {
-    return (databases + (format == FORMAT ? 2L : 1L)) * Integer.BYTES;
+    return (databases + (format >= FORMAT_WITH_SLOTS ? 2L : 1L)) * Integer.BYTES;
   }
 
   /// The checksum of the first `length` bytes.

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 ///       9      8  expires at, milliseconds since 1970; 0: never
 ///      17      .  string or packed bytes; of an expanded collection 4 bytes, the number of
 ///                 elements, and of a hash with times 8 more (RecordKind.hasFieldTimes); of a
-///                 string in pieces 4 bytes, its length
+///                 string in pieces 4 bytes, its length, and 8 more once it was changed in place:
+///                 the version in the keys of its chunks (needs an extended CheckpointManifest)
 /// ```
 ///
 /// Persistent, big-endian: never change. A reader that meets an unknown kind treats the row as
@@ -33,6 +34,7 @@ public record EntryRow(
   private static final int KIND_AT = 8;
   private static final int EXPIRY_AT = 9;
   private static final int IN_PIECES = 0x40;
+  private static final int CHUNKS_VERSION_AT = HEADER_BYTES + Integer.BYTES;
 
   /// Writes the header into `target` at `at`.
   public static void writeHeader(
@@ -52,6 +54,11 @@ public record EntryRow(
   public static void writePieces(byte[] target, int at, int length) {
     target[at + KIND_AT] |= IN_PIECES;
     ByteBuffer.wrap(target, at + HEADER_BYTES, Integer.BYTES).putInt(length);
+  }
+
+  /// Writes the version of a string's chunks behind its length.
+  public static void writeChunksVersion(byte[] target, int at, long version) {
+    ByteBuffer.wrap(target, at + CHUNKS_VERSION_AT, Long.BYTES).putLong(version);
   }
 
   /// An expanded collection's row, made of what is known of it in memory.
@@ -76,7 +83,9 @@ public record EntryRow(
     if (kind == null
         || kind == RecordKind.TOMBSTONE
         || (isInPieces && kind.type() != ValueType.STRING)
-        || (isInPieces && value.length != HEADER_BYTES + Integer.BYTES)
+        || (isInPieces
+            && value.length != CHUNKS_VERSION_AT
+            && value.length != CHUNKS_VERSION_AT + Long.BYTES)
         || (kind.isExpanded() && value.length != HEADER_BYTES + kind.expandedBytes())
         || (kind.hasFieldTimes() && value.length < START_BYTES)) {
       return null;
@@ -111,6 +120,13 @@ public record EntryRow(
   /// The number of elements, if this is an expanded collection.
   public int elements() {
     return ByteBuffer.wrap(row.array()).getInt(HEADER_BYTES);
+  }
+
+  /// The version in the keys of the chunks, if this is a string in pieces.
+  public long chunksVersion() {
+    return row.length() == CHUNKS_VERSION_AT
+        ? version
+        : ByteBuffer.wrap(row.array()).getLong(CHUNKS_VERSION_AT);
   }
 
   /// The length of a string.

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// entries of a slot lie in the order in which SCAN shows them. An entry that expires is on the
 /// list of expiries at its time, or at that of its first field if that is earlier; rows for other
 /// times are surplus. A row belongs to an expanded collection; its name is what
-/// [io.trivet.storage.value.RowsDecoder] says. A piece belongs to the string that its key has at
-/// that version.
+/// [io.trivet.storage.value.RowsDecoder] says. A piece belongs to the string whose entry names that
+/// version ([EntryRow#chunksVersion]).
 ///
 /// Threads: one.
 public final class StoreKey {

@@ -7,6 +7,7 @@ import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.disk.SimFault;
 import io.trivet.storage.keyspace.History;
 import io.trivet.storage.log.SyncPolicy;
+import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.ModelStore;
 import java.io.IOException;
 import java.util.SplittableRandom;
@@ -40,6 +41,9 @@ class CheckpointCrashTest {
       assertThat(whole.checkpoints).as("checkpoints").isGreaterThan(2);
       assertThat(whole.loadedKeys).as("cold loads").isGreaterThan(5);
       assertThat(whole.refused).as("refused transactions").isPositive();
+      assertThat(CheckpointManifest.read(whole.store.copy(new SplittableRandom(seed))).isExtended())
+          .as("a string was changed in place")
+          .isTrue();
       for (long call = first(policy, seed); call < whole.store.calls(); call += STRIDE) {
         for (ModelStore.Fault fault : ModelStore.Fault.values()) {
           Fixture life = new Fixture(policy, seed);

@@ -138,7 +138,7 @@ final class SimNode {
             CHECKPOINT,
             clock,
             new PruningListener());
-    Workload workload = new Workload(random, KEYS, 60).withDueFields();
+    Workload workload = new Workload(random, KEYS, 60).withDueFields().withStringEdits(700);
     try (KeyspaceTxn txn = recovery.keyspace().transaction(log().appender())) {
       for (int i = 0; i < steps; i++) {
         clock.advanceMs(random.nextInt(5));

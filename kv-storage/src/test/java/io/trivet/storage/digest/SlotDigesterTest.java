@@ -52,6 +52,20 @@ final class SlotDigesterTest {
   }
 
   @Test
+  void stringThatWasChangedInPlaceHasItsDigestInTheStore() throws IOException {
+    try (SimCheckpoint node = new SimCheckpoint(SimCheckpoint.OPTIONS.withLockBytes(64))) {
+      Bytes key = Bytes.utf8("{s}bits");
+      node.set("{s}bits", "long".repeat(500));
+      node.checkpoint();
+      node.change("{s}bits", txn -> txn.putRange(key, 1995, key));
+      StateDigest inMemory = digest(node);
+      node.checkpoint();
+      node.evictAll();
+      assertEqual(digest(node), inMemory);
+    }
+  }
+
+  @Test
   void changedAndDeletedKeysAreNotReadFromTheStore() throws IOException {
     try (SimCheckpoint node = new SimCheckpoint()) {
       fill(node);

@@ -54,6 +54,7 @@ public final class Workload {
 
   private boolean flushes = true;
   private boolean leavesDueFields;
+  private @Nullable StringEdits stringEdits;
   private int refused;
 
   public Workload(RandomGenerator random, int keys, int maxValueBytes) {
@@ -75,6 +76,12 @@ public final class Workload {
     return this;
   }
 
+  /// Adds frames that edit strings of up to so many bytes in place.
+  public Workload withStringEdits(int mostBytes) {
+    stringEdits = new StringEdits(new SplittableRandom(random.nextLong()), mostBytes);
+    return this;
+  }
+
   /// Transactions that did not fit into a frame.
   public int refused() {
     return refused;
@@ -84,6 +91,9 @@ public final class Workload {
   /// was changed.
   public long step(KeyspaceTxn txn, KeyspaceModel model, Loader loader, long nowMs)
       throws IOException {
+    if (stringEdits != null && stringEdits.isNext()) {
+      return stringEdits.step(txn, model, loader, nowMs);
+    }
     if (libraryRandom.nextInt(25) == 0) {
       return changeLibrary(txn, model, loader, nowMs);
     }

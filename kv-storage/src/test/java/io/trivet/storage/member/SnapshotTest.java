@@ -85,7 +85,7 @@ class SnapshotTest {
   @MethodSource("seeds")
   void anImageAndItsLogGiveTheDataAsOfAnySequence(long seed) throws IOException {
     SplittableRandom random = new SplittableRandom(seed);
-    Workload workload = new Workload(random.split(), 60, 400);
+    Workload workload = new Workload(random.split(), 60, 400).withStringEdits(40_000);
     try (TestNode node = start("node")) {
       work(node, workload, 400);
       try (ImageSource image = ImageSource.make(node.storage(), random, Long.MAX_VALUE)) {

@@ -58,7 +58,7 @@ final class SimCutNode {
     this.committed = recovery.storedSequence(); // of the rest a start knows nothing
     this.residence = new Residence(keyspace());
     this.coldReader = new ColdReader(keyspace(), store, clock, 1);
-    this.workload = new Workload(random, KEYS, 30).withDueFields();
+    this.workload = new Workload(random, KEYS, 30).withDueFields().withStringEdits(700);
     this.checkpointer =
         new Checkpointer(
             keyspace(),

@@ -96,7 +96,7 @@ public final class SimStandby {
     this.history = history;
     this.primary = primary;
     this.random = new SplittableRandom(seed);
-    this.workload = new Workload(random, KEYS, 30).withDueFields();
+    this.workload = new Workload(random, KEYS, 30).withDueFields().withStringEdits(700);
     this.recovery = SimStart.recover(disk, store, clock);
     this.epoch = recovery.nextEpoch();
     this.committed = recovery.storedSequence(); // of the rest a start knows nothing
