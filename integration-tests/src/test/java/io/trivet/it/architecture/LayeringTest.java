@@ -38,6 +38,7 @@ final class LayeringTest {
           "storage.memory",
           "storage.disk",
           "storage.frame",
+          "storage.page",
           "storage.value",
           "storage.effect",
           "storage.log",

@@ -45,6 +45,7 @@ record EffectText(int maxValueBytes) {
       case EffectRecord.ListInsert e -> with(named("insert at " + e.index(), e), e.element());
       case EffectRecord.ListRemove e ->
           with(named("remove elements", e), e.element()) + ", count " + e.count();
+      case EffectRecord.ListRemoveAt e -> named("remove at " + e.index(), e);
       case EffectRecord.ListTrim e ->
           "%s to [%d, %d)".formatted(named("trim", e), e.from(), e.to());
       case EffectRecord.OfStream e -> named("stream", e) + ": " + of(e.change());

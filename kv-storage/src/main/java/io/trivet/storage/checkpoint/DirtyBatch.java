@@ -10,7 +10,7 @@ import io.trivet.storage.store.SlotCount;
 import io.trivet.storage.store.StoreBatch;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.value.CollectionValue;
-import io.trivet.storage.value.RowVisitor;
+import io.trivet.storage.page.RowSink;
 import org.jspecify.annotations.Nullable;
 
 /// Turns dirty entries into the rows of a batch, and notes the version that must be committed
@@ -86,11 +86,12 @@ final class DirtyBatch implements DirtySink {
     }
     key.entry(place.space(), place.slot(), place.order(), place.keyAddress(), place.keyLength());
     CollectionValue collection = content.collection();
+    isExtended |= kind.needsPeerVersion3() || (collection != null && collection.hasPageRows());
     int at = rows.put(key.array(), key.length(), EntryRow.HEADER_BYTES + content.length());
     EntryRow.writeHeader(rows.array(), at, entryVersion, kind, expiresAtMs);
     Native.copyOut(content.address(), rows.array(), at + EntryRow.HEADER_BYTES, content.length());
     if (collection != null) {
-      EntryRow.writeElements(rows.array(), at, collection.size());
+      EntryRow.writeElements(rows.array(), at, collection);
       putRows(place, collection, Long.MAX_VALUE);
     }
     list(place);
@@ -189,7 +190,7 @@ final class DirtyBatch implements DirtySink {
   private boolean putRows(Place place, CollectionValue collection, long bytes) {
     key.rows(place.space(), place.slot(), place.keyAddress(), place.keyLength());
     int prefixLength = key.length();
-    long withoutKeys = Math.max(1, bytes / (1 + prefixLength / RowVisitor.ROW_BYTES));
+    long withoutKeys = Math.max(1, bytes / (1 + prefixLength / RowSink.ROW_BYTES));
     return collection.takeChangedRows(
         withoutKeys, (name, value) -> putRow(prefixLength, name, value));
   }

@@ -6,11 +6,11 @@ import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
-import io.trivet.storage.value.Page;
+import io.trivet.storage.page.Page;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Blocks of streams and chunks of lists as the store has them.
+/// Blocks of streams and pages of other collections as the store has them.
 ///
 /// Threads: any.
 final class StoredBlocks {
@@ -71,7 +71,7 @@ final class StoredBlocks {
     StoreKey name = new StoreKey().rows(key.space(), key.slot(), key.key().array());
     int prefixLength = name.length();
     List<byte[]> rows = new ArrayList<>(lacks.size());
-    lacks.forEach(lack -> rows.add(name.row(prefixLength, lack.block().row().array()).copy()));
+    lacks.forEach(lack -> rows.add(name.row(prefixLength, lack.block().row()).copy()));
     return rows;
   }
 }

@@ -1,5 +1,8 @@
 package io.trivet.storage.cold;
 
+import io.trivet.storage.value.PagedForm;
+import io.trivet.storage.page.RowSource;
+import java.util.Objects;
 import io.trivet.storage.keyspace.ColdEntry;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.LoadedString;
@@ -122,6 +125,9 @@ final class StoredEntries {
     if (entry.kind().isExpanded() && !key.withValue()) {
       return entry(entry);
     }
+    if (entry.isInPages()) {
+      return inPages(key, entry, part);
+    }
     return entry.isInPieces() || entry.kind().isExpanded()
         ? inRows(key, row, part)
         : inOneRow(key, entry);
@@ -130,6 +136,35 @@ final class StoredEntries {
   /// The entry without a collection that lies in rows of its own.
   private static ColdEntry entry(EntryRow entry) {
     return new ColdEntry(entry.version(), entry.kind(), entry.expiresAtMs(), entry.content(), null);
+  }
+
+  /// Reads the top of a collection's pages. They are those of the entry unless the key has been in
+  /// memory meanwhile, and then the result is not installed.
+  private ColdEntry inPages(ColdKey key, EntryRow entry, ReadRoom.Part part) throws StoreException {
+    StoreKey row = new StoreKey().rows(key.space(), key.slot(), key.key().array());
+    int prefixLength = row.length();
+    RowSource<StoreException> rows =
+        name -> {
+          byte[] value = store.get(row.row(prefixLength, name).copy());
+          part.add(value == null ? 0 : value.length);
+          return value;
+        };
+    try {
+      ValueType type = Objects.requireNonNull(entry.kind().type());
+      return entry(key, entry, PagedForm.read(type, entry.kind().hasFieldTimes(), rows));
+    } catch (CorruptValueException e) {
+      throw damaged(key, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private ColdEntry entry(ColdKey key, EntryRow entry, CollectionValue collection)
+      throws CorruptStoreException {
+    if (collection.size() != entry.elements()) {
+      throw damaged(
+          key, collection.size() + " elements in rows instead of " + entry.elements(), null);
+    }
+    return new ColdEntry(
+        entry.version(), entry.kind(), entry.expiresAtMs(), entry.content(), collection);
   }
 
   /// Reads the entry once more, with its rows, from one state of the store.
@@ -148,15 +183,11 @@ final class StoredEntries {
       if (!entry.kind().isExpanded() || type == null) {
         return inOneRow(key, entry);
       }
-      RowsDecoder decoder =
-          new RowsDecoder(type, entry.kind().hasFieldTimes(), residence.warmListBytes());
-      CollectionValue collection = rows(key, decoder, cursor, part);
-      if (collection.size() != entry.elements()) {
-        throw damaged(
-            key, collection.size() + " elements in rows instead of " + entry.elements(), null);
+      if (entry.isInPages()) {
+        return inPages(key, entry, part);
       }
-      return new ColdEntry(
-          entry.version(), entry.kind(), entry.expiresAtMs(), entry.content(), collection);
+      RowsDecoder decoder = new RowsDecoder(type, entry.kind().hasFieldTimes());
+      return entry(key, entry, rows(key, decoder, cursor, part));
     }
   }
 
@@ -206,7 +237,7 @@ final class StoredEntries {
       while (isRow && startsWith(cursor.key(), prefix)) {
         byte[] row = cursor.key();
         byte[] value = cursor.value();
-        part.add(decoder.keptBytes(row.length - prefix.length + value.length));
+        part.add((long) row.length - prefix.length + value.length);
         decoder.add(Arrays.copyOfRange(row, prefix.length, row.length), value);
         isRow = cursor.next(prefix, decoder.skipsTo());
       }

@@ -1,5 +1,8 @@
 package io.trivet.storage.digest;
 
+import java.util.Objects;
+import io.trivet.storage.keyspace.RecordKind;
+import io.trivet.storage.store.CursorRows;
 import io.trivet.storage.effect.DigestRange;
 import io.trivet.storage.keyspace.DigestSource;
 import io.trivet.storage.keyspace.DigestSource.Rest;
@@ -13,8 +16,7 @@ import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.CorruptValueException;
-import io.trivet.storage.value.ListSnapshot;
-import io.trivet.storage.value.ListValue;
+import io.trivet.storage.value.CollectionSnapshot;
 import io.trivet.storage.value.RowsDecoder;
 import io.trivet.storage.value.StateDigest;
 import io.trivet.storage.value.ValueType;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// cursor, which keeps the store as it is at that moment; [Begun#finish] reads the rest from there
 /// without a lock. Together they show the range as it was at the moment of the first step.
 ///
-/// Memory in use is that of the keys of a range, and of one collection; of a list one chunk.
+/// Memory in use is that of the keys of a range, and of a part of one collection.
 ///
 /// Threads: one.
 final class SlotDigester implements AutoCloseable {
@@ -53,13 +55,17 @@ final class SlotDigester implements AutoCloseable {
   /// @throws StoreException if a value in memory is damaged, or the store cannot be read
   Begun begin(DigestRange range) throws StoreException {
     StateDigest digest = new StateDigest();
+    List<Rest> rests = List.of();
     try {
-      List<Rest> rests = source.add(range, digest);
+      rests = source.add(range, digest);
       StoreCursor cursor =
           rests.isEmpty()
               ? null
               : store.cursor(new byte[] {StoreKey.ENTRY}, new byte[] {StoreKey.PIECE + 1});
       return new Begun(range, digest, rests, cursor);
+    } catch (StoreException e) {
+      rests.forEach(Rest::close);
+      throw e;
     } catch (CorruptValueException e) {
       throw damaged(range, e);
     }
@@ -78,10 +84,10 @@ final class SlotDigester implements AutoCloseable {
 
   /// A value of the range whose rows are still to be read.
   ///
-  /// @param paged the value, if it is a list of which only some rows are to be read
+  /// @param paged the value, if it is in memory at least in part
   private record InRows(
-      int database, Bytes key, Bytes rowPrefix, EntryRow entry, @Nullable ListSnapshot paged) {
-    InRows(Rest rest, int slot, Bytes key, EntryRow entry, @Nullable ListSnapshot paged) {
+      int database, Bytes key, Bytes rowPrefix, EntryRow entry, @Nullable CollectionSnapshot paged) {
+    InRows(Rest rest, int slot, Bytes key, EntryRow entry, @Nullable CollectionSnapshot paged) {
       this(rest.database(), key, rowPrefix(rest.space(), slot, key, entry), entry, paged);
     }
 
@@ -131,8 +137,8 @@ final class SlotDigester implements AutoCloseable {
           for (InRows each : inRows) {
             if (each.entry.isInPieces()) {
               addString(each, rows);
-            } else if (each.entry.kind().type() == ValueType.LIST) {
-              addList(each, rows);
+            } else if (each.paged != null || each.entry.isInPages()) {
+              addPaged(each, rows);
             } else {
               addExpanded(each, rows);
             }
@@ -146,6 +152,7 @@ final class SlotDigester implements AutoCloseable {
 
     @Override
     public void close() {
+      rests.forEach(Rest::close);
       if (cursor != null) {
         cursor.close();
       }
@@ -232,23 +239,23 @@ final class SlotDigester implements AutoCloseable {
       digest.addCollection(each.database, each.key.array(), each.entry.expiresAtMs(), value);
     }
 
-    private void addList(InRows each, StoreCursor rows) throws StoreException {
-      byte[] prefix = each.rowPrefix.array();
-      StateDigest.ListHash hash = new StateDigest.ListHash();
-      if (each.paged != null) {
-        each.paged.forEachPart(new ChunkRows(rows, prefix), hash::add);
-      } else {
-        byte[] behind = StoreKey.behind(prefix);
-        boolean isRow = rows.seek(prefix);
-        for (; isRow && Arrays.compareUnsigned(rows.key(), behind) < 0; isRow = rows.next()) {
-          byte[] row = rows.key();
-          RowsDecoder chunk = new RowsDecoder(ValueType.LIST);
-          chunk.add(Arrays.copyOfRange(row, prefix.length, row.length), rows.value());
-          hash.add((ListValue) chunk.build());
+    private void addPaged(InRows each, StoreCursor cursor) throws StoreException {
+      RecordKind kind = each.entry.kind();
+      ValueType type = Objects.requireNonNull(kind.type());
+      CursorRows rows = new CursorRows(cursor, each.rowPrefix.array());
+      StateDigest.CollectionHash hash = new StateDigest.CollectionHash();
+      try (CollectionSnapshot parts =
+          each.paged != null
+              ? each.paged
+              : CollectionSnapshot.ofStored(type, kind.hasFieldTimes(), rows)) {
+        for (CollectionValue part = parts.nextPart(rows); part != null; part = parts.nextPart(rows)) {
+          hash.add(part);
         }
+      }
+      if (each.paged == null) {
         requireElements(each, hash.size());
       }
-      digest.addList(each.database, each.key.array(), each.entry.expiresAtMs(), hash);
+      digest.addCollection(each.database, each.key.array(), each.entry.expiresAtMs(), type, hash);
     }
 
     private void requireElements(InRows each, int found) throws StoreException {

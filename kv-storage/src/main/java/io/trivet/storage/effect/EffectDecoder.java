@@ -98,6 +98,7 @@ public final class EffectDecoder {
       case LIST_SET -> new EffectRecord.ListSet(space, key, varLong(), bytes());
       case LIST_INSERT -> new EffectRecord.ListInsert(space, key, varLong(), bytes());
       case LIST_REMOVE -> new EffectRecord.ListRemove(space, key, zigzag(), bytes());
+      case LIST_REMOVE_AT -> new EffectRecord.ListRemoveAt(space, key, varLong());
       case LIST_TRIM -> new EffectRecord.ListTrim(space, key, varLong(), varLong());
       case STREAM_CHANGE -> new EffectRecord.OfStream(space, key, StreamChanges.read(this));
       case ASSIGN_SPACE -> new EffectRecord.AssignSpace(space, integer());

@@ -77,6 +77,9 @@ public sealed interface EffectRecord {
   /// Elements equal to this one go: the first `count`, the last `-count`, or for 0 all.
   record ListRemove(int space, Bytes key, int count, Bytes element) implements EffectRecord {}
 
+  /// The element at `index` goes.
+  record ListRemoveAt(int space, Bytes key, long index) implements EffectRecord {}
+
   /// The elements `[from, to)` remain.
   record ListTrim(int space, Bytes key, long from, long to) implements EffectRecord {}
 

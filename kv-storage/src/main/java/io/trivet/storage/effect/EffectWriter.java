@@ -179,6 +179,23 @@ public final class EffectWriter {
     put(element);
   }
 
+  /// One effect for each index, all of them or none.
+  public void listRemoveAt(FrameKey key, int... indexes) {
+    long mark = mark();
+    boolean isWhole = false;
+    try {
+      for (int index : indexes) {
+        start(EffectType.LIST_REMOVE_AT, key, 0);
+        frame.putVarLong(index);
+      }
+      isWhole = true;
+    } finally {
+      if (!isWhole) {
+        takeBack(mark, key);
+      }
+    }
+  }
+
   public void listTrim(FrameKey key, long from, long to) {
     start(EffectType.LIST_TRIM, key, 0);
     frame.putVarLong(from);

@@ -1,19 +1,19 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.value.PagedForm;
+import io.trivet.storage.page.PageLimits;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.CorruptValueException;
-import io.trivet.storage.value.ListValue;
-import io.trivet.storage.value.Page;
+import io.trivet.storage.page.Page;
 import io.trivet.storage.value.Paging;
 import io.trivet.storage.value.StreamValue;
-import io.trivet.storage.value.ValueType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Which blocks of streams and chunks of lists are in memory, as [Residence] is for entries. Both
+/// Which blocks of streams and pages of other collections are in memory, as [Residence] is for entries. Both
 /// are called blocks here.
 ///
 /// A block's row stays as it is in the store while the block is cold. So what was read is not old
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// Threads: any; the public methods take the slot's lock themselves.
 public final class BlockResidence {
 
-  /// What is let go at a time.
-  private static final int COOLED_BYTES = 256 << 10;
+  /// As much as so many full leaves is let go at a time.
+  private static final int COOLED_LEAVES = 64;
 
   private final Keyspace keyspace;
 
@@ -79,7 +79,7 @@ public final class BlockResidence {
   private static void install(Paging cooling, Page block, byte @Nullable [] value) {
     if (cooling.lacks(block)) {
       if (value == null) {
-        throw new CorruptValueException("a block of a stream or list has no row");
+        throw new CorruptValueException("a page of a collection has no row");
       }
       cooling.warm(block, value);
     }
@@ -98,7 +98,7 @@ public final class BlockResidence {
       int cell = table.find(address, length, KeyHash.of(address, length, keyspace.hashSeed()));
       CollectionValue collection =
           cell == SlotTable.ABSENT ? null : collection(table, table.record(cell));
-      Paging paging = paging(collection);
+      Paging paging = paging(table, collection);
       if (collection != null && paging != null) {
         action.accept(collection, paging);
       }
@@ -107,43 +107,60 @@ public final class BlockResidence {
     }
   }
 
-  /// Whether a record holds a stream or a long list of which blocks may leave memory, also if it is
-  /// dirty or in use. No batch with rows of its table may be on its way to the store.
+  /// Whether a record holds a collection of which blocks may leave memory, also if it is dirty or
+  /// in use.
   boolean canCool(SlotTable table, long record) {
     CollectionValue collection = collection(table, record);
-    if (collection instanceof ListValue list && list.loadedBytes() <= keyspace.pagedListBytes()) {
-      return false;
-    }
-    Paging paging = paging(collection);
+    Paging paging = paging(table, collection);
+    boolean hasUnflushedBlocks =
+        collection instanceof StreamValue && (table.isBeingCheckpointed() || table.isUnflushed());
     return paging != null
-        && !table.isUnflushed()
+        && !hasUnflushedBlocks
         && RecordDescriptor.isFlagged(record, RecordDescriptor.ROWS_CURRENT)
         && paging.canCool();
   }
 
+  /// Whether a record that [#canCool] has so little in memory that it had better go as a whole.
+  boolean isSmall(SlotTable table, long record) {
+    CollectionValue collection = collection(table, record);
+    return collection != null
+        && collection.paged() != null
+        && collection.residentBytes() <= cooledBytes(collection);
+  }
+
   /// Lets some blocks go of a record that [#canCool]; returns the bytes freed.
   long cool(SlotTable table, long record) {
-    Paging paging = paging(collection(table, record));
-    long freed = paging == null ? 0 : paging.cool(COOLED_BYTES);
-    keyspace.addHeapBytes(-freed);
+    CollectionValue collection = collection(table, record);
+    Paging paging = paging(table, collection);
+    if (collection == null || paging == null) {
+      return 0;
+    }
+    long before = collection.heapBytes();
+    long freed = paging.cool(cooledBytes(collection));
+    keyspace.addHeapBytes(collection.heapBytes() - before);
+    if (freed > 0) {
+      keyspace.countPageEviction();
+    }
     return freed;
   }
 
+  private static long cooledBytes(CollectionValue collection) {
+    PagedForm form = collection.paged();
+    PageLimits limits = form == null ? PageLimits.DEFAULT : form.pages().limits();
+    return (long) COOLED_LEAVES * limits.leafBytes();
+  }
+
   private static @Nullable CollectionValue collection(SlotTable table, long record) {
-    if (!RecordDescriptor.isExpanded(record)) {
-      return null;
-    }
-    ValueType type = RecordDescriptor.kind(record).type();
-    return type == ValueType.STREAM || type == ValueType.LIST
+    return RecordDescriptor.isExpanded(record)
         ? table.expanded().get(Native.getInt(RecordDescriptor.valueAddress(record)))
         : null;
   }
 
-  private static @Nullable Paging paging(@Nullable CollectionValue collection) {
-    return switch (collection) {
-      case StreamValue stream -> stream.entries().cooling();
-      case ListValue list -> list.paging();
-      case null, default -> null;
-    };
+  private static @Nullable Paging paging(SlotTable table, @Nullable CollectionValue collection) {
+    if (collection instanceof StreamValue stream) {
+      return stream.entries().cooling();
+    }
+    PagedForm form = collection == null ? null : collection.paged();
+    return form == null || !form.isStoredInPages() ? null : form.paging(table.durableRound());
   }
 }

@@ -1,5 +1,6 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.Invariant;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
@@ -313,7 +314,7 @@ public final class CheckpointSource {
     /// The changed rows take no more; each has the key in its name.
     private static long mostBytes(long record, CollectionValue collection) {
       long keyBytes = RecordDescriptor.keyLength(record);
-      return collection.heapBytes() + collection.changedRowCount() * keyBytes;
+      return collection.residentBytes() + collection.changedRowCount() * keyBytes;
     }
 
     /// Shows changed rows of a large collection, as many as may be copied at one time; returns
@@ -405,10 +406,20 @@ public final class CheckpointSource {
       }
     }
 
+    /// The collection of a dirty record, ready to show the rows that the store may get.
     private @Nullable CollectionValue collection(long record) {
-      return RecordDescriptor.isExpanded(record)
-          ? table.expanded().get(Native.getInt(RecordDescriptor.valueAddress(record)))
-          : null;
+      if (!RecordDescriptor.isExpanded(record)) {
+        return null;
+      }
+      CollectionValue collection =
+          table.expanded().get(Native.getInt(RecordDescriptor.valueAddress(record)));
+      PagedForm form = collection.paged();
+      if (form != null) {
+        long heapBytes = collection.heapBytes();
+        form.prepareRows(!keyspace.hasOlderPeers(), table.nextRound());
+        keyspace.addHeapBytes(collection.heapBytes() - heapBytes);
+      }
+      return collection;
     }
 
     private static boolean keepsRows(long record, CollectionValue collection) {

@@ -1,7 +1,7 @@
 package io.trivet.storage.keyspace;
 
 import io.trivet.storage.value.Bytes;
-import io.trivet.storage.value.Page;
+import io.trivet.storage.page.Page;
 import java.util.List;
 
 /// A key to look for in the checkpoint store.
@@ -10,7 +10,7 @@ import java.util.List;
 ///   what was read if the key may have come and gone since
 /// @param withValue whether a large collection is wanted itself; else only what its entry says of
 ///   it
-/// @param blocks if any: the key's stream or list is in memory, and these pages of it are wanted
+/// @param blocks if any: the key's collection is in memory, and these pages of it are wanted
 /// @param isGuess whether no command has missed it yet: it is read only if that takes little, and a
 ///   failure of that concerns nobody
 public record ColdKey(
@@ -27,7 +27,7 @@ public record ColdKey(
     this(space, slot, key, departures, withValue, List.of(), false);
   }
 
-  /// Pages of a stream or a list.
+  /// Pages of a collection.
   ColdKey(int space, int slot, Bytes key, List<Page> blocks) {
     this(space, slot, key, 0, true, blocks, false);
   }

@@ -63,7 +63,7 @@ final class CollectionEffect {
     }
     switch (value) {
       case HashValue hash when hash.hasTimes() ->
-          hash.allRows((field, row) -> effects.row(field, Objects.requireNonNull(row)));
+          hash.timedRows((field, row) -> effects.row(field, Objects.requireNonNull(row)));
       case HashValue hash ->
           hash.forEach((field, fieldFrom, fieldTo, content, from, to) ->
               effects.row(range(field, fieldFrom, fieldTo), range(content, from, to)));

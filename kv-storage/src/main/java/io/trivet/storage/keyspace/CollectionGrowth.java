@@ -16,6 +16,9 @@ public final class CollectionGrowth {
   /// Sizes are `int`s, and one request adds fewer elements than are left above this.
   private static final int MOST_ELEMENTS = 2_000_000_000;
 
+  /// What an array and its place in a table take more than a cell.
+  private static final int OLDER_ELEMENT_BYTES = 24;
+
   private final KeyspaceTxn txn;
   private long addedBytes;
   private boolean isDraining;
@@ -63,10 +66,19 @@ public final class CollectionGrowth {
       return;
     }
     CollectionValue value = entry.value(type);
-    boolean mustFit = type == ValueType.LIST && txn.keyspace().hasOlderPeers();
-    long bytes = mustFit ? value.loadedBytes() : limit.countedBytes(value);
+    boolean mustFit = value.paged() != null && txn.keyspace().hasOlderPeers();
+    long bytes = mustFit ? olderHeapBytes(value) : limit.countedBytes(value);
     if (bytes + addedBytes > mostBytes || value.size() >= MOST_ELEMENTS) {
       throw NoRoomException.ofFullCollection(addedBytes);
     }
+  }
+
+  /// About what a standby below peer version 3 needs of its heap, where it has all the elements.
+  private static long olderHeapBytes(CollectionValue value) {
+    return switch (value.type()) {
+      case LIST -> value.contentBytes();
+      case ZSET -> value.contentBytes() / 2 + 2L * OLDER_ELEMENT_BYTES * value.size();
+      default -> value.contentBytes() + (long) OLDER_ELEMENT_BYTES * value.size();
+    };
   }
 }

@@ -1,12 +1,13 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.value.CorruptValueException;
+import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.effect.DigestRange;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.Encoding;
-import io.trivet.storage.value.ListSnapshot;
-import io.trivet.storage.value.ListValue;
+import io.trivet.storage.value.CollectionSnapshot;
 import io.trivet.storage.value.StateDigest;
 import io.trivet.storage.value.ValueType;
 import java.util.ArrayList;
@@ -46,13 +47,22 @@ public final class DigestSource implements AutoCloseable {
   ///   if it knows all keys
   /// @param collections of which memory has all but the elements
   public record Rest(
-      int space, int database, @Nullable Set<Bytes> known, List<ColdCollection> collections) {}
+      int space, int database, @Nullable Set<Bytes> known, List<ColdCollection> collections) {
+    /// Closes the snapshots of its collections.
+    public void close() {
+      for (ColdCollection each : collections) {
+        if (each.paged != null) {
+          each.paged.close();
+        }
+      }
+    }
+  }
 
-  /// A collection whose elements are only in the store.
+  /// A collection whose elements are to be read without the lock.
   ///
-  /// @param paged the list, if only some of its chunks are cold
+  /// @param paged the collection, if it is in memory at least in part; the receiver closes it
   public record ColdCollection(
-      Bytes key, RecordKind kind, long expiresAtMs, Bytes value, @Nullable ListSnapshot paged) {}
+      Bytes key, RecordKind kind, long expiresAtMs, Bytes value, @Nullable CollectionSnapshot paged) {}
 
   /// A range that begins at `fromOrder` and is as large as a digest should be at once. A single
   /// value may be larger.
@@ -78,17 +88,21 @@ public final class DigestSource implements AutoCloseable {
   /// @throws io.trivet.storage.value.CorruptValueException if a packed value is damaged
   public List<Rest> add(DigestRange range, StateDigest digest) {
     List<Rest> rests = new ArrayList<>();
-    for (SlotTable table : keyspace.tables(range.slot())) {
-      int database = table.space().database();
-      if (database != Space.NONE) {
-        Set<Bytes> known = table.isComplete() ? null : new HashSet<>();
-        Rest rest = new Rest(table.space().id(), database, known, new ArrayList<>());
-        walk(range, table, record -> add(table, record, rest, digest));
-        if (known != null || !rest.collections.isEmpty()) {
+    try {
+      for (SlotTable table : keyspace.tables(range.slot())) {
+        int database = table.space().database();
+        if (database != Space.NONE) {
+          Set<Bytes> known = table.isComplete() ? null : new HashSet<>();
+          Rest rest = new Rest(table.space().id(), database, known, new ArrayList<>());
           rests.add(rest);
+          walk(range, table, record -> add(table, record, rest, digest));
         }
       }
+    } catch (CorruptValueException e) {
+      rests.forEach(Rest::close);
+      throw e;
     }
+    rests.removeIf(rest -> rest.known == null && rest.collections.isEmpty());
     rests.sort(Comparator.comparingInt(Rest::space));
     return rests;
   }
@@ -121,14 +135,15 @@ public final class DigestSource implements AutoCloseable {
     }
     long expiresAtMs = RecordDescriptor.expiresAtMs(record);
     RecordKind kind = RecordDescriptor.kind(record);
-    ListSnapshot paged = null;
+    CollectionSnapshot paged = null;
     if (RecordDescriptor.isExpanded(record)) {
       CollectionValue collection = expanded(table, record);
-      if (!(collection instanceof ListValue list && list.hasColdChunks())) {
+      PagedForm form = collection.paged();
+      if (form == null || (!collection.hasColdPages() && collection.contentBytes() <= MOST_BYTES)) {
         digest.addCollection(rest.database, key, expiresAtMs, collection);
         return;
       }
-      paged = new ListSnapshot(list);
+      paged = new CollectionSnapshot(form);
     }
     if (kind.isString() && valueLength(record) > MOST_BYTES) {
       digest.addString(rest.database, key, expiresAtMs, hash(record));
@@ -185,7 +200,7 @@ public final class DigestSource implements AutoCloseable {
 
   private static long valueBytes(SlotTable table, long record) {
     return RecordDescriptor.isExpanded(record)
-        ? expanded(table, record).heapBytes()
+        ? expanded(table, record).residentBytes()
         : valueLength(record);
   }
 

@@ -24,7 +24,7 @@ public final class EffectApplier {
   private final KeyspaceTxn txn;
   private final Keyspace keyspace;
   private final boolean isLive;
-  private final ReplayedChunks chunks;
+  private final ReplayedPages pages;
   private final Set<ColdKey> missing = new HashSet<>();
   private @Nullable EffectRecord former;
   private @Nullable Entry formerEntry;
@@ -38,7 +38,7 @@ public final class EffectApplier {
     this.txn = txn;
     this.keyspace = txn.keyspace();
     this.isLive = isLive;
-    this.chunks = new ReplayedChunks(txn);
+    this.pages = new ReplayedPages(txn);
   }
 
   /// Applies through `txn`, which nobody else uses, over memory and store that together are exactly
@@ -127,7 +127,7 @@ public final class EffectApplier {
   /// If the frame was not applied whole, no entry may count as changed by it.
   private void end() {
     txn.forget();
-    chunks.clear();
+    pages.clear();
     former = null;
     formerEntry = null;
     txn.unlock();
@@ -200,10 +200,10 @@ public final class EffectApplier {
       } else if (replacesValue(effect) && entry.kind().isExpanded()) {
         replaced.add(entry);
       } else {
-        chunks.add(entry, effect);
+        pages.add(entry, effect);
       }
     }
-    chunks.addMissing(missing);
+    pages.addMissing(missing);
     if (!missing.isEmpty()) {
       throw new ColdMissException(List.copyOf(missing));
     }
@@ -299,6 +299,8 @@ public final class EffectApplier {
       case EffectRecord.ListInsert e ->
           insert(new ListEditor(txn, entry), Math.toIntExact(e.index()), e.element());
       case EffectRecord.ListRemove e -> new ListEditor(txn, entry).remove(e.count(), e.element());
+      case EffectRecord.ListRemoveAt e ->
+          new ListEditor(txn, entry).removeAt(Math.toIntExact(e.index()));
       case EffectRecord.ListTrim e ->
           trim(new ListEditor(txn, entry), Math.toIntExact(e.from()), Math.toIntExact(e.to()));
       case EffectRecord.AssignSpace _, EffectRecord.KeepSlots _, EffectRecord.OfNothing _ ->

@@ -1,5 +1,7 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.value.EncodingLimits;
+import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.Invariant;
 import io.trivet.storage.effect.FrameKey;
 import io.trivet.storage.memory.Native;
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Threads: the transaction's, under the slot's lock. Objects are reused from command to command.
 final class Entry implements FrameKey {
 
+  private final HeldPages pages;
   private SlotTable table;
   private long keyAddress;
   private int keyLength;
@@ -31,13 +34,17 @@ final class Entry implements FrameKey {
   private boolean missed;
   private boolean isKept;
   private boolean hidesFields;
+  private boolean hasUnmetFields;
   private boolean isAnnounced;
   private boolean isReadBeforeChange;
   private boolean isReadSinceChange;
   private @Nullable CollectionValue value;
   private long heapBytesSeen;
+  private long pageBytesSeen;
 
-  Entry(SlotTable table) {
+  /// @param pages those of its transaction
+  Entry(SlotTable table, HeldPages pages) {
+    this.pages = pages;
     this.table = table;
   }
 
@@ -55,6 +62,7 @@ final class Entry implements FrameKey {
     missed = false;
     isKept = false;
     hidesFields = false;
+    hasUnmetFields = false;
     isAnnounced = false;
     isReadBeforeChange = false;
     isReadSinceChange = false;
@@ -67,6 +75,10 @@ final class Entry implements FrameKey {
   /// The transaction has ended. This object may not be used again for long, so it must not hold a
   /// collection that is deleted or leaves memory.
   void release() {
+    PagedForm form = value == null ? null : value.paged();
+    if (form != null) {
+      form.pages().reader(null);
+    }
     value = null;
   }
 
@@ -154,6 +166,15 @@ final class Entry implements FrameKey {
     }
   }
 
+  /// Whether fields of its hash are due that were neither removed nor hidden when it was met.
+  boolean hasUnmetFields() {
+    return hasUnmetFields;
+  }
+
+  void hasUnmetFields(boolean isTrue) {
+    hasUnmetFields = isTrue;
+  }
+
   /// Notes that only the store knows the key: whoever asks again in this transaction must not take
   /// it for absent.
   void missed() {
@@ -230,7 +251,21 @@ final class Entry implements FrameKey {
     RecordDescriptor.flag(record, RecordDescriptor.ROWS_CURRENT, true);
   }
 
-  /// True if the value is a heap object that is in memory.
+  /// The pages of its collection, if that is in memory and has some.
+  @Nullable PagedForm pagedForm() {
+    if (value != null) {
+      return value.paged();
+    }
+    return isExpanded() ? table.expanded().get(Native.getInt(valueAddress())).paged() : null;
+  }
+
+  /// True if its collection is in memory, but some pages of it are not.
+  boolean hasColdPages() {
+    PagedForm form = pagedForm();
+    return form != null && form.pages().hasColdPages();
+  }
+
+  /// True if the value is an object that is in memory.
   boolean isExpanded() {
     return record != 0 && RecordDescriptor.isExpanded(record);
   }
@@ -273,14 +308,17 @@ final class Entry implements FrameKey {
   /// Bytes of what a live key holds, about.
   long contentBytes() {
     ValueType type = kind().type();
-    return kind().isExpanded() && type != null ? value(type).heapBytes() : valueLength();
+    return kind().isExpanded() && type != null ? value(type).contentBytes() : valueLength();
   }
 
-  /// Bytes of memory that the entry and its place in the table take.
+  /// Bytes of memory that the entry and its place in the table take, with all its pages.
   long memoryBytes() {
     long bytes = Native.blockBytes(RecordDescriptor.allocationBytes(record)) + Long.BYTES;
     ValueType type = kind().type();
-    return kind().isExpanded() && type != null ? bytes + value(type).heapBytes() : bytes;
+    if (!kind().isExpanded() || type == null) {
+      return bytes;
+    }
+    return bytes + Math.max(value(type).residentBytes(), value(type).contentBytes());
   }
 
   /// Writes bytes into the string from `offset` on; it grows by zeros as far as needed and is made
@@ -360,6 +398,11 @@ final class Entry implements FrameKey {
       loaded = isLive() ? load(type) : CollectionValue.create(type);
       heapBytesSeen = isExpanded() ? loaded.heapBytes() : 0;
       value = loaded;
+      PagedForm form = loaded.paged();
+      pageBytesSeen = form == null ? 0 : form.pages().meteredBytes();
+      if (form != null && form.pages().hasColdPages()) {
+        form.pages().reader(pages.readerOf(this, loaded));
+      }
     }
     if (loaded.type() != type) {
       throw new WrongTypeException();
@@ -385,6 +428,7 @@ final class Entry implements FrameKey {
     value = newValue;
     placeValue(newValue, expiresAtMs);
     heapBytesSeen = 0;
+    pageBytesSeen = 0;
     valueChanged = true;
   }
 
@@ -410,6 +454,24 @@ final class Entry implements FrameKey {
     long before = heapBytesSeen;
     heapBytesSeen = loaded.isPacked() ? 0 : loaded.heapBytes();
     return heapBytesSeen - before;
+  }
+
+  /// By how much the pages of the loaded collection have grown since this was last asked.
+  long takePageGrowth() {
+    PagedForm form = value == null ? null : value.paged();
+    long before = pageBytesSeen;
+    pageBytesSeen = form == null ? 0 : form.pages().meteredBytes();
+    return pageBytesSeen - before;
+  }
+
+  /// Frees what removals have left of a changed collection, when they cannot be taken back any
+  /// more.
+  void repair(EncodingLimits limits) {
+    PagedForm form = value == null || !(changed || valueChanged) ? null : value.paged();
+    if (value != null && form != null && form.pages().needsRepair()) {
+      value.repair(limits);
+      valueChanged = true;
+    }
   }
 
   /// Gives the changed entry the sequence of the frame that changed it.
@@ -467,6 +529,7 @@ final class Entry implements FrameKey {
     } else if (kind != kind()) {
       reshape(kind, kind.expandedBytes(), expiresAtMs, true);
     }
+    pages.hold(loaded);
     noteChange();
     if (kind.hasFieldTimes()) {
       Native.putLong(valueAddress() + kind.fieldExpiryAt(), ((HashValue) loaded).firstExpiryMs());
@@ -477,6 +540,7 @@ final class Entry implements FrameKey {
     releaseHeld();
     value = null;
     valueChanged = false;
+    hasUnmetFields = false;
   }
 
   private boolean isHeld(CollectionValue loaded) {
@@ -487,7 +551,7 @@ final class Entry implements FrameKey {
   private void releaseHeld() {
     if (kind().isExpanded()) {
       if (isExpanded()) {
-        table.expanded().remove(Native.getInt(valueAddress()));
+        pages.release(table.expanded().remove(Native.getInt(valueAddress())));
       }
       countFieldTimes(RecordKind.STRING_RAW);
       RecordDescriptor.kind(record, RecordKind.STRING_RAW);

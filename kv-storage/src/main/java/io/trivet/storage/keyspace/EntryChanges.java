@@ -1,5 +1,6 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.effect.Replaced;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
@@ -116,6 +117,9 @@ final class EntryChanges {
 
   /// `to` holds what the existing `from` held, with its expiry, and `from` is gone.
   void move(Entry from, Entry to) {
+    if (from.pagedForm() != null) {
+      txn.keyspace().requireRoom(from.contentBytes(), true); // a replay builds it on the heap
+    }
     ColdPages.requireWhole(txn, from);
     txn.expect(from.contentBytes()); // two effects, of which the second may not fit
     ValueType type = from.kind().type();
@@ -296,8 +300,10 @@ final class EntryChanges {
         int before = frame.ownBytes();
         frame.effects().deleteEmptied(entry);
         frame.disownSince(before);
+        keepEmptied(entry);
       }
       txn.heap().grow(entry.writeBack());
+      txn.heap().growPages(entry.takePageGrowth());
       if (isNew && entry.isLive()) {
         txn.touch(entry);
       }
@@ -311,6 +317,23 @@ final class EntryChanges {
       if (entry.hasPendingValue()) {
         writeBack(entry);
       }
+    }
+  }
+
+  /// The same at the commit, from which on nothing is taken back.
+  void finish(EntrySet entries) {
+    for (int i = 0; i < entries.size(); i++) {
+      Entry entry = entries.get(i);
+      if (entry.hasLoadedValue()) {
+        repair(entry);
+        writeBack(entry);
+      }
+    }
+  }
+
+  private void repair(Entry entry) {
+    if (!entry.isEmptied()) {
+      entry.repair(txn.keyspace().limits());
     }
   }
 
@@ -331,7 +354,7 @@ final class EntryChanges {
     ValueType type = entry.kind().type();
     if (type == null) {
       txn.undoLog().add(() -> discard(entry));
-    } else if (ColdPages.hasColdChunks(entry)) {
+    } else if (entry.isExpanded() && entry.pagedForm() != null) {
       keepWithRows(entry, entry.value(type));
     } else if (entry.isExpanded()) {
       CollectionValue value = entry.value(type);
@@ -343,16 +366,26 @@ final class EntryChanges {
     }
   }
 
-  /// A list with cold chunks cannot be stored anew, so an undo gives it back with its rows.
-  private void keepWithRows(Entry entry, CollectionValue list) {
+  /// A collection with cold pages cannot be stored anew, so an undo gives it back with its rows.
+  private void keepWithRows(Entry entry, CollectionValue value) {
     long expiresAtMs = entry.expiresAtMs();
+    boolean areCurrent =
+        entry.isLive() && RecordDescriptor.isFlagged(entry.record(), RecordDescriptor.ROWS_CURRENT);
     txn.undoLog()
         .add(
-            list.heapBytes(),
+            value.heapBytes(),
             () -> {
-              place(entry, list, expiresAtMs);
-              RecordDescriptor.flag(entry.record(), RecordDescriptor.ROWS_CURRENT, true);
+              place(entry, value, expiresAtMs);
+              RecordDescriptor.flag(entry.record(), RecordDescriptor.ROWS_CURRENT, areCurrent);
             });
+  }
+
+  /// The pages that were cut off a list go back into that very list, also if it has been emptied.
+  private void keepEmptied(Entry entry) {
+    PagedForm form = entry.pagedForm();
+    if (form != null && mustFollow(entry) && form.pages().hasOpenCut()) {
+      keepWithRows(entry, entry.value(ValueType.LIST));
+    }
   }
 
   /// A collection that an undo gives back to its key is stored anew, from memory. A stream may have
@@ -380,13 +413,6 @@ final class EntryChanges {
     } else if (!entry.kind().isString()) {
       keep(entry);
     }
-  }
-
-  /// A list holds `shorter` instead of `value`, which was cut to it and is kept as it is.
-  void shorten(Entry entry, CollectionValue shorter) {
-    long expiresAtMs = entry.expiresAtMs();
-    keep(entry);
-    adopt(entry, shorter, expiresAtMs);
   }
 
   /// An emptied collection loses its expiry, and gets it back when it has elements again.

@@ -77,6 +77,9 @@ final class EntryLookup {
   Entry whole(Bytes key) {
     Entry entry = entry(keyspace.databases().space(txn.database()), key, true);
     requireValue(entry);
+    if (entry.hasColdPages() && !txn.heap().servesOthers()) {
+      txn.keepUndo(); // it may miss one after its first change
+    }
     return entry;
   }
 
@@ -134,6 +137,7 @@ final class EntryLookup {
     mostDueFields = mostFields;
     try {
       Entry entry = entry(key);
+      meetUnmetFields(entry);
       return entry.isLive() && RecordDescriptor.isDue(entry.record(), txn.nowMs());
     } finally {
       mostDueFields = Integer.MAX_VALUE;
@@ -145,13 +149,13 @@ final class EntryLookup {
   ///
   /// @throws ColdMissException if it must be read from the checkpoint store
   void requireValue(Entry entry) {
-    if (!entry.isValueCold()) {
-      return;
+    if (entry.isValueCold()) {
+      for (int reads = 0; entry.isValueCold(); reads++) {
+        read(entry, true, reads);
+      }
+      meet(entry);
     }
-    for (int reads = 0; entry.isValueCold(); reads++) {
-      read(entry, true, reads);
-    }
-    meet(entry);
+    meetUnmetFields(entry);
   }
 
   /// A command asks for the same key again and again: that is neither copied nor hashed anew.
@@ -260,11 +264,24 @@ final class EntryLookup {
     }
   }
 
-  /// Fields that are only in the store stay until somebody has them read: nobody sees them before.
+  /// Fields that may be only in the store stay until somebody uses the hash: nobody sees them
+  /// before.
   private void meetFields(Entry entry) {
-    if (entry.isValueCold()) {
-      return;
+    if (entry.hasColdPages()) {
+      entry.hasUnmetFields(true);
+    } else if (!entry.isValueCold()) {
+      dropDueFields(entry);
     }
+  }
+
+  private void meetUnmetFields(Entry entry) {
+    if (entry.hasUnmetFields()) {
+      dropDueFields(entry);
+      entry.hasUnmetFields(false);
+    }
+  }
+
+  private void dropDueFields(Entry entry) {
     if (txn.isReadOnly()) {
       entry.hideDueFields(txn.nowMs());
     } else {

@@ -12,10 +12,16 @@ final class EntrySet {
   private static final int LINEAR = 8;
   private static final int KEPT = 1024;
 
+  private final HeldPages pages;
   private @Nullable Entry[] entries = new Entry[LINEAR];
   private int[] index = new int[0];
   private int size;
   private int last; // the index of the one that was found or added last
+
+  /// @param pages those of the transaction
+  EntrySet(HeldPages pages) {
+    this.pages = pages;
+  }
 
   int size() {
     return size;
@@ -76,7 +82,7 @@ final class EntrySet {
     }
     Entry entry = entries[size];
     if (entry == null) {
-      entry = new Entry(table);
+      entry = new Entry(table, pages);
       entries[size] = entry;
     }
     entry.bind(table, key, keyLength, hash);

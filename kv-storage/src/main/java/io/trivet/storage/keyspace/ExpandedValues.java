@@ -1,5 +1,6 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.value.CollectionValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,9 +33,12 @@ final class ExpandedValues {
     return value;
   }
 
-  void remove(int id) {
+  /// Takes a value out, and leaves its pages to the caller.
+  CollectionValue remove(int id) {
+    CollectionValue value = get(id);
     values.set(id, null);
     free.add(id);
+    return value;
   }
 
   boolean isEmpty() {
@@ -55,7 +59,23 @@ final class ExpandedValues {
     return bytes;
   }
 
+  /// Estimated heap and native bytes of all values.
+  long residentBytes() {
+    long bytes = 0;
+    for (CollectionValue value : all()) {
+      bytes += value.residentBytes();
+    }
+    return bytes;
+  }
+
+  /// Frees all values.
   void clear() {
+    for (CollectionValue value : values) {
+      PagedForm form = value == null ? null : value.paged();
+      if (form != null) {
+        form.pages().free();
+      }
+    }
     values.clear();
     free.clear();
   }

@@ -111,12 +111,14 @@ public final class FrameApplier implements AutoCloseable {
     Native.copy(put.valueAddress(), target, length);
     entry.access(keyspace.accessClock().touched(entry.access(), wallTimeMs, txn.random()));
     entry.stamp(sequence);
+    entry.release();
+    txn.pages().forget();
   }
 
   private Entry entry(SlotTable table) {
     Entry entry = reused;
     if (entry == null) {
-      entry = new Entry(table);
+      entry = new Entry(table, txn.pages());
       reused = entry;
     }
     bind(entry, table);

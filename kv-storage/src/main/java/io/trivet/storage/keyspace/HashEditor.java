@@ -30,6 +30,7 @@ public final class HashEditor {
 
   /// Sets a field, which does not expire then; returns whether it is new.
   public boolean put(Bytes field, Bytes newValue) {
+    require(field, HashValue.NEVER);
     if (!txn.isReplay()) {
       txn.effects().hashPut(entry, field, newValue);
       report(field);
@@ -51,6 +52,7 @@ public final class HashEditor {
   ///
   /// @param expiresAtMs milliseconds since 1970, behind the transaction's time
   public void expireAt(Bytes field, long expiresAtMs) {
+    require(field, expiresAtMs);
     report(field);
     setExpiry(field, expiresAtMs);
   }
@@ -70,6 +72,7 @@ public final class HashEditor {
   /// Removes so many of the fields that expire first. One effect tells of all, so that it fits into
   /// a frame however many they are.
   void expire(int count) {
+    ColdPages.require(txn, value, () -> value.wantFirstToExpire(count));
     if (!txn.isReplay()) {
       txn.effects().hashExpire(entry, count);
     }
@@ -86,6 +89,7 @@ public final class HashEditor {
     if (txn.isReplay()) {
       return removeUnrecorded(field);
     }
+    require(field, HashValue.NEVER);
     EffectWriter effects = txn.effects();
     long mark = effects.mark();
     effects.member(EffectType.HASH_REMOVE, entry, field);
@@ -104,6 +108,12 @@ public final class HashEditor {
       entry.valueChanged();
     }
     return isRemoved;
+  }
+
+  private void require(Bytes field, long expiresAtMs) {
+    if (value.hasColdPages()) {
+      ColdPages.require(txn, value, () -> value.want(field, expiresAtMs));
+    }
   }
 
   /// Names a field in the keyspace event that follows.

@@ -42,6 +42,9 @@ public final class HeldHeap {
   /// By how much the changes have made collections grow, or shrink.
   private long grownBytes;
 
+  /// The same of their pages, which the keyspace counts at once.
+  private long grownPageBytes;
+
   /// @param entries those of the transaction
   HeldHeap(KeyspaceTxn txn, EntrySet entries, FrameDraft frame, EntryChanges changes) {
     this.txn = txn;
@@ -122,14 +125,19 @@ public final class HeldHeap {
     keyspace.addHeapBytes(txn.isLasting() ? Math.max(0, grownBytes) - counted : bytes);
   }
 
+  /// The pages of a collection have grown, or shrunk.
+  void growPages(long bytes) {
+    grownPageBytes += bytes;
+  }
+
   /// Makes sure that there is room for all that is held, and for so many bytes more.
   ///
   /// @throws NoRoomException if there is none; it names what all of it needs beyond the spare
   void requireRoom(long bytes) {
     long own = keptBytes + packedBytes + (long) ENTRY_BYTES * entries.size() + bytes;
-    long beyond = own + grownBytes - keyspace.spareHeapBytes();
+    long beyond = own + grownBytes + Math.max(0, grownPageBytes) - keyspace.spareHeapBytes();
     if (beyond > 0 && mayRefuse()) {
-      long counted = grownBytes - uncountedBytes();
+      long counted = grownBytes - uncountedBytes() + Math.max(0, grownPageBytes);
       if (!keyspace.hasRoom(beyond - counted, true)) {
         throw NoRoomException.ofTransaction(beyond);
       }
@@ -151,6 +159,10 @@ public final class HeldHeap {
     growth.beginCommand(0);
   }
 
+  boolean servesOthers() {
+    return servesOthers;
+  }
+
   /// The transaction has ended, or never got its slots: what it has removed is free.
   void forget() {
     if (grownBytes < 0 && txn.isLasting()) {
@@ -166,5 +178,6 @@ public final class HeldHeap {
     keptBytes = 0;
     packedBytes = 0;
     grownBytes = 0;
+    grownPageBytes = 0;
   }
 }

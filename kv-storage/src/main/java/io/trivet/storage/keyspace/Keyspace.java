@@ -30,6 +30,7 @@ public final class Keyspace {
 
   private final SlotLocks locks = new SlotLocks();
   private final Databases databases;
+  private final NativePages nativePages = new NativePages(this);
   private final Departures departures = new Departures();
   private final KeptKeys kept = new KeptKeys();
   private final DroppedSlots droppedSlots = new DroppedSlots(this);
@@ -39,9 +40,11 @@ public final class Keyspace {
   private final LongAdder expiredKeys = new LongAdder();
   private final LongAdder expiredFields = new LongAdder();
   private final LongAdder evictedKeys = new LongAdder();
+  private final LongAdder pageEvictions = new LongAdder();
   private final LongAdder cooledKeys = new LongAdder();
   private final List<KeyspaceTxn> transactions = new CopyOnWriteArrayList<>();
   private volatile EncodingLimits limits = EncodingLimits.defaults();
+  private volatile EncodingLimits olderLimits = limits.with(0, limits.pages());
   private volatile int epoch = 1;
   private volatile long flushedSequence;
   private volatile int eventClasses;
@@ -49,7 +52,6 @@ public final class Keyspace {
   private volatile @Nullable KeyEventListener eventListener;
   private volatile Room room = (bytes, isCollection) -> true;
   private volatile CollectionLimit collectionLimit = CollectionLimit.NONE;
-  private volatile long pagedListBytes;
   private volatile boolean hasOlderPeers;
   private volatile Idempotency idempotencyDefaults = Idempotency.DEFAULT;
   private volatile long spareHeapBytes = Runtime.getRuntime().maxMemory() / 4;
@@ -99,11 +101,13 @@ public final class Keyspace {
 
   /// The limits up to which collections stay packed.
   public void limits(EncodingLimits newLimits) {
+    olderLimits = newLimits.with(0, newLimits.pages());
     limits = newLimits;
   }
 
+  /// Those for the next change; they keep long elements packed only from peer version 3 on.
   public EncodingLimits limits() {
-    return limits;
+    return hasOlderPeers ? olderLimits : limits;
   }
 
   /// All versions up to here are in the store for good, if it has them.
@@ -173,13 +177,8 @@ public final class Keyspace {
     return collectionLimit;
   }
 
-  /// Lists above this size are in memory only in part; all are until this is called.
-  public void pagedListBytes(long bytes) {
-    pagedListBytes = bytes;
-  }
-
-  long pagedListBytes() {
-    return pagedListBytes;
+  public NativePages nativePages() {
+    return nativePages;
   }
 
   /// Sets [#hasOlderPeers()].
@@ -292,6 +291,11 @@ public final class Keyspace {
     return cooledKeys.sum();
   }
 
+  /// How often pages of a collection have left memory.
+  public long pageEvictions() {
+    return pageEvictions.sum();
+  }
+
   /// Reads that found their key, since the start or the last reset.
   public long hits() {
     long sum = 0;
@@ -355,6 +359,10 @@ public final class Keyspace {
     evictedKeys.add(keys);
   }
 
+  void countPageEviction() {
+    pageEvictions.increment();
+  }
+
   void countCooled() {
     cooledKeys.increment();
   }
@@ -406,6 +414,7 @@ public final class Keyspace {
 
   /// Gives all memory back. The keyspace must not be used any more.
   public void free() {
+    nativePages.freeDeferred();
     for (int slot = 0; slot < Slot.COUNT; slot++) {
       for (SlotTable table : takeTables(slot, space -> true)) {
         free(table);

@@ -48,7 +48,8 @@ public final class KeyspaceTxn implements AutoCloseable {
   private final EntryChanges changes;
   private final HeldHeap heap;
   private final DatabaseChanges databases;
-  private final EntrySet entries = new EntrySet();
+  private final HeldPages pages = new HeldPages(this);
+  private final EntrySet entries = new EntrySet(pages);
   private final KeyArena keys = new KeyArena();
   private final EntryLookup lookup;
   private final SplittableRandom random = new SplittableRandom();
@@ -144,6 +145,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   /// then. For the transactions of event loops.
   public void impatient() {
     held.impatient();
+    pages.onEventLoop();
   }
 
   /// From now, when it holds nothing, until [#unlock] it may hold slots for long, gets them in any
@@ -208,7 +210,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   }
 
   private long append() {
-    changes.writeBack(entries);
+    changes.finish(entries);
     long appended = frame.append(keyspace.epoch(), nowMs);
     long sequence = isReplay() ? replayedSequence : appended;
     ChangeListener listener = keyspace.changeListener();
@@ -230,17 +232,19 @@ public final class KeyspaceTxn implements AutoCloseable {
     heap.forget();
     events.forget();
     entries.clear();
+    pages.forget();
     keys.reset();
     lookup.forget();
   }
 
   /// An exception has broken off what this transaction was for; its commit follows as always.
   ///
-  /// Where the frame or memory has no room, all is taken back that an undo was kept for. If half of
+  /// Where the frame or memory has no room, or a page is cold, all is taken back that an undo was kept
+  /// for. If half of
   /// the changes remain, the log fails, which ends the process: it cannot tell of them (I15, I19).
   public void breakOff(Throwable cause) {
     boolean lacksRoom = cause instanceof FrameTooLargeException || cause instanceof NoRoomException;
-    if (lacksRoom) {
+    if (lacksRoom || (cause instanceof ColdMissException && frame.ownBytes() > 0)) {
       takeBack();
     } else if (cause instanceof ColdMissException) {
       events.forgetMisses();
@@ -695,6 +699,10 @@ public final class KeyspaceTxn implements AutoCloseable {
   EntryChanges changes() {
     requireWritable();
     return changes;
+  }
+
+  HeldPages pages() {
+    return pages;
   }
 
   EntryLookup lookup() {

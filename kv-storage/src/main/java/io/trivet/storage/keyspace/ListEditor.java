@@ -1,9 +1,7 @@
 package io.trivet.storage.keyspace;
 
 import io.trivet.storage.effect.EffectType;
-import io.trivet.storage.effect.EffectWriter;
 import io.trivet.storage.value.Bytes;
-import io.trivet.storage.value.BytesVisitor;
 import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.value.ListNeeds;
 import io.trivet.storage.value.ListValue;
@@ -12,21 +10,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Changes one list and records each change. Valid until the transaction ends.
 ///
-/// A change that needs a cold chunk throws [ColdMissException] before it is recorded. A push needs
+/// A change that needs a cold page throws [ColdMissException] before it is recorded. A push needs
 /// none.
 public final class ListEditor {
-
   /// What an element takes outside of a list beside its bytes, about.
   private static final int ELEMENT_BYTES = 40;
 
   private final KeyspaceTxn txn;
   private final Entry entry;
-  private ListValue value;
+  private final ListValue value;
   private final EncodingLimits limits;
 
   ListEditor(KeyspaceTxn txn, Entry entry) {
@@ -36,25 +32,22 @@ public final class ListEditor {
     this.limits = txn.keyspace().limits();
   }
 
-  /// The list as it is now, to be read only; its elements after [#require].
+  /// The list as it is now, to be read only.
   public ListValue value() {
     return value;
   }
 
-  /// Has the elements `[from, to)` in memory.
-  public void require(int from, int to) {
-    if (mayMiss()) {
-      ColdPages.require(txn, entry, needs -> needs.range(from, to));
+  /// Has the pages in memory that popping so many elements needs.
+  public void requireEnd(boolean first, int count) {
+    if (value.hasColdPages()) {
+      ColdPages.require(txn, value, () -> value.wantEnd(first, count));
     }
   }
 
-  /// A replay has required all that its frame needs, and an undo needs only what was in memory.
-  private boolean mayMiss() {
-    return value.hasColdChunks() && !txn.isReplay();
-  }
-
-  private void requireWhole() {
-    require(0, value.size());
+  private void require(Consumer<ListNeeds> naming) {
+    if (value.hasColdPages()) {
+      ColdPages.require(txn, value, () -> naming.accept(new ListNeeds(value)));
+    }
   }
 
   public void pushFirst(Bytes element) {
@@ -70,11 +63,7 @@ public final class ListEditor {
       txn.effects().listPush(entry, first, element);
       undoBy(0, list -> list.pop(first, 1));
     }
-    if (first) {
-      value.pushFirst(element, limits);
-    } else {
-      value.pushLast(element, limits);
-    }
+    value.insertAt(first ? 0 : value.size(), element, limits);
     entry.valueChanged();
   }
 
@@ -85,16 +74,17 @@ public final class ListEditor {
     if (most <= 0) {
       return popped;
     }
-    require(first ? 0 : value.size() - most, first ? most : value.size());
+    requireEnd(first, most);
     if (!txn.isReplay()) {
       txn.effects().listPop(entry, first, most);
     }
-    long bytes = 0;
     for (int i = 0; i < most; i++) {
-      popped.add(Objects.requireNonNull(first ? value.popFirst(limits) : value.popLast(limits)));
-      bytes += ELEMENT_BYTES + popped.getLast().length();
+      popped.add(value.removeAt(first ? 0 : value.size() - 1, limits));
     }
-    undoBy(bytes, list -> popped.reversed().forEach(element -> list.push(first, element)));
+    if (txn.changes().mustFollow(entry)) {
+      undoBy(
+          bytesOf(popped), list -> popped.reversed().forEach(element -> list.push(first, element)));
+    }
     entry.valueChanged();
     return popped;
   }
@@ -110,9 +100,7 @@ public final class ListEditor {
     if (index < 0 || index >= value.size()) {
       return false;
     }
-    if (mayMiss()) {
-      ColdPages.require(txn, entry, needs -> needs.set(index));
-    }
+    require(needs -> needs.range(index, index + 1L));
     if (!txn.isReplay()) {
       txn.effects().listElement(EffectType.LIST_SET, entry, index, element);
       if (txn.changes().mustFollow(entry)) {
@@ -128,7 +116,6 @@ public final class ListEditor {
   /// Inserts an element before or behind the first one that equals `pivot`; returns whether there
   /// is one.
   public boolean insert(boolean before, Bytes pivot, Bytes element) {
-    requireWhole();
     int index = value.indexOf(pivot);
     if (index < 0) {
       return false;
@@ -139,127 +126,93 @@ public final class ListEditor {
 
   /// Inserts an element before the one at `index`, which is at most the size.
   public void insertAt(int index, Bytes element) {
-    Objects.checkIndex(index, value.size() + 1);
-    requireWhole();
+    Objects.checkIndex(index, value.size() + 1L);
+    require(needs -> needs.insert(index));
     if (!txn.isReplay()) {
       txn.effects().listElement(EffectType.LIST_INSERT, entry, index, element);
-      undoBy(0, list -> list.takeOut(index));
+      undoBy(0, list -> list.removeAt(index));
     }
     value.insertAt(index, element, limits);
     entry.valueChanged();
   }
 
-  /// Takes an insertion back; there is no effect for that.
-  private void takeOut(int index) {
-    value.removeAt(index, limits);
-    entry.valueChanged();
+  /// Removes the element at `index`, if there is one, and records nothing.
+  void removeAt(int index) {
+    if (index < value.size()) {
+      var _ = value.removeAt(index, limits);
+      entry.valueChanged();
+    }
   }
 
   /// Removes elements that equal this one: the first `count`, the last `-count` if that is
   /// negative, all if it is 0. Returns the number removed.
   public int remove(int count, Bytes element) {
-    if (txn.isReplay()) {
-      return removeUnrecorded(count, element);
+    int[] places = value.matches(count, element);
+    if (places.length == 0) {
+      return 0;
     }
-    requireWhole();
-    EffectWriter effects = txn.effects();
-    long mark = effects.mark();
-    effects.listRemove(entry, count, element);
-    if (txn.changes().mustFollow(entry)) {
-      int[] places = places(count, element);
-      undoBy(
-          (long) Integer.BYTES * places.length + element.length(),
-          list -> {
-            for (int place : places) {
-              list.insertAt(place, element);
-            }
-          });
+    require(
+        needs -> {
+          for (int place : places) {
+            needs.range(place, place + 1L);
+          }
+        });
+    if (!txn.isReplay()) {
+      recordRemoval(count, element, places);
     }
-    int removed = removeUnrecorded(count, element);
-    if (removed == 0) {
-      effects.takeBack(mark, entry);
+    for (int place : places) {
+      removeAt(place);
     }
-    return removed;
+    return places.length;
   }
 
-  private int removeUnrecorded(int count, Bytes element) {
-    int removed = value.remove(count, element, limits);
-    if (removed > 0) {
-      entry.valueChanged();
+  /// The effects of an expanded list name the places, so that a replay need not search its pages.
+  private void recordRemoval(int count, Bytes element, int[] places) {
+    if (value.isPacked() || txn.keyspace().hasOlderPeers()) {
+      txn.effects().listRemove(entry, count, element);
+    } else {
+      txn.effects().listRemoveAt(entry, places);
     }
-    return removed;
-  }
-
-  /// The indexes of what [#remove] removes, ascending.
-  private int[] places(int count, Bytes element) {
-    IntStream.Builder found = IntStream.builder();
-    int most = count == Integer.MIN_VALUE ? 0 : Math.abs(count);
-    value.positions(element, count < 0 ? -1 : 1, most, 0, found::add);
-    return found.build().sorted().toArray();
+    undoBy(
+        (long) Integer.BYTES * places.length + element.length(),
+        list -> {
+          for (int i = places.length - 1; i >= 0; i--) {
+            list.insertAt(places[i], element);
+          }
+        });
   }
 
   /// Keeps the elements `[from, to)` only.
   public void trim(int from, int to) {
     Objects.checkFromToIndex(from, to, value.size());
-    if (mayMiss()) {
-      ColdPages.require(txn, entry, needs -> nameTrim(needs, from, to));
-    }
+    require(needs -> needs.trim(from, to));
     if (!txn.isReplay()) {
       txn.effects().listTrim(entry, from, to);
-      if (txn.changes().mustFollow(entry)) {
-        trimKeeping(from, to);
-        return;
-      }
     }
-    value.trim(from, to, limits);
+    trimEnd(false, value.size() - to);
+    trimEnd(true, from);
     entry.valueChanged();
   }
 
-  /// An undo needs the smaller part of the list too.
-  private void nameTrim(ListNeeds needs, int from, int to) {
-    if (txn.changes().mustFollow(entry)) {
-      if (keepsLess(from, to)) {
-        needs.range(from, to);
-        return;
-      }
-      needs.range(0, from);
-      needs.range(to, value.size());
+  private void trimEnd(boolean first, int count) {
+    boolean isKept = txn.changes().mustFollow(entry);
+    ListValue.Trimmed trimmed = value.trim(first, count, isKept, limits);
+    if (isKept) {
+      undoBy(bytesOf(trimmed.elements()), list -> list.putBack(trimmed));
     }
-    needs.trim(from, to);
   }
 
-  private boolean keepsLess(int from, int to) {
-    return to - from < value.size() / 2;
-  }
-
-  /// Trims so that it can be undone, for what the smaller part of the list costs.
-  private void trimKeeping(int from, int to) {
-    int size = value.size();
-    if (keepsLess(from, to)) {
-      ListValue shorter = ListValue.create();
-      value.forEach(from, to, pushingTo(shorter));
-      txn.changes().shorten(entry, shorter);
-      value = shorter;
-      return;
-    }
-    ListValue before = ListValue.create();
-    ListValue behind = ListValue.create();
-    value.forEach(0, from, pushingTo(before));
-    value.forEach(to, size, pushingTo(behind));
-    undoBy(
-        before.heapBytes() + behind.heapBytes(),
-        list -> {
-          before.forEachReverse(
-              0, from, (array, start, end) -> list.pushFirst(Bytes.copyOf(array, start, end)));
-          behind.forEach(
-              0, size - to, (array, start, end) -> list.pushLast(Bytes.copyOf(array, start, end)));
-        });
-    value.trim(from, to, limits);
+  private void putBack(ListValue.Trimmed trimmed) {
+    value.putBack(trimmed, limits);
     entry.valueChanged();
   }
 
-  private BytesVisitor pushingTo(ListValue list) {
-    return (element, start, end) -> list.pushLast(Bytes.copyOf(element, start, end), limits);
+  private static long bytesOf(List<Bytes> elements) {
+    long bytes = 0;
+    for (Bytes element : elements) {
+      bytes += ELEMENT_BYTES + element.length();
+    }
+    return bytes;
   }
 
   /// Notes how a change is taken back, on the list as it is then.

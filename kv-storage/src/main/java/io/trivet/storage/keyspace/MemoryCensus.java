@@ -121,7 +121,7 @@ public final class MemoryCensus {
     long taken = Native.blockBytes(RecordDescriptor.allocationBytes(record)) + Long.BYTES;
     if (RecordDescriptor.isExpanded(record)) {
       int number = Native.getInt(RecordDescriptor.valueAddress(record));
-      taken += table.expanded().get(number).heapBytes();
+      taken += table.expanded().get(number).residentBytes();
     }
     keys[type.ordinal()]++;
     bytes[type.ordinal()] += taken;

@@ -1,7 +1,6 @@
 package io.trivet.storage.keyspace;
 
 import io.trivet.storage.memory.Native;
-import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ElementPrefetcher;
 import java.util.Arrays;
 import java.util.Objects;
@@ -148,7 +147,8 @@ public final class Prefetcher {
         all = all == null ? new ElementPrefetcher(found - i) : all;
         all.add(
             Objects.requireNonNull(table(key)).expanded().get(number),
-            Bytes.hash(element, 0, elementLengths[key]));
+            element,
+            elementLengths[key]);
       }
     }
     sum += all == null ? 0 : all.fetch();

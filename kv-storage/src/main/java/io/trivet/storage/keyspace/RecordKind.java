@@ -26,7 +26,11 @@ public enum RecordKind {
   HASH_EXPANDED(12, ValueType.HASH, Encoding.HASHTABLE),
   HASH_PACKED_TIMED(13, ValueType.HASH, Encoding.LISTPACK_EX),
   HASH_EXPANDED_TIMED(14, ValueType.HASH, Encoding.HASHTABLE_EX),
-  STREAM(15, ValueType.STREAM, Encoding.STREAM);
+  STREAM(15, ValueType.STREAM, Encoding.STREAM),
+  SET_PACKED_LONG(16, ValueType.SET, Encoding.HASHTABLE_PACKED),
+  ZSET_PACKED_LONG(17, ValueType.ZSET, Encoding.SKIPLIST_PACKED),
+  HASH_PACKED_LONG(18, ValueType.HASH, Encoding.HASHTABLE_PACKED),
+  HASH_PACKED_LONG_TIMED(19, ValueType.HASH, Encoding.HASHTABLE_EX_PACKED);
 
   private static final RecordKind[] BY_CODE = values();
 
@@ -66,7 +70,12 @@ public enum RecordKind {
     return this == STRING_INT || this == STRING_EMBSTR || this == STRING_RAW;
   }
 
-  /// True if the value is a heap object and the record holds its number.
+  /// Whether releases before peer version 3 do not know it.
+  public boolean needsPeerVersion3() {
+    return code > STREAM.code;
+  }
+
+  /// True if the value is an object and the record holds its number.
   public boolean isExpanded() {
     return this == LIST_EXPANDED
         || this == SET_EXPANDED
@@ -79,7 +88,7 @@ public enum RecordKind {
   /// True for a hash whose fields may expire. The value bytes of its record and of its entry's row
   /// have the earliest of their times, 8 bytes, little-endian, at [#fieldExpiryAt].
   public boolean hasFieldTimes() {
-    return this == HASH_PACKED_TIMED || this == HASH_EXPANDED_TIMED;
+    return this == HASH_PACKED_TIMED || this == HASH_PACKED_LONG_TIMED || this == HASH_EXPANDED_TIMED;
   }
 
   /// Where the earliest time stands: first, or behind the number of an expanded hash.

@@ -1,10 +1,11 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.Invariant;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
-import io.trivet.storage.value.Page;
+import io.trivet.storage.page.Page;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// it anew out of the log, and many of them could be more than there is memory for. A key that the
 /// store does not have is remembered by a clean tombstone until memory is needed.
 ///
-/// Of a stream or a long list the pages go first ([BlockResidence]), and only then the entry.
+/// Of a large collection the pages go first ([BlockResidence]), and only then the entry.
 ///
 /// Threads: any; takes the slot's lock itself.
 public final class Residence {
@@ -65,11 +66,6 @@ public final class Residence {
 
   public BlockResidence blocks() {
     return blocks;
-  }
-
-  /// How many bytes of a list stay in memory when it is read; its other chunks are cold.
-  public long warmListBytes() {
-    return keyspace.pagedListBytes();
   }
 
   /// Tells what the store has of a slot of a space; before anything is loaded.
@@ -401,6 +397,10 @@ public final class Residence {
   /// the mark, and since the key was named its entry has not left memory.
   private void complete(SlotTable table, long record, CollectionValue collection) {
     if (RecordDescriptor.isFlagged(record, RecordDescriptor.VALUE_COLD)) {
+      PagedForm form = collection.paged();
+      if (form != null) {
+        keyspace.nativePages().hold(form);
+      }
       Native.putInt(RecordDescriptor.valueAddress(record), table.expanded().add(collection));
       RecordDescriptor.flag(record, RecordDescriptor.VALUE_COLD, false);
       keyspace.addHeapBytes(collection.heapBytes());
@@ -427,12 +427,11 @@ public final class Residence {
       return 0; // freed between the look at the slot and its lock
     }
     SlotTable table = tables[random.nextInt(tables.length)];
-    if (table.isBeingCheckpointed() || !choice.isIn(table)) {
+    if ((table.isBeingCheckpointed() && table.expanded().isEmpty()) || !choice.isIn(table)) {
       return 0;
     }
     int first = random.nextInt(table.cellCount());
     int chosen = SlotTable.ABSENT;
-    boolean isForBlocks = false;
     long chosenRank = -1;
     int seen = 0;
     for (int i = 0; i < table.cellCount() && seen < samples; i++) {
@@ -441,25 +440,35 @@ public final class Residence {
       if (record == 0 || (choice == Choice.TOMBSTONES && !table.isTombstone(cell))) {
         continue;
       }
-      boolean hasBlocks = choice != Choice.TOMBSTONES && blocks.canCool(table, record);
-      if (hasBlocks
-          || (!table.isDirty(cell)
-              && isFlushed(table, record)
-              && mayGo(table, record, nowMs, choice, inUseBytes)
-              && !keyspace.kept().has(table, record))) {
+      if ((choice != Choice.TOMBSTONES && blocks.canCool(table, record))
+          || mayGoWhole(table, cell, nowMs, choice, inUseBytes)) {
         seen++;
         long rank = rank(record, nowMs);
         if (rank > chosenRank) {
           chosenRank = rank;
           chosen = cell;
-          isForBlocks = hasBlocks;
         }
       }
     }
     if (chosen == SlotTable.ABSENT) {
       return 0;
     }
-    return isForBlocks ? blocks.cool(table, table.record(chosen)) : evict(table, chosen);
+    long record = table.record(chosen);
+    boolean mayGoWhole = mayGoWhole(table, chosen, nowMs, choice, inUseBytes);
+    boolean isForBlocks =
+        blocks.canCool(table, record) && !(mayGoWhole && blocks.isSmall(table, record));
+    long freed = isForBlocks ? blocks.cool(table, record) : 0;
+    return freed == 0 && mayGoWhole ? evict(table, chosen) : freed;
+  }
+
+  private boolean mayGoWhole(
+      SlotTable table, int cell, long nowMs, Choice choice, long inUseBytes) {
+    long record = table.record(cell);
+    return !table.isBeingCheckpointed()
+        && !table.isDirty(cell)
+        && isFlushed(table, record)
+        && mayGo(table, record, nowMs, choice, inUseBytes)
+        && !keyspace.kept().has(table, record);
   }
 
   private boolean isFlushed(SlotTable table, long record) {
@@ -477,7 +486,7 @@ public final class Residence {
     if (choice == Choice.TOMBSTONES) {
       return false;
     }
-    long bytes = collection(table, record).loadedBytes();
+    long bytes = collection(table, record).residentBytes();
     long readMs = bytes / READ_BYTES_PER_MS;
     long idleMs = keyspace.accessClock().idleMs(RecordDescriptor.access(record), nowMs);
     return bytes <= inUseBytes || idleMs >= READS_WORTH * readMs;
@@ -515,10 +524,14 @@ public final class Residence {
     long record = table.record(cell);
     long freed = Native.blockBytes(RecordDescriptor.allocationBytes(record));
     if (RecordDescriptor.isExpanded(record)) {
-      long heap = collection(table, record).heapBytes();
-      keyspace.addHeapBytes(-heap);
-      table.expanded().remove(Native.getInt(RecordDescriptor.valueAddress(record)));
-      freed += heap;
+      CollectionValue value =
+          table.expanded().remove(Native.getInt(RecordDescriptor.valueAddress(record)));
+      keyspace.addHeapBytes(-value.heapBytes());
+      freed += value.residentBytes();
+      PagedForm form = value.paged();
+      if (form != null) {
+        form.pages().free();
+      }
     }
     table.leaves(record);
     keyspace.drop(table, cell);

@@ -51,7 +51,8 @@ final class SlotTable {
   private long residentStored;
   private long coldExpiring;
   private boolean beingCheckpointed;
-  private boolean isUnflushed;
+  private int storedRound;
+  private int durableRound;
   private long lastSequence;
   private long lastForgottenDeletion;
 
@@ -131,7 +132,7 @@ final class SlotTable {
 
   /// Memory of the table, its records and their collections; walks over the collections.
   long memoryBytes() {
-    return nativeBytes + expanded.heapBytes();
+    return nativeBytes + expanded.residentBytes();
   }
 
   long liveKeys() {
@@ -232,11 +233,23 @@ final class SlotTable {
 
   /// Whether the store could lose some of its rows by a power cut, or the end of the process.
   boolean isUnflushed() {
-    return isUnflushed;
+    return durableRound < storedRound;
   }
 
+  /// The store has one more batch of its rows, or else keeps all that it has.
   void unflushed(boolean now) {
-    isUnflushed = now;
+    storedRound += now ? 1 : 0;
+    durableRound = now ? durableRound : storedRound;
+  }
+
+  /// The number of the batch of its rows that the store gets next.
+  int nextRound() {
+    return storedRound + 1;
+  }
+
+  /// The last batch of its rows that the store keeps, whatever happens.
+  int durableRound() {
+    return durableRound;
   }
 
   boolean isBeingCheckpointed() {

@@ -30,6 +30,9 @@ public final class ZSetEditor {
     if (txn.isReplay()) {
       return putUnrecorded(member, score);
     }
+    if (value.hasColdPages()) {
+      ColdPages.require(txn, value, () -> value.want(member, score));
+    }
     EffectWriter effects = txn.effects();
     long mark = effects.mark();
     effects.zsetPut(entry, score, member);
@@ -45,6 +48,9 @@ public final class ZSetEditor {
   public boolean remove(Bytes member) {
     if (txn.isReplay()) {
       return removeUnrecorded(member);
+    }
+    if (value.hasColdPages()) {
+      ColdPages.require(txn, value, () -> value.want(member));
     }
     EffectWriter effects = txn.effects();
     long mark = effects.mark();

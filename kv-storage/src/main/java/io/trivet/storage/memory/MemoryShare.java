@@ -8,8 +8,6 @@ package io.trivet.storage.memory;
 /// Threads: [#look] is the member's housekeeping, the rest any.
 public final class MemoryShare implements AutoCloseable {
 
-  private static final int PAGED_LIST_SHARE = 8;
-
   private final MemoryBudget budget;
   private volatile long usedBytes;
   private volatile long collectionBytes;
@@ -27,14 +25,6 @@ public final class MemoryShare implements AutoCloseable {
 
   long presentCollectionBytes() {
     return collectionBytes;
-  }
-
-  /// Above this size a list is kept in memory only in part. Shorter ones are read and evicted as a
-  /// whole, which spares their commands further reads.
-  ///
-  /// @param maxBytes what the operator allows the node; 0: no limit
-  public long pagedListBytes(long maxBytes) {
-    return Math.min(collectionBytes(), limitBytes(maxBytes, 0)) / PAGED_LIST_SHARE;
   }
 
   /// What all keys and values may take while so much of it is large collections.

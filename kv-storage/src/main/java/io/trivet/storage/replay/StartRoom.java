@@ -38,7 +38,6 @@ public final class StartRoom {
 
   /// Room that is made while a collection comes: beside a full heap it may not fit as a whole.
   ReadRoom forReads(Keyspace keyspace, Clock clock) {
-    keyspace.pagedListBytes(memory.pagedListBytes(maxBytes));
     return new ReadRoom() {
       @Override
       public void beginLarge() {} // nobody waits

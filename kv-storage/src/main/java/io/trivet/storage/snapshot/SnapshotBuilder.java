@@ -75,6 +75,7 @@ public final class SnapshotBuilder implements AutoCloseable {
   private final Map<Integer, long[]> counts = new TreeMap<>();
 
   private int databases = 1;
+  private boolean isExtended;
   private boolean isClosed;
 
   /// Begins with no key.
@@ -106,12 +107,13 @@ public final class SnapshotBuilder implements AutoCloseable {
       throws IOException {
     databases = Math.max(databases, database + 1);
     RecordKind kind = RecordKind.of(value);
+    isExtended |= kind.needsPeerVersion3() || value.hasPageRows();
     long fieldMs = kind.hasFieldTimes() ? ((HashValue) value).firstExpiryMs() : 0;
     EntryRow.writeHeader(header, 0, SEQUENCE, kind, expiresAtMs);
     byte[] head = header;
     if (kind.isExpanded()) {
       head = Arrays.copyOf(header, header.length + kind.expandedBytes());
-      EntryRow.writeElements(head, 0, value.size());
+      EntryRow.writeElements(head, 0, value);
       if (kind.hasFieldTimes()) {
         ByteBuffer.wrap(head)
             .order(ByteOrder.LITTLE_ENDIAN)
@@ -143,7 +145,9 @@ public final class SnapshotBuilder implements AutoCloseable {
     }
     StoreBatch last = new StoreBatch();
     List<Integer> spaces = IntStream.range(0, databases).boxed().toList();
-    new CheckpointManifest(hashSeed, SEQUENCE, EPOCH, EPOCH, spaces, SlotSpan.ALL).write(last);
+    CheckpointManifest manifest =
+        new CheckpointManifest(hashSeed, SEQUENCE, EPOCH, EPOCH, spaces, SlotSpan.ALL);
+    (isExtended ? manifest.extended() : manifest).write(last);
     HighestVersion.write(last, SEQUENCE);
     store.write(last);
     store.flush();

@@ -1,5 +1,8 @@
 package io.trivet.storage.snapshot;
 
+import io.trivet.storage.value.CollectionSnapshot;
+import io.trivet.storage.page.RowSource;
+import io.trivet.storage.store.StoreException;
 import io.trivet.storage.keyspace.RecordKind;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.store.CheckpointStore;
@@ -55,7 +58,7 @@ final class ValueRows {
       return new StoredValue.Stream(index, visitor -> blocks(index, visitor));
     }
     if (entry.kind().isExpanded()) {
-      return elements(entry.elements(), this::parts, nowMs);
+      return elements(entry.elements(), entry.isInPages() ? this::pagedParts : this::parts, nowMs);
     }
     Encoding encoding = Objects.requireNonNull(entry.kind().encoding());
     CollectionValue packed = CollectionValue.ofPacked(type, encoding, entry.content().array());
@@ -100,6 +103,21 @@ final class ValueRows {
       }
     }
     require(bytes, entry.stringLength(), "bytes");
+  }
+
+  private void pagedParts(Visitor<CollectionValue> visitor) throws IOException {
+    long elements = 0;
+    StoreKey row = new StoreKey().rows(space, slot(), key.array());
+    int prefixLength = row.length();
+    RowSource<StoreException> rows = name -> store.get(row.row(prefixLength, name).copy());
+    try (CollectionSnapshot parts =
+        CollectionSnapshot.ofStored(type, entry.kind().hasFieldTimes(), rows)) {
+      for (CollectionValue part = parts.nextPart(rows); part != null; part = parts.nextPart(rows)) {
+        elements += part.size();
+        visitor.visit(part);
+      }
+    }
+    require(elements, entry.elements(), "elements");
   }
 
   private void parts(Visitor<CollectionValue> visitor) throws IOException {

@@ -1,5 +1,6 @@
 package io.trivet.storage.store;
 
+import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.keyspace.RecordKind;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueType;
@@ -36,6 +37,9 @@ public record EntryRow(
   private static final int IN_PIECES = 0x40;
   private static final int CHUNKS_VERSION_AT = HEADER_BYTES + Integer.BYTES;
 
+  /// In the number of elements, from peer version 3 on.
+  private static final int IN_PAGES = 1 << 31;
+
   /// Writes the header into `target` at `at`.
   public static void writeHeader(
       byte[] target, int at, long version, RecordKind kind, long expiresAtMs) {
@@ -46,8 +50,9 @@ public record EntryRow(
   }
 
   /// Writes the number of elements behind a header that begins at `at`.
-  public static void writeElements(byte[] target, int at, int elements) {
-    ByteBuffer.wrap(target, at + HEADER_BYTES, Integer.BYTES).putInt(elements);
+  public static void writeElements(byte[] target, int at, CollectionValue collection) {
+    ByteBuffer.wrap(target, at + HEADER_BYTES, Integer.BYTES)
+        .putInt(collection.size() | (collection.hasPageRows() ? IN_PAGES : 0));
   }
 
   /// Writes the length of a string in pieces behind a header that begins at `at`.
@@ -119,7 +124,12 @@ public record EntryRow(
 
   /// The number of elements, if this is an expanded collection.
   public int elements() {
-    return ByteBuffer.wrap(row.array()).getInt(HEADER_BYTES);
+    return ByteBuffer.wrap(row.array()).getInt(HEADER_BYTES) & ~IN_PAGES;
+  }
+
+  /// Whether it is a collection whose rows are pages.
+  public boolean isInPages() {
+    return kind.isExpanded() && (ByteBuffer.wrap(row.array()).getInt(HEADER_BYTES) & IN_PAGES) != 0;
   }
 
   /// The version in the keys of the chunks, if this is a string in pieces.

@@ -203,9 +203,9 @@ public final class Evictor implements ReadRoom {
     return memory.isTight();
   }
 
-  /// Keys that have left memory so far, for the store or for good.
+  /// How often keys or pages have left memory so far, for the store or for good.
   long goneKeys() {
-    return keyspace.cooledKeys() + keyspace.evictedKeys();
+    return keyspace.cooledKeys() + keyspace.evictedKeys() + keyspace.pageEvictions();
   }
 
   /// True if somebody waits for room.
@@ -393,6 +393,7 @@ public final class Evictor implements ReadRoom {
   /// Has the budget follow what the process really takes, and notes how long the next one has
   /// waited.
   void look(long nowMs) {
+    keyspace.nativePages().freeDeferred();
     MemoryWaits.Wait next = waits.first();
     if (next == null || !next.equals(firstWait) || nowMs < firstSinceMs) {
       firstWait = next;
@@ -402,7 +403,6 @@ public final class Evictor implements ReadRoom {
     if (Math.abs(nowMs - lookedMs) >= LOOK_MS) {
       lookedMs = nowMs;
       memory.look(usedBytes.getAsLong(), keyspace.heapBytes());
-      keyspace.pagedListBytes(memory.pagedListBytes(maxBytes));
     }
     collections.update(policy, nowMs);
   }

@@ -1,5 +1,6 @@
 package io.trivet.storage.value;
 
+import io.trivet.storage.page.Page;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;

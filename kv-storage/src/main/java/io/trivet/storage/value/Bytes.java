@@ -1,8 +1,5 @@
 package io.trivet.storage.value;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -11,8 +8,8 @@ import java.util.Objects;
 /// An immutable byte string: keys, members, fields and words outside the hottest path.
 ///
 /// Ordered as unsigned bytes, a prefix before its continuations, as Redis orders members. The hash
-/// is seeded anew in each process, so that nobody can prepare keys that collide; therefore no order
-/// that is logged, stored or replied may depend on it. A simulation that must repeat itself fixes
+/// is seeded anew in each process, so that nobody can prepare keys that collide; therefore nothing
+/// that is logged may depend on it, and what is stored has the seed with it. A simulation that must repeat itself fixes
 /// the seed by the system property `trivet.hashSeed`.
 ///
 /// Threads: immutable; the cached hash is a benign race.
@@ -20,14 +17,8 @@ public final class Bytes implements Comparable<Bytes> {
   /// The byte string of length zero.
   public static final Bytes EMPTY = new Bytes(new byte[0]);
 
-  private static final VarHandle LONG =
-      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-  private static final VarHandle INT =
-      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
-
-  private static final long SEED = seed();
-  private static final long MULTIPLIER = spread(SEED) | 1;
-  private static final long LAST_MULTIPLIER = spread(MULTIPLIER) | 1;
+  /// The hash of this process.
+  static final SeededHash HASH = SeededHash.of(seed());
 
   private final byte[] array;
   private int hash;
@@ -86,41 +77,7 @@ public final class Bytes implements Comparable<Bytes> {
 
   /// The hash that a byte string of `source[from, to)` has in this process; never 0.
   public static int hash(byte[] source, int from, int to) {
-    long state = SEED ^ (to - from);
-    int at = from;
-    for (; to - at > 8; at += 8) {
-      state = fold(state ^ (long) LONG.get(source, at), MULTIPLIER);
-    }
-    state = fold(state ^ lastBytes(source, at, to), LAST_MULTIPLIER);
-    int folded = (int) (state ^ (state >>> 32));
-    return folded == 0 ? 1 : folded;
-  }
-
-  /// The last 0 to 8 bytes as one word; the length is mixed in elsewhere.
-  private static long lastBytes(byte[] source, int at, int to) {
-    int length = to - at;
-    if (length == 8) {
-      return (long) LONG.get(source, at);
-    }
-    if (length >= 4) {
-      return ((long) (int) INT.get(source, at) << 32)
-          | ((int) INT.get(source, to - 4) & 0xFFFFFFFFL);
-    }
-    if (length == 0) {
-      return 0;
-    }
-    return (source[at] & 0xFFL)
-        | (source[at + (length >> 1)] & 0xFFL) << 8
-        | (source[to - 1] & 0xFFL) << 16;
-  }
-
-  private static long fold(long word, long multiplier) {
-    return (word * multiplier) ^ Math.unsignedMultiplyHigh(word, multiplier);
-  }
-
-  private static long spread(long word) {
-    long mixed = (word ^ (word >>> 32)) * 0x9E3779B97F4A7C15L;
-    return mixed ^ (mixed >>> 29);
+    return HASH.of(source, from, to);
   }
 
   private static long seed() {

@@ -1,11 +1,15 @@
 package io.trivet.storage.value;
 
+import org.jspecify.annotations.Nullable;
+import io.trivet.storage.page.RowSink;
+
 /// A hash, list, set, sorted set or stream, packed or expanded.
 ///
 /// A *packed* value is one array of bytes: the keyspace copies it out of the entry's record, wraps
 /// it here for the length of a command, and writes [#packed] back after a change. A value that
-/// passes its [EncodingLimits] becomes *expanded*: a heap object that stays, and whose state is
-/// also a set of rows, of which a checkpoint rewrites those that changed.
+/// passes its [EncodingLimits] becomes *expanded*: an object that stays, and whose state is also
+/// a set of rows, of which a checkpoint rewrites those that changed. But for a stream, that is a
+/// [PagedForm]. Any method may then need a cold page, and have it read or throw.
 ///
 /// A value starts with no row stored: all its rows are changed when it is expanded. It never goes
 /// back to packed, but a list that became small does; its rows are forgotten then, so that a list
@@ -43,7 +47,8 @@ public sealed interface CollectionValue
   ///   there is an order, not in order
   void verify();
 
-  /// Estimate of the heap in use, in O(1).
+  /// Estimate of the heap in use, in O(1). Once the keyspace has adopted a [PagedForm], its pages are
+  /// counted by their meter instead.
   long heapBytes();
 
   /// The part of [#heapBytes] that stays in memory as long as the collection is used, in O(1).
@@ -51,42 +56,74 @@ public sealed interface CollectionValue
     return heapBytes();
   }
 
-  /// About how much is read to bring it back after it has left memory, in O(1).
-  default long loadedBytes() {
-    return heapBytes();
+  /// Its pages, if it is expanded and no stream.
+  @Nullable PagedForm paged();
+
+  /// Estimate of the heap and the native memory in use, in O(1).
+  default long residentBytes() {
+    PagedForm paged = paged();
+    return heapBytes() + (paged == null ? 0 : paged.pages().meteredBytes());
   }
 
-  /// An independent copy, of which no row is stored.
+  /// About how many bytes it has, in memory or not, in O(1); of a stream only those in memory.
+  default long contentBytes() {
+    PagedForm paged = paged();
+    return paged == null ? heapBytes() : paged.pages().contentBytes();
+  }
+
+  /// Whether it is a [PagedForm] of which some pages are only in the store.
+  default boolean hasColdPages() {
+    PagedForm paged = paged();
+    return paged != null && paged.pages().hasColdPages();
+  }
+
+  /// Frees what removals have left. No earlier change can be taken back after it.
+  default void repair(EncodingLimits limits) {
+    PagedForm paged = paged();
+    if (paged != null) {
+      paged.pages().repair();
+    }
+  }
+
+  /// An independent copy on the heap, of which no row is stored.
   CollectionValue copy();
 
-  /// Shows the rows that changed since [#markRowsStored]: first those to delete, then those to
-  /// write. A row may come in both. Costs as much as there are changes, plus a hundredth of the
-  /// elements. A packed value has no rows.
-  void changedRows(RowVisitor visitor);
-
-  /// Shows the first of the rows that [#changedRows] shows, one at least and then about so many
-  /// bytes, and notes them as stored. What changes between two calls is shown by the later one.
+  /// Shows the first of the rows that changed, one at least and then about so many bytes, and notes
+  /// them as stored. What changes between two calls is shown by the later one. A packed value has
+  /// no rows.
   ///
   /// @return true if no changed row is left
-  boolean takeChangedRows(long bytes, RowVisitor visitor);
-
-  /// Shows all rows with their values.
-  void allRows(RowVisitor visitor);
-
-  /// The number of rows that [#changedRows] shows.
-  int changedRowCount();
-
-  /// Notes that all rows are now stored as they are.
-  void markRowsStored();
-
-  /// False if rows that were stored earlier are not this value's any more: a list that was packed
-  /// in between starts anew, and so does a hash that gets its first time.
-  default boolean hasStoredRows() {
-    return true;
+  default boolean takeChangedRows(long bytes, RowSink sink) {
+    PagedForm paged = paged();
+    return paged == null || paged.takeChangedRows(bytes, sink);
   }
 
-  /// Notes that no row is stored any more, because the value now belongs to another key.
-  void forgetStoredRows();
+  /// About the number of rows that [#takeChangedRows] has to show.
+  default int changedRowCount() {
+    PagedForm paged = paged();
+    return paged == null ? 0 : paged.changedRowCount();
+  }
+
+  /// Whether the rows that [#takeChangedRows] shows are pages, which need peer version 3.
+  default boolean hasPageRows() {
+    PagedForm paged = paged();
+    return paged != null && paged.hasPageRows();
+  }
+
+  /// False if rows that its key has in the store are not this value's.
+  default boolean hasStoredRows() {
+    PagedForm paged = paged();
+    return paged != null && paged.hasStoredRows();
+  }
+
+  /// Notes that no row is stored any more, because the value now belongs to another key. No page
+  /// may be cold.
+  default void forgetStoredRows() {
+    PagedForm paged = paged();
+    if (paged != null) {
+      paged.forgetStoredRows();
+    }
+  }
 
   /// An empty collection, packed if its type can be.
   ///
@@ -107,18 +144,17 @@ public sealed interface CollectionValue
   /// @throws CorruptValueException if the bytes cannot be such a value; damage that does not show
   ///   at once is thrown when it is met
   static CollectionValue ofPacked(ValueType type, Encoding encoding, byte[] packed) {
-    if (type == ValueType.HASH && encoding == Encoding.LISTPACK_EX) {
-      return HashValue.ofPackedWithTimes(packed);
-    }
-    if (encoding != Encoding.LISTPACK && !(type == ValueType.SET && encoding == Encoding.INTSET)) {
+    CollectionValue value =
+        switch (type) {
+          case HASH -> HashValue.ofPacked(encoding, packed);
+          case LIST -> ListValue.ofPacked(packed);
+          case SET -> SetValue.ofPacked(encoding, packed);
+          case ZSET -> ZSetValue.ofPacked(encoding, packed);
+          case STRING, STREAM -> throw new CorruptValueException("packed " + type.wireName());
+        };
+    if (value.encoding() != encoding) {
       throw new CorruptValueException("packed " + type + " as " + encoding);
     }
-    return switch (type) {
-      case HASH -> HashValue.ofPacked(packed);
-      case LIST -> ListValue.ofPacked(packed);
-      case SET -> SetValue.ofPacked(encoding, packed);
-      case ZSET -> ZSetValue.ofPacked(packed);
-      case STRING, STREAM -> throw new CorruptValueException("packed " + type.wireName());
-    };
+    return value;
   }
 }

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /// How a value is represented, under the names that OBJECT ENCODING replies with.
 ///
 /// `INT`, `EMBSTR` and `RAW` are strings. `LISTPACK` and `INTSET` are packed: one array of bytes in
-/// the entry's record. `QUICKLIST`, `HASHTABLE`, `SKIPLIST` and `STREAM` are expanded: a heap
-/// object. The names are Redis's; the structures are ours (a zset named `skiplist` is a counted
+/// the entry's record. `QUICKLIST`, `HASHTABLE`, `SKIPLIST` and `STREAM` are expanded: an
+/// object with pages. The names are Redis's; the structures are ours (a zset named `skiplist` is a counted
 /// B+tree).
 public enum Encoding {
   INT(1, false),
@@ -22,7 +22,14 @@ public enum Encoding {
   LISTPACK_EX(9, true, "listpackex"),
   /// An expanded hash whose rows have times; to clients it is one like any other.
   HASHTABLE_EX(10, false, "hashtable"),
-  STREAM(11, false);
+  STREAM(11, false),
+  /// A hash or set that is packed although Redis would have expanded it for a long element. These
+  /// three need peer version 3.
+  HASHTABLE_PACKED(12, true, "hashtable"),
+  /// The same with fields that expire.
+  HASHTABLE_EX_PACKED(13, true, "hashtable"),
+  /// The same of a sorted set.
+  SKIPLIST_PACKED(14, true, "skiplist");
 
   private static final Encoding[] BY_CODE = byCode();
 

@@ -3,7 +3,7 @@ package io.trivet.storage.value;
 import java.util.ArrayList;
 import java.util.List;
 
-/// When the fields of a hash expire, for those that do: a sorted set of fields with their times as
+/// When the fields of a packed hash expire, for those that do: a sorted set of fields with their times as
 /// scores, so that the earliest are found without a walk over the hash.
 ///
 /// Times are milliseconds since 1970, far below the 2^53 up to which a score is exact. Fields of
@@ -27,7 +27,7 @@ final class FieldTimes {
 
   /// The times in what [#packed] gave, which it takes over.
   static FieldTimes ofPacked(byte[] packed) {
-    return new FieldTimes(ZSetValue.ofPacked(packed));
+    return new FieldTimes(ZSetValue.ofPacked(Encoding.LISTPACK, packed));
   }
 
   /// The time of a field, or [HashValue#NEVER].
@@ -36,12 +36,11 @@ final class FieldTimes {
   }
 
   /// Gives a field a time, or with [HashValue#NEVER] none.
-  void put(Bytes field, long expiresAtMs, boolean isHashPacked) {
+  void put(Bytes field, long expiresAtMs) {
     if (expiresAtMs == HashValue.NEVER) {
       times.remove(field);
     } else {
-      times.put(
-          field, (double) expiresAtMs, isHashPacked ? STAY_PACKED : EncodingLimits.defaults());
+      times.put(field, (double) expiresAtMs, STAY_PACKED);
     }
   }
 

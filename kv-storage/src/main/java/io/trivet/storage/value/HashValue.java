@@ -1,5 +1,8 @@
 package io.trivet.storage.value;
 
+import io.trivet.storage.page.Cell;
+import io.trivet.storage.page.Position;
+import io.trivet.storage.page.RowSink;
 import java.util.List;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
@@ -7,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /// A hash: fields with values.
 ///
-/// Expanded by the first field or value longer than the limit, or by the first field too many.
+/// Expanded by the first field too many. A field or value longer than the limit changes only the
+/// name of its encoding, until the hash is too large for that ([EncodingLimits#keepsPacked]).
 ///
 /// Fields may have a time at which they expire (ADR 0023). The hash only keeps the times: whoever
 /// has a clock removes what is due, or reads through [#withoutDue]. A packed hash has the bytes of
-/// [TimedFields] while it has times; an expanded one has such rows from its first time on, for to
-/// change their form is to write all of them anew.
+/// [TimedFields] while it has times; an expanded one counts as having them from its first time on.
 public final class HashValue implements CollectionValue {
   /// In place of a time: the field does not expire.
   public static final long NEVER = 0;
@@ -21,9 +24,9 @@ public final class HashValue implements CollectionValue {
   public static final long LATEST_MS = (1L << 48) - 1;
 
   private PackedFields packed;
-  private @Nullable EntryTable table;
-  private @Nullable FieldTimes times;
-  private boolean hasStoredRows = true;
+  private @Nullable FieldTimes packedTimes;
+  private boolean hadLongElement;
+  private @Nullable PagedFields paged;
   private @Nullable Hidden hidden;
 
   /// What a view does not show: so many fields, whose times are up to `nowMs`.
@@ -38,34 +41,31 @@ public final class HashValue implements CollectionValue {
     }
   }
 
-  private HashValue(PackedFields packed, @Nullable EntryTable table, @Nullable FieldTimes times) {
+  private HashValue(PackedFields packed, @Nullable FieldTimes times, boolean hadLongElement) {
     this.packed = packed;
-    this.times = times;
-    this.table = table;
+    this.packedTimes = times;
+    this.hadLongElement = hadLongElement;
+  }
+
+  HashValue(PagedFields paged) {
+    this(new PackedFields(PackedBuffer.empty()), null, false);
+    this.paged = paged;
   }
 
   /// An empty packed hash.
   public static HashValue create() {
-    return new HashValue(new PackedFields(PackedBuffer.empty()), null, null);
+    return new HashValue(new PackedFields(PackedBuffer.empty()), null, false);
   }
 
   /// A hash over packed bytes, which it takes over.
   ///
-  /// @throws CorruptValueException if the count is damaged
-  public static HashValue ofPacked(byte[] packed) {
-    return new HashValue(new PackedFields(PackedBuffer.of(packed)), null, null);
-  }
-
-  /// [#ofPacked] of a hash with times.
-  static HashValue ofPackedWithTimes(byte[] packed) {
-    return new HashValue(TimedFields.fields(packed), null, TimedFields.times(packed));
-  }
-
-  /// An expanded hash of the entries read from its rows.
-  ///
-  /// @param times null if the rows have none
-  static HashValue ofStoredEntries(EntryTable table, @Nullable FieldTimes times) {
-    return new HashValue(new PackedFields(PackedBuffer.empty()), table, times);
+  /// @throws CorruptValueException if a count or the earliest time is damaged
+  public static HashValue ofPacked(Encoding encoding, byte[] packed) {
+    boolean isLong =
+        encoding == Encoding.HASHTABLE_PACKED || encoding == Encoding.HASHTABLE_EX_PACKED;
+    return encoding == Encoding.LISTPACK_EX || encoding == Encoding.HASHTABLE_EX_PACKED
+        ? new HashValue(TimedFields.fields(packed), TimedFields.times(packed), isLong)
+        : new HashValue(new PackedFields(PackedBuffer.of(packed)), null, isLong);
   }
 
   @Override
@@ -75,207 +75,283 @@ public final class HashValue implements CollectionValue {
 
   @Override
   public Encoding encoding() {
-    if (times == null) {
-      return table == null ? Encoding.LISTPACK : Encoding.HASHTABLE;
+    if (paged != null) {
+      return hasTimes() ? Encoding.HASHTABLE_EX : Encoding.HASHTABLE;
     }
-    return table == null ? Encoding.LISTPACK_EX : Encoding.HASHTABLE_EX;
+    if (hadLongElement) {
+      return hasTimes() ? Encoding.HASHTABLE_EX_PACKED : Encoding.HASHTABLE_PACKED;
+    }
+    return hasTimes() ? Encoding.LISTPACK_EX : Encoding.LISTPACK;
   }
 
   @Override
   public int size() {
-    return table == null
+    return paged == null
         ? packed.buffer().count()
-        : table.size() - (hidden == null ? 0 : hidden.count);
+        : paged.members().size() - (hidden == null ? 0 : hidden.count);
   }
 
   @Override
   public boolean isPacked() {
-    return table == null;
+    return paged == null;
   }
 
   @Override
   public byte[] packed() {
-    if (table != null) {
+    if (paged != null) {
       throw new IllegalStateException("hash is expanded");
     }
     byte[] fields = packed.buffer().packed();
-    return times == null ? fields : TimedFields.pack(fields, times);
+    return packedTimes == null ? fields : TimedFields.pack(fields, packedTimes);
+  }
+
+  @Override
+  public @Nullable PagedForm paged() {
+    return paged == null ? null : paged.members().form();
   }
 
   /// The value of a field, or null if there is no such field.
   public @Nullable Bytes get(Bytes field) {
-    if (table == null) {
+    if (paged == null) {
       ElementReader reader = packed.read(field);
       return reader == null ? null : reader.copy();
     }
-    byte[] entry = find(table, field);
-    return entry == null ? null : Bytes.of(ExpandedElement.payload(entry));
+    Position position = find(paged, field);
+    return position == null ? null : Bytes.of(position.payload());
   }
 
-  /// Shows the value of a field without copying it, and says whether there is such a field.
+  /// Shows the value of a field, and says whether there is such a field.
   public boolean read(Bytes field, BytesVisitor visitor) {
-    if (table == null) {
+    if (paged == null) {
       ElementReader reader = packed.read(field);
       if (reader != null) {
         reader.show(visitor);
       }
       return reader != null;
     }
-    byte[] entry = find(table, field);
-    if (entry != null) {
-      visitor.visit(entry, ExpandedElement.memberTo(entry), entry.length);
+    Bytes value = get(field);
+    if (value != null) {
+      visitor.visit(value.array(), 0, value.length());
     }
-    return entry != null;
+    return value != null;
   }
 
   /// Whether there is such a field.
   public boolean has(Bytes field) {
-    return table == null ? packed.has(field) : find(table, field) != null;
+    return paged == null ? packed.has(field) : find(paged, field) != null;
   }
 
   /// The number of bytes of a field's value; 0 if there is no such field.
   public int valueLength(Bytes field) {
-    if (table == null) {
+    if (paged == null) {
       ElementReader reader = packed.read(field);
       return reader == null ? 0 : reader.to() - reader.from();
     }
-    byte[] entry = find(table, field);
-    return entry == null ? 0 : entry.length - ExpandedElement.memberTo(entry);
+    Position position = find(paged, field);
+    return position == null ? 0 : position.payloadLength();
   }
 
-  private byte @Nullable [] find(EntryTable entries, Bytes field) {
-    return hidden != null && isDue(field, hidden.nowMs) ? null : entries.find(field);
+  private @Nullable Position find(PagedFields fields, Bytes field) {
+    Position position = fields.members().find(field.array());
+    return position.isFound() && (hidden == null || !isHidden(position.number())) ? position : null;
+  }
+
+  private boolean isHidden(long expiresAtMs) {
+    return hidden != null && expiresAtMs != NEVER && expiresAtMs <= hidden.nowMs;
   }
 
   /// Sets a field, which does not expire then, and says whether it is new.
   public boolean put(Bytes field, Bytes value, EncodingLimits limits) {
-    forgetTime(field);
-    if (table == null) {
-      if (Math.max(field.length(), value.length()) <= limits.hashMaxListpackValue()
-          && packed.buffer().length() <= EncodingLimits.MAX_PACKED_BYTES) {
-        boolean created = packed.put(field, value);
-        if (size() > limits.hashMaxListpackEntries()) {
-          expand();
-        }
-        return created;
-      }
+    if (paged != null) {
+      return paged.put(field.array(), value.array(), NEVER);
     }
-    return putExpanded(table == null ? expand() : table, field, value);
+    boolean isLong =
+        hadLongElement || Math.max(field.length(), value.length()) > limits.hashMaxListpackValue();
+    long bytes = packed.buffer().length();
+    if (isLong) {
+      int replaced = valueLength(field);
+      bytes += (long) value.length() - replaced + (replaced > 0 ? 0 : field.length());
+    }
+    if (!limits.keepsPacked(isLong, bytes)) {
+      return expand(limits).put(field.array(), value.array(), NEVER);
+    }
+    forgetPackedTime(field);
+    hadLongElement = isLong;
+    boolean isNew = packed.put(field, value);
+    if (size() > limits.hashMaxListpackEntries()) {
+      expand(limits);
+    }
+    return isNew;
   }
 
-  private static boolean putExpanded(EntryTable table, Bytes field, Bytes value) {
-    int hash = field.hashCode();
-    byte[] entry = table.find(field);
-    if (entry != null && entry.length - ExpandedElement.memberTo(entry) == value.length()) {
-      System.arraycopy(value.array(), 0, entry, ExpandedElement.memberTo(entry), value.length());
-      table.changed(hash, entry);
-      return false;
-    }
-    byte[] put =
-        ExpandedElement.create(field.array(), 0, field.length(), value.array(), 0, value.length());
-    if (entry != null) {
-      table.replace(hash, entry, put);
-    } else {
-      table.insert(hash, put);
-    }
-    return entry == null;
-  }
-
-  private EntryTable expand() {
-    EntryTable expanded = new EntryTable();
-    packed.forEach((field, fieldFrom, fieldTo, value, valueFrom, valueTo) ->
-        expanded.insertNew(
-            ExpandedElement.create(field, fieldFrom, fieldTo, value, valueFrom, valueTo)));
-    table = expanded;
+  private PagedFields expand(EncodingLimits limits) {
+    PagedFields fields = new PagedFields(PagedForm.create(ValueType.HASH, limits.pages()));
+    packed.forEach(
+        (field, fieldFrom, fieldTo, value, valueFrom, valueTo) -> {
+          Bytes name = Bytes.copyOf(field, fieldFrom, fieldTo);
+          fields.put(name.array(), Bytes.copyOf(value, valueFrom, valueTo).array(), expiresAtMs(name));
+        });
+    paged = fields;
     packed = new PackedFields(PackedBuffer.empty());
-    return expanded;
+    packedTimes = null;
+    return fields;
   }
 
   /// Removes a field and says whether it was there.
   public boolean remove(Bytes field) {
-    forgetTime(field);
-    return table == null ? packed.remove(field) : table.remove(field) != null;
+    if (paged != null) {
+      return paged.remove(field.array());
+    }
+    forgetPackedTime(field);
+    return packed.remove(field);
   }
 
   /// Whether it is in the form that has times; if not, no field expires.
   public boolean hasTimes() {
-    return times != null;
+    return paged == null ? packedTimes != null : paged.hasTimes();
   }
 
   /// When a field expires, milliseconds since 1970; [#NEVER] also if there is no such field.
   public long expiresAtMs(Bytes field) {
-    return times == null ? NEVER : times.of(field);
+    if (paged == null) {
+      return packedTimes == null ? NEVER : packedTimes.of(field);
+    }
+    Position position = paged.hasTimes() ? paged.members().find(field.array()) : null;
+    return position != null && position.isFound() ? position.number() : NEVER;
   }
 
-  /// The earliest time of all fields, or [#NEVER].
+  /// The earliest time of all fields, or [#NEVER]. That needs no page.
   public long firstExpiryMs() {
-    return times == null ? NEVER : times.firstMs();
+    return paged != null ? paged.firstMs() : packedTimes == null ? NEVER : packedTimes.firstMs();
   }
 
   /// Gives a field a time, or with [#NEVER] none, and says whether there is such a field.
   ///
   /// @param expiresAtMs milliseconds since 1970, up to [#LATEST_MS]
   public boolean expireAt(Bytes field, long expiresAtMs) {
+    if (paged != null) {
+      return paged.expireAt(field.array(), expiresAtMs);
+    }
     if (!has(field)) {
       return false;
     }
     if (expiresAtMs == NEVER) {
-      forgetTime(field);
+      forgetPackedTime(field);
     } else {
-      FieldTimes all = times == null ? beginTimes() : times;
-      all.put(field, expiresAtMs, table == null);
-      if (table == null && !all.isPacked()) {
-        expand();
+      packedTimes = packedTimes == null ? FieldTimes.create() : packedTimes;
+      packedTimes.put(field, expiresAtMs);
+      if (!packedTimes.isPacked()) {
+        expand(EncodingLimits.defaults());
       }
-    }
-    if (table != null) {
-      table.changed(field.hashCode(), Objects.requireNonNull(table.find(field)));
     }
     return true;
   }
 
-  private FieldTimes beginTimes() {
-    if (table != null) {
-      table.markRows(false);
-      hasStoredRows = false;
-    }
-    times = FieldTimes.create();
-    return times;
-  }
-
-  private void forgetTime(Bytes field) {
-    if (times != null) {
-      times.put(field, NEVER, table == null);
-      if (table == null && times.isEmpty()) {
-        times = null;
-      }
+  private void forgetPackedTime(Bytes field) {
+    if (packedTimes != null) {
+      packedTimes.put(field, NEVER);
+      packedTimes = packedTimes.isEmpty() ? null : packedTimes;
     }
   }
 
   /// How many fields have a time up to this one.
   public int dueCount(long nowMs) {
-    return times == null ? 0 : times.dueCount(nowMs);
+    return paged != null ? paged.dueCount(nowMs) : packedTimes == null ? 0 : packedTimes.dueCount(nowMs);
   }
 
   /// The fields that expire first, so many at most; the same ones on every copy.
   public List<Bytes> firstToExpire(int count) {
-    return times == null ? List.of() : times.first(count);
+    return paged != null ? paged.first(count) : packedTimes == null ? List.of() : packedTimes.first(count);
   }
 
   /// The hash as it would be without the fields that are due, to be read only, and only until this
   /// one changes. Of an expanded hash it is a view, which costs nothing to make.
   public HashValue withoutDue(long nowMs) {
-    if (table == null) {
+    if (paged == null) {
       return copyWithoutFirst(dueCount(nowMs));
     }
-    HashValue view = new HashValue(packed, table, times);
+    HashValue view = new HashValue(paged);
     view.hidden = new Hidden(nowMs, dueCount(nowMs));
     return view;
   }
 
-  private boolean isDue(Bytes field, long nowMs) {
-    long expiresAtMs = expiresAtMs(field);
-    return expiresAtMs != NEVER && expiresAtMs <= nowMs;
+  /// Notes the cold pages that it takes to read, set or remove a field, or to take its time away.
+  public void want(Bytes field) {
+    if (paged != null) {
+      paged.want(field.array());
+    }
+  }
+
+  /// The same, and to give it this time.
+  public void want(Bytes field, long expiresAtMs) {
+    if (paged != null) {
+      paged.want(field.array());
+      paged.want(field.array(), expiresAtMs);
+    }
+  }
+
+  /// Notes the cold pages that it takes to remove so many of the fields that expire first.
+  public void wantFirstToExpire(int count) {
+    if (paged != null) {
+      paged.wantFirst(count);
+    }
+  }
+
+  /// Notes the cold pages with so many of the earliest times.
+  public void wantFirstTimes(int count) {
+    if (paged != null) {
+      paged.wantTimes(count);
+    }
+  }
+
+  /// Shows all fields.
+  public void forEach(FieldVisitor visitor) {
+    if (paged == null) {
+      packed.forEach(visitor);
+    } else {
+      paged.members().forEach(cell -> show(cell, visitor));
+    }
+  }
+
+  private void show(Cell cell, FieldVisitor visitor) {
+    if (!isHidden(cell.number())) {
+      byte[] array = cell.array();
+      visitor.visit(array, 0, cell.nameLength(), array, cell.nameLength(), cell.length());
+    }
+  }
+
+  /// Shows each field of an expanded hash that has times with the value of its element row.
+  public void timedRows(RowSink sink) {
+    Objects.requireNonNull(paged)
+        .members()
+        .forEach(cell -> sink.row(cell.name(), ElementRows.value(ValueType.HASH, true, cell)));
+  }
+
+  /// Shows one field, each equally likely; none if the hash is empty.
+  public void random(RandomGenerator random, FieldVisitor visitor) {
+    if (paged == null) {
+      packed.sample(random, 1, visitor);
+    } else if (hidden != null && hidden.count > size()) {
+      rest(hidden).random(random, visitor);
+    } else if (size() > 0) {
+      Cell cell = paged.members().random(random);
+      while (isHidden(cell.number())) {
+        cell = paged.members().random(random);
+      }
+      show(cell, visitor);
+    }
+  }
+
+  /// Shows `picks` different fields (all, if there are no more), each set of so many equally
+  /// likely.
+  public void sample(RandomGenerator random, int picks, FieldVisitor visitor) {
+    if (paged == null) {
+      packed.sample(random, picks, visitor);
+    } else if (hidden != null) {
+      rest(hidden).sample(random, picks, visitor);
+    } else {
+      paged.members().sample(random, picks, cell -> show(cell, visitor));
+    }
   }
 
   /// A copy of what a view shows, made once: chance may take long to find the few that are left.
@@ -286,74 +362,32 @@ public final class HashValue implements CollectionValue {
     return due.rest;
   }
 
-  /// Shows all fields.
-  public void forEach(FieldVisitor visitor) {
-    if (table == null) {
-      packed.forEach(visitor);
-    } else {
-      table.forEach(entry -> show(entry, visitor));
-    }
-  }
-
-  private void show(byte[] entry, FieldVisitor visitor) {
-    if (hidden != null && isDue(Bytes.of(ExpandedElement.member(entry)), hidden.nowMs)) {
-      return;
-    }
-    int memberTo = ExpandedElement.memberTo(entry);
-    visitor.visit(
-        entry, ExpandedElement.memberFrom(entry), memberTo, entry, memberTo, entry.length);
-  }
-
-  /// Shows one field, each equally likely; none if the hash is empty.
-  public void random(RandomGenerator random, FieldVisitor visitor) {
-    if (table == null) {
-      packed.sample(random, 1, visitor);
-    } else if (hidden != null) {
-      rest(hidden).random(random, visitor);
-    } else if (table.size() > 0) {
-      show(table.random(random), visitor);
-    }
-  }
-
-  /// Shows `picks` different fields (all, if there are no more), each set of so many equally
-  /// likely.
-  public void sample(RandomGenerator random, int picks, FieldVisitor visitor) {
-    if (table == null) {
-      packed.sample(random, picks, visitor);
-    } else if (hidden != null) {
-      rest(hidden).sample(random, picks, visitor);
-    } else {
-      table.sample(random, picks, entry -> show(entry, visitor));
-    }
-  }
-
   /// Shows about `count` fields and gives the cursor to go on with; 0 at the end. A field that is
   /// there during all of a scan is shown at least once. A packed hash is shown at once.
   ///
   /// @param cursor 0 to begin, or what the call before gave
   public long scan(long cursor, int count, FieldVisitor visitor) {
-    if (table == null) {
+    if (paged == null) {
       packed.forEach(visitor);
       return 0;
     }
-    return table.scan(cursor, count, entry -> show(entry, visitor));
+    return paged.members().scan(cursor, count, cell -> show(cell, visitor));
   }
 
   @Override
   public void verify() {
-    if (table == null) {
-      packed.verify();
-      if (times != null) {
-        times.verify();
-      }
+    packed.verify();
+    if (packedTimes != null) {
+      packedTimes.verify();
     }
   }
 
   @Override
   public long heapBytes() {
     return HeapBytes.object(17)
-        + (table == null ? packed.buffer().heapBytes() : table.heapBytes())
-        + (times == null ? 0 : times.heapBytes());
+        + packed.buffer().heapBytes()
+        + (packedTimes == null ? 0 : packedTimes.heapBytes())
+        + (paged == null ? 0 : paged.members().form().heapBytes());
   }
 
   @Override
@@ -362,74 +396,19 @@ public final class HashValue implements CollectionValue {
   }
 
   private HashValue copyWithoutFirst(int count) {
-    FieldTimes copiedTimes = times == null ? null : times.copy();
     HashValue copy =
-        table == null
-            ? new HashValue(new PackedFields(packed.buffer().copy()), null, copiedTimes)
-            : ofStoredEntries(table.copy(), copiedTimes);
-    firstToExpire(count).forEach(copy::remove);
+        paged == null
+            ? new HashValue(
+                new PackedFields(packed.buffer().copy()),
+                packedTimes == null ? null : packedTimes.copy(),
+                hadLongElement)
+            : (HashValue) CollectionBuilder.copyOf(paged.members().form());
+    copy.firstToExpire(count).forEach(copy::remove);
     return copy;
   }
 
-  @Override
-  public void changedRows(RowVisitor visitor) {
-    if (table != null) {
-      table.changedRows(withTimes(visitor));
-    }
-  }
-
-  @Override
-  public boolean takeChangedRows(long bytes, RowVisitor visitor) {
-    hasStoredRows = true;
-    return table == null || table.takeChangedRows(bytes, withTimes(visitor));
-  }
-
-  private RowVisitor withTimes(RowVisitor visitor) {
-    if (times == null) {
-      return visitor;
-    }
-    return (field, value) ->
-        visitor.row(
-            field,
-            value == null
-                ? null
-                : TimedFields.row(expiresAtMs(Bytes.of(field)), value, 0, value.length));
-  }
-
-  @Override
-  public boolean hasStoredRows() {
-    return hasStoredRows;
-  }
-
-  @Override
-  public void allRows(RowVisitor visitor) {
-    if (table != null) {
-      table.allRows(withTimes(visitor));
-    }
-  }
-
-  @Override
-  public int changedRowCount() {
-    return table == null ? 0 : table.changedRowCount();
-  }
-
-  @Override
-  public void markRowsStored() {
-    hasStoredRows = true;
-    if (table != null) {
-      table.markRows(true);
-    }
-  }
-
-  @Override
-  public void forgetStoredRows() {
-    if (table != null) {
-      table.markRows(false);
-    }
-  }
-
   /// Null while it is packed.
-  @Nullable EntryTable table() {
-    return table;
+  @Nullable PagedMembers members() {
+    return paged == null ? null : paged.members();
   }
 }

@@ -1,5 +1,6 @@
 package io.trivet.storage.value;
 
+import io.trivet.storage.page.Page;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
@@ -40,8 +41,8 @@ public final class IndexedBlock implements Page {
   }
 
   @Override
-  public Bytes row() {
-    return StreamRows.block(base);
+  public byte[] row() {
+    return StreamRows.block(base).array();
   }
 
   public boolean isCold() {

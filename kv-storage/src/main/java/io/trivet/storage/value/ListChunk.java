@@ -1,12 +1,9 @@
 package io.trivet.storage.value;
 
-import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
-import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
+import io.trivet.storage.page.PageTree.MatchVisitor;
 
-/// A run of list elements that can be read from both ends: a whole packed list, or one chunk of an
-/// expanded one.
+/// A run of list elements that can be read from both ends: a packed list, or a row of an
+/// expanded one as releases before peer version 3 store it.
 ///
 /// ```
 /// element                 back length: bytes of the element,
@@ -15,117 +12,27 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// A position is where an element begins; it is valid until the next change.
-///
-/// A cold chunk knows only its count, its bytes and their checksum.
-final class ListChunk implements Page {
+final class ListChunk {
   /// What a Redis listpack costs beside its elements: its header and its end mark. Limits in bytes
   /// count it, so that a list changes its encoding where Redis changes it.
   private static final int FRAME_BYTES = 7;
 
   private static final int MAX_BACK_BYTES = 5;
 
-  private static final long OBJECT_BYTES = HeapBytes.object(33);
-
-  /// The heap that a cold chunk takes.
-  static final long COLD_BYTES = OBJECT_BYTES + HeapBytes.object(12);
-
-  private static final AtomicIntegerFieldUpdater<ListChunk> PINS =
-      AtomicIntegerFieldUpdater.newUpdater(ListChunk.class, "pins");
-
-  /// What memory keeps of a cold chunk.
-  private record Summary(int count, int bytes, int checksum) {
-    static Summary of(PackedBuffer buffer) {
-      CRC32C checksum = new CRC32C();
-      checksum.update(buffer.bytes(), buffer.from(), buffer.length());
-      return new Summary(buffer.count(), buffer.length(), (int) checksum.getValue());
-    }
-  }
-
-  private @Nullable PackedBuffer buffer; // null exactly if there is a summary
-  private @Nullable Summary summary;
-  private volatile int pins;
-
-  /// Order key and row state; kept by [ChunkDeque].
-  long key;
-
-  boolean stored;
-  boolean changed;
-  long accountedBytes;
+  private final PackedBuffer buffer;
 
   ListChunk(PackedBuffer buffer) {
     this.buffer = buffer;
   }
 
-  private ListChunk(Summary summary) {
-    this.summary = summary;
-  }
-
-  @Override
-  public void pin() {
-    PINS.incrementAndGet(this);
-  }
-
-  @Override
-  public void unpin() {
-    PINS.decrementAndGet(this);
-  }
-
-  @Override
-  public Bytes row() {
-    return Bytes.of(ChunkDeque.row(key));
-  }
-
-  @Override
-  public int bytes() {
-    return summary == null ? buffer().length() : summary.bytes;
-  }
-
-  boolean isPinned() {
-    return pins > 0;
-  }
-
-  boolean isCold() {
-    return buffer == null;
-  }
-
-  /// Lets its elements go.
-  void cool() {
-    summary = Summary.of(buffer());
-    buffer = null;
-  }
-
-  /// Takes its elements back, and the value of its row over.
-  ///
-  /// @throws CorruptValueException if that is not what it had
-  void warm(byte[] value) {
-    PackedBuffer read = PackedBuffer.of(value);
-    if (!Summary.of(read).equals(summary)) {
-      throw new CorruptValueException("list row " + key + " differs from its chunk");
-    }
-    buffer = read;
-    summary = null;
-  }
-
-  /// A chunk to be read only, which keeps the present elements whatever becomes of this one.
-  ListChunk share() {
-    ListChunk shared = summary == null ? new ListChunk(buffer().share()) : new ListChunk(summary);
-    shared.key = key;
-    return shared;
-  }
-
   /// The bytes being edited.
-  ///
-  /// @throws IllegalStateException if it is cold: nobody may take that for empty
   PackedBuffer buffer() {
-    if (buffer == null) {
-      throw new IllegalStateException("a chunk of a list is used that was not read");
-    }
     return buffer;
   }
 
   /// The number of elements.
   int count() {
-    return summary == null ? buffer().count() : summary.count;
+    return buffer.count();
   }
 
   /// An element in the form that [#insert] and [#matches] take.
@@ -159,30 +66,48 @@ final class ListChunk implements Page {
     buffer().verifyCount(counted);
   }
 
-  /// Whether one more encoded element keeps the chunk within its limits; an empty chunk takes any,
-  /// and a cold one none.
-  boolean accepts(byte[] encoded, EncodingLimits limits) {
-    return count() == 0
-        || (!isCold()
-            && count() < limits.listChunkEntries()
-            && (long) buffer().length() + encoded.length + FRAME_BYTES <= limits.listChunkBytes());
-  }
-
   /// Whether elements of so many bytes are too much for a packed list. As in Redis, the new one
   /// among them counts as it is, not as it will be encoded.
   static boolean outgrows(long bytes, int count, EncodingLimits limits) {
     return bytes + FRAME_BYTES > limits.listChunkBytes() || count > limits.listChunkEntries();
   }
 
-  /// Whether an expanded list of this one chunk becomes packed again: half the limit, so that a
-  /// list at the limit does not change to and fro.
-  boolean isPackable(EncodingLimits limits) {
-    if (isCold()) {
-      return false;
-    }
+  /// Whether an expanded list of so many encoded bytes and elements becomes packed again: half the
+  /// limit, so that a list at the limit does not change to and fro.
+  static boolean isPackable(long bytes, int count, EncodingLimits limits) {
     boolean counted = limits.listMaxListpackSize() >= 0;
     int most = counted ? limits.listChunkBytes() : limits.listChunkBytes() / 2;
-    return buffer().length() + FRAME_BYTES <= most && count() <= limits.listChunkEntries() / 2;
+    return bytes + FRAME_BYTES <= most && count <= limits.listChunkEntries() / 2;
+  }
+
+  /// Adds an element behind the last one.
+  void append(byte[] array, int from, int to) {
+    insert(buffer.to(), encode(Bytes.copyOf(array, from, to)));
+  }
+
+  /// Shows the elements `[from, to)`, which it has.
+  void forEach(int from, int to, boolean isReverse, BytesVisitor visitor) {
+    ElementReader reader = new ElementReader();
+    int at = position(isReverse ? to : from);
+    for (int left = to - from; left > 0; left--) {
+      at = isReverse ? previous(at) : at;
+      int next = read(at, reader);
+      reader.show(visitor);
+      at = isReverse ? at : next;
+    }
+  }
+
+  /// Shows the indexes in `[from, to)` of the elements that equal this one.
+  void search(int from, int to, boolean isReverse, Bytes element, MatchVisitor visitor) {
+    byte[] encoded = encode(element);
+    int at = position(isReverse ? to : from);
+    for (int passed = 0; passed < to - from; passed++) {
+      at = isReverse ? previous(at) : at;
+      if (matches(at, encoded) && !visitor.visit(isReverse ? to - 1 - passed : from + passed)) {
+        return;
+      }
+      at = isReverse ? at : next(at);
+    }
   }
 
   /// The position of the element at `index`, counted from the nearer end.
@@ -258,69 +183,14 @@ final class ListChunk implements Page {
     buffer().splice(at, next(at) - at, encoded);
   }
 
-  /// Whether the chunk keeps within its limits if the element at `at` is replaced.
-  boolean acceptsInstead(int at, byte[] encoded, EncodingLimits limits) {
-    int removed = next(at) - at;
-    return count() == 1
-        || (long) buffer().length() - removed + encoded.length + FRAME_BYTES
-            <= limits.listChunkBytes();
-  }
-
   /// Removes `removed` elements that lie in `[at, end)`.
   void cut(int at, int end, int removed) {
     buffer().cut(at, end - at);
     buffer().addCount(-removed);
   }
 
-  /// The number of elements that have this encoded form.
-  int countMatching(byte[] encoded) {
-    int matching = 0;
-    for (int at = buffer().from(); at < buffer().to(); at = next(at)) {
-      if (matches(at, encoded)) {
-        matching++;
-      }
-    }
-    return matching;
-  }
-
-  /// Removes `taken` of the elements that have this encoded form, behind the first `skipped` ones.
-  void removeMatching(byte[] encoded, int skipped, int taken) {
-    byte[] bytes = buffer().bytes();
-    byte[] kept = new byte[buffer().length() - taken * encoded.length];
-    int keptBytes = 0;
-    int matching = 0;
-    for (int at = buffer().from(), next; at < buffer().to(); at = next) {
-      next = next(at);
-      if (matches(at, encoded) && ++matching > skipped && matching <= skipped + taken) {
-        continue;
-      }
-      System.arraycopy(bytes, at, kept, keptBytes, next - at);
-      keptBytes += next - at;
-    }
-    buffer().splice(buffer().from(), buffer().length(), kept);
-    buffer().addCount(-taken);
-  }
-
-  /// Moves the elements from `at`, the one at `index`, to a new chunk.
-  ListChunk split(int at, int index) {
-    int moved = count() - index;
-    PackedBuffer tail = PackedBuffer.empty();
-    tail.splice(0, 0, Arrays.copyOfRange(buffer().bytes(), at, buffer().to()));
-    tail.addCount(moved);
-    cut(at, buffer().to(), moved);
-    return new ListChunk(tail);
-  }
-
-  /// Appends all elements of another chunk.
-  void append(ListChunk other) {
-    PackedBuffer source = other.buffer();
-    buffer()
-        .splice(buffer().to(), 0, Arrays.copyOfRange(source.bytes(), source.from(), source.to()));
-    buffer().addCount(source.count());
-  }
-
   /// Estimate of the heap in use.
   long heapBytes() {
-    return buffer == null ? COLD_BYTES : OBJECT_BYTES + buffer.heapBytes();
+    return HeapBytes.object(4) + buffer.heapBytes();
   }
 }

@@ -1,146 +1,140 @@
 package io.trivet.storage.value;
 
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
+import io.trivet.storage.page.PageTree;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/// The chunks of a list that must be in memory for a series of reads and changes, told from their
-/// counts alone, before the first change is made.
+/// Notes the cold pages that a series of changes of an expanded list needs, before the first one is
+/// made.
 ///
 /// Each call takes indexes as they will be after the changes that were named before it. The list
-/// then consists of pushed elements, a range of its present elements, and more pushed elements.
-/// Pushed elements are in memory anyway, and a push needs no chunk.
+/// then consists of pieces: ranges of its present elements, and new elements, which are in memory
+/// anyway.
 ///
 /// Threads: confined to the holder of the slot's lock.
 public final class ListNeeds {
+  private static final long NEW = -1;
 
-  private final ListValue list;
-  private final ChunkDeque chunks;
-  private final long aheadBytes;
-  private final Set<Page> needed = new LinkedHashSet<>();
-  private int pushedFirst;
-  private int keptFrom;
-  private int keptTo;
-  private int pushedLast;
-  private boolean isMet = true;
+  private static final class Piece {
+    /// The present index of its first element, or [#NEW].
+    final long first;
 
-  /// No needs so far.
-  ///
-  /// @param aheadBytes how much is named on each side of a range with a cold chunk
-  public ListNeeds(ListValue list, long aheadBytes) {
-    this.list = list;
-    this.chunks = list.chunks();
-    this.aheadBytes = aheadBytes;
-    this.keptTo = list.size();
-  }
+    long length;
+    @Nullable Piece next;
 
-  /// Whether none of the chunks is cold.
-  public boolean isMet() {
-    return isMet;
-  }
-
-  /// The chunks, those in memory too: they are to stay there while the others are read.
-  public List<Page> pages() {
-    return List.copyOf(needed);
-  }
-
-  /// To read the elements `[from, to)`, as far as the list has them.
-  public void range(long from, long to) {
-    int first = present(from);
-    int end = present(to);
-    if (first < end) {
-      add(
-          ListWalk.chunkOf(chunks, first, list.size()),
-          ListWalk.chunkOf(chunks, end - 1, list.size()));
+    Piece(long first, long length, @Nullable Piece next) {
+      this.first = first;
+      this.length = length;
+      this.next = next;
     }
   }
 
-  /// To search the list, or to insert or remove in its middle. Nothing is needed after that.
+  private final PageTree tree;
+  private final Piece head;
+  private long size;
+
+  /// No changes so far.
+  public ListNeeds(ListValue list) {
+    this.tree = Objects.requireNonNull(list.paged()).pages().tree(0);
+    this.size = list.size();
+    this.head = new Piece(NEW, 0, new Piece(0, size, null));
+  }
+
+  /// To read or replace the elements `[from, to)`, as far as the list has them.
+  public void range(long from, long to) {
+    want(from, to, false);
+  }
+
+  /// To search the whole list. Nothing is needed after that.
   public void whole() {
-    range(0, size());
-    keptTo = keptFrom;
+    range(0, size);
   }
 
   /// To push one element.
   public void push(boolean isFirst) {
-    if (isFirst) {
-      pushedFirst++;
-    } else {
-      pushedLast++;
+    insert(isFirst ? 0 : size);
+  }
+
+  /// To insert an element before the one at `index`, or at the end.
+  public void insert(long index) {
+    long at = Math.min(index, size);
+    if (at > 0) {
+      range(at, at + 1);
     }
+    Piece before = splitAt(at);
+    if (before.first == NEW) {
+      before.length++;
+    } else {
+      before.next = new Piece(NEW, 1, before.next);
+    }
+    size++;
   }
 
   /// To pop up to `count` elements.
   public void pop(boolean isFirst, long count) {
-    long size = size();
-    if (isFirst) {
-      range(0, count);
-      keep(count, size);
-    } else {
-      range(size - count, size);
-      keep(0, size - count);
-    }
+    remove(isFirst ? 0 : size - count, isFirst ? count : size);
   }
 
-  /// To replace the element at `index`. One that outgrows its chunk is inserted before the next.
-  public void set(long index) {
-    range(index, index + 2);
+  /// To remove the elements `[from, to)` one by one, as far as the list has them.
+  public void remove(long from, long to) {
+    range(from, to);
+    drop(from, to);
   }
 
-  /// To keep only the elements `[from, to)`. Chunks that go as a whole are not read.
+  /// To keep only the elements `[from, to)`: first the end is cut off, then the beginning. Leaves
+  /// that go as a whole are not read.
   public void trim(long from, long to) {
-    if (from < to) {
-      range(to, to + 1);
-      if (from > 0) {
-        range(from, from + 1);
+    long end = Math.min(to, size);
+    if (end < size) {
+      want(end, size, true);
+      range(Math.max(0, end - 1), Math.max(1, end));
+      drop(end, size);
+    }
+    long start = Math.min(from, size);
+    if (start > 0) {
+      want(0, start, true);
+      range(Math.min(start, size - 1), start + 1);
+      drop(0, start);
+    }
+  }
+
+  private void want(long from, long to, boolean areBranchesEnough) {
+    long start = 0;
+    for (Piece piece = head; piece != null && start < to; piece = piece.next) {
+      long first = piece.first + Math.max(0, from - start);
+      long end = piece.first + Math.min(piece.length, to - start);
+      if (piece.first != NEW && areBranchesEnough) {
+        tree.wantBranches(first, end);
+      } else if (piece.first != NEW) {
+        tree.want(first, end);
       }
-    }
-    keep(from, to);
-  }
-
-  private long size() {
-    return (long) pushedFirst + keptTo - keptFrom + pushedLast;
-  }
-
-  /// Where a place of the changed list is among the present elements, or the nearest such place.
-  private int present(long index) {
-    return Math.clamp(index - pushedFirst + keptFrom, keptFrom, keptTo);
-  }
-
-  private void keep(long from, long to) {
-    long size = size();
-    int first = present(from);
-    int end = Math.max(first, present(to));
-    pushedLast = overlap(from, to, size - pushedLast, size);
-    pushedFirst = overlap(from, to, 0, pushedFirst);
-    keptFrom = first;
-    keptTo = end;
-  }
-
-  private static int overlap(long from, long to, long otherFrom, long otherTo) {
-    return (int) Math.max(0, Math.min(to, otherTo) - Math.max(from, otherFrom));
-  }
-
-  private void add(int firstChunk, int lastChunk) {
-    boolean isAnyCold = false;
-    for (int index = firstChunk; index <= lastChunk; index++) {
-      isAnyCold |= needed.add(chunks.at(index)) && chunks.at(index).isCold();
-    }
-    if (isAnyCold) {
-      isMet = false;
-      addAhead(firstChunk, -1);
-      addAhead(lastChunk, 1);
+      start += piece.length;
     }
   }
 
-  private void addAhead(int fromChunk, int step) {
-    long bytes = 0;
-    for (int index = fromChunk + step; index >= 0 && index < chunks.size(); index += step) {
-      bytes += chunks.at(index).bytes();
-      if (bytes > aheadBytes) {
-        return;
-      }
-      needed.add(chunks.at(index));
+  private void drop(long from, long to) {
+    long first = Math.clamp(from, 0, size);
+    long end = Math.clamp(to, first, size);
+    if (first < end) {
+      Piece before = splitAt(first);
+      before.next = splitAt(end).next;
+      size -= end - first;
     }
+  }
+
+  /// Makes a piece end at an index, and returns the first that does.
+  private Piece splitAt(long index) {
+    Piece piece = head;
+    long rest = index;
+    while (rest > piece.length) {
+      rest -= piece.length;
+      piece = Objects.requireNonNull(piece.next);
+    }
+    if (rest < piece.length) {
+      long first = piece.first == NEW ? NEW : piece.first + rest;
+      piece.next = new Piece(first, piece.length - rest, piece.next);
+      piece.length = rest;
+    }
+    return piece;
   }
 }

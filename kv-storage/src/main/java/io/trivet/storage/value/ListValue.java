@@ -1,55 +1,52 @@
 package io.trivet.storage.value;
 
+import io.trivet.storage.page.Cut;
+import io.trivet.storage.page.PageTree.MatchVisitor;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// A list: one packed chunk of elements, or a deque of such chunks.
+/// A list: one packed chunk of elements, or a tree of pages.
 ///
-/// Indexes count from the first element, 0. The ends cost O(1), an index in the middle O(chunks)
-/// and a walk through half a chunk. The limits given to a change decide whether a packed list is
-/// expanded; a list that shrinks to one chunk of at most half the limit becomes packed again.
+/// Indexes count from the first element, 0, and cost O(log n) in a tree. The limits given to a
+/// change decide whether a packed list is expanded; a list that shrinks to half the limit becomes
+/// packed again, if it is all in memory.
 ///
-/// Chunks of an expanded list may be cold. [ListNeeds] tells which must be in memory for a call.
-///
-/// Invariant: a packed list has at most one chunk.
+/// A push needs no cold page. [ListNeeds] tells which pages a series of other changes needs.
 public final class ListValue implements CollectionValue {
-  /// Beside so many chunks the spare room of one is little.
-  private static final int LONG_CHUNKS = 8;
+  private static final long UNKNOWN = -1;
 
-  private final ChunkDeque chunks;
-  private int size;
-  private boolean packed;
-  private boolean rowsStored;
+  /// A tree with more than so many times the bytes of a packed list cannot become one.
+  private static final int PACKABLE_RATIO = 4;
 
-  private ListValue(ChunkDeque chunks, int size, boolean packed) {
-    this.chunks = chunks;
-    this.size = size;
+  private ListChunk packed;
+  private @Nullable PagedElements paged;
+
+  /// What a short tree would take if it were packed.
+  private long packedBytes = UNKNOWN;
+
+  private ListValue(ListChunk packed) {
     this.packed = packed;
+  }
+
+  ListValue(PagedElements paged) {
+    this(new ListChunk(PackedBuffer.empty()));
+    this.paged = paged;
   }
 
   /// An empty packed list.
   public static ListValue create() {
-    return new ListValue(new ChunkDeque(), 0, true);
+    return new ListValue(new ListChunk(PackedBuffer.empty()));
   }
 
   /// A list over packed bytes, which it takes over.
   ///
   /// @throws CorruptValueException if the count is damaged
   public static ListValue ofPacked(byte[] packed) {
-    ChunkDeque chunks = new ChunkDeque();
-    ListChunk chunk = new ListChunk(PackedBuffer.of(packed));
-    if (chunk.count() > 0) {
-      chunks.insert(0, chunk);
-    }
-    return new ListValue(chunks, chunk.count(), true);
-  }
-
-  /// An expanded list of the chunks read from its rows.
-  static ListValue ofStoredChunks(ChunkDeque chunks, int size) {
-    ListValue list = new ListValue(chunks, size, false);
-    list.rowsStored = true;
-    return list;
+    return new ListValue(new ListChunk(PackedBuffer.of(packed)));
   }
 
   @Override
@@ -59,326 +56,179 @@ public final class ListValue implements CollectionValue {
 
   @Override
   public Encoding encoding() {
-    return packed ? Encoding.LISTPACK : Encoding.QUICKLIST;
+    return paged == null ? Encoding.LISTPACK : Encoding.QUICKLIST;
   }
 
   @Override
   public int size() {
-    return size;
+    return paged == null ? packed.count() : paged.size();
   }
 
   @Override
   public boolean isPacked() {
-    return packed;
+    return paged == null;
   }
 
   @Override
   public byte[] packed() {
-    if (!packed) {
+    if (paged != null) {
       throw new IllegalStateException("list is expanded");
     }
-    return size == 0 ? PackedBuffer.empty().packed() : chunks.at(0).buffer().packed();
+    return packed.buffer().packed();
   }
 
-  public boolean hasColdChunks() {
-    return chunks.hasColdChunks();
-  }
-
-  /// What evicts its chunks.
-  public Paging paging() {
-    return new ChunkCooling(chunks);
-  }
-
-  ChunkDeque chunks() {
-    return chunks;
+  @Override
+  public @Nullable PagedForm paged() {
+    return paged == null ? null : paged.form();
   }
 
   /// Adds an element before the first one.
   public void pushFirst(Bytes element, EncodingLimits limits) {
-    byte[] encoded = ListChunk.encode(element);
-    expandFor(element, limits);
-    if (chunks.size() > 0 && accepts(chunks.at(0), encoded, limits)) {
-      insertInto(chunks.at(0), chunks.at(0).buffer().from(), encoded);
-    } else {
-      addEndChunk(true, encoded, limits);
-    }
+    insertAt(0, element, limits);
   }
 
   /// Adds an element behind the last one.
   public void pushLast(Bytes element, EncodingLimits limits) {
-    byte[] encoded = ListChunk.encode(element);
-    expandFor(element, limits);
-    int last = chunks.size() - 1;
-    if (last >= 0 && accepts(chunks.at(last), encoded, limits)) {
-      insertInto(chunks.at(last), chunks.at(last).buffer().to(), encoded);
-    } else {
-      addEndChunk(false, encoded, limits);
-    }
-  }
-
-  private void expandFor(Bytes element, EncodingLimits limits) {
-    long bytes = size == 0 ? 0 : chunks.at(0).bytes();
-    packed = packed && !ListChunk.outgrows(bytes + element.length(), size + 1, limits);
-  }
-
-  /// A packed list takes what did not expand it, even if that passes the limit by a few bytes.
-  private boolean accepts(ListChunk chunk, byte[] encoded, EncodingLimits limits) {
-    return packed || chunk.accepts(encoded, limits);
-  }
-
-  /// The full chunk at that end needs no spare room any more. The new one of a long list will
-  /// become as large, and is spared the copies of growing.
-  private void addEndChunk(boolean isFirst, byte[] encoded, EncodingLimits limits) {
-    int index = isFirst ? 0 : chunks.size();
-    int expectedBytes = 0;
-    if (chunks.size() > 0) {
-      ListChunk full = chunks.at(isFirst ? 0 : index - 1);
-      chunks.trim(full);
-      expectedBytes = Math.min(full.bytes(), limits.listChunkBytes());
-    }
-    if (chunks.size() < LONG_CHUNKS || expectedBytes <= encoded.length) {
-      insertChunk(index, encoded);
-    } else {
-      int roomBytes = expectedBytes - encoded.length;
-      chunks.insert(index, new ListChunk(PackedBuffer.ofOne(encoded, roomBytes, isFirst)));
-      size++;
-    }
-  }
-
-  private void insertInto(ListChunk chunk, int at, byte[] encoded) {
-    chunk.insert(at, encoded);
-    chunks.changed(chunk);
-    size++;
-  }
-
-  private void insertChunk(int index, byte[] encoded) {
-    ListChunk chunk = new ListChunk(PackedBuffer.empty());
-    chunk.insert(0, encoded);
-    chunks.insert(index, chunk);
-    size++;
-  }
-
-  /// Removes the first element and gives it; null if the list is empty.
-  public @Nullable Bytes popFirst(EncodingLimits limits) {
-    return size == 0 ? null : pop(0, chunks.at(0).buffer().from(), limits);
-  }
-
-  /// Removes the last element and gives it; null if the list is empty.
-  public @Nullable Bytes popLast(EncodingLimits limits) {
-    if (size == 0) {
-      return null;
-    }
-    ListChunk last = chunks.at(chunks.size() - 1);
-    return pop(chunks.size() - 1, last.previous(last.buffer().to()), limits);
-  }
-
-  /// Removes the element at `index`.
-  ///
-  /// @throws IndexOutOfBoundsException if there is none
-  public void removeAt(int index, EncodingLimits limits) {
-    ListWalk walk = ListWalk.from(chunks, Objects.checkIndex(index, size), size);
-    var _ = pop(walk.chunkIndex(), walk.at(), limits);
-  }
-
-  private Bytes pop(int index, int at, EncodingLimits limits) {
-    ListChunk chunk = chunks.at(index);
-    ElementReader reader = new ElementReader();
-    chunk.read(at, reader);
-    Bytes element = reader.copy();
-    chunk.cut(at, chunk.next(at), 1);
-    size--;
-    if (chunk.count() == 0) {
-      chunks.remove(index, index + 1);
-    } else {
-      chunks.changed(chunk);
-    }
-    packIfSmall(limits);
-    return element;
-  }
-
-  private void packIfSmall(EncodingLimits limits) {
-    if (!packed && (size == 0 || (chunks.size() == 1 && chunks.at(0).isPackable(limits)))) {
-      packed = true;
-      forgetStoredRows();
-    }
-  }
-
-  /// The element at `index`, or null if there is none.
-  public @Nullable Bytes get(int index) {
-    ElementReader reader = reader(index);
-    return reader == null ? null : reader.copy();
-  }
-
-  /// Shows the element at `index` and says whether there is one.
-  public boolean read(int index, BytesVisitor visitor) {
-    ElementReader reader = reader(index);
-    if (reader != null) {
-      reader.show(visitor);
-    }
-    return reader != null;
-  }
-
-  private @Nullable ElementReader reader(int index) {
-    ListWalk walk = ListWalk.from(chunks, index, size);
-    if (walk.isDone()) {
-      return null;
-    }
-    ElementReader reader = new ElementReader();
-    walk.chunk().read(walk.at(), reader);
-    return reader;
-  }
-
-  /// Puts an element in the place of the one at `index` and says whether there is one.
-  public boolean set(int index, Bytes element, EncodingLimits limits) {
-    ListWalk walk = ListWalk.from(chunks, index, size);
-    if (walk.isDone()) {
-      return false;
-    }
-    expandFor(element, limits);
-    byte[] encoded = ListChunk.encode(element);
-    ListChunk chunk = walk.chunk();
-    if (packed
-        || chunk.acceptsInstead(walk.at(), encoded, limits)
-        || !chunks.canSplit(walk.chunkIndex())) {
-      chunk.replace(walk.at(), encoded);
-      chunks.changed(chunk);
-    } else {
-      chunk.cut(walk.at(), chunk.next(walk.at()), 1);
-      chunks.changed(chunk);
-      size--;
-      insertAt(index, element, limits);
-    }
-    packIfSmall(limits);
-    return true;
-  }
-
-  /// Inserts an element before the first that equals `pivot`. Gives its index, or -1 without pivot.
-  public int insertBefore(Bytes pivot, Bytes element, EncodingLimits limits) {
-    int index = indexOf(pivot);
-    if (index >= 0) {
-      insertAt(index, element, limits);
-    }
-    return index;
-  }
-
-  /// Inserts an element behind the first that equals `pivot`. Gives its index, or -1 without pivot.
-  public int insertAfter(Bytes pivot, Bytes element, EncodingLimits limits) {
-    int index = indexOf(pivot);
-    if (index < 0) {
-      return -1;
-    }
-    insertAt(index + 1, element, limits);
-    return index + 1;
-  }
-
-  /// The index of the first element that equals this one, or -1.
-  public int indexOf(Bytes element) {
-    return new ListSearch(chunks, size, element).first();
+    insertAt(size(), element, limits);
   }
 
   /// Inserts an element before the one at `index`; at the end if `index` is the size.
   ///
   /// @throws IndexOutOfBoundsException if the index is negative or above the size
   public void insertAt(int index, Bytes element, EncodingLimits limits) {
-    Objects.checkIndex(index, size + 1);
-    if (index == 0) {
-      pushFirst(element, limits);
-    } else if (index == size) {
-      pushLast(element, limits);
+    Objects.checkIndex(index, size() + 1L);
+    expandFor(element, limits);
+    if (paged == null) {
+      packed.insert(packed.position(index), ListChunk.encode(element));
     } else {
-      expandFor(element, limits);
-      insertInside(ListWalk.from(chunks, index, size), ListChunk.encode(element), limits);
+      paged.insert(index, element.array());
+      countPacked(element, 1, limits);
     }
   }
 
-  private void insertInside(ListWalk walk, byte[] encoded, EncodingLimits limits) {
-    ListChunk chunk = walk.chunk();
-    int index = walk.chunkIndex();
-    if (accepts(chunk, encoded, limits)) {
-      insertInto(chunk, walk.at(), encoded);
+  private void expandFor(Bytes element, EncodingLimits limits) {
+    long bytes = (long) packed.buffer().length() + element.length();
+    if (paged == null && ListChunk.outgrows(bytes, size() + 1, limits)) {
+      PagedElements tree = new PagedElements(PagedForm.create(ValueType.LIST, limits.pages()));
+      forEach(
+          0,
+          size(),
+          (array, from, to) -> tree.insert(tree.size(), Bytes.copyOf(array, from, to).array()));
+      paged = tree;
+      packed = new ListChunk(PackedBuffer.empty());
+      packedBytes = UNKNOWN;
+    }
+  }
+
+  /// Removes the first element and gives it; null if the list is empty.
+  public @Nullable Bytes popFirst(EncodingLimits limits) {
+    return size() == 0 ? null : removeAt(0, limits);
+  }
+
+  /// Removes the last element and gives it; null if the list is empty.
+  public @Nullable Bytes popLast(EncodingLimits limits) {
+    return size() == 0 ? null : removeAt(size() - 1, limits);
+  }
+
+  /// Removes the element at `index` and gives it.
+  ///
+  /// @throws IndexOutOfBoundsException if there is none
+  public Bytes removeAt(int index, EncodingLimits limits) {
+    Objects.checkIndex(index, size());
+    if (paged == null) {
+      ElementReader reader = new ElementReader();
+      int at = packed.position(index);
+      packed.read(at, reader);
+      Bytes element = reader.copy();
+      packed.cut(at, packed.next(at), 1);
+      return element;
+    }
+    Bytes element = paged.remove(index);
+    countPacked(element, -1, limits);
+    packIfSmall(limits);
+    return element;
+  }
+
+  private void countPacked(Bytes element, int sign, EncodingLimits limits) {
+    if (packedBytes != UNKNOWN) {
+      packedBytes =
+          isShort(limits) ? packedBytes + (long) sign * ListChunk.encode(element).length : UNKNOWN;
+    }
+  }
+
+  private boolean isShort(EncodingLimits limits) {
+    return paged != null && paged.tree().bytes() <= (long) PACKABLE_RATIO * limits.listChunkBytes();
+  }
+
+  /// Not while pages that were cut off may come back.
+  private void packIfSmall(EncodingLimits limits) {
+    PagedElements tree = paged;
+    if (tree == null
+        || (size() > 0 && (!isShort(limits) || hasColdPages()))
+        || !ListChunk.isPackable(Math.max(0, packedBytes), size(), limits)
+        || tree.form().pages().hasOpenCut()) {
       return;
     }
-    if (walk.indexInChunk() > 0) {
-      ListChunk tail = chunk.split(walk.at(), walk.indexInChunk());
-      chunks.changed(chunk);
-      index++;
-      chunks.insert(index, tail);
+    ListChunk chunk = new ListChunk(PackedBuffer.empty());
+    forEach(0, size(), chunk::append);
+    packedBytes = chunk.buffer().length();
+    if (ListChunk.isPackable(packedBytes, size(), limits)) {
+      tree.form().pages().free();
+      packed = chunk;
+      paged = null;
     }
-    if (index > 0 && accepts(chunks.at(index - 1), encoded, limits)) {
-      insertInto(chunks.at(index - 1), chunks.at(index - 1).buffer().to(), encoded);
-    } else if (accepts(chunks.at(index), encoded, limits)) {
-      insertInto(chunks.at(index), chunks.at(index).buffer().from(), encoded);
-    } else {
-      insertChunk(index, encoded);
-    }
-    chunks.joinIfSmall(index, limits);
   }
 
-  /// Removes elements that equal this one: the first `count`, the last `-count` if that is
-  /// negative, all if it is 0. Gives the number removed.
-  public int remove(int count, Bytes element, EncodingLimits limits) {
-    int most = count == 0 || count == Integer.MIN_VALUE ? Integer.MAX_VALUE : Math.abs(count);
-    int removed = chunks.removeMatching(ListChunk.encode(element), most, count < 0);
-    size -= removed;
-    if (removed > 0) {
-      chunks.sweep(limits);
+  @Override
+  public void repair(EncodingLimits limits) {
+    if (paged != null) {
+      paged.form().pages().repair();
       packIfSmall(limits);
     }
-    return removed;
   }
 
-  /// Keeps the elements `[from, to)` and removes all others.
-  ///
-  /// @throws IndexOutOfBoundsException if that is no range of the list
-  public void trim(int from, int to, EncodingLimits limits) {
-    Objects.checkFromToIndex(from, to, size);
-    if (from == to) {
-      chunks.remove(0, chunks.size());
+  /// The element at `index`, or null if there is none.
+  public @Nullable Bytes get(int index) {
+    if (index < 0 || index >= size()) {
+      return null;
+    }
+    if (paged != null) {
+      return paged.get(index);
+    }
+    ElementReader reader = new ElementReader();
+    packed.read(packed.position(index), reader);
+    return reader.copy();
+  }
+
+  /// Puts an element in the place of the one at `index` and says whether there is one.
+  public boolean set(int index, Bytes element, EncodingLimits limits) {
+    if (index < 0 || index >= size()) {
+      return false;
+    }
+    expandFor(element, limits);
+    if (paged == null) {
+      packed.replace(packed.position(index), ListChunk.encode(element));
     } else {
-      chunks.cutBehind(ListWalk.from(chunks, to, size));
-      if (from > 0) {
-        chunks.cutBefore(ListWalk.from(chunks, from, to));
-      }
+      paged.set(index, element.array());
+      packedBytes = UNKNOWN;
+      packIfSmall(limits);
     }
-    size = to - from;
-    packIfSmall(limits);
+    return true;
   }
 
-  /// Shows the elements `[from, to)` in order.
-  ///
-  /// @throws IndexOutOfBoundsException if that is no range of the list
-  public void forEach(int from, int to, BytesVisitor visitor) {
-    Objects.checkFromToIndex(from, to, size);
-    if (from == to) {
-      return;
-    }
-    ElementReader reader = new ElementReader();
-    ListWalk walk = ListWalk.from(chunks, from, size);
-    int left = to - from;
-    int at = walk.at();
-    for (int index = walk.chunkIndex(); left > 0 && index < chunks.size(); index++) {
-      ListChunk chunk = chunks.at(index);
-      int limit = chunk.buffer().to();
-      for (; left > 0 && at < limit; left--) {
-        at = chunk.read(at, reader);
-        reader.show(visitor);
-      }
-      at = left > 0 && index + 1 < chunks.size() ? chunks.at(index + 1).buffer().from() : 0;
-    }
+  /// The index of the first element that equals this one, or -1.
+  public int indexOf(Bytes element) {
+    int[] first = {-1};
+    positions(element, 1, 1, 0, index -> first[0] = index);
+    return first[0];
   }
 
-  /// Shows the elements `[from, to)` beginning with the last one.
-  ///
-  /// @throws IndexOutOfBoundsException if that is no range of the list
-  public void forEachReverse(int from, int to, BytesVisitor visitor) {
-    Objects.checkFromToIndex(from, to, size);
-    ElementReader reader = new ElementReader();
-    ListWalk walk = ListWalk.from(chunks, to - 1, size);
-    for (int left = to - from; left > 0 && !walk.isDone(); left--) {
-      walk.chunk().read(walk.at(), reader);
-      reader.show(visitor);
-      walk.backward();
-    }
+  /// The indexes of elements that equal this one, descending: of the first `count`, of the last
+  /// `-count` if that is negative, of all if it is 0.
+  public int[] matches(int count, Bytes element) {
+    IntStream.Builder found = IntStream.builder();
+    positions(element, count < 0 ? -1 : 1, count == Integer.MIN_VALUE ? 0 : Math.abs(count), 0, found);
+    return found.build().map(index -> -index).sorted().map(index -> -index).toArray();
   }
 
   /// Shows the indexes of elements that equal this one, as LPOS does.
@@ -388,85 +238,106 @@ public final class ListValue implements CollectionValue {
   /// @param most how many indexes are wanted, 0 for all
   /// @param compared how many elements are looked at, 0 for all
   public void positions(Bytes element, int rank, int most, int compared, IntConsumer visitor) {
-    ListSearch search = new ListSearch(chunks, size, element);
-    int wanted = most == 0 ? size : most;
-    int examined = compared == 0 ? size : Math.min(compared, size);
-    if (rank > 0) {
-      search.forward(rank - 1, wanted, examined, visitor);
+    boolean isReverse = rank < 0;
+    int examined = compared == 0 ? size() : Math.min(compared, size());
+    int from = isReverse ? size() - examined : 0;
+    long[] found = {1 - Math.abs((long) rank)};
+    MatchVisitor counting =
+        index -> {
+          if (++found[0] > 0) {
+            visitor.accept(index);
+          }
+          return most == 0 || found[0] < most;
+        };
+    if (paged == null) {
+      packed.search(from, from + examined, isReverse, element, counting);
     } else {
-      search.backward(-(rank + 1), wanted, examined, visitor);
+      paged.search(from, from + examined, isReverse, element.array(), counting);
+    }
+  }
+
+  /// What [#trim] has removed at one end.
+  ///
+  /// @param pages the outermost part, if the list is a tree
+  /// @param elements the rest, from that end on
+  public record Trimmed(boolean isFirst, @Nullable Cut pages, List<Bytes> elements) {}
+
+  /// Removes so many elements at one end, which it has. Of a tree it reads only the leaf in which
+  /// the cut falls.
+  ///
+  /// @param isKept whether the result must have the elements, for [#putBack]
+  public Trimmed trim(boolean isFirst, int count, boolean isKept, EncodingLimits limits) {
+    Objects.checkIndex(count, size() + 1L);
+    Cut cut = paged == null || count == 0 ? null : paged.tree().cut(isFirst, count);
+    int left = count - (cut == null ? 0 : cut.cells());
+    List<Bytes> elements = new ArrayList<>(0);
+    packedBytes = left < count ? UNKNOWN : packedBytes;
+    if (paged == null && !isKept) {
+      int from = isFirst ? 0 : size() - left;
+      packed.cut(packed.position(from), packed.position(from + left), left);
+    } else {
+      for (; left > 0; left--) {
+        elements.add(removeAt(isFirst ? 0 : size() - 1, limits));
+      }
+    }
+    return new Trimmed(isFirst, cut, elements);
+  }
+
+  /// Takes a [#trim] back, after all later changes and before the next [#repair].
+  public void putBack(Trimmed trimmed, EncodingLimits limits) {
+    for (Bytes element : trimmed.elements.reversed()) {
+      insertAt(trimmed.isFirst ? 0 : size(), element, limits);
+    }
+    if (trimmed.pages != null) {
+      trimmed.pages.putBack();
+      packedBytes = UNKNOWN;
+    }
+  }
+
+  /// Notes the cold pages that popping so many elements needs, and some more if there are any.
+  public void wantEnd(boolean isFirst, int count) {
+    if (paged != null) {
+      paged.wantEnd(isFirst, count);
+    }
+  }
+
+  /// Shows the elements `[from, to)` in order.
+  ///
+  /// @throws IndexOutOfBoundsException if that is no range of the list
+  public void forEach(int from, int to, BytesVisitor visitor) {
+    forEach(from, to, false, visitor);
+  }
+
+  /// Shows the elements `[from, to)` beginning with the last one.
+  ///
+  /// @throws IndexOutOfBoundsException if that is no range of the list
+  public void forEachReverse(int from, int to, BytesVisitor visitor) {
+    forEach(from, to, true, visitor);
+  }
+
+  private void forEach(int from, int to, boolean isReverse, BytesVisitor visitor) {
+    Objects.checkFromToIndex(from, to, size());
+    if (paged == null) {
+      packed.forEach(from, to, isReverse, visitor);
+    } else {
+      paged.forEach(from, to, isReverse, visitor);
     }
   }
 
   @Override
   public void verify() {
-    if (packed && size > 0) {
-      chunks.at(0).verify();
-    }
+    packed.verify();
   }
 
   @Override
   public long heapBytes() {
-    return HeapBytes.object(9) + chunks.heapBytes();
-  }
-
-  @Override
-  public long unpagedBytes() {
-    return HeapBytes.object(9) + chunks.indexBytes();
-  }
-
-  @Override
-  public long loadedBytes() {
-    return heapBytes() + chunks.coldBytes();
+    return HeapBytes.object(16) + packed.heapBytes() + (paged == null ? 0 : paged.form().heapBytes());
   }
 
   @Override
   public ListValue copy() {
-    return new ListValue(chunks.copy(), size, packed);
-  }
-
-  @Override
-  public void changedRows(RowVisitor visitor) {
-    if (!packed) {
-      chunks.changedRows(visitor);
-    }
-  }
-
-  @Override
-  public boolean takeChangedRows(long bytes, RowVisitor visitor) {
-    if (packed) {
-      return true;
-    }
-    rowsStored = true;
-    return chunks.takeChangedRows(bytes, visitor);
-  }
-
-  @Override
-  public void allRows(RowVisitor visitor) {
-    if (!packed) {
-      chunks.allRows(visitor);
-    }
-  }
-
-  @Override
-  public int changedRowCount() {
-    return packed ? 0 : chunks.changedRowCount();
-  }
-
-  @Override
-  public void markRowsStored() {
-    chunks.markRows(!packed);
-    rowsStored = !packed;
-  }
-
-  @Override
-  public void forgetStoredRows() {
-    chunks.markRows(false);
-    rowsStored = false;
-  }
-
-  @Override
-  public boolean hasStoredRows() {
-    return rowsStored;
+    return paged == null
+        ? new ListValue(new ListChunk(packed.buffer().copy()))
+        : (ListValue) CollectionBuilder.copyOf(paged.form());
   }
 }

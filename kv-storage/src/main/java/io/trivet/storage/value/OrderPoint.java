@@ -48,11 +48,6 @@ final class OrderPoint {
     return new OrderPoint(true, score, true, array, from, to, true);
   }
 
-  /// Just behind the element of this score and the member of `entry`.
-  static OrderPoint behind(double score, byte[] entry) {
-    return behind(score, entry, ExpandedElement.memberFrom(entry), ExpandedElement.memberTo(entry));
-  }
-
   /// Just before the first element of a range.
   static OrderPoint start(ScoreBound min) {
     return new OrderPoint(true, min.score(), min.isExclusive());
@@ -91,10 +86,15 @@ final class OrderPoint {
     return new OrderPoint(false, 0, true, member.array(), 0, member.length(), equalIsBefore);
   }
 
-  /// Whether the element of this score and entry is before the point.
-  boolean isAfter(double otherScore, byte[] entry) {
-    return isAfter(
-        otherScore, entry, ExpandedElement.memberFrom(entry), ExpandedElement.memberTo(entry));
+  /// The number of elements before the point.
+  int rankIn(PagedScores scores) {
+    byte[] member = Arrays.copyOfRange(array, from, to);
+    if (byMember) {
+      return byScore
+          ? scores.rankOf(score, member, equalIsBefore)
+          : scores.rankOf(member, equalIsBefore);
+    }
+    return byScore ? scores.rankOf(score, equalIsBefore) : equalIsBefore ? scores.size() : 0;
   }
 
   /// Whether the element of this score and member is before the point.

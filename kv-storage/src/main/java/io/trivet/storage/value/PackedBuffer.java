@@ -22,7 +22,6 @@ final class PackedBuffer {
   private int to;
   private int count;
   private boolean grown;
-  private boolean isShared;
 
   private PackedBuffer(byte[] bytes, int from, int count) {
     this.bytes = bytes;
@@ -34,16 +33,6 @@ final class PackedBuffer {
   /// A buffer without elements.
   static PackedBuffer empty() {
     return new PackedBuffer(NOTHING, 0, 0);
-  }
-
-  /// A buffer of one element, with room for so many bytes more before it or behind it.
-  static PackedBuffer ofOne(byte[] element, int roomBytes, boolean isRoomInFront) {
-    byte[] bytes = new byte[element.length + roomBytes];
-    PackedBuffer buffer = new PackedBuffer(bytes, isRoomInFront ? roomBytes : 0, 1);
-    System.arraycopy(element, 0, bytes, buffer.from, element.length);
-    buffer.to = buffer.from + element.length;
-    buffer.grown = true;
-    return buffer;
   }
 
   /// A buffer over packed bytes, which it takes over.
@@ -94,14 +83,6 @@ final class PackedBuffer {
     return of(packed().clone());
   }
 
-  /// A buffer to be read only, over the same array. This one copies that before its next change.
-  PackedBuffer share() {
-    isShared = true;
-    PackedBuffer view = new PackedBuffer(bytes, from, count);
-    view.to = to;
-    return view;
-  }
-
   /// Puts `inserted` in the place of the `removed` bytes at `at`.
   void splice(int at, int removed, byte[] inserted) {
     int gap = openGap(at, removed, inserted.length);
@@ -116,10 +97,6 @@ final class PackedBuffer {
   /// Makes the `removed` bytes at `at` a gap of `inserted` bytes, and gives its position: all
   /// positions may move.
   private int openGap(int at, int removed, int inserted) {
-    if (isShared) {
-      bytes = bytes.clone();
-      isShared = false;
-    }
     int growth = inserted - removed;
     int before = at - from;
     int after = to - at - removed;

@@ -215,15 +215,4 @@ final class PackedScores {
     }
     return at;
   }
-
-  /// Removes the members of the ranks `[from, to)`.
-  void removeRanks(int from, int to) {
-    int first = position(from);
-    int end = first;
-    for (int rank = from; rank < to; rank++) {
-      end = next(end);
-    }
-    buffer.cut(first, end - first);
-    buffer.addCount(from - to);
-  }
 }

@@ -1,5 +1,7 @@
 package io.trivet.storage.value;
 
+import io.trivet.storage.page.Page;
+
 /// Evicts the [Page]s of one collection and takes them back.
 ///
 /// Only pages that a checkpoint has taken as they are can be evicted. Whether the store has

@@ -1,10 +1,14 @@
 package io.trivet.storage.value;
 
+import io.trivet.storage.page.Cell;
+import io.trivet.storage.page.PageLimits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Builds an expanded collection from its rows.
+/// Builds a stream from its rows, or another expanded collection from the rows that it has below peer
+/// version 3 ([PagedForm]).
 ///
 /// ```
 /// type     row                              value             Persistent: never change.
@@ -16,20 +20,18 @@ import org.jspecify.annotations.Nullable;
 /// stream   see StreamRows
 /// ```
 ///
-/// The rows of a list or stream must come in ascending order, those of the others in any. The value
-/// built has no changed row. Of a long stream only the first blocks are wanted ([#skipsTo]); the
-/// others are cold. So are the chunks of a list behind its first bytes, if those are limited.
+/// The rows of a list or stream must come in ascending order, those of the others in any. Of a long
+/// stream only the first blocks are wanted ([#skipsTo]); the others are cold. The value built has no
+/// changed row, except that a list has no stored ones: its pages are not its chunks.
 public final class RowsDecoder {
   /// So much of a stream's blocks comes with its index: a short one is read at one time.
   private static final int FIRST_BLOCKS_BYTES = 64 << 10;
 
   private final ValueType type;
-  private final EntryTable table = new EntryTable();
-  private final ChunkDeque chunks = new ChunkDeque();
-  private final @Nullable FieldTimes times;
+  private final boolean hasTimes;
+  private final @Nullable CollectionBuilder elements;
   private final StreamValue stream = StreamValue.create();
-  private final long warmListBytes;
-  private int elements;
+  private long lastChunkKey = -1;
   private long blockBytes;
   private int summaries;
 
@@ -40,23 +42,10 @@ public final class RowsDecoder {
 
   /// A decoder for a collection of this type; `hasTimes`: a hash whose rows have times.
   public RowsDecoder(ValueType type, boolean hasTimes) {
-    this(type, hasTimes, Long.MAX_VALUE);
-  }
-
-  /// The same, which keeps only about so many bytes of a list's elements in memory.
-  public RowsDecoder(ValueType type, boolean hasTimes, long warmListBytes) {
-    this.warmListBytes = warmListBytes;
     this.type = type;
-    this.times = hasTimes ? FieldTimes.create() : null;
-  }
-
-  /// About how many bytes of the next row, which has so many, will stay in memory.
-  public long keptBytes(long rowBytes) {
-    return isNextChunkCold() ? ListChunk.COLD_BYTES : rowBytes;
-  }
-
-  private boolean isNextChunkCold() {
-    return type == ValueType.LIST && chunks.heapBytes() > warmListBytes;
+    this.hasTimes = hasTimes;
+    boolean isPaged = type != ValueType.STREAM && type != ValueType.STRING;
+    this.elements = isPaged ? new CollectionBuilder(type, hasTimes, PageLimits.DEFAULT) : null;
   }
 
   /// Takes the next row. The value of a list's or stream's row is taken over, all else is copied.
@@ -65,7 +54,7 @@ public final class RowsDecoder {
   public void add(byte[] row, byte[] value) {
     switch (type) {
       case HASH -> addField(row, value);
-      case SET -> addEntry(row, value, 0);
+      case SET -> elements().add(row, ofLength(value, 0), 0);
       case ZSET -> addScore(row, value);
       case LIST -> addChunk(row, value);
       case STREAM -> addToStream(row, value);
@@ -73,46 +62,51 @@ public final class RowsDecoder {
     }
   }
 
-  private void addField(byte[] row, byte[] value) {
-    if (times == null) {
-      addEntry(row, value, value.length);
-    } else {
-      times.put(Bytes.of(row), TimedFields.time(value), false);
-      addEntry(row, TimedFields.value(value), value.length - Long.BYTES);
-    }
+  private CollectionBuilder elements() {
+    return Objects.requireNonNull(elements);
   }
 
-  private byte[] addEntry(byte[] row, byte[] value, int expectedBytes) {
+  private void addField(byte[] row, byte[] value) {
+    long expiresAtMs = hasTimes ? TimedFields.time(value) : HashValue.NEVER;
+    elements().add(row, hasTimes ? TimedFields.value(value) : value, expiresAtMs);
+  }
+
+  private byte[] ofLength(byte[] value, int expectedBytes) {
     if (value.length != expectedBytes) {
       throw new CorruptValueException(type + " row with value of " + value.length + " bytes");
     }
-    byte[] entry = ExpandedElement.create(row, 0, row.length, value, 0, value.length);
-    ExpandedElement.mark(entry, false, true);
-    table.insertNew(entry);
-    return entry;
+    return value;
   }
 
   private void addScore(byte[] row, byte[] value) {
-    if (Double.isNaN(ExpandedElement.score(addEntry(row, value, ExpandedElement.SCORE_BYTES)))) {
+    long bits = PackedElement.littleEndian(ofLength(value, Double.BYTES), 0, Double.BYTES);
+    double score = Double.longBitsToDouble(bits);
+    if (Double.isNaN(score)) {
       throw new CorruptValueException("score is NaN");
     }
+    elements().add(row, Cell.NO_BYTES, PagedScores.number(score));
   }
 
   private void addChunk(byte[] row, byte[] value) {
     if (row.length != Long.BYTES) {
       throw new CorruptValueException("list row of " + row.length + " bytes");
     }
+    long key = Long.reverseBytes(PackedElement.littleEndian(row, 0, Long.BYTES));
+    if (key <= lastChunkKey) {
+      throw new CorruptValueException("list row " + key + " out of order");
+    }
+    lastChunkKey = key;
     ListChunk chunk = new ListChunk(PackedBuffer.of(value));
     chunk.verify();
     if (chunk.count() == 0) {
       throw new CorruptValueException("list row without elements");
     }
-    boolean isCold = isNextChunkCold();
-    chunks.appendStored(Long.reverseBytes(PackedElement.littleEndian(row, 0, Long.BYTES)), chunk);
-    elements += chunk.count();
-    if (isCold) {
-      chunks.cool(chunk);
-    }
+    PagedElements list = new PagedElements(elements().form());
+    chunk.forEach(
+        0,
+        chunk.count(),
+        false,
+        (array, from, to) -> list.insert(list.size(), Bytes.copyOf(array, from, to).array()));
   }
 
   private void addToStream(byte[] row, byte[] value) {
@@ -152,13 +146,15 @@ public final class RowsDecoder {
       throw new CorruptValueException(
           summaries + " summaries of " + stream.entries().blockCount() + " stream blocks");
     }
-    return switch (type) {
-      case HASH -> HashValue.ofStoredEntries(table, times);
-      case SET -> SetValue.ofStoredEntries(table);
-      case ZSET -> ZSetValue.ofStoredEntries(table);
-      case LIST -> ListValue.ofStoredChunks(chunks, elements);
-      case STREAM -> stream;
-      case STRING -> throw new IllegalStateException("a string has no rows");
-    };
+    if (type == ValueType.STRING) {
+      throw new IllegalStateException("a string has no rows");
+    }
+    if (elements == null) {
+      return stream;
+    }
+    if (type != ValueType.LIST) {
+      elements.form().markElementRowsStored();
+    }
+    return elements.form().value();
   }
 }

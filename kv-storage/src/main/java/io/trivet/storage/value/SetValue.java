@@ -1,16 +1,20 @@
 package io.trivet.storage.value;
 
+import io.trivet.storage.page.Cell;
+import io.trivet.storage.page.Position;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// A set of byte strings.
 ///
 /// Sorted numbers while all members are integers and not too many; else a packed run of members
-/// while those are few and short; else expanded. It never goes back.
+/// while those are few; else expanded. It never goes back. A member that is too long changes only the
+/// name of its encoding, until the set is too large for that ([EncodingLimits#keepsPacked]).
 public final class SetValue implements CollectionValue {
   private SetForm form;
+  private boolean hadLongElement;
 
-  private SetValue(SetForm form) {
+  SetValue(SetForm form) {
     this.form = form;
   }
 
@@ -21,18 +25,15 @@ public final class SetValue implements CollectionValue {
 
   /// A set over packed bytes, which it takes over.
   ///
-  /// @param encoding `INTSET` or `LISTPACK`
   /// @throws CorruptValueException if the bytes cannot be that
   public static SetValue ofPacked(Encoding encoding, byte[] packed) {
-    return new SetValue(
-        encoding == Encoding.INTSET
-            ? PackedIntegers.of(packed)
-            : new PackedMembers(PackedBuffer.of(packed)));
-  }
-
-  /// An expanded set of the entries read from its rows.
-  static SetValue ofStoredEntries(EntryTable table) {
-    return new SetValue(table);
+    SetValue set =
+        new SetValue(
+            encoding == Encoding.INTSET
+                ? PackedIntegers.of(packed)
+                : new PackedMembers(PackedBuffer.of(packed)));
+    set.hadLongElement = encoding == Encoding.HASHTABLE_PACKED;
+    return set;
   }
 
   @Override
@@ -44,8 +45,8 @@ public final class SetValue implements CollectionValue {
   public Encoding encoding() {
     return switch (form) {
       case PackedIntegers _ -> Encoding.INTSET;
-      case PackedMembers _ -> Encoding.LISTPACK;
-      case EntryTable _ -> Encoding.HASHTABLE;
+      case PackedMembers _ -> hadLongElement ? Encoding.HASHTABLE_PACKED : Encoding.LISTPACK;
+      case PagedMembers _ -> Encoding.HASHTABLE;
     };
   }
 
@@ -54,13 +55,13 @@ public final class SetValue implements CollectionValue {
     return switch (form) {
       case PackedIntegers integers -> integers.count();
       case PackedMembers members -> members.buffer().count();
-      case EntryTable table -> table.size();
+      case PagedMembers table -> table.size();
     };
   }
 
   @Override
   public boolean isPacked() {
-    return !(form instanceof EntryTable);
+    return !(form instanceof PagedMembers);
   }
 
   @Override
@@ -68,14 +69,26 @@ public final class SetValue implements CollectionValue {
     return switch (form) {
       case PackedIntegers integers -> integers.packed();
       case PackedMembers members -> members.buffer().packed();
-      case EntryTable _ -> throw new IllegalStateException("set is expanded");
+      case PagedMembers _ -> throw new IllegalStateException("set is expanded");
     };
+  }
+
+  @Override
+  public @Nullable PagedForm paged() {
+    return form instanceof PagedMembers paged ? paged.form() : null;
+  }
+
+  /// Notes the cold page that it takes to find, add or remove a member.
+  public void want(Bytes member) {
+    if (form instanceof PagedMembers paged) {
+      paged.want(member.array());
+    }
   }
 
   /// Whether this is a member.
   public boolean contains(Bytes member) {
-    return form instanceof EntryTable table
-        ? table.find(member) != null
+    return form instanceof PagedMembers table
+        ? table.find(member.array()).isFound()
         : contains(member.array(), 0, member.length());
   }
 
@@ -86,7 +99,7 @@ public final class SetValue implements CollectionValue {
           PackedElement.isNumber(array, from, to)
               && integers.contains(PackedElement.number(array, from, to));
       case PackedMembers members -> members.contains(array, from, to);
-      case EntryTable table -> table.find(Bytes.hash(array, from, to), array, from, to) != null;
+      case PagedMembers table -> table.find(Bytes.copyOf(array, from, to).array()).isFound();
     };
   }
 
@@ -95,7 +108,7 @@ public final class SetValue implements CollectionValue {
     return switch (form) {
       case PackedIntegers integers -> addTo(integers, member, limits);
       case PackedMembers members -> addTo(members, member, limits);
-      case EntryTable table -> addTo(table, member);
+      case PagedMembers table -> addTo(table, member);
     };
   }
 
@@ -105,52 +118,56 @@ public final class SetValue implements CollectionValue {
         && !(first && limits.setMaxIntsetEntries() <= 0)) {
       boolean added = integers.add(PackedElement.number(member.array(), 0, member.length()));
       if (added && (integers.count() > limits.setMaxIntsetEntries() || integers.isTooLong())) {
-        form = expanded();
+        form = expanded(limits);
       }
       return added;
     }
-    if (integers.count() < limits.setMaxListpackEntries()
-        && Math.max(member.length(), integers.longestDigits()) <= limits.setMaxListpackValue()) {
-      PackedMembers members = new PackedMembers(PackedBuffer.empty());
-      integers.forEach(members::append);
-      members.append(member.array(), 0, member.length());
-      form = members;
-      return true;
-    }
-    return addExpanded(member);
+    PackedMembers members = new PackedMembers(PackedBuffer.empty());
+    integers.forEach(members::append);
+    form = members;
+    return append(members, member, integers.longestDigits(), limits);
   }
 
   private boolean addTo(PackedMembers members, Bytes member, EncodingLimits limits) {
-    if (members.contains(member.array(), 0, member.length())) {
-      return false;
-    }
-    if (members.buffer().count() < limits.setMaxListpackEntries()
-        && member.length() <= limits.setMaxListpackValue()
-        && members.buffer().length() <= EncodingLimits.MAX_PACKED_BYTES) {
-      members.append(member.array(), 0, member.length());
-      return true;
-    }
-    return addExpanded(member);
+    return !members.contains(member.array(), 0, member.length()) && append(members, member, 0, limits);
   }
 
-  private boolean addExpanded(Bytes member) {
-    EntryTable table = expanded();
-    form = table;
-    return addTo(table, member);
-  }
-
-  private static boolean addTo(EntryTable table, Bytes member) {
-    if (table.find(member) != null) {
-      return false;
+  /// Adds a new member to others whose longest has so many bytes, if that is known.
+  private boolean append(PackedMembers members, Bytes member, int longest, EncodingLimits limits) {
+    boolean isLong =
+        hadLongElement || Math.max(member.length(), longest) > limits.setMaxListpackValue();
+    long bytes = members.buffer().length() + (isLong ? (long) member.length() : 0);
+    if (members.buffer().count() >= limits.setMaxListpackEntries()
+        || !limits.keepsPacked(isLong, bytes)) {
+      PagedMembers table = expanded(limits);
+      form = table;
+      return addTo(table, member);
     }
-    table.insert(member.hashCode(), ExpandedElement.create(member.array(), 0, member.length(), 0));
+    members.append(member.array(), 0, member.length());
+    hadLongElement = isLong;
     return true;
   }
 
-  private EntryTable expanded() {
-    EntryTable table = new EntryTable();
-    forEach((array, from, to) -> table.insertNew(ExpandedElement.create(array, from, to, 0)));
+  private static boolean addTo(PagedMembers table, Bytes member) {
+    Position position = table.find(member.array());
+    if (!position.isFound()) {
+      table.put(position, member.array(), Cell.NO_BYTES, 0);
+    }
+    return !position.isFound();
+  }
+
+  private PagedMembers expanded(EncodingLimits limits) {
+    PagedMembers table = new PagedMembers(PagedForm.create(ValueType.SET, limits.pages()));
+    forEach((array, from, to) -> addTo(table, Bytes.copyOf(array, from, to)));
     return table;
+  }
+
+  private static boolean removeFrom(PagedMembers table, Bytes member) {
+    Position position = table.find(member.array());
+    if (position.isFound()) {
+      table.remove(position, member.array());
+    }
+    return position.isFound();
   }
 
   /// Removes a member and says whether it was there.
@@ -160,7 +177,7 @@ public final class SetValue implements CollectionValue {
           PackedElement.isNumber(member.array(), 0, member.length())
               && integers.remove(PackedElement.number(member.array(), 0, member.length()));
       case PackedMembers members -> members.remove(member);
-      case EntryTable table -> table.remove(member) != null;
+      case PagedMembers table -> removeFrom(table, member);
     };
   }
 
@@ -169,12 +186,12 @@ public final class SetValue implements CollectionValue {
     switch (form) {
       case PackedIntegers integers -> integers.forEach(visitor);
       case PackedMembers members -> members.forEach(visitor);
-      case EntryTable table -> table.forEach(entry -> show(entry, visitor));
+      case PagedMembers table -> table.forEach(cell -> show(cell, visitor));
     }
   }
 
-  private static void show(byte[] entry, BytesVisitor visitor) {
-    visitor.visit(entry, ExpandedElement.memberFrom(entry), ExpandedElement.memberTo(entry));
+  private static void show(Cell cell, BytesVisitor visitor) {
+    visitor.visit(cell.array(), 0, cell.nameLength());
   }
 
   /// A member, each equally likely; null if the set is empty.
@@ -182,8 +199,8 @@ public final class SetValue implements CollectionValue {
     if (size() == 0) {
       return null;
     }
-    if (form instanceof EntryTable table) {
-      return Bytes.of(ExpandedElement.member(table.random(random)));
+    if (form instanceof PagedMembers table) {
+      return Bytes.of(table.random(random).name());
     }
     Bytes[] member = {Bytes.EMPTY};
     sample(random, 1, (array, from, to) -> member[0] = Bytes.copyOf(array, from, to));
@@ -196,7 +213,7 @@ public final class SetValue implements CollectionValue {
     switch (form) {
       case PackedIntegers integers -> integers.sample(random, picks, visitor);
       case PackedMembers members -> members.sample(random, picks, visitor);
-      case EntryTable table -> table.sample(random, picks, entry -> show(entry, visitor));
+      case PagedMembers table -> table.sample(random, picks, cell -> show(cell, visitor));
     }
   }
 
@@ -205,8 +222,8 @@ public final class SetValue implements CollectionValue {
   ///
   /// @param cursor 0 to begin, or what the call before gave
   public long scan(long cursor, int count, BytesVisitor visitor) {
-    if (form instanceof EntryTable table) {
-      return table.scan(cursor, count, entry -> show(entry, visitor));
+    if (form instanceof PagedMembers table) {
+      return table.scan(cursor, count, cell -> show(cell, visitor));
     }
     forEach(visitor);
     return 0;
@@ -217,7 +234,7 @@ public final class SetValue implements CollectionValue {
     switch (form) {
       case PackedIntegers integers -> integers.verify();
       case PackedMembers members -> members.verify();
-      case EntryTable _ -> {}
+      case PagedMembers _ -> {}
     }
   }
 
@@ -227,59 +244,19 @@ public final class SetValue implements CollectionValue {
         + switch (form) {
           case PackedIntegers integers -> integers.heapBytes();
           case PackedMembers members -> HeapBytes.object(4) + members.buffer().heapBytes();
-          case EntryTable table -> table.heapBytes();
+          case PagedMembers table -> table.form().heapBytes();
         };
   }
 
   @Override
   public SetValue copy() {
-    return switch (form) {
-      case PackedIntegers integers -> new SetValue(integers.copy());
-      case PackedMembers members -> new SetValue(new PackedMembers(members.buffer().copy()));
-      case EntryTable table -> new SetValue(table.copy());
-    };
-  }
-
-  @Override
-  public void changedRows(RowVisitor visitor) {
-    if (form instanceof EntryTable table) {
-      table.changedRows(visitor);
-    }
-  }
-
-  @Override
-  public boolean takeChangedRows(long bytes, RowVisitor visitor) {
-    return !(form instanceof EntryTable table) || table.takeChangedRows(bytes, visitor);
-  }
-
-  @Override
-  public void allRows(RowVisitor visitor) {
-    if (form instanceof EntryTable table) {
-      table.allRows(visitor);
-    }
-  }
-
-  @Override
-  public int changedRowCount() {
-    return form instanceof EntryTable table ? table.changedRowCount() : 0;
-  }
-
-  @Override
-  public void markRowsStored() {
-    if (form instanceof EntryTable table) {
-      table.markRows(true);
-    }
-  }
-
-  @Override
-  public void forgetStoredRows() {
-    if (form instanceof EntryTable table) {
-      table.markRows(false);
-    }
+    return form instanceof PagedMembers table
+        ? (SetValue) CollectionBuilder.copyOf(table.form())
+        : ofPacked(encoding(), packed().clone());
   }
 
   /// Null while it is packed.
-  @Nullable EntryTable table() {
-    return form instanceof EntryTable table ? table : null;
+  @Nullable PagedMembers members() {
+    return form instanceof PagedMembers table ? table : null;
   }
 }

@@ -93,19 +93,20 @@ public final class StateDigest {
     add(database, key, expiresAtMs, value.type(), new Elements().of(value));
   }
 
-  /// Adds a key that holds a list which came in parts.
-  public void addList(int database, byte[] key, long expiresAtMs, ListHash list) {
-    add(database, key, expiresAtMs, ValueType.LIST, list.elements.end(list.size));
+  /// Adds a key that holds a collection which came in parts.
+  public void addCollection(
+      int database, byte[] key, long expiresAtMs, ValueType type, CollectionHash parts) {
+    add(database, key, expiresAtMs, type, parts.elements.end(parts.size));
   }
 
-  /// The hash of a list that is never whole on the heap.
-  public static final class ListHash {
+  /// The hash of a collection that is never whole on the heap; not of a stream.
+  public static final class CollectionHash {
     private final Elements elements = new Elements();
     private int size;
 
     /// Adds the next elements.
-    public void add(ListValue part) {
-      part.forEach(0, part.size(), elements::addInOrder);
+    public void add(CollectionValue part) {
+      elements.add(part);
       size += part.size();
     }
 
@@ -128,6 +129,11 @@ public final class StateDigest {
     private long elements;
 
     long of(CollectionValue value) {
+      add(value);
+      return end(value.size());
+    }
+
+    void add(CollectionValue value) {
       switch (value) {
         case ListValue list -> list.forEach(0, list.size(), this::addInOrder);
         case SetValue set ->
@@ -150,7 +156,6 @@ public final class StateDigest {
                 (array, from, to, score) ->
                     elements += fold(hash(array, from, to, SEED) ^ bits(score), K0));
       }
-      return end(value.size());
     }
 
     void addInOrder(byte[] array, int from, int to) {

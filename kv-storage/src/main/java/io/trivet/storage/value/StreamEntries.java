@@ -250,7 +250,7 @@ public final class StreamEntries {
 
   private Runnable add(IndexedBlock block) {
     index(block);
-    ledger.added(block.row(), block.count(), block.heapBytes());
+    ledger.added(Bytes.of(block.row()), block.count(), block.heapBytes());
     return () -> drop(block);
   }
 
@@ -266,7 +266,7 @@ public final class StreamEntries {
     blocks.remove(block.base());
     findEnds();
     length -= block.count();
-    ledger.removed(block.row(), block.count(), block.heapBytes());
+    ledger.removed(Bytes.of(block.row()), block.count(), block.heapBytes());
     return () -> add(block);
   }
 

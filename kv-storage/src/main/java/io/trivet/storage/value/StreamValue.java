@@ -1,5 +1,6 @@
 package io.trivet.storage.value;
 
+import io.trivet.storage.page.RowSink;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -209,13 +210,13 @@ public final class StreamValue implements CollectionValue {
     return copy;
   }
 
-  @Override
-  public void changedRows(RowVisitor visitor) {
+  /// Shows the rows that changed since [#markRowsStored]: first those to delete.
+  public void changedRows(RowSink visitor) {
     ledger.changedRows().forEach(row -> show(row, visitor));
   }
 
   @Override
-  public boolean takeChangedRows(long bytes, RowVisitor visitor) {
+  public boolean takeChangedRows(long bytes, RowSink visitor) {
     for (long shown = 0; changedRowCount() > 0; ) {
       Bytes row = ledger.changedRows().iterator().next();
       shown += show(row, visitor);
@@ -231,7 +232,7 @@ public final class StreamValue implements CollectionValue {
 
   /// Shows a changed row, and with a block its summary; returns about how many bytes that were. A
   /// cold block counts as changed if its removal was taken back: the store has it as it is.
-  private long show(Bytes row, RowVisitor visitor) {
+  private long show(Bytes row, RowSink visitor) {
     if (!StreamRows.isBlock(row.array())) {
       return showOne(row, visitor);
     }
@@ -242,10 +243,10 @@ public final class StreamValue implements CollectionValue {
         : showOne(row, visitor) + showOne(StreamRows.summary(base), visitor);
   }
 
-  private long showOne(Bytes row, RowVisitor visitor) {
+  private long showOne(Bytes row, RowSink visitor) {
     byte[] value = StreamRows.valueOf(this, row);
     visitor.row(row.array(), value);
-    return (long) RowVisitor.ROW_BYTES + row.length() + (value == null ? 0 : value.length);
+    return (long) RowSink.ROW_BYTES + row.length() + (value == null ? 0 : value.length);
   }
 
   private void noteStored(Bytes row) {
@@ -258,7 +259,7 @@ public final class StreamValue implements CollectionValue {
 
   /// Shows the rows with summaries in the place of blocks, which tell as much of two streams being
   /// equal.
-  void indexRows(RowVisitor visitor) {
+  void indexRows(RowSink visitor) {
     if (size() > 0) {
       StreamRows.forEachName(this, StreamRows::summary, row -> showOne(row, visitor));
     }
@@ -266,8 +267,8 @@ public final class StreamValue implements CollectionValue {
 
   /// Each row comes behind those that it speaks of, as [#addRow] takes them. Summaries follow from
   /// their blocks and are left out.
-  @Override
-  public void allRows(RowVisitor visitor) {
+  /// Shows all rows with their values.
+  public void allRows(RowSink visitor) {
     forEachRow(row -> visitor.row(row.array(), valueOf(row)));
   }
 
@@ -289,10 +290,20 @@ public final class StreamValue implements CollectionValue {
     return ledger.changedRows().size();
   }
 
-  @Override
+  /// Notes that all rows are now stored as they are.
   public void markRowsStored() {
     ledger.changedRows().forEach(this::noteStored);
     ledger.clear();
+  }
+
+  @Override
+  public @Nullable PagedForm paged() {
+    return null;
+  }
+
+  @Override
+  public boolean hasStoredRows() {
+    return true;
   }
 
   @Override

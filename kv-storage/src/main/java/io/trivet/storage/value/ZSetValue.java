@@ -1,7 +1,6 @@
 package io.trivet.storage.value;
 
-import java.util.ArrayList;
-import java.util.List;
+import io.trivet.storage.page.Cell;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -12,52 +11,34 @@ import org.jspecify.annotations.Nullable;
 /// ([#firstRank], [#endRank]); so counting, paging and removing are the same for all of them.
 /// Scores are compared as numbers: -0 equals 0, infinities are ends; NaN is refused.
 ///
-/// Expanded by a new member that is too long or one too many. Then each element is one entry, in a
-/// hash table by member and in a tree by order.
+/// Expanded by a new member that is one too many. One that is too long changes only the name of its
+/// encoding, until the set is too large for that ([EncodingLimits#keepsPacked]).
 public final class ZSetValue implements CollectionValue {
   private PackedScores packed;
-  private @Nullable Expanded expanded;
+  private boolean hadLongElement;
+  private @Nullable PagedScores paged;
 
-  /// The two structures of an expanded sorted set; they hold the same entries.
-  private record Expanded(EntryTable table, ScoreTree tree) {
-    void insert(Bytes member, double score) {
-      byte[] entry =
-          ExpandedElement.create(member.array(), 0, member.length(), ExpandedElement.SCORE_BYTES);
-      ExpandedElement.setScore(entry, score);
-      table.insert(member.hashCode(), entry);
-      tree.insert(score, entry);
-    }
-
-    void move(Bytes member, byte[] entry, double score) {
-      tree.remove(ExpandedElement.score(entry), entry);
-      ExpandedElement.setScore(entry, score);
-      tree.insert(score, entry);
-      table.changed(member.hashCode(), entry);
-    }
+  private ZSetValue(PackedScores packed, boolean hadLongElement) {
+    this.packed = packed;
+    this.hadLongElement = hadLongElement;
   }
 
-  private ZSetValue(PackedScores packed, @Nullable Expanded expanded) {
-    this.packed = packed;
-    this.expanded = expanded;
+  ZSetValue(PagedScores paged) {
+    this(new PackedScores(PackedBuffer.empty()), false);
+    this.paged = paged;
   }
 
   /// An empty packed sorted set.
   public static ZSetValue create() {
-    return new ZSetValue(new PackedScores(PackedBuffer.empty()), null);
+    return new ZSetValue(new PackedScores(PackedBuffer.empty()), false);
   }
 
   /// A sorted set over packed bytes, which it takes over.
   ///
   /// @throws CorruptValueException if the count is damaged
-  public static ZSetValue ofPacked(byte[] packed) {
-    return new ZSetValue(new PackedScores(PackedBuffer.of(packed)), null);
-  }
-
-  /// An expanded sorted set of the entries read from its rows.
-  static ZSetValue ofStoredEntries(EntryTable table) {
-    ScoreTree tree = new ScoreTree();
-    table.forEach(entry -> tree.insert(ExpandedElement.score(entry), entry));
-    return new ZSetValue(new PackedScores(PackedBuffer.empty()), new Expanded(table, tree));
+  public static ZSetValue ofPacked(Encoding encoding, byte[] packed) {
+    return new ZSetValue(
+        new PackedScores(PackedBuffer.of(packed)), encoding == Encoding.SKIPLIST_PACKED);
   }
 
   @Override
@@ -67,34 +48,38 @@ public final class ZSetValue implements CollectionValue {
 
   @Override
   public Encoding encoding() {
-    return expanded == null ? Encoding.LISTPACK : Encoding.SKIPLIST;
+    if (paged != null) {
+      return Encoding.SKIPLIST;
+    }
+    return hadLongElement ? Encoding.SKIPLIST_PACKED : Encoding.LISTPACK;
   }
 
   @Override
   public int size() {
-    return expanded == null ? packed.buffer().count() : expanded.table.size();
+    return paged == null ? packed.buffer().count() : paged.size();
   }
 
   @Override
   public boolean isPacked() {
-    return expanded == null;
+    return paged == null;
   }
 
   @Override
   public byte[] packed() {
-    if (expanded != null) {
+    if (paged != null) {
       throw new IllegalStateException("sorted set is expanded");
     }
     return packed.buffer().packed();
   }
 
+  @Override
+  public @Nullable PagedForm paged() {
+    return paged == null ? null : paged.members().form();
+  }
+
   /// The score of a member, or `absent` (NaN serves well: it is never a score).
   public double scoreOr(Bytes member, double absent) {
-    if (expanded == null) {
-      return packed.scoreOr(member, absent);
-    }
-    byte[] entry = expanded.table.find(member);
-    return entry == null ? absent : ExpandedElement.score(entry);
+    return paged == null ? packed.scoreOr(member, absent) : paged.scoreOr(member.array(), absent);
   }
 
   /// Whether this is a member.
@@ -109,68 +94,59 @@ public final class ZSetValue implements CollectionValue {
     if (Double.isNaN(score)) {
       throw new IllegalArgumentException("score is NaN");
     }
-    if (expanded == null) {
-      if (!outgrows(member, limits) || packed.contains(member)) {
-        return packed.put(member, score);
-      }
-      expanded = expand();
+    if (paged != null) {
+      return paged.put(member.array(), score);
     }
-    byte[] entry = expanded.table.find(member);
-    if (entry == null) {
-      expanded.insert(member, score);
-      return PutOutcome.ADDED;
+    boolean isLong = hadLongElement || member.length() > limits.zsetMaxListpackValue();
+    long bytes = packed.buffer().length() + (isLong ? (long) member.length() : 0);
+    boolean fits =
+        packed.buffer().count() < limits.zsetMaxListpackEntries() && limits.keepsPacked(isLong, bytes);
+    if (!fits && !packed.contains(member)) {
+      return expand(limits).put(member.array(), score);
     }
-    if (ExpandedElement.score(entry) == score) {
-      return PutOutcome.SAME;
-    }
-    expanded.move(member, entry, score);
-    return PutOutcome.CHANGED;
+    PutOutcome outcome = packed.put(member, score);
+    hadLongElement |= isLong && outcome == PutOutcome.ADDED;
+    return outcome;
   }
 
-  private boolean outgrows(Bytes member, EncodingLimits limits) {
-    return packed.buffer().count() >= limits.zsetMaxListpackEntries()
-        || member.length() > limits.zsetMaxListpackValue()
-        || packed.buffer().length() > EncodingLimits.MAX_PACKED_BYTES;
-  }
-
-  private Expanded expand() {
-    EntryTable table = new EntryTable();
-    ScoreTree tree = new ScoreTree();
+  private PagedScores expand(EncodingLimits limits) {
+    PagedScores scores = new PagedScores(PagedForm.create(ValueType.ZSET, limits.pages()));
     packed.forEach(
         0,
         packed.buffer().count(),
-        (array, from, to, score) -> {
-          byte[] entry = ExpandedElement.create(array, from, to, ExpandedElement.SCORE_BYTES);
-          ExpandedElement.setScore(entry, score);
-          table.insertNew(entry);
-          tree.insert(score, entry);
-        });
+        (array, from, to, score) -> scores.put(Bytes.copyOf(array, from, to).array(), score));
     packed = new PackedScores(PackedBuffer.empty());
-    return new Expanded(table, tree);
+    paged = scores;
+    return scores;
   }
 
   /// Removes a member and says whether it was there.
   public boolean remove(Bytes member) {
-    if (expanded == null) {
-      return packed.remove(member);
+    return paged == null ? packed.remove(member) : paged.remove(member.array());
+  }
+
+  /// Notes the cold pages that it takes to remove a member, or to tell its rank.
+  public void want(Bytes member) {
+    if (paged != null) {
+      paged.want(member.array());
     }
-    byte[] entry = expanded.table.remove(member);
-    if (entry == null) {
-      return false;
+  }
+
+  /// Notes the cold pages that it takes to give a member this score.
+  public void want(Bytes member, double score) {
+    if (paged != null) {
+      paged.want(member.array());
+      paged.want(member.array(), score);
     }
-    expanded.tree.remove(ExpandedElement.score(entry), entry);
-    return true;
   }
 
   /// The number of elements before a member, or -1 if it is not there.
   public int rank(Bytes member) {
-    if (expanded == null) {
+    if (paged == null) {
       return packed.rank(member);
     }
-    byte[] entry = expanded.table.find(member);
-    return entry == null
-        ? -1
-        : expanded.tree.rankOf(OrderPoint.behind(ExpandedElement.score(entry), entry)) - 1;
+    double score = paged.scoreOr(member.array(), Double.NaN);
+    return Double.isNaN(score) ? -1 : paged.rankOf(score, member.array(), false);
   }
 
   /// The number of elements behind a member, or -1 if it is not there.
@@ -203,7 +179,7 @@ public final class ZSetValue implements CollectionValue {
   }
 
   private int rankOf(OrderPoint point) {
-    return expanded == null ? packed.rankOf(point) : expanded.tree.rankOf(point);
+    return paged == null ? packed.rankOf(point) : point.rankIn(paged);
   }
 
   /// The number of elements with scores from `min` to `max`.
@@ -221,10 +197,10 @@ public final class ZSetValue implements CollectionValue {
   /// @throws IndexOutOfBoundsException if those are no ranks of the set
   public void forEach(int from, int to, ScoredVisitor visitor) {
     Objects.checkFromToIndex(from, to, size());
-    if (expanded == null) {
+    if (paged == null) {
       packed.forEach(from, to, visitor);
     } else {
-      expanded.tree.forEach(from, to, (entry, score) -> show(entry, score, visitor));
+      paged.forEach(from, to, false, visitor);
     }
   }
 
@@ -234,52 +210,33 @@ public final class ZSetValue implements CollectionValue {
   /// @throws IndexOutOfBoundsException if those are no ranks of the set
   public void forEachReverse(int from, int to, ScoredVisitor visitor) {
     Objects.checkFromToIndex(from, to, size());
-    if (expanded == null) {
+    if (paged == null) {
       packed.forEachReverse(from, to, visitor);
     } else {
-      expanded.tree.forEachReverse(from, to, (entry, score) -> show(entry, score, visitor));
+      paged.forEach(from, to, true, visitor);
     }
   }
 
-  private static void show(byte[] entry, double score, ScoredVisitor visitor) {
-    visitor.visit(entry, ExpandedElement.memberFrom(entry), ExpandedElement.memberTo(entry), score);
-  }
-
-  /// Shows the elements of the ranks `[from, to)` in ascending order and removes them.
-  ///
-  /// @throws IndexOutOfBoundsException if those are no ranks of the set
-  public void removeRanks(int from, int to, ScoredVisitor removed) {
-    forEach(from, to, removed);
-    if (expanded == null) {
-      packed.removeRanks(from, to);
-      return;
-    }
-    List<byte[]> entries = new ArrayList<>(to - from);
-    expanded.tree.forEach(from, to, (entry, _) -> entries.add(entry));
-    for (byte[] entry : entries) {
-      expanded.table.remove(entry);
-      expanded.tree.remove(ExpandedElement.score(entry), entry);
-    }
+  private static void show(Cell cell, ScoredVisitor visitor) {
+    visitor.visit(cell.array(), 0, cell.nameLength(), PagedScores.score(cell.number()));
   }
 
   /// Shows one element, each equally likely; none if the set is empty.
   public void random(RandomGenerator random, ScoredVisitor visitor) {
-    if (expanded == null) {
+    if (paged == null) {
       packed.sample(random, 1, visitor);
     } else if (size() > 0) {
-      byte[] entry = expanded.table.random(random);
-      show(entry, ExpandedElement.score(entry), visitor);
+      show(paged.members().random(random), visitor);
     }
   }
 
   /// Shows `picks` different elements (all, if there are no more), each set of so many equally
   /// likely.
   public void sample(RandomGenerator random, int picks, ScoredVisitor visitor) {
-    if (expanded == null) {
+    if (paged == null) {
       packed.sample(random, picks, visitor);
     } else {
-      expanded.table.sample(
-          random, picks, entry -> show(entry, ExpandedElement.score(entry), visitor));
+      paged.members().sample(random, picks, cell -> show(cell, visitor));
     }
   }
 
@@ -288,89 +245,34 @@ public final class ZSetValue implements CollectionValue {
   ///
   /// @param cursor 0 to begin, or what the call before gave
   public long scan(long cursor, int count, ScoredVisitor visitor) {
-    if (expanded == null) {
+    if (paged == null) {
       packed.forEach(0, packed.buffer().count(), visitor);
       return 0;
     }
-    return expanded.table.scan(
-        cursor, count, entry -> show(entry, ExpandedElement.score(entry), visitor));
+    return paged.members().scan(cursor, count, cell -> show(cell, visitor));
   }
 
   @Override
   public void verify() {
-    if (expanded == null) {
-      packed.verify();
-    }
+    packed.verify();
   }
 
   @Override
   public long heapBytes() {
-    return HeapBytes.object(8)
-        + (expanded == null
-            ? packed.buffer().heapBytes()
-            : expanded.table.heapBytes() + expanded.tree.heapBytes());
+    return HeapBytes.object(9)
+        + packed.buffer().heapBytes()
+        + (paged == null ? 0 : paged.members().form().heapBytes());
   }
 
   @Override
   public ZSetValue copy() {
-    if (expanded == null) {
-      return ofPacked(packed().clone());
-    }
-    EntryTable table = new EntryTable();
-    ScoreTree tree = new ScoreTree();
-    // In the order of the tree, which then fills its leaves.
-    expanded.tree.forEach(
-        0,
-        size(),
-        (entry, score) -> {
-          byte[] copied = entry.clone();
-          ExpandedElement.mark(copied, true, false);
-          table.insert(ExpandedElement.hash(copied), copied);
-          tree.insert(score, copied);
-        });
-    return new ZSetValue(new PackedScores(PackedBuffer.empty()), new Expanded(table, tree));
-  }
-
-  @Override
-  public void changedRows(RowVisitor visitor) {
-    if (expanded != null) {
-      expanded.table.changedRows(visitor);
-    }
-  }
-
-  @Override
-  public boolean takeChangedRows(long bytes, RowVisitor visitor) {
-    return expanded == null || expanded.table.takeChangedRows(bytes, visitor);
-  }
-
-  @Override
-  public void allRows(RowVisitor visitor) {
-    if (expanded != null) {
-      expanded.table.allRows(visitor);
-    }
-  }
-
-  @Override
-  public int changedRowCount() {
-    return expanded == null ? 0 : expanded.table.changedRowCount();
-  }
-
-  @Override
-  public void markRowsStored() {
-    if (expanded != null) {
-      expanded.table.markRows(true);
-    }
-  }
-
-  @Override
-  public void forgetStoredRows() {
-    if (expanded != null) {
-      expanded.table.markRows(false);
-    }
+    return paged == null
+        ? ofPacked(encoding(), packed().clone())
+        : (ZSetValue) CollectionBuilder.copyOf(paged.members().form());
   }
 
   /// Null while it is packed.
-  @Nullable EntryTable table() {
-    return expanded == null ? null : expanded.table;
+  @Nullable PagedMembers members() {
+    return paged == null ? null : paged.members();
   }
 }

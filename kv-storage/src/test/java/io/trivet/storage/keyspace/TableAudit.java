@@ -1,5 +1,7 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.PagedForm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.memory.Native;
@@ -37,7 +39,12 @@ public final class TableAudit {
     for (int slot = 0; slot < Slot.COUNT; slot++) {
       for (SlotTable table : keyspace.tables(slot)) {
         audit.check(table);
-        heapBytes += table.expanded().heapBytes();
+        for (CollectionValue value : table.expanded().all()) {
+          PagedForm form = value.paged();
+          long nativeBytes = form == null ? 0 : form.pages().nativeBytes();
+          audit.nativeBytes += nativeBytes;
+          heapBytes += value.residentBytes() - nativeBytes;
+        }
       }
     }
     assertThat(keyspace.heapBytes()).as("heap bytes").isEqualTo(heapBytes);

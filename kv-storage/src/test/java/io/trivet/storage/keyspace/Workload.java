@@ -1,5 +1,6 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.page.PageLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.frame.FrameTooLargeException;
@@ -27,7 +28,7 @@ public final class Workload {
 
   /// Limits that collections pass early.
   public static final EncodingLimits SMALL =
-      new EncodingLimits(3, 24, 3, 3, 3, 24, 3, 24, 3000, 3, 4096);
+      new EncodingLimits(3, 24, 3, 3, 3, 24, 3, 24, 3000, 3, 4096).with(96, new PageLimits(48, 3));
 
   private static final int ALL_CHANGES = 100;
 

@@ -13,7 +13,6 @@ import io.trivet.server.command.IndexRange;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.ColdPages;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.ListValue;
@@ -41,7 +40,6 @@ public final class LIndex {
       return Reply.absent();
     }
     int index = IndexRange.position(call.get(INDEX), list.size());
-    ColdPages.requireElements(txn, call.get(KEY), list, index, index + 1L);
     return Reply.bulkOrAbsent(list.get(index));
   }
 }

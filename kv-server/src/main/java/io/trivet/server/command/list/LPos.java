@@ -21,7 +21,6 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
-import io.trivet.storage.keyspace.ColdPages;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
@@ -80,10 +79,6 @@ public final class LPos {
     List<Reply> positions = new ArrayList<>();
     ListValue list = txn.view(CollectionType.LIST, call.get(KEY));
     if (list != null) {
-      int most = clamped(call.get(MAXLEN, 0));
-      long walked = most == 0 ? list.size() : most + 1L; // the walk ends on the next element
-      long from = rank > 0 ? 0 : list.size() - walked;
-      ColdPages.requireElements(txn, call.get(KEY), list, from, from + walked);
       find(list, call.get(ELEMENT), rank, call, positions);
     }
     if (call.has(COUNT)) {

@@ -14,7 +14,6 @@ import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.BulkList;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.ColdPages;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.ListValue;
@@ -45,7 +44,6 @@ public final class LRange {
       return Reply.emptyArray();
     }
     IndexRange range = IndexRange.of(call.get(START), call.get(STOP), list.size());
-    ColdPages.requireElements(txn, call.get(KEY), list, range.from(), range.to());
     BulkList elements = call.bulksFor(range.size());
     list.forEach(range.from(), range.to(), elements);
     return Reply.bulks(elements);

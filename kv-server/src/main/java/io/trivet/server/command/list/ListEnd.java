@@ -43,7 +43,7 @@ enum ListEnd {
     int size = list.value().size();
     int most = (int) Math.min(count, size);
     int from = this == LEFT ? 0 : size - most;
-    list.require(from, from + most);
+    list.requireEnd(this == LEFT, most);
     ReplySize bytes = new ReplySize();
     list.value().forEach(from, from + most, (_, start, end) -> bytes.add((long) end - start));
     return list.pop(this == LEFT, most);

@@ -122,7 +122,7 @@ public final class ListMove {
   /// keeps its expiry.
   private static @Nullable Bytes turn(ListEditor list, ListEnd from, ListEnd to) {
     int index = from == ListEnd.LEFT ? 0 : list.value().size() - 1;
-    list.require(index, index + 1);
+    list.requireEnd(index == 0, 1);
     Bytes element = list.value().get(index);
     if (element == null) {
       return null;

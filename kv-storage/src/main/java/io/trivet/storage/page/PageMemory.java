@@ -1,0 +1,51 @@
+package io.trivet.storage.page;
+
+import org.jspecify.annotations.Nullable;
+
+/// Where the leaves of one [PageSet] are allocated, and what all its nodes take.
+final class PageMemory {
+  private final PageLimits limits;
+  private @Nullable PageMeter meter;
+  private long heapBytes;
+  private long nativeBytes;
+
+  PageMemory(PageLimits limits) {
+    this.limits = limits;
+  }
+
+  PageLimits limits() {
+    return limits;
+  }
+
+  boolean isNative() {
+    return meter != null;
+  }
+
+  /// New leaves are native from now on, and the meter hears of all memory.
+  void useNative(PageMeter newMeter) {
+    meter = newMeter;
+    newMeter.addHeap(heapBytes);
+  }
+
+  void addHeap(long bytes) {
+    heapBytes += bytes;
+    if (meter != null) {
+      meter.addHeap(bytes);
+    }
+  }
+
+  void addNative(long bytes) {
+    nativeBytes += bytes;
+    if (meter != null) {
+      meter.addNative(bytes);
+    }
+  }
+
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  long nativeBytes() {
+    return nativeBytes;
+  }
+}
