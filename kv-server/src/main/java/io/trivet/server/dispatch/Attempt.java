@@ -12,6 +12,7 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.Session;
+import io.trivet.server.session.Transaction;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.KeyspaceTxn;
@@ -99,7 +100,7 @@ final class Attempt {
   Reply allOrNothing(Supplier<Reply> work) {
     int database = session.databaseIndex();
     if (mode == Mode.LONG) {
-      txn.lasting();
+      limits.beginLasting();
     }
     txn.keepUndo();
     try {
@@ -121,18 +122,38 @@ final class Attempt {
 
   /// Executes a command that a client has queued. Its error is its reply.
   ///
+  /// Statistics and monitors hear of it once, however often a cold miss restarts the transaction.
+  ///
+  /// @param index in the queue
   /// @param size of the replies so far
-  Reply executeQueued(CommandSpec spec, Request request, ReplySize size) {
+  Reply executeQueued(int index, ReplySize size) {
+    Transaction transaction = session.transaction();
+    CommandSpec spec = transaction.queued().get(index).spec();
+    Request request = transaction.queued().get(index).request();
     CommandError denied = Permissions.refusalAtExec(spec, request, session);
-    if (denied != null) {
-      return denied.reply();
-    }
     long startedNs = shared.clock().monotonicNs();
-    Reply reply = errorAsReply(spec, () -> executeWithin(size, spec, request));
+    Reply reply =
+        denied != null
+            ? denied.reply()
+            : errorAsReply(spec, () -> executeWithin(size, spec, request));
     long durationNs = shared.clock().monotonicNs() - startedNs;
     boolean isFailed = reply instanceof Reply.Failure;
-    tell(() -> shared.observer().executed(spec, session, request, durationNs, isFailed));
+    if (index >= transaction.observedCount()) {
+      tell(() -> {
+        transaction.observedCount(index + 1);
+        if (denied == null) {
+          shared.observer().executed(spec, session, request, durationNs, isFailed);
+        }
+      });
+      countError(reply);
+    }
     return reply;
+  }
+
+  /// Locks and executes a single command that has missed too many pages on the event loop. Its
+  /// error is its reply.
+  Reply executeMoved(CommandSpec spec, Request request) {
+    return errorAsReply(spec, () -> execute(spec.parse(request, session.databaseIndex())));
   }
 
   private Reply executeWithin(ReplySize size, CommandSpec spec, Request request) {
@@ -206,7 +227,7 @@ final class Attempt {
   private void letSlotsGo() {
     txn.commit();
     txn.unlock();
-    txn.lasting();
+    limits.beginLasting();
     txn.keepUndo();
   }
 

@@ -9,6 +9,7 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.BlockedCall;
 import io.trivet.server.session.Session;
+import io.trivet.storage.Invariant;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.NoRoomException;
@@ -240,6 +241,7 @@ final class Blocking {
     }
     txn.serveOthers();
     txn.useDatabase(blocked.databaseIndex());
+    int changedBytes = txn.changedBytes();
     try {
       for (Bytes key : blocked.keys()) {
         txn.requireResident(key);
@@ -256,6 +258,12 @@ final class Blocking {
     } catch (NoRoomException need) {
       return Reply.error(Failure.reason(need));
     } catch (ColdMissException _) {
+      // No undo separates its changes from those of the transaction, so half of it must not commit.
+      Invariant.check(
+          txn.changedBytes() == changedBytes,
+          "a blocked command missed a page after a change",
+          changedBytes,
+          txn.changedBytes());
       blocked.waiter().retry(blocked);
       return null;
     }

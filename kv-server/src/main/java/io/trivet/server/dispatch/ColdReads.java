@@ -17,9 +17,21 @@ final class ColdReads {
   /// A key that was read may be missed once more by chance, but not this often.
   private static final int MOST_RETURNS = 16;
 
+  /// A command on single elements misses once for each level of the trees that it descends. One
+  /// that misses pages more often is a walk, or a transaction, which each miss makes start again.
+  private static final int MOST_PAGE_MISSES = 16;
+
+  /// A walk may pin so many bytes, or a few large elements.
+  private static final long MOST_PASSING_BYTES = 2 << 20;
+
+  private static final int FEW_PAGES = 8;
+
   private final Residence residence;
   private final Set<ColdKey> reads = new HashSet<>();
   private int returns;
+  private int pageMisses;
+  private long pages;
+  private long passingBytes;
 
   ColdReads(Residence residence) {
     this.residence = residence;
@@ -33,7 +45,14 @@ final class ColdReads {
     boolean isNew = Collections.disjoint(reads, missed);
     if (isNew && miss.beginsStep()) {
       end();
+      pageMisses = 0;
+      pages = 0;
+      passingBytes = 0;
     }
+    long missedPages = missed.stream().mapToLong(key -> key.blocks().size()).sum();
+    pageMisses += missedPages > 0 ? 1 : 0;
+    pages += missedPages;
+    passingBytes += miss.passingBytes();
     for (ColdKey read : missed) {
       if (reads.add(read)) {
         residence.keep(read);
@@ -42,7 +61,20 @@ final class ColdReads {
     return isNew || ++returns < MOST_RETURNS;
   }
 
-  /// The command has run, or will not: what was read may leave memory.
+  /// How many of the misses were of pages.
+  int pageMisses() {
+    return pageMisses;
+  }
+
+  /// Whether the command had better read its pages itself, in a lasting transaction.
+  ///
+  /// @param patience the factor by which the usual limits are raised
+  boolean isLong(int patience) {
+    return pageMisses > patience * MOST_PAGE_MISSES
+        || (pages > FEW_PAGES && passingBytes > patience * MOST_PASSING_BYTES);
+  }
+
+  /// The command has run, or will not, or reads for itself: what was read may leave memory.
   void end() {
     reads.forEach(residence::release);
     reads.clear();

@@ -3,6 +3,7 @@ package io.trivet.server.dispatch;
 import io.trivet.server.reply.CommandError;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.Draws;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.keyspace.Residence;
 import java.io.IOException;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// Threads: the event loop's.
 final class ColdWaits {
 
+  /// While the turn of the long run is taken, a request may miss so many times as much on the loop.
+  private static final int PATIENCE_WITHOUT_TURN = 4;
+
   /// The request of one client.
   private static final class Wait {
     private final ColdReads reads;
@@ -27,6 +31,9 @@ final class ColdWaits {
     private long heldBytes;
     private boolean isPending;
     private boolean foundNoRoom;
+    private boolean needsWorker;
+    private boolean hasMissed;
+    private long seed;
     private @Nullable IOException failure;
 
     Wait(ColdReads reads) {
@@ -38,19 +45,43 @@ final class ColdWaits {
   private final Residence residence;
   private final ReadAhead readAhead;
   private final IdentityHashMap<Client, Wait> waits = new IdentityHashMap<>();
+  private final Draws draws;
+  private long lastSeed;
 
-  ColdWaits(ColdLoader loader, MemoryRoom room, Residence residence) {
+  /// @param draws those of the event loop's transaction
+  ColdWaits(ColdLoader loader, MemoryRoom room, Residence residence, Draws draws) {
+    this.draws = draws;
+    this.lastSeed = draws.nextLong();
     this.readAhead = new ReadAhead(room, residence);
     this.loader = loader;
     this.residence = residence;
   }
 
-  /// Loads keys, after which the client is resumed.
+  /// The client's request is about to be attempted. After a miss it draws the same numbers again.
+  void seedDraws(Client client) {
+    Wait wait = waits.isEmpty() ? null : waits.get(client);
+    draws.seed(wait != null && wait.hasMissed ? wait.seed : ++lastSeed);
+  }
+
+  /// Loads keys, after which the client is resumed; or resumes it at once if it [#needsWorker].
   ///
+  /// @param mayMove whether a worker can execute the request
   /// @return false if they were loaded too often already: nothing follows
-  boolean load(Client client, ColdMissException miss) {
-    if (!waitOf(client).reads.add(miss)) {
+  boolean load(Client client, ColdMissException miss, boolean mayMove) {
+    Wait wait = waitOf(client);
+    wait.hasMissed = true;
+    wait.seed = draws.seed();
+    if (!wait.reads.add(miss)) {
       return false;
+    }
+    boolean isTurnTaken = client.session().server().scripts().longRun().isTaken();
+    if (mayMove
+        && !wait.needsWorker
+        && wait.reads.isLong(isTurnTaken ? PATIENCE_WITHOUT_TURN : 1)) {
+      wait.needsWorker = true;
+      wait.reads.end();
+      resumption(client).done(null);
+      return true;
     }
     List<ColdKey> keys = new ArrayList<>(miss.keys());
     keys.addAll(readAhead.guess(client));
@@ -58,10 +89,16 @@ final class ColdWaits {
     return true;
   }
 
-  /// How often the request that the client gives now has waited.
+  /// How often the request that the client gives now has waited for keys or for memory.
   int count(Client client) {
     Wait wait = waits.isEmpty() ? null : waits.get(client);
-    return wait == null ? 0 : wait.count;
+    return wait == null ? 0 : wait.count - wait.reads.pageMisses();
+  }
+
+  /// Whether the request that the client gives now misses too many pages for an event loop.
+  boolean needsWorker(Client client) {
+    Wait wait = waits.isEmpty() ? null : waits.get(client);
+    return wait != null && wait.needsWorker;
   }
 
   /// For how much room the client's request waits. What a transaction holds is known only as far as
@@ -127,7 +164,7 @@ final class ColdWaits {
     wait.isPending = false;
     wait.failure = failure;
     client.resume();
-    if (waits.get(client) == wait && !wait.isPending) {
+    if (waits.get(client) == wait && !wait.isPending && !wait.needsWorker) {
       end(client); // refused, or it waits for something else now
     }
   }

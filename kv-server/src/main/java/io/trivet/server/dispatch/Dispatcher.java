@@ -74,7 +74,8 @@ public final class Dispatcher implements AutoCloseable {
     Residence residence = new Residence(txn.keyspace());
     this.time = new BatchClock(shared.clock());
     this.refusals = new Refusals(shared);
-    this.coldWaits = new ColdWaits(shared.coldLoader(), shared.memoryRoom(), residence);
+    this.coldWaits =
+        new ColdWaits(shared.coldLoader(), shared.memoryRoom(), residence, txn.random());
     this.backpressure = new Backpressure(shared, coldWaits);
     this.errands = new Errands(shared);
     this.blocking = new Blocking(shared, this);
@@ -83,7 +84,7 @@ public final class Dispatcher implements AutoCloseable {
     this.keysAhead = new KeysAhead(prefetcher::add, prefetcher::addElement);
     this.keyed = new KeyedExecution(shared, txn, time, blocking, exec, errands);
     this.retries = new Retries(shared, txn, time, blocking, keyed, residence);
-    this.offload = new Offload(shared, exec, refusals);
+    this.offload = new Offload(shared, exec, refusals, txn.random());
     this.scripting = new Scripting(shared, txn, exec, offload, coldWaits);
     txn.impatient();
   }
@@ -248,6 +249,7 @@ public final class Dispatcher implements AutoCloseable {
 
   private RequestState execute(Client client, CommandSpec spec, Request request) {
     Session session = client.session();
+    coldWaits.seedDraws(client);
     RequestState outcome;
     try {
       outcome = run(client, spec, request);
@@ -284,7 +286,7 @@ public final class Dispatcher implements AutoCloseable {
   }
 
   private RequestState load(Client client, CommandSpec spec, ColdMissException miss) {
-    if (coldWaits.load(client, miss)) {
+    if (coldWaits.load(client, miss, mayMoveToWorker(spec))) {
       return RequestState.AGAIN;
     }
     refusals.refuse(client.session(), spec, new CommandError(ErrorText.COLD_KEYS_DO_NOT_STAY));
@@ -324,15 +326,17 @@ public final class Dispatcher implements AutoCloseable {
     }
   }
 
-  private static boolean isScript(CommandSpec spec) {
-    return spec.handler() instanceof ScriptHandler;
+  /// Whether a command on keys may be executed in the turn of the long run.
+  private static boolean mayMoveToWorker(CommandSpec spec) {
+    return (spec.handler() instanceof KeyspaceHandler && !(spec.handler() instanceof ErrandHandler))
+        || spec.handler() instanceof ScriptHandler
+        || spec.handler() == FlowHandler.EXEC;
   }
 
   /// Whether a command that waits is executed elsewhere, from where it is told how long it took.
   private static boolean isOffloaded(CommandSpec spec) {
     return spec.handler() instanceof WholeKeyspaceHandler
-        || isScript(spec)
-        || spec.handler() == FlowHandler.EXEC
+        || mayMoveToWorker(spec)
         || (spec.handler() instanceof DeferredHandler deferred && deferred.works());
   }
 
@@ -347,6 +351,8 @@ public final class Dispatcher implements AutoCloseable {
     }
     return switch (spec.handler()) {
       case ErrandHandler handler -> keyed.errand(client, parse(client, spec, request), handler);
+      case KeyspaceHandler _ when coldWaits.needsWorker(client) ->
+          runScripts(client, spec, request);
       case KeyspaceHandler handler -> keyed.run(client, parse(client, spec, request), handler);
       case BlockingHandler handler -> {
         Call call = parse(client, spec, request);
@@ -490,6 +496,7 @@ public final class Dispatcher implements AutoCloseable {
       session.outbox().keepNextReply(); // after INDOUBT the client would not know its database
     }
     if (QueueExecution.queues(transaction, ScriptHandler.class)
+        || coldWaits.needsWorker(client)
         || scripting.mustReadDiskItself(session, time.nowMs())) {
       return runScripts(client, call.spec(), call.request());
     }

@@ -1,5 +1,6 @@
 package io.trivet.server.dispatch;
 
+import java.util.Objects;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -30,6 +31,7 @@ final class Failure {
       case NoRoomException need -> Reply.error(reason(need));
       case StringTooLargeException _ -> Reply.error(ErrorText.REPLY_TOO_LARGE);
       case FrameTooLargeException _ -> Reply.error(ErrorText.CHANGE_TOO_LARGE);
+      case TakeBackException given when given.answer() != null -> Objects.requireNonNull(given.answer()).reply();
       case UncheckedIOException failed -> coldRead(failed).reply();
       default -> {
         LOG.error("command failed command={}", command, e);

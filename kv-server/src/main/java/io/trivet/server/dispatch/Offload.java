@@ -4,37 +4,73 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
+import io.trivet.server.command.KeyspaceHandler;
 import io.trivet.server.command.WholeKeyspaceHandler;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
+import io.trivet.server.script.LongRun;
 import io.trivet.server.session.BlockedCall;
 import io.trivet.server.session.Session;
-import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.Draws;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.keyspace.ReadOnlyException;
 import io.trivet.storage.keyspace.Residence;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Hands commands over the whole keyspace, and long scripts, to a worker; the connection waits
 /// meanwhile.
 ///
-/// A command that writes holds all slots while it runs; one that reads locks as it walks.
+/// A command that writes holds all slots while it runs; one that reads locks as it walks. One that
+/// misses many pages is attempted as the lasting transaction, which reads them itself.
 ///
 /// Threads: called on the event loop; the rest runs on a worker, which may wait for the disk.
 final class Offload {
 
+  /// So often a lasting transaction begins anew because memory had no room for a key at once.
+  static final int MOST_LONG_ATTEMPTS = 16;
+
+  /// So often a command that was moved here waits for room for its result.
+  private static final int MOST_ROOM_WAITS = 3;
+
+  /// The pages that it reads take some of that room: a share of it, and about so much.
+  private static final long PASSING_BYTES = 512 << 10;
+
+  private static final long TURN_WAIT_MS = 5_000;
+
+  /// A request on its way through a worker.
+  ///
+  /// @param seed of its [Draws], the same in each attempt
+  private record Job(
+      Client client,
+      CommandSpec spec,
+      int database,
+      long seed,
+      Function<KeyspaceTxn, Reply> work,
+      boolean hasTurn) {
+
+    boolean needsTurn(ColdReads reads) {
+      return !hasTurn && reads.isLong(1);
+    }
+  }
+
   private final Shared shared;
   private final QueueExecution exec;
   private final Refusals refusals;
+  private final Draws draws;
 
-  Offload(Shared shared, QueueExecution exec, Refusals refusals) {
+  /// @param draws those of the event loop's transaction
+  Offload(Shared shared, QueueExecution exec, Refusals refusals, Draws draws) {
+    this.draws = draws;
     this.shared = shared;
     this.exec = exec;
     this.refusals = refusals;
@@ -56,7 +92,7 @@ final class Offload {
           session.executes(spec, txn);
           return handler.executeAtOnce(call, session, txn);
         },
-        () -> {});
+        false);
   }
 
   RequestState exec(Client client, CommandSpec spec, Request request) {
@@ -68,21 +104,23 @@ final class Offload {
           txn.lockAll();
           return exec.execute(client.session(), txn);
         },
-        () -> {});
+        false);
   }
 
   /// Has a worker answer a request.
   ///
   /// @param request owns its words
   /// @param work takes its locks itself, and is done again after a [ColdMissException]
-  /// @param whenUnlocked runs on the worker when the work is over
+  /// @param hasTurn whether the caller has taken the turn of the [LongRun], which ends with the
+  ///   work
   RequestState submit(
       Client client,
       CommandSpec spec,
       Request request,
       Function<KeyspaceTxn, Reply> work,
-      Runnable whenUnlocked) {
-    int database = client.session().databaseIndex();
+      boolean hasTurn) {
+    Job job = new Job(client, spec, client.session().databaseIndex(), draws.seed(), work, hasTurn);
+    LongRun turn = longRun(client);
     if (spec.handler() == FlowHandler.EXEC) {
       client.session().transaction().lend();
     }
@@ -90,8 +128,10 @@ final class Offload {
         .workers()
         .submit(txn -> {
           long startedNs = shared.clock().monotonicNs();
-          Reply reply = execute(txn, spec, database, work);
-          whenUnlocked.run();
+          Reply reply = execute(txn, job);
+          if (hasTurn) {
+            turn.end();
+          }
           long sequence = txn.observedSequence();
           long durationNs = shared.clock().monotonicNs() - startedNs;
           boolean isFailed = reply == null || reply instanceof Reply.Failure;
@@ -116,59 +156,99 @@ final class Offload {
   }
 
   /// Returns null if it would write, and the node may not any more.
-  private @Nullable Reply execute(
-      KeyspaceTxn txn, CommandSpec spec, int database, Function<KeyspaceTxn, Reply> work) {
+  private @Nullable Reply execute(KeyspaceTxn txn, Job job) {
     ColdReads reads = new ColdReads(new Residence(txn.keyspace()));
     try {
-      return execute(txn, spec, database, work, reads);
+      return execute(txn, job, reads);
     } finally {
       reads.end();
     }
   }
 
-  private @Nullable Reply execute(
-      KeyspaceTxn txn,
-      CommandSpec spec,
-      int database,
-      Function<KeyspaceTxn, Reply> work,
-      ColdReads reads) {
-    while (true) {
-      shared.begin(txn, database, shared.clock().wallMs());
-      ColdMissException missed;
+  private @Nullable Reply execute(KeyspaceTxn txn, Job job, ColdReads reads) {
+    int longAttempts = 0;
+    int roomWaits = 0;
+    IOException failure = null;
+    while (failure == null) {
+      boolean takesTurn = job.needsTurn(reads);
       try {
-        return work.apply(txn);
+        return takesTurn ? attemptInTurn(txn, job) : attempt(txn, job, false);
       } catch (ColdMissException miss) {
-        txn.breakOff(miss);
-        missed = miss;
-      } catch (ReadOnlyException _) {
-        return null;
-      } catch (RuntimeException e) {
-        txn.breakOff(e);
-        return Failure.reply(e, spec.name());
-      } catch (Error e) {
-        txn.breakOff(e);
-        throw e;
-      } finally {
-        boolean mayFeed = spec.mayWrite() || spec.handler() == FlowHandler.EXEC;
-        Collection<BlockedCall> waiting = mayFeed ? exec.blocking().concernedBy(txn) : List.of();
-        txn.commit();
-        txn.unlock();
-        waiting.forEach(call -> call.waiter().retry(call));
+        longAttempts = takesTurn && !miss.beginsStep() ? longAttempts + 1 : 0;
+        if (longAttempts == MOST_LONG_ATTEMPTS) {
+          return Reply.error(ErrorText.OUT_OF_MEMORY);
+        }
+        if (!reads.add(miss)) {
+          return Reply.error(ErrorText.COLD_KEYS_DO_NOT_STAY);
+        }
+        if (!takesTurn && job.needsTurn(reads)) {
+          reads.end();
+        } else {
+          failure = await(done -> shared.coldLoader().load(miss.keys(), done));
+        }
+      } catch (NoRoomException need) {
+        boolean isMoved = job.spec.handler() instanceof KeyspaceHandler;
+        if (!isMoved || need.isCollectionFull() || roomWaits++ == MOST_ROOM_WAITS) {
+          return Failure.reply(need, job.spec.name());
+        }
+        long bytes = need.bytes() + roomWaits * (need.bytes() / 4 + PASSING_BYTES);
+        failure = await(done -> shared.memoryRoom().await(bytes, need.isCollection(), done));
       }
-      if (!reads.add(missed)) {
-        return Reply.error(ErrorText.COLD_KEYS_DO_NOT_STAY);
+    }
+    return Failure.coldRead(failure).reply();
+  }
+
+  /// The wait for the turn has an end, because who has it may be waiting for this worker.
+  private @Nullable Reply attemptInTurn(KeyspaceTxn txn, Job job) {
+    LongRun turn = longRun(job.client);
+    if (!turn.tryBegin()) {
+      CompletableFuture<Boolean> ended = new CompletableFuture<>();
+      turn.await(job.client.loop(), () -> ended.complete(true));
+      var _ = ended.completeOnTimeout(false, TURN_WAIT_MS, TimeUnit.MILLISECONDS).join();
+      if (!turn.tryBegin()) {
+        return Reply.error(ErrorText.BUSY, "SCRIPT");
       }
-      IOException failure = load(missed.keys());
-      if (failure != null) {
-        return Failure.coldRead(failure).reply();
-      }
+    }
+    try {
+      return attempt(txn, job, true);
+    } finally {
+      turn.end();
     }
   }
 
-  /// Waits until the keys are loaded; returns why they cannot be, or null.
-  private @Nullable IOException load(List<ColdKey> keys) {
-    CompletableFuture<@Nullable IOException> loaded = new CompletableFuture<>();
-    shared.coldLoader().load(keys, loaded::complete);
-    return loaded.join();
+  private @Nullable Reply attempt(KeyspaceTxn txn, Job job, boolean isLasting) {
+    shared.begin(txn, job.database, shared.clock().wallMs());
+    txn.random().seed(job.seed);
+    try {
+      if (isLasting) {
+        new ScriptLimits(shared, job.client.session(), txn, false).beginLasting();
+      }
+      return job.work.apply(txn);
+    } catch (ColdMissException | NoRoomException | Error e) {
+      txn.breakOff(e);
+      throw e;
+    } catch (ReadOnlyException _) {
+      return null;
+    } catch (RuntimeException e) {
+      txn.breakOff(e);
+      return Failure.reply(e, job.spec.name());
+    } finally {
+      boolean mayFeed = job.spec.mayWrite() || job.spec.handler() == FlowHandler.EXEC;
+      Collection<BlockedCall> waiting = mayFeed ? exec.blocking().concernedBy(txn) : List.of();
+      txn.commit();
+      txn.unlock();
+      waiting.forEach(call -> call.waiter().retry(call));
+    }
+  }
+
+  private static LongRun longRun(Client client) {
+    return client.session().server().scripts().longRun();
+  }
+
+  /// Starts a load or a wait for memory, and waits for its end; returns why it failed, or null.
+  private static @Nullable IOException await(Consumer<ColdLoader.Completion> start) {
+    CompletableFuture<@Nullable IOException> end = new CompletableFuture<>();
+    start.accept(end::complete);
+    return end.join();
   }
 }

@@ -16,6 +16,7 @@ import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.Libraries;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.value.Bytes;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -100,8 +101,8 @@ final class QueueExecution {
   /// Executes the queue; the slots are locked. If its changes do not fit into a frame, or one of
   /// them not into memory, all of them are taken back, and nothing is published.
   ///
-  /// @throws ColdMissException if a command needs blocks of a stream, or keys that its words do not
-  ///   name, and they must be loaded first; all has been taken back
+  /// @throws ColdMissException if a command needs cold pages, or keys that its words do not name,
+  ///   and they must be loaded first; all has been taken back
   Reply execute(Attempt attempt) {
     Session session = attempt.session();
     KeyspaceTxn txn = attempt.txn();
@@ -126,6 +127,9 @@ final class QueueExecution {
       attempt.takeBack(database);
       return aborted(
           e instanceof NoRoomException need ? Failure.reason(need) : ErrorText.CHANGE_TOO_LARGE);
+    } catch (UncheckedIOException | TakeBackException e) {
+      attempt.takeBack(database); // a lasting transaction reads pages in the middle of a command
+      throw e;
     }
   }
 
@@ -139,10 +143,10 @@ final class QueueExecution {
     List<Reply> replies = new ArrayList<>(queue.size());
     ReplySize size = new ReplySize();
     boolean mayBeginAnew = true;
-    for (Transaction.Queued queued : queue) {
-      mayBeginAnew &= isRepeatable(queued.spec());
+    for (int i = 0; i < queue.size(); i++) {
+      mayBeginAnew &= isRepeatable(queue.get(i).spec());
       try {
-        replies.add(attempt.executeQueued(queued.spec(), queued.request(), size));
+        replies.add(attempt.executeQueued(i, size));
       } catch (ColdMissException miss) {
         attempt.takeBack(database);
         if (mayBeginAnew || attempt.mode() != Attempt.Mode.DECLARED) {
@@ -150,7 +154,6 @@ final class QueueExecution {
         }
         return aborted(ErrorText.COLD_KEY_IN_TRANSACTION);
       }
-      attempt.countError(replies.getLast());
     }
     return Reply.array(replies);
   }

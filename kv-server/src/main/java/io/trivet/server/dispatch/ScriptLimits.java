@@ -6,6 +6,7 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.Session;
 import io.trivet.server.view.ServingState;
+import io.trivet.storage.keyspace.ColdPages;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import java.util.concurrent.TimeUnit;
 
@@ -62,6 +63,19 @@ final class ScriptLimits {
       throw TakeBackException.forGood(ErrorText.SCRIPT_IN_THE_WAY);
     }
     return nowNs;
+  }
+
+  /// Makes the transaction lasting. It gives up between two reads of pages when it is in the way.
+  void beginLasting() {
+    long beganNs = shared.clock().monotonicNs();
+    txn.lasting();
+    ColdPages.checkBeforeReads(
+        txn,
+        () -> {
+          if (shared.clock().monotonicNs() - beganNs > GRACE_NS && isInTheWay()) {
+            throw TakeBackException.forGood(ErrorText.LONG_READ_IN_THE_WAY);
+          }
+        });
   }
 
   private boolean isInTheWay() {

@@ -23,16 +23,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /// Finds the place for a transaction with scripts: it is attempted on the event loop, and where it
-/// cannot end there it is taken back and done on a worker (ADR 0019).
+/// cannot end there it is taken back and done on a worker (ADR 0019). So is any command or EXEC
+/// that misses many pages.
 ///
 /// Threads: the event loop's; a long attempt is made on a worker.
 final class Scripting {
 
   /// So often it begins anew after it has waited for keys or for memory; then a worker takes it.
   private static final int MOST_WAITS = 3;
-
-  /// So often a worker begins anew because memory had no room for a key at once.
-  private static final int MOST_LONG_ATTEMPTS = 16;
 
   private final Shared shared;
   private final KeyspaceTxn txn;
@@ -51,7 +49,8 @@ final class Scripting {
     this.coldWaits = coldWaits;
   }
 
-  /// Executes a command of scripts, or an EXEC that has one in its queue or [#mustReadDiskItself].
+  /// Executes a command of scripts, an EXEC that has one in its queue or [#mustReadDiskItself], or
+  /// a request that [ColdWaits#needsWorker].
   ///
   /// @throws SlotTakenException if it needs the slots or the turn that a long run has
   RequestState run(Client client, CommandSpec spec, Request request, long nowMs) {
@@ -60,6 +59,7 @@ final class Scripting {
         spec.handler() != FlowHandler.EXEC || isRepeatable(session.transaction());
     boolean foundNoRoom = coldWaits.foundNoRoom(client);
     if (isRepeatable
+        && !coldWaits.needsWorker(client)
         && coldWaits.count(client) <= MOST_WAITS
         && isDoneHere(session, spec, request, nowMs, foundNoRoom)) {
       return RequestState.DONE;
@@ -70,7 +70,12 @@ final class Scripting {
       throw new SlotTakenException();
     }
     writtenBytes += Integer.MAX_VALUE; // nobody knows
-    AtomicInteger attemptsLeft = new AtomicInteger(isRepeatable ? MOST_LONG_ATTEMPTS : 1);
+    // What has been restarted on the loop misses only before a command that cannot be repeated.
+    boolean mayRestart =
+        isRepeatable
+            || (coldWaits.needsWorker(client)
+                && !hasAfterUnrepeatable(session.transaction(), CommandSpec::hasKeys));
+    AtomicInteger attemptsLeft = new AtomicInteger(mayRestart ? Offload.MOST_LONG_ATTEMPTS : 1);
     return offload.submit(
         client,
         spec,
@@ -81,7 +86,7 @@ final class Scripting {
                 spec,
                 own,
                 attemptsLeft),
-        turn::end);
+        true);
   }
 
   /// Whether the session's transaction may need a cold page, or a key that SORT finds by a pattern,
@@ -225,6 +230,9 @@ final class Scripting {
   private Reply execute(Attempt attempt, CommandSpec spec, Request request) {
     if (spec.handler() instanceof ScriptHandler handler) {
       return attempt.executeAlone(spec, handler, request);
+    }
+    if (spec.handler() != FlowHandler.EXEC) {
+      return attempt.executeMoved(spec, request);
     }
     QueueExecution.lock(attempt.session().transaction(), attempt.txn());
     return exec.execute(attempt);

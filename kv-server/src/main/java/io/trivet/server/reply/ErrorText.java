@@ -67,6 +67,9 @@ public enum ErrorText {
   COLD_KEY_IN_TRANSACTION(
       "ERR the transaction came to need a key that is on disk, and cannot be restarted: move"
           + " commands such as PING and CLIENT to its end"),
+  LONG_READ_IN_THE_WAY(
+      "ERR the command was rolled back: it read from disk too long for a standby, or while the"
+          + " server changed its role or stopped; retry it on the primary"),
   CHANGE_TOO_LARGE(
       "ERR changes exceed what one command or transaction may make (1 GiB): nothing was changed"),
   REPLY_TOO_LARGE(

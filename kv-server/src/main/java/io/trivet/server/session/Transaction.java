@@ -52,6 +52,7 @@ public final class Transaction {
   private volatile long watchedBytes;
   private volatile int watchedCount;
   private int lastSlot = KeySlot.NONE;
+  private int observedCount;
 
   /// MULTI has been given.
   public boolean isOpen() {
@@ -84,6 +85,16 @@ public final class Transaction {
 
   public List<Queued> queued() {
     return queued;
+  }
+
+  /// How many of the queued commands statistics and monitors have heard of, in any attempt of EXEC.
+  public int observedCount() {
+    return observedCount;
+  }
+
+  /// Changes [#observedCount()].
+  public void observedCount(int count) {
+    observedCount = count;
   }
 
   /// How many commands are queued; for any thread.
@@ -227,6 +238,7 @@ public final class Transaction {
     queuedBytes = 0;
     queuedCount = 0;
     queuedWords = 0;
+    observedCount = 0;
     isOpen = false;
     isBroken = false;
   }

@@ -146,9 +146,12 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
   /// With a room of its own: another reader may have its turn there, and wait for this slot.
   @Override
   public boolean loadHeld(ColdKey key) {
+    long overdraftBytes = key.blocks().isEmpty() ? 0 : PrefetchRoom.PAGE_OVERDRAFT_BYTES;
     try {
       return loadIfRoom(
-          key, new StoredEntries(store, new Residence(keyspace), new PrefetchRoom(keyspace)));
+          key,
+          new StoredEntries(
+              store, new Residence(keyspace), new PrefetchRoom(keyspace, overdraftBytes)));
     } catch (StoreException e) {
       throw new UncheckedIOException(e);
     }

@@ -5,14 +5,15 @@ import java.util.List;
 
 /// Keys are neither in memory nor known to be absent: the checkpoint store must be asked.
 ///
-/// Thrown before the transaction changed anything. The owner rolls the transaction back, loads the
-/// keys without blocking the event loop, and executes the command anew.
+/// Thrown before the transaction changed anything, or where it keeps an undo. The owner rolls it
+/// back, loads the keys without blocking the event loop, and executes the command anew.
 public final class ColdMissException extends RuntimeException {
 
   private static final long serialVersionUID = 1;
 
   private final transient List<ColdKey> keys;
   private final boolean beginsStep;
+  private final long passingBytes;
 
   ColdMissException(ColdKey key) {
     this(List.of(key));
@@ -20,23 +21,35 @@ public final class ColdMissException extends RuntimeException {
 
   /// Misses of these keys, at least one.
   public ColdMissException(List<ColdKey> keys) {
-    this(keys, false);
+    this(keys, false, 0);
   }
 
-  private ColdMissException(List<ColdKey> keys, boolean beginsStep) {
+  /// Misses of pages that have so many [#passingBytes].
+  ColdMissException(List<ColdKey> keys, long passingBytes) {
+    this(keys, false, passingBytes);
+  }
+
+  private ColdMissException(List<ColdKey> keys, boolean beginsStep, long passingBytes) {
     super("keys are not in memory", null, false, false);
     this.keys = List.copyOf(keys);
     this.beginsStep = beginsStep;
+    this.passingBytes = passingBytes;
   }
 
   /// The same miss by a walk that goes on where it is: what it missed before is done with.
   public ColdMissException ofNextStep() {
-    return new ColdMissException(keys, true);
+    return new ColdMissException(keys, true, passingBytes);
   }
 
   /// Whether keys that were missed before are not needed any more.
   public boolean beginsStep() {
     return beginsStep;
+  }
+
+  /// The bytes of the missed pages that need not be in memory together: a lasting transaction could
+  /// read them one after another, and evict them again.
+  public long passingBytes() {
+    return passingBytes;
   }
 
   /// Both misses in one.

@@ -27,6 +27,7 @@ final class EntryLookup {
   private int expectedSlot;
   private long expectedKey;
   private int expectedLength = NO_KEY;
+  private @Nullable Runnable pageReadCheck;
 
   EntryLookup(KeyspaceTxn txn, EntrySet entries, KeyArena keys, EntryChanges changes) {
     this.txn = txn;
@@ -45,6 +46,19 @@ final class EntryLookup {
 
   void forget() {
     expectedLength = NO_KEY;
+    pageReadCheck = null;
+  }
+
+  /// Sets what [#checkPageRead] runs, until [#forget].
+  void pageReadCheck(Runnable check) {
+    pageReadCheck = check;
+  }
+
+  /// The transaction is about to read pages itself.
+  void checkPageRead() {
+    if (pageReadCheck != null) {
+      pageReadCheck.run();
+    }
   }
 
   /// The entry of a key in the database of the transaction.

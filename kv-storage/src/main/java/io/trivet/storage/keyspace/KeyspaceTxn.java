@@ -12,7 +12,6 @@ import io.trivet.storage.value.ValueType;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// Locked access to the keyspace that records what it changes.
@@ -53,6 +52,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   private final KeyArena keys = new KeyArena();
   private final EntryLookup lookup;
   private final SplittableRandom random = new SplittableRandom();
+  private final Draws draws = new Draws(random.nextLong());
   private int database;
   private long nowMs;
   private long observedSequence;
@@ -133,8 +133,8 @@ public final class KeyspaceTxn implements AutoCloseable {
   }
 
   /// Randomness for commands that choose: what was chosen is logged, never the choice.
-  public RandomGenerator random() {
-    return random;
+  public Draws random() {
+    return draws;
   }
 
   public Keyspace keyspace() {
@@ -239,9 +239,9 @@ public final class KeyspaceTxn implements AutoCloseable {
 
   /// An exception has broken off what this transaction was for; its commit follows as always.
   ///
-  /// Where the frame or memory has no room, or a page is cold, all is taken back that an undo was kept
-  /// for. If half of
-  /// the changes remain, the log fails, which ends the process: it cannot tell of them (I15, I19).
+  /// Where the frame or memory has no room, or a page is cold, all is taken back that an undo was
+  /// kept for. If half of the changes remain, the log fails, which ends the process: it cannot tell
+  /// of them (I15, I19).
   public void breakOff(Throwable cause) {
     boolean lacksRoom = cause instanceof FrameTooLargeException || cause instanceof NoRoomException;
     if (lacksRoom || (cause instanceof ColdMissException && frame.ownBytes() > 0)) {

@@ -1,9 +1,9 @@
 package io.trivet.storage.value;
 
-import java.util.Arrays;
 import io.trivet.storage.page.Cell;
 import io.trivet.storage.page.PageTree;
 import io.trivet.storage.page.Position;
+import java.util.Arrays;
 
 /// The two trees of an expanded sorted set: the score of each member, and the members by score.
 ///
@@ -40,7 +40,9 @@ final class PagedScores {
   }
 
   private static double orderedScore(Cell cell) {
-    return cell.number() == NEGATIVE_ZERO ? -0.0 : Double.longBitsToDouble(flipNegative(cell.key()));
+    return cell.number() == NEGATIVE_ZERO
+        ? -0.0
+        : Double.longBitsToDouble(flipNegative(cell.key()));
   }
 
   PagedMembers members() {
@@ -67,6 +69,11 @@ final class PagedScores {
   /// Notes the cold page on which a member belongs with this score.
   void want(byte[] member, double score) {
     order.want(key(score), member);
+  }
+
+  /// Notes the cold pages with the ranks `[from, to)`; returns whether there are none.
+  boolean wantRanks(int from, int to) {
+    return order.want(from, to);
   }
 
   PutOutcome put(byte[] member, double score) {

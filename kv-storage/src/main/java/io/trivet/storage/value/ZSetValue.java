@@ -100,7 +100,8 @@ public final class ZSetValue implements CollectionValue {
     boolean isLong = hadLongElement || member.length() > limits.zsetMaxListpackValue();
     long bytes = packed.buffer().length() + (isLong ? (long) member.length() : 0);
     boolean fits =
-        packed.buffer().count() < limits.zsetMaxListpackEntries() && limits.keepsPacked(isLong, bytes);
+        packed.buffer().count() < limits.zsetMaxListpackEntries()
+            && limits.keepsPacked(isLong, bytes);
     if (!fits && !packed.contains(member)) {
       return expand(limits).put(member.array(), score);
     }
@@ -137,6 +138,13 @@ public final class ZSetValue implements CollectionValue {
     if (paged != null) {
       paged.want(member.array());
       paged.want(member.array(), score);
+    }
+  }
+
+  /// Notes the cold pages that it takes to remove the elements of the ranks `[from, to)`.
+  public void wantRanks(int from, int to) {
+    if (paged != null && paged.wantRanks(from, to)) {
+      forEach(from, to, (array, start, end, _) -> want(Bytes.copyOf(array, start, end)));
     }
   }
 

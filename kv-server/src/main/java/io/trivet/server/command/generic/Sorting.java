@@ -5,7 +5,6 @@ import io.trivet.server.command.LongWords;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.ReplySize;
-import io.trivet.storage.keyspace.ColdPages;
 import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
@@ -56,12 +55,16 @@ record Sorting(
     if (value == null) {
       return List.of();
     }
-    ColdPages.requireWhole(txn, key);
     ReplySize size = new ReplySize();
     IndexRange window = window(value.size());
     boolean isUnsorted = by != null && !by.leadsToKeys();
     if (isUnsorted && !(ordersSets && type == ValueType.SET)) {
       return shown(elements(value, window, size), txn, size);
+    }
+    if (by == null && window.to() < value.size() / 2) {
+      List<Bytes> first = first(value, window.to());
+      first.forEach(size::add);
+      return shown(first.subList(window.from(), window.to()), txn, size);
     }
     List<Bytes> elements = elements(value, new IndexRange(0, value.size()), size);
     List<Bytes> ordered =
@@ -89,10 +92,50 @@ record Sorting(
     return result.size();
   }
 
+  /// So many of the first elements by their own weights. It holds only twice as many at a time, so
+  /// the collection may be larger than memory.
+  private List<Bytes> first(CollectionValue value, int wanted) {
+    List<SortElement> best = new ArrayList<>();
+    ReplySize[] size = {new ReplySize(2)};
+    forEach(
+        value,
+        new IndexRange(0, value.size()),
+        (array, from, to) -> {
+          Bytes element = Bytes.copyOf(array, from, to);
+          size[0].add(element);
+          best.add(weighed(element, element, comparesTexts));
+          if (best.size() / 2 > wanted) {
+            keepFirst(best, wanted);
+            size[0] = new ReplySize(2);
+            best.forEach(kept -> size[0].add(kept.element()));
+          }
+        });
+    keepFirst(best, wanted);
+    return best.stream().map(SortElement::element).toList();
+  }
+
+  private void keepFirst(List<SortElement> elements, int wanted) {
+    elements.sort(order(comparesTexts));
+    elements.subList(wanted, elements.size()).clear();
+  }
+
+  private static SortElement weighed(Bytes element, @Nullable Bytes weight, boolean asText) {
+    return asText ? SortElement.byText(element, weight) : SortElement.byNumber(element, weight);
+  }
+
+  private Comparator<SortElement> order(boolean asTexts) {
+    Comparator<SortElement> ascending = asTexts ? SortElement.BY_WEIGHT : SortElement.BY_SCORE;
+    return isDescending ? ascending.reversed() : ascending;
+  }
+
   /// The elements at these places of their own order, which can be descending but for a set.
   private List<Bytes> elements(CollectionValue value, IndexRange places, ReplySize size) {
     List<Bytes> elements = size.listFor(places.size());
-    BytesVisitor copy = size.into(elements);
+    forEach(value, places, size.into(elements));
+    return elements;
+  }
+
+  private void forEach(CollectionValue value, IndexRange places, BytesVisitor copy) {
     int from = places.from();
     int to = places.to();
     int end = value.size();
@@ -123,7 +166,6 @@ record Sorting(
       }
       case HashValue _, StreamValue _ -> throw new IllegalStateException("is not sorted");
     }
-    return elements;
   }
 
   private List<Bytes> sorted(
@@ -139,11 +181,9 @@ record Sorting(
     for (Bytes element : elements) {
       Bytes weight = weights == null ? element : weights.value(element, txn);
       size.add(weights == null ? Bytes.EMPTY : weight);
-      vector.add(
-          asTexts ? SortElement.byText(element, weight) : SortElement.byNumber(element, weight));
+      vector.add(weighed(element, weight, asTexts));
     }
-    Comparator<SortElement> ascending = asTexts ? SortElement.BY_WEIGHT : SortElement.BY_SCORE;
-    vector.sort(isDescending ? ascending.reversed() : ascending);
+    vector.sort(order(asTexts));
     List<Bytes> sorted = new ArrayList<>(vector.size());
     for (SortElement element : vector) {
       sorted.add(element.element());

@@ -21,12 +21,14 @@ import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.command.Token;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.ColdPages;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.ZSetEditor;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.PutOutcome;
+import io.trivet.storage.value.ZSetValue;
 
 /// GEOADD: ZADD with the geohashes of positions as scores.
 final class GeoAdd {
@@ -66,6 +68,7 @@ final class GeoAdd {
     }
     Condition condition = call.get(CONDITION);
     ZSetEditor places = txn.edit(CollectionType.ZSET, call.get(KEY));
+    ColdPages.require(txn, places.value(), () -> want(places.value(), call, scores));
     int added = 0;
     int changed = 0;
     next = 0;
@@ -82,5 +85,12 @@ final class GeoAdd {
       txn.raise(KeyEvent.ZADD, call.get(KEY));
     }
     return Reply.integer(call.has(CH) ? changed : added);
+  }
+
+  private static void want(ZSetValue places, Call call, long[] scores) {
+    int next = 0;
+    for (Call place : call.each(PLACES)) {
+      places.want(place.get(MEMBER), (double) scores[next++]);
+    }
   }
 }

@@ -14,6 +14,7 @@ import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
+import io.trivet.storage.keyspace.ColdPages;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
@@ -54,11 +55,14 @@ final class GeoPos {
     ZSetValue places = txn.view(CollectionType.ZSET, call.get(KEY));
     ReplySize size = new ReplySize(2);
     List<Reply> replies = size.listFor(call.count(MEMBERS));
-    for (Bytes member : call.all(MEMBERS)) {
-      Position position = Position.of(places, member);
-      replies.add(position == null ? absent : shown.apply(position));
-      size.add(replies.getLast());
-    }
+    List<Bytes> members = call.all(MEMBERS);
+    ColdPages.gather(
+        members.size(),
+        i -> {
+          Position position = Position.of(places, members.get(i));
+          replies.add(position == null ? absent : shown.apply(position));
+          size.add(replies.getLast());
+        });
     return Reply.array(replies);
   }
 }

@@ -112,4 +112,9 @@ final class FieldExpiry {
   long expiresAtMs() {
     return expiresAtMs;
   }
+
+  /// The time that fields get and keep, or [HashValue#NEVER].
+  long keptMs() {
+    return hasTime() && !hasPassed() ? expiresAtMs : HashValue.NEVER;
+  }
 }

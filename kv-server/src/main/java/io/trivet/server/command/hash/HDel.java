@@ -12,6 +12,7 @@ import static io.trivet.server.command.KeyFlag.RW;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
+import io.trivet.server.command.MemberPages;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
@@ -19,6 +20,8 @@ import io.trivet.storage.keyspace.HashEditor;
 import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.HashValue;
+import java.util.List;
 
 /// HDEL: removes fields.
 public final class HDel {
@@ -42,8 +45,10 @@ public final class HDel {
   private static Reply execute(Call call, KeyspaceTxn txn) {
     Bytes key = call.get(KEY);
     HashEditor hash = txn.edit(CollectionType.HASH, key);
+    List<Bytes> fields = call.all(FIELDS);
+    MemberPages.require(txn, hash.value(), fields, HashValue.NEVER);
     int removed = 0;
-    for (Bytes field : call.all(FIELDS)) {
+    for (Bytes field : fields) {
       if (hash.remove(field)) {
         removed++;
       }

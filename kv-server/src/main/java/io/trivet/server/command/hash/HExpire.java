@@ -16,6 +16,7 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CallWords;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
+import io.trivet.server.command.MemberPages;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -120,7 +121,9 @@ public final class HExpire {
     boolean hasPassed = expiresAtMs <= txn.nowMs();
     boolean isChanged = false;
     List<Reply> replies = new ArrayList<>();
-    for (Bytes field : span.fields()) {
+    List<Bytes> fields = span.fields();
+    MemberPages.require(txn, hash.value(), fields, hasPassed ? HashValue.NEVER : expiresAtMs);
+    for (Bytes field : fields) {
       if (!hash.value().has(field)) {
         replies.add(FieldList.NO_FIELD);
       } else if (!Condition.allHold(conditions, hash.value().expiresAtMs(field), expiresAtMs)) {

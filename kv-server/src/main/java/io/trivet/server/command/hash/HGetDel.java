@@ -11,12 +11,14 @@ import static io.trivet.server.command.KeyFlag.RW;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CallWords;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.MemberPages;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.HashEditor;
 import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.HashValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,7 @@ final class HGetDel {
   /// values are read first, because a reply that is too large must not change anything (I27).
   static Reply take(Bytes key, List<Bytes> fields, KeyspaceTxn txn) {
     HashEditor hash = txn.edit(CollectionType.HASH, key);
+    MemberPages.require(txn, hash.value(), fields, HashValue.NEVER);
     List<@Nullable Bytes> values = HMGet.values(hash.value(), fields);
     boolean isChanged = false;
     for (int i = 0; i < fields.size(); i++) {

@@ -11,6 +11,7 @@ import static io.trivet.server.command.KeyFlag.UPDATE;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CallWords;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.MemberPages;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.HashEditor;
@@ -49,6 +50,9 @@ final class HGetEx {
       return HGetDel.take(key, fields, txn);
     }
     HashEditor hash = txn.edit(CollectionType.HASH, key);
+    if (expiry.hasTime() || expiry.hasKeyword()) {
+      MemberPages.require(txn, hash.value(), fields, expiry.keptMs());
+    }
     List<@Nullable Bytes> values = HMGet.values(hash.value(), fields);
     boolean isChanged = false;
     for (Bytes field : fields) {

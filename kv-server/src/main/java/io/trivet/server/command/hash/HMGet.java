@@ -15,6 +15,7 @@ import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
+import io.trivet.storage.keyspace.ColdPages;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
@@ -51,11 +52,13 @@ public final class HMGet {
   static List<@Nullable Bytes> values(@Nullable HashValue hash, List<Bytes> fields) {
     List<@Nullable Bytes> values = new ArrayList<>(fields.size());
     ReplySize size = new ReplySize();
-    for (Bytes field : fields) {
-      Bytes value = hash == null ? null : hash.get(field);
-      size.add(value);
-      values.add(value);
-    }
+    ColdPages.gather(
+        fields.size(),
+        i -> {
+          Bytes value = hash == null ? null : hash.get(fields.get(i));
+          size.add(value);
+          values.add(value);
+        });
     return values;
   }
 }

@@ -10,6 +10,7 @@ import static io.trivet.server.command.KeyFlag.UPDATE;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CallWords;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.MemberPages;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.HashEditor;
@@ -43,7 +44,9 @@ public final class HPersist {
     HashEditor hash = txn.edit(CollectionType.HASH, key);
     boolean isChanged = false;
     List<Reply> replies = new ArrayList<>();
-    for (Bytes field : FieldList.read(words)) {
+    List<Bytes> fields = FieldList.read(words);
+    MemberPages.require(txn, hash.value(), fields, HashValue.NEVER);
+    for (Bytes field : fields) {
       if (hash.value().expiresAtMs(field) == HashValue.NEVER) {
         replies.add(hash.value().has(field) ? FieldList.NO_EXPIRY : FieldList.NO_FIELD);
       } else {

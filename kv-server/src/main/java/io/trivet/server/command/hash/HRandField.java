@@ -17,6 +17,7 @@ import io.trivet.server.command.SampleSize;
 import io.trivet.server.command.Token;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
+import io.trivet.storage.keyspace.ColdPages;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
@@ -81,8 +82,6 @@ public final class HRandField {
       hash.sample(random, size.picks(), visitor);
       return;
     }
-    for (int i = 0; i < size.picks(); i++) {
-      hash.random(random, visitor);
-    }
+    ColdPages.gather(size.picks(), _ -> hash.random(random, visitor));
   }
 }

@@ -14,6 +14,7 @@ import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
+import io.trivet.server.command.MemberPages;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -22,6 +23,7 @@ import io.trivet.storage.keyspace.HashEditor;
 import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.HashValue;
 
 /// HSET and HMSET: set fields of a hash.
 public final class HSet {
@@ -67,6 +69,9 @@ public final class HSet {
   private static int put(Call call, KeyspaceTxn txn) {
     Bytes key = call.get(KEY);
     HashEditor hash = txn.edit(CollectionType.HASH, key);
+    if (hash.value().hasColdPages()) {
+      MemberPages.require(txn, hash.value(), call.all(PAIRS), HashValue.NEVER);
+    }
     int created = 0;
     for (Call pair : call.each(PAIRS)) {
       if (hash.put(pair.get(FIELD), pair.get(VALUE))) {

@@ -18,6 +18,7 @@ import io.trivet.server.command.CallWords;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.LongWords;
+import io.trivet.server.command.MemberPages;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
@@ -28,7 +29,9 @@ import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.HashValue;
+import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// HSETEX: sets fields of a hash and their expiry, optionally under conditions.
@@ -80,6 +83,10 @@ final class HSetEx {
       LongWords.requireElement(pairs.pairBytes(i)); // options hide the pairs from the dispatcher
     }
     HashEditor hash = txn.edit(CollectionType.HASH, key);
+    if (hash.value().hasColdPages()) {
+      List<Bytes> fields = IntStream.range(0, pairs.count()).mapToObj(pairs::field).toList();
+      MemberPages.require(txn, hash.value(), fields, expiry.keptMs());
+    }
     if (!conditions.hold(hash.value(), pairs)) {
       return Reply.integer(0);
     }

@@ -11,12 +11,14 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CallWords;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.ColdPages;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.HashValue;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// HTTL, HPTTL, HEXPIRETIME and HPEXPIRETIME: ask when fields expire.
 public final class HTtl {
@@ -60,17 +62,18 @@ public final class HTtl {
     CallWords words = call.words();
     HashValue hash = txn.view(CollectionType.HASH, words.take());
     List<Reply> replies = new ArrayList<>();
-    for (Bytes field : FieldList.read(words)) {
-      if (hash == null || !hash.has(field)) {
-        replies.add(FieldList.NO_FIELD);
-      } else {
-        long expiresAtMs = hash.expiresAtMs(field);
-        replies.add(
-            expiresAtMs == HashValue.NEVER
-                ? FieldList.NO_EXPIRY
-                : Reply.integer(Math.ceilDiv(expiresAtMs - fromMs, unitMs)));
-      }
-    }
+    List<Bytes> fields = FieldList.read(words);
+    ColdPages.gather(fields.size(), i -> replies.add(time(hash, fields.get(i), fromMs, unitMs)));
     return Reply.array(replies);
+  }
+
+  private static Reply time(@Nullable HashValue hash, Bytes field, long fromMs, long unitMs) {
+    if (hash == null || !hash.has(field)) {
+      return FieldList.NO_FIELD;
+    }
+    long expiresAtMs = hash.expiresAtMs(field);
+    return expiresAtMs == HashValue.NEVER
+        ? FieldList.NO_EXPIRY
+        : Reply.integer(Math.ceilDiv(expiresAtMs - fromMs, unitMs));
   }
 }

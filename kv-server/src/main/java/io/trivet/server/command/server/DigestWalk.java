@@ -24,6 +24,7 @@ final class DigestWalk {
   private long cursor;
   private boolean isDatabaseBegun;
   private boolean isScanned;
+  private boolean hasAdvanced;
 
   /// Goes on where it stopped; on return it is complete.
   ///
@@ -31,8 +32,10 @@ final class DigestWalk {
   String run(KeyspaceTxn txn) {
     long nowMs = txn.nowMs();
     int databases = txn.keyspace().databaseCount();
-    txn.commit();
-    txn.unlock();
+    if (batch.isEmpty()) { // after a miss it holds no lock, and may have been made lasting
+      txn.commit();
+      txn.unlock();
+    }
     while (database < databases) {
       if (batch.isEmpty() && !isScanned) {
         scan(txn, nowMs);
@@ -67,11 +70,14 @@ final class DigestWalk {
     try {
       txn.requireResident(batch);
       while (!batch.isEmpty()) {
-        add(batch.getLast(), txn); // the blocks of a stream may be missed still
+        add(batch.getLast(), txn); // pages may be missed still
         batch.removeLast();
+        hasAdvanced = true;
       }
     } catch (ColdMissException miss) {
-      throw miss.ofNextStep();
+      boolean isNextStep = hasAdvanced;
+      hasAdvanced = false;
+      throw isNextStep ? miss.ofNextStep() : miss;
     }
     txn.commit();
     txn.unlock();

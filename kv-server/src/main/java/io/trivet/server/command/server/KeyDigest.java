@@ -105,7 +105,6 @@ final class KeyDigest {
   }
 
   private void mixList(Bytes key, KeyspaceTxn txn) {
-    ColdPages.requireWhole(txn, key);
     ListValue list = txn.view(CollectionType.LIST, key);
     if (list != null) {
       list.forEach(0, list.size(), (array, from, to) -> mix(copy(array, from, to)));

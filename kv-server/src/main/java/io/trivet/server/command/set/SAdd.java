@@ -13,6 +13,7 @@ import static io.trivet.server.command.KeyFlag.RW;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
+import io.trivet.server.command.MemberPages;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
@@ -20,6 +21,7 @@ import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.SetEditor;
 import io.trivet.storage.value.Bytes;
+import java.util.List;
 
 /// SADD: adds members.
 public final class SAdd {
@@ -43,8 +45,10 @@ public final class SAdd {
   private static Reply execute(Call call, KeyspaceTxn txn) {
     Bytes key = call.get(KEY);
     SetEditor set = txn.edit(CollectionType.SET, key);
+    List<Bytes> members = call.all(MEMBERS);
+    MemberPages.require(txn, set.value(), members);
     int added = 0;
-    for (Bytes member : call.all(MEMBERS)) {
+    for (Bytes member : members) {
       if (set.add(member)) {
         added++;
       }

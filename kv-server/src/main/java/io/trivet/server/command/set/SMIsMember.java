@@ -14,6 +14,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.ColdPages;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
@@ -40,10 +41,10 @@ public final class SMIsMember {
 
   private static Reply execute(Call call, KeyspaceTxn txn) {
     SetValue set = txn.view(CollectionType.SET, call.get(KEY));
-    List<Reply> answers = new ArrayList<>(call.count(MEMBERS));
-    for (Bytes member : call.all(MEMBERS)) {
-      answers.add(Reply.oneIf(set != null && set.contains(member)));
-    }
+    List<Bytes> members = call.all(MEMBERS);
+    List<Reply> answers = new ArrayList<>(members.size());
+    ColdPages.gather(
+        members.size(), i -> answers.add(Reply.oneIf(set != null && set.contains(members.get(i)))));
     return Reply.array(answers);
   }
 }

@@ -13,6 +13,7 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
+import io.trivet.server.command.MemberPages;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
@@ -76,6 +77,7 @@ public final class SPop {
     if (count == set.size()) {
       txn.remove(key);
     } else {
+      MemberPages.require(txn, set, members);
       SetEditor editor = txn.edit(CollectionType.SET, key);
       members.forEach(editor::remove);
     }

@@ -13,6 +13,7 @@ import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.SampleSize;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
+import io.trivet.storage.keyspace.ColdPages;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
@@ -57,13 +58,15 @@ public final class SRandMember {
       set.sample(random, size.picks(), bytes.into(members));
       return members;
     }
-    for (int i = 0; i < size.picks(); i++) {
-      Bytes member = set.random(random);
-      if (member != null) {
-        bytes.add(member);
-        members.add(member);
-      }
-    }
+    ColdPages.gather(
+        size.picks(),
+        _ -> {
+          Bytes member = set.random(random);
+          if (member != null) {
+            bytes.add(member);
+            members.add(member);
+          }
+        });
     return members;
   }
 }

@@ -47,6 +47,9 @@ enum SetOperation {
     }
   };
 
+  /// A walk with a limit looks at it again after so many members.
+  private static final int STEP_MEMBERS = 1024;
+
   /// Shows the members of the result; those of a union once for each set that has them. There is at
   /// least one set.
   abstract void forEach(List<@Nullable SetValue> sets, BytesVisitor visitor);
@@ -74,14 +77,17 @@ enum SetOperation {
     bySize.sort(Comparator.comparingInt(SetValue::size));
     List<SetValue> others = bySize.subList(1, bySize.size());
     int[] left = {limit};
-    bySize
-        .getFirst()
-        .forEach((array, from, to) -> {
+    BytesVisitor common =
+        (array, from, to) -> {
           if (left[0] > 0 && isInAll(others, array, from, to)) {
             left[0]--;
             visitor.visit(array, from, to);
           }
-        });
+        };
+    long cursor = 0;
+    do {
+      cursor = bySize.getFirst().scan(cursor, STEP_MEMBERS, common);
+    } while (cursor != 0 && left[0] > 0);
   }
 
   private static boolean isInAll(List<SetValue> sets, byte[] array, int from, int to) {

@@ -7,6 +7,7 @@ import io.trivet.storage.value.ScoredVisitor;
 import io.trivet.storage.value.SetValue;
 import io.trivet.storage.value.ValueType;
 import io.trivet.storage.value.ZSetValue;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// One of several sorted sets, or sets, that are combined; the members of a set have the score 1.
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param weight what its scores are multiplied by
 record Operand(@Nullable ZSetValue zset, @Nullable SetValue set, double weight) {
   private static final double SCORE_IN_SET = 1;
+  private static final int STEP_MEMBERS = 1024;
 
   /// What is at a key.
   ///
@@ -32,11 +34,24 @@ record Operand(@Nullable ZSetValue zset, @Nullable SetValue set, double weight) 
 
   /// Shows the members in any order, with scores that are not weighted.
   void forEach(ScoredVisitor visitor) {
-    if (zset != null) {
-      zset.forEach(0, zset.size(), visitor);
-    } else if (set != null) {
-      set.forEach((array, from, to) -> visitor.visit(array, from, to, SCORE_IN_SET));
-    }
+    forEach(visitor, () -> false);
+  }
+
+  /// The same, but ends soon after `hasEnough`. It walks by the members' hashes, so that looking
+  /// them up in another large operand mostly reads its pages in order.
+  void forEach(ScoredVisitor visitor, BooleanSupplier hasEnough) {
+    long cursor = 0;
+    do {
+      if (zset != null) {
+        cursor = zset.scan(cursor, STEP_MEMBERS, visitor);
+      } else if (set != null) {
+        cursor =
+            set.scan(
+                cursor,
+                STEP_MEMBERS,
+                (array, from, to) -> visitor.visit(array, from, to, SCORE_IN_SET));
+      }
+    } while (cursor != 0 && !hasEnough.getAsBoolean());
   }
 
   /// The score of a member, not weighted, or NaN if it is not there.

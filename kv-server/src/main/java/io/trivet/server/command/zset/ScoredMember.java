@@ -1,6 +1,5 @@
 package io.trivet.server.command.zset;
 
-import io.trivet.storage.keyspace.ColdPages;
 import io.trivet.server.reply.ReplySize;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
@@ -29,7 +28,6 @@ record ScoredMember(Bytes member, double score) {
       txn.remove(key);
       return;
     }
-    ColdPages.require(txn, zset, () -> elements.forEach(element -> zset.want(element.member)));
     ZSetEditor editor = txn.edit(CollectionType.ZSET, key);
     for (ScoredMember element : elements) {
       editor.remove(element.member);

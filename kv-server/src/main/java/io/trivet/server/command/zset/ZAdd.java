@@ -24,6 +24,7 @@ import io.trivet.server.command.Token;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.ColdPages;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
@@ -74,6 +75,14 @@ public final class ZAdd {
     }
     Bytes key = call.get(KEY);
     ZSetEditor zset = txn.edit(CollectionType.ZSET, key);
+    if (zset.value().hasColdPages()) {
+      ColdPages.require(
+          txn,
+          zset.value(),
+          () ->
+              call.each(PAIRS)
+                  .forEach(pair -> zset.value().want(pair.get(MEMBER), pair.get(SCORE))));
+    }
     int added = 0;
     int moved = 0;
     for (Call pair : call.each(PAIRS)) {

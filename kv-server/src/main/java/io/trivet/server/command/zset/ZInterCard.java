@@ -49,8 +49,12 @@ public final class ZInterCard {
       operands.add(Operand.at(key, 1, txn));
     }
     long[] count = {0};
-    ZSetOperation.INTERSECTION.forEach(operands, Aggregate.MIN, (member, score) -> count[0]++);
     long limit = call.get(LIMIT, 0);
+    ZSetOperation.forEachCommon(
+        operands,
+        Aggregate.MIN,
+        (member, score) -> count[0]++,
+        () -> limit > 0 && count[0] >= limit);
     return Reply.integer(limit == 0 ? count[0] : Math.min(limit, count[0]));
   }
 }

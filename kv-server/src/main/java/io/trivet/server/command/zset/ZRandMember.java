@@ -16,6 +16,7 @@ import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.SampleSize;
 import io.trivet.server.command.Token;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.ColdPages;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.ScoredVisitor;
@@ -62,8 +63,6 @@ public final class ZRandMember {
       zset.sample(random, size.picks(), visitor);
       return;
     }
-    for (int i = 0; i < size.picks(); i++) {
-      zset.random(random, visitor);
-    }
+    ColdPages.gather(size.picks(), _ -> zset.random(random, visitor));
   }
 }

@@ -12,6 +12,7 @@ import static io.trivet.server.command.KeyFlag.RW;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
+import io.trivet.server.command.MemberPages;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
@@ -19,6 +20,7 @@ import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.ZSetEditor;
 import io.trivet.storage.value.Bytes;
+import java.util.List;
 
 /// ZREM: removes members.
 public final class ZRem {
@@ -42,8 +44,10 @@ public final class ZRem {
   private static Reply execute(Call call, KeyspaceTxn txn) {
     Bytes key = call.get(KEY);
     ZSetEditor zset = txn.edit(CollectionType.ZSET, key);
+    List<Bytes> members = call.all(MEMBERS);
+    MemberPages.require(txn, zset.value(), members);
     int removed = 0;
-    for (Bytes member : call.all(MEMBERS)) {
+    for (Bytes member : members) {
       if (zset.remove(member)) {
         removed++;
       }

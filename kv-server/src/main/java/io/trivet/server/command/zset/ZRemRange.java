@@ -12,6 +12,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.IndexRange;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
+import io.trivet.server.command.MemberPages;
 import io.trivet.server.command.ParsedArg;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.CollectionType;
@@ -102,6 +103,7 @@ public final class ZRemRange {
     if (ranks.size() == zset.size()) {
       txn.remove(key);
     } else {
+      MemberPages.requireRanks(txn, zset, ranks.from(), ranks.to());
       remove(ranks, txn.edit(CollectionType.ZSET, key));
     }
     if (ranks.size() > 0) {

@@ -15,6 +15,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.ColdPages;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
@@ -58,9 +59,8 @@ public final class ZScore {
   private static Reply several(Call call, KeyspaceTxn txn) {
     ZSetValue zset = txn.view(CollectionType.ZSET, call.get(KEY));
     List<Reply> scores = new ArrayList<>(call.count(MEMBERS));
-    for (Bytes member : call.all(MEMBERS)) {
-      scores.add(score(zset, member));
-    }
+    List<Bytes> members = call.all(MEMBERS);
+    ColdPages.gather(members.size(), i -> scores.add(score(zset, members.get(i))));
     return Reply.array(scores);
   }
 

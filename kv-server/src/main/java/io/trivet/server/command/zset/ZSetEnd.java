@@ -1,5 +1,6 @@
 package io.trivet.server.command.zset;
 
+import io.trivet.server.command.MemberPages;
 import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
@@ -17,6 +18,10 @@ enum ZSetEnd {
   List<ScoredMember> pop(Bytes key, ZSetValue zset, long count, KeyspaceTxn txn) {
     int size = zset.size();
     int wanted = (int) Math.min(count, size);
+    int first = this == MIN ? 0 : size - wanted;
+    if (wanted < size) {
+      MemberPages.requireRanks(txn, zset, first, first + wanted); // a blocked call has no undo
+    }
     List<ScoredMember> elements = new ArrayList<>(wanted);
     if (this == MIN) {
       zset.forEach(0, wanted, ScoredMember.into(elements));

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /// What the elements of several sorted sets combine to.
 enum ZSetOperation {
@@ -33,17 +34,7 @@ enum ZSetOperation {
   INTERSECTION {
     @Override
     void forEach(List<Operand> operands, Aggregate aggregate, Sink sink) {
-      List<Operand> sorted = bySize(operands);
-      Operand smallest = sorted.getFirst();
-      List<Operand> others = sorted.subList(1, sorted.size());
-      smallest.forEach((array, from, to, score) -> {
-        Bytes member = Bytes.copyOf(array, from, to);
-        double sum =
-            common(member, aggregate.weighted(score, smallest.weight()), others, aggregate);
-        if (!Double.isNaN(sum)) {
-          sink.put(member, sum);
-        }
-      });
+      forEachCommon(operands, aggregate, sink, () -> false);
     }
   },
 
@@ -70,6 +61,24 @@ enum ZSetOperation {
 
   /// Shows the result. There is at least one operand.
   abstract void forEach(List<Operand> operands, Aggregate aggregate, Sink sink);
+
+  /// Shows the intersection, or the part of it up to soon after `hasEnough`.
+  static void forEachCommon(
+      List<Operand> operands, Aggregate aggregate, Sink sink, BooleanSupplier hasEnough) {
+    List<Operand> sorted = bySize(operands);
+    Operand smallest = sorted.getFirst();
+    List<Operand> others = sorted.subList(1, sorted.size());
+    smallest.forEach(
+        (array, from, to, score) -> {
+          Bytes member = Bytes.copyOf(array, from, to);
+          double sum =
+              common(member, aggregate.weighted(score, smallest.weight()), others, aggregate);
+          if (!Double.isNaN(sum)) {
+            sink.put(member, sum);
+          }
+        },
+        hasEnough);
+  }
 
   /// The smaller ones first: scores are added up in this order, as Redis does, for sums of doubles
   /// depend on it.
