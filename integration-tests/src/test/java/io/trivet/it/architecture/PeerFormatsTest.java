@@ -14,8 +14,8 @@ final class PeerFormatsTest {
   /// How many alternatives each type has in that version.
   private static final Map<String, Integer> ALTERNATIVES =
       Map.ofEntries(
-          Map.entry("storage.effect.EffectType", 24),
-          Map.entry("storage.keyspace.RecordKind", 16),
+          Map.entry("storage.effect.EffectType", 25),
+          Map.entry("storage.keyspace.RecordKind", 20),
           Map.entry("storage.value.StreamChange", 15),
           Map.entry("storage.value.ValueType", 6),
           Map.entry("raft.Proposal", 15),

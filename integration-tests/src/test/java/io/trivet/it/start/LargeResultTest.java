@@ -23,13 +23,13 @@ import redis.clients.jedis.params.SortingParams;
 final class LargeResultTest {
   private static final String MEMBER = "m".repeat(30_000);
 
-  /// Nearly half of the heap.
-  private static final int MEMBERS = 4_250;
+  /// Two thirds of the heap, on which a result is built.
+  private static final int MEMBERS = 6_000;
 
   @TempDir Path folder;
 
   @Test
-  void aResultThatDoesNotFitBesideItsSourceEndsNothing() {
+  void aResultThatDoesNotFitIntoTheHeapEndsNothing() {
     try (NodeProcess node = NodeProcess.start(folder);
         Jedis jedis = new Jedis("127.0.0.1", node.port(), 60_000)) {
       for (int i = 0; i < MEMBERS; i++) {

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol.Command;
 import redis.clients.jedis.exceptions.JedisDataException;
+import redis.clients.jedis.params.SortingParams;
 
 /// A short element takes two bytes in a list and many times that outside of it: a command that
 /// would take all of a long list out is refused, and neither it nor what the log has of the list
@@ -39,7 +40,8 @@ final class ShortElementsTest {
         for (int i = 0; i < ELEMENTS; i += BATCH) {
           jedis.rpush("list", batch);
         }
-        expectRefusal(jedis, Command.SORT, "list", "LIMIT", "0", "1");
+        assertThat(jedis.sort("list", new SortingParams().limit(0, 1))).containsExactly("7");
+        expectRefusal(jedis, Command.SORT, "list", "LIMIT", "1", ALL);
         expectRefusal(jedis, Command.SORT, "list", "STORE", "sorted");
         expectRefusal(jedis, Command.LRANGE, "list", "0", "-1");
         expectRefusal(jedis, Command.LPOS, "list", "7", "COUNT", "0");

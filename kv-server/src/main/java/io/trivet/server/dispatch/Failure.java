@@ -1,6 +1,5 @@
 package io.trivet.server.dispatch;
 
-import java.util.Objects;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -12,6 +11,7 @@ import io.trivet.storage.keyspace.WrongTypeException;
 import io.trivet.storage.memory.MemoryFullException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +31,8 @@ final class Failure {
       case NoRoomException need -> Reply.error(reason(need));
       case StringTooLargeException _ -> Reply.error(ErrorText.REPLY_TOO_LARGE);
       case FrameTooLargeException _ -> Reply.error(ErrorText.CHANGE_TOO_LARGE);
-      case TakeBackException given when given.answer() != null -> Objects.requireNonNull(given.answer()).reply();
+      case TakeBackException given when given.answer() != null ->
+          Objects.requireNonNull(given.answer()).reply();
       case UncheckedIOException failed -> coldRead(failed).reply();
       default -> {
         LOG.error("command failed command={}", command, e);

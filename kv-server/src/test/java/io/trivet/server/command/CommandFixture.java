@@ -7,6 +7,7 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.storage.disk.SimDisk;
+import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.Slot;
@@ -16,6 +17,7 @@ import io.trivet.storage.log.LogAppender;
 import io.trivet.storage.log.LogListener;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.time.SettableClock;
+import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -45,6 +47,7 @@ public final class CommandFixture implements AutoCloseable {
   private final KeyspaceMirror mirror;
   private final KeyPositions keys = new KeyPositions();
   private int database;
+  private @Nullable SimPages pages;
 
   /// An empty keyspace that is changed by `commands`, with these limits of packed encodings.
   public CommandFixture(List<CommandSpec> commands, EncodingLimits limits) {
@@ -80,6 +83,11 @@ public final class CommandFixture implements AutoCloseable {
     return keyspace;
   }
 
+  /// From now on the collections that a request names have only their roots in memory.
+  void evictPages() {
+    pages = new SimPages(keyspace);
+  }
+
   /// Runs the requests from now on in this database.
   public void select(int number) {
     database = number;
@@ -93,7 +101,7 @@ public final class CommandFixture implements AutoCloseable {
   /// Runs a request and checks what it left behind.
   public Reply run(Request request) {
     String before = KeyspaceText.of(txn, clock.wallMs());
-    Reply reply = answer(request);
+    Reply reply = pages == null ? answer(request) : answerCold(request, pages);
     String after = KeyspaceText.of(txn, clock.wallMs());
     if (reply instanceof Reply.Failure) {
       assertThat(after).describedAs("after the error of %s", request).isEqualTo(before);
@@ -105,6 +113,20 @@ public final class CommandFixture implements AutoCloseable {
   /// Attempts a blocking call once more, as for a client that waits; null if it goes on waiting.
   public @Nullable Reply attempt(Call call) {
     return answer(() -> execute(call));
+  }
+
+  private Reply answerCold(Request request, SimPages stored) {
+    List<Bytes> words = request.words(1, request.count());
+    words.forEach(word -> stored.evict(txn, database, word, clock.wallMs()));
+    while (true) {
+      try {
+        Reply reply = answer(request);
+        words.forEach(word -> stored.loadWhole(txn, database, word, clock.wallMs()));
+        return reply;
+      } catch (ColdMissException miss) {
+        miss.keys().forEach(stored::load);
+      }
+    }
   }
 
   private Reply answer(Request request) {

@@ -2,18 +2,20 @@ package io.trivet.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.storage.page.PageLimits;
 import io.trivet.storage.value.EncodingLimits;
 import java.io.IOException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/// Runs the scripts under `src/test/resources/commands`, each twice: with the default limits, at
-/// which small collections are packed, and with limits that expand them at once. What a client sees
-/// must not depend on it.
+/// Runs the scripts under `src/test/resources/commands`, each three times: with the default limits,
+/// at which small collections are packed, with limits that expand them at once, and with tiny pages
+/// that are evicted before each command. What a client sees must not depend on it.
 final class CommandScriptTest {
   private static final EncodingLimits EXPANDED =
       new EncodingLimits(0, 0, 1, 0, 0, 0, 0, 0, 3000, 100, 4096);
+  private static final EncodingLimits PAGED = EXPANDED.with(0, new PageLimits(16, 3));
 
   @TestFactory
   Stream<DynamicTest> repliesAreThoseOfRedis() throws IOException {
@@ -21,15 +23,23 @@ final class CommandScriptTest {
   }
 
   private static Stream<DynamicTest> tests(CommandScript script) {
-    return Stream.of("packed", "expanded")
+    return Stream.of("packed", "expanded", "paged")
         .filter(script::wants)
         .map(limits ->
             DynamicTest.dynamicTest(script.name() + ", " + limits, () -> run(script, limits)));
   }
 
   private static void run(CommandScript script, String limits) {
-    EncodingLimits used = limits.equals("packed") ? EncodingLimits.defaults() : EXPANDED;
+    EncodingLimits used =
+        switch (limits) {
+          case "packed" -> EncodingLimits.defaults();
+          case "expanded" -> EXPANDED;
+          default -> PAGED;
+        };
     try (CommandFixture fixture = new CommandFixture(CommandFamilies.all(), used)) {
+      if (used.equals(PAGED)) {
+        fixture.evictPages();
+      }
       for (CommandScript.Step step : script.steps()) {
         switch (step) {
           case CommandScript.Pause pause -> fixture.clock().advanceMs(pause.ms());

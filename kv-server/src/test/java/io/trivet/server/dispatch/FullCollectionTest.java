@@ -10,7 +10,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A full collection refuses what would grow it, at once, and nothing else.
+/// A full collection refuses what would grow it, at once, and nothing else. Only streams become
+/// full, and any collection while an older standby must hold it on its heap.
 final class FullCollectionTest {
   private static final String FULL = "OOM command not allowed when a collection has reached";
   private static final String JOB = "j".repeat(1_000);
@@ -23,11 +24,21 @@ final class FullCollectionTest {
   @BeforeEach
   void limit() {
     node.collectionLimit(new CollectionLimit(ADD_BYTES, MOVE_BYTES, false));
+    node.hasOlderPeers(true);
   }
 
   @AfterEach
   void close() {
     node.close();
+  }
+
+  @Test
+  void aCollectionIsNeverFullWithoutOlderPeers() {
+    fill("SADD set #$");
+    node.hasOlderPeers(false);
+    for (int i = 0; i < 200; i++) {
+      accept("SADD set more" + i + "$");
+    }
   }
 
   @Test
@@ -77,7 +88,7 @@ final class FullCollectionTest {
     fill("LPUSH q #$");
     accept("MULTI", "INCR id", "LPUSH q $");
     assertThat(ask("EXEC")).startsWith("-EXECABORT").contains(FULL);
-    assertThat(ask("EVAL redis.call('INCR',KEYS[1])redis.call('LPUSH',KEYS[2],1) 2 id q"))
+    assertThat(ask("EVAL redis.call('INCR',KEYS[1])redis.call('LPUSH',KEYS[2],ARGV[1]) 2 id q $"))
         .startsWith("-" + FULL);
     assertThat(ask("EXISTS id")).isEqualTo(":0\r\n");
   }
@@ -91,8 +102,8 @@ final class FullCollectionTest {
     }
     fill("LMOVE from-list list LEFT LEFT");
     fill("SMOVE from-set set x#$");
-    assertThat(size("list")).isBetween(MOVE_BYTES, MOVE_BYTES + 20_000);
-    assertThat(size("set")).isBetween(MOVE_BYTES, MOVE_BYTES + 20_000);
+    assertThat(jobBytes("LLEN list")).isBetween(MOVE_BYTES - 10_000, MOVE_BYTES + 2_000);
+    assertThat(jobBytes("SCARD set")).isBetween(MOVE_BYTES - 10_000, MOVE_BYTES + 2_000);
 
     NodeClient worker = node.connect();
     worker.send("BLMOVE", "empty", "list", "LEFT", "LEFT", "0");
@@ -139,8 +150,8 @@ final class FullCollectionTest {
     }
   }
 
-  private long size(String key) {
-    return Long.parseLong(ask("MEMORY USAGE " + key).substring(1).trim());
+  private long jobBytes(String counting) {
+    return JOB.length() * Long.parseLong(ask(counting).substring(1).trim());
   }
 
   private String ask(String command) {

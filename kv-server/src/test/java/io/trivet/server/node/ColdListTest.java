@@ -14,13 +14,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Commands on lists whose chunks are on disk.
+/// Commands on lists whose pages are on disk.
 @Timeout(120)
 @Tag("servers")
 final class ColdListTest {
   private static final String VALUE = "v".repeat(2_500);
 
-  /// Three fit into a chunk. A start with 4 MB of memory reads the first 200 of them.
+  /// Each has a leaf of its own.
   private static final int ELEMENTS = 360;
 
   /// Each works on a list of its own, `@`; `$` is the common end of the elements.
@@ -70,8 +70,8 @@ final class ColdListTest {
     try (RunningServer node =
             RunningServer.start(folder, "enable-debug-command yes", "maxmemory 4mb");
         RedisTalk client = node.talk()) {
-      assertThat(Long.parseLong(client.ask("MEMORY", "USAGE", "model")))
-          .isLessThan(220L * VALUE.length());
+      assertThat(client.ask("LLEN", "model")).isEqualTo("" + ELEMENTS);
+      assertThat(usedBytes(client)).isLessThan(220L * VALUE.length());
       for (int i = 0; i < CASES.size(); i++) {
         assertThat(run(client, i).equals(expected.get(i))).as(CASES.get(i)).isTrue();
       }
@@ -90,7 +90,9 @@ final class ColdListTest {
     }
     try (RunningServer node = RunningServer.restart(folder);
         RedisTalk client = node.talk()) {
-      assertThat(client.ask("LREM", "queue", "1", "none")).contains("OOM");
+      assertThat(client.ask("LREM", "queue", "1", "none")).isEqualTo("0");
+      assertThat(client.ask("LPOS", "queue", 0 + job)).isEqualTo("" + (jobs - 1));
+      assertThat(client.ask("RENAME", "queue", "other")).contains("OOM");
       for (int i = 0; i < jobs; i++) {
         assertThat(client.ask("RPOPLPUSH", "queue", "working").equals(i + job)).isTrue();
         assertThat(client.ask("LTRIM", "working", "0", "1")).isEqualTo("OK");
@@ -101,7 +103,7 @@ final class ColdListTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"PING", "KEYS none"})
-  void aTransactionThatCannotBeRestartedReadsItsChunks(String command) throws IOException {
+  void aTransactionThatCannotBeRestartedReadsItsPages(String command) throws IOException {
     try (RunningServer node = RunningServer.start(folder, "maxmemory 4mb");
         RedisTalk client = node.talk()) {
       for (int i = 0; i < ELEMENTS; i++) {
@@ -137,6 +139,37 @@ final class ColdListTest {
         RedisTalk client = node.talk()) {
       assertThat(client.ask("LREM", "queue", "1", (jobs - 1) + job)).isEqualTo("1");
     }
+  }
+
+  @Test
+  void setsLargerThanMemoryAreCombined() throws IOException {
+    int members = 2_400;
+    try (RunningServer node =
+            RunningServer.start(folder, "maxmemory 4mb", "enable-debug-command yes");
+        RedisTalk client = node.talk()) {
+      for (int first = 0; first < members; first += 40) {
+        List<String> add = new ArrayList<>(List.of("SADD", "set"));
+        List<String> scored = new ArrayList<>(List.of("ZADD", "zset"));
+        for (int i = first; i < first + 40; i++) {
+          add.add(i + VALUE);
+          scored.addAll(List.of("" + i, (i + 100) + VALUE));
+        }
+        assertThat(client.ask(add.toArray(String[]::new))).isEqualTo("40");
+        assertThat(client.ask(scored.toArray(String[]::new))).isEqualTo("40");
+      }
+      assertThat(client.ask("ZINTERCARD", "2", "set", "zset")).isEqualTo("" + (members - 100));
+      assertThat(client.ask("ZDIFFSTORE", "rest", "2", "zset", "set")).isEqualTo("100");
+      assertThat(client.ask("SINTERCARD", "2", "set", "set")).isEqualTo("" + members);
+      assertThat(client.ask("SORT", "set", "ALPHA", "LIMIT", "0", "1")).contains(0 + VALUE);
+      assertThat(client.ask("DEBUG", "DIGEST")).matches("[0-9a-f]{40}");
+      assertThat(usedBytes(client)).isLessThan(8 << 20);
+      assertThat(client.ask("SUNIONSTORE", "copy", "set")).contains("OOM");
+    }
+  }
+
+  private static long usedBytes(RedisTalk client) throws IOException {
+    String info = client.ask("INFO", "memory");
+    return Long.parseLong(info.split("used_memory:", 2)[1].split("\\D", 2)[0]);
   }
 
   /// The replies, and a digest of all elements afterwards.

@@ -1,5 +1,6 @@
 package io.trivet.server.node;
 
+import io.trivet.server.command.SimPages;
 import io.trivet.server.dispatch.ColdLoadQueue;
 import io.trivet.server.dispatch.ColdLoader;
 import io.trivet.storage.keyspace.ColdEntry;
@@ -37,17 +38,20 @@ public final class FakeColdStore implements ColdLoadQueue.Reader, ColdKeys {
   private record Load(List<ColdKey> keys, ColdLoader.Completion completion) {}
 
   private final Residence residence;
+  private final SimPages pages;
   private final Map<Place, Bytes> strings = new HashMap<>();
   private final Map<Table, List<Bytes>> tables = new HashMap<>();
   private final Set<Bytes> damaged = new HashSet<>();
   private final Queue<Load> held = new ArrayDeque<>();
   private final AtomicInteger loads = new AtomicInteger();
+  private final AtomicInteger heldLoads = new AtomicInteger();
   private boolean isHeld;
   private Runnable onLoad = () -> {};
   private Runnable afterLoad = () -> {};
 
   FakeColdStore(Keyspace keyspace) {
     residence = new Residence(keyspace);
+    pages = new SimPages(keyspace);
     keyspace.coldKeys(this);
   }
 
@@ -60,6 +64,11 @@ public final class FakeColdStore implements ColdLoadQueue.Reader, ColdKeys {
       residence.restoreTable(table.space, table.slot, new StoredKeys(1, 0), 0);
     }
     tables.computeIfAbsent(table, _ -> new ArrayList<>()).add(name);
+  }
+
+  /// The pages on disk.
+  public SimPages pages() {
+    return pages;
   }
 
   /// Does something while keys are loaded.
@@ -115,6 +124,11 @@ public final class FakeColdStore implements ColdLoadQueue.Reader, ColdKeys {
     return loads.get();
   }
 
+  /// Those of them that lasting transactions have made themselves.
+  public int heldLoads() {
+    return heldLoads.get();
+  }
+
   @Override
   public boolean load(List<ColdKey> keys, ColdLoader.Completion completion) {
     Load load = new Load(keys, completion);
@@ -129,6 +143,7 @@ public final class FakeColdStore implements ColdLoadQueue.Reader, ColdKeys {
 
   @Override
   public boolean loadHeld(ColdKey key) {
+    heldLoads.incrementAndGet();
     finish(
         new Load(
             List.of(key),
@@ -161,6 +176,10 @@ public final class FakeColdStore implements ColdLoadQueue.Reader, ColdKeys {
       if (damaged.contains(key.key())) {
         load.completion.done(new IOException("/data/000012.sst is damaged"));
         return;
+      }
+      if (!key.blocks().isEmpty()) {
+        pages.load(key);
+        continue;
       }
       Bytes value = strings.get(new Place(key.space(), key.key()));
       residence.install(

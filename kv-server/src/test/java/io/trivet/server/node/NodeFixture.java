@@ -54,11 +54,14 @@ import io.trivet.server.view.Statistics;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.keyspace.CollectionLimit;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.log.SyncPolicy;
 import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.time.SettableClock;
+import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.EncodingLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -399,6 +402,25 @@ public final class NodeFixture implements AutoCloseable {
     return disk;
   }
 
+  /// Sets the limits of encodings and pages.
+  public void limits(EncodingLimits limits) {
+    keyspace.limits(limits);
+  }
+
+  /// Moves the pages of these collections in database 0 to the [#disk].
+  public void evictPages(String... keys) {
+    try (KeyspaceTxn txn = keyspace.transaction(log.appender())) {
+      for (String key : keys) {
+        disk.pages().evict(txn, 0, Bytes.utf8(key), clock.wallMs());
+      }
+    }
+  }
+
+  /// The native memory of all keys and values.
+  public long usedBytes() {
+    return keyspace.nativeBytes();
+  }
+
   /// Checkpoints and syncs, which the test makes happen.
   public FakeSaves saves() {
     return saves;
@@ -448,6 +470,11 @@ public final class NodeFixture implements AutoCloseable {
   /// Uses up the budget of large collections; other values still have room.
   public void exhaustCollections() {
     hasCollectionRoom = false;
+  }
+
+  /// Lets the group have a member below peer version 3, or none.
+  public void hasOlderPeers(boolean isTrue) {
+    keyspace.hasOlderPeers(isTrue);
   }
 
   /// Sets the size at which a single collection is full.

@@ -1,0 +1,91 @@
+package io.trivet.server.command;
+
+import io.trivet.storage.keyspace.BlockResidence;
+import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.ColdPages;
+import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.Residence;
+import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.PagedForm;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The stored pages of collections whose entries stay in memory.
+///
+/// Threads: one at a time.
+public final class SimPages {
+  private record Row(int space, Bytes key, Bytes name) {}
+
+  private final BlockResidence residence;
+  private final Map<Row, byte[]> rows = new HashMap<>();
+  private long reads;
+
+  /// No rows yet.
+  public SimPages(Keyspace keyspace) {
+    residence = new Residence(keyspace).blocks();
+  }
+
+  /// Stores the changed pages of a key's collection, and evicts all that may go.
+  public void evict(KeyspaceTxn txn, int database, Bytes key, long nowMs) {
+    inspect(txn, database, key, nowMs, () -> evict(txn, key));
+  }
+
+  private void evict(KeyspaceTxn txn, Bytes key) {
+    CollectionValue value = txn.collection(key);
+    PagedForm form = value == null ? null : value.paged();
+    if (form != null) {
+      int space = txn.space();
+      form.prepareRows(true, 0);
+      value.takeChangedRows(
+          Long.MAX_VALUE, (name, row) -> rows.put(new Row(space, key, Bytes.of(name)), row));
+      var _ = form.pages().evict(Integer.MAX_VALUE, 0);
+    }
+  }
+
+  /// Reads all pages of a key's collection.
+  void loadWhole(KeyspaceTxn txn, int database, Bytes key, long nowMs) {
+    inspect(txn, database, key, nowMs, () -> ColdPages.requireWhole(txn, key));
+  }
+
+  private void inspect(KeyspaceTxn txn, int database, Bytes key, long nowMs, Runnable action) {
+    while (true) {
+      txn.begin(database, nowMs);
+      txn.readOnly();
+      txn.keepAccessClock();
+      txn.lock(Slot.of(key.array()));
+      List<ColdKey> missed;
+      try {
+        action.run();
+        return;
+      } catch (ColdMissException miss) {
+        missed = miss.keys();
+      } finally {
+        txn.commit();
+        txn.unlock();
+      }
+      missed.forEach(this::load);
+    }
+  }
+
+  /// Reads the pages that a miss names.
+  public void load(ColdKey key) {
+    List<BlockResidence.Lack> lacks = residence.lacks(key).blocks();
+    reads += lacks.size();
+    residence.install(
+        key,
+        lacks,
+        lacks.stream()
+            .map(lack -> rows.get(new Row(key.space(), key.key(), Bytes.of(lack.block().row()))))
+            .toList());
+  }
+
+  /// Pages read so far.
+  public long reads() {
+    return reads;
+  }
+}
