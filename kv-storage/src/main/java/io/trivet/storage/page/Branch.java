@@ -178,6 +178,9 @@ final class Branch extends Node {
     children[width] = null;
     names[width] = Cell.NO_BYTES;
     node.parent = null;
+    if (2 * width + 4 < keys.length) {
+      resize(width + 1);
+    }
     changed();
   }
 

@@ -2,44 +2,58 @@ package io.trivet.storage.page;
 
 import java.util.Arrays;
 
-/// A reused buffer with a copy of one element of a tree: a sort key, a name, a payload and a
-/// number. The name is `array()[0, nameLength())`, and the payload follows it up to [#length].
+/// A reused view of one element of a tree: a sort key, a name, a payload and a number. The name is
+/// `array()[from(), nameTo())`, and the payload follows it up to [#to].
 public final class Cell {
   /// An empty name or payload.
   public static final byte[] NO_BYTES = new byte[0];
 
-  private static final int LEAST_BYTES = 32;
-
+  private byte[] buffer = NO_BYTES;
   private byte[] array = NO_BYTES;
-  private int nameLength;
-  private int length;
+  private int from;
+  private int nameTo;
+  private int to;
   private long key;
   private long number;
 
-  /// Takes the fields of the next cell, and returns the array for its bytes.
-  byte[] reset(long newKey, int newNameLength, int newLength, long newNumber) {
-    key = newKey;
-    nameLength = newNameLength;
-    length = newLength;
-    number = newNumber;
-    if (array.length < newLength) {
-      array = new byte[Math.max(LEAST_BYTES, newLength + Math.min(newLength, 1024))];
+  /// Room for a copy of native bytes.
+  byte[] buffer(int bytes) {
+    if (buffer.length < bytes) {
+      buffer = new byte[buffer.length == 0 ? bytes : bytes + Math.min(bytes, 1024)];
     }
-    return array;
+    return buffer;
   }
 
-  /// Valid until the next cell is read.
+  void bytes(byte[] newArray, int newFrom, int nameLength, int length) {
+    array = newArray;
+    from = newFrom;
+    nameTo = newFrom + nameLength;
+    to = newFrom + length;
+  }
+
+  void numbers(long newKey, long newNumber) {
+    key = newKey;
+    number = newNumber;
+  }
+
+  /// To be read only, until the next cell is read or the tree changes.
   public byte[] array() {
     return array;
   }
 
-  public int nameLength() {
-    return nameLength;
+  /// Where the name begins.
+  public int from() {
+    return from;
   }
 
-  /// Of name and payload together.
-  public int length() {
-    return length;
+  /// Where the name ends and the payload begins.
+  public int nameTo() {
+    return nameTo;
+  }
+
+  /// Where the payload ends.
+  public int to() {
+    return to;
   }
 
   public long key() {
@@ -53,11 +67,11 @@ public final class Cell {
 
   /// A copy of the name.
   public byte[] name() {
-    return Arrays.copyOf(array, nameLength);
+    return Arrays.copyOfRange(array, from, nameTo);
   }
 
   /// A copy of the payload.
   public byte[] payload() {
-    return length == nameLength ? NO_BYTES : Arrays.copyOfRange(array, nameLength, length);
+    return to == nameTo ? NO_BYTES : Arrays.copyOfRange(array, nameTo, to);
   }
 }

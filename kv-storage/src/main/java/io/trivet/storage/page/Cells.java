@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```
 ///  block   slot, slot, ...  ->      free      <-  bodies, in any order and with holes
+///  hole    offset of the next hole, u16, or 0 | its own length, u16 | ...
 ///  slot    sort key, 0, 4 or 8 bytes | offset of the body, u16
 ///  body    varint: name length << 2, 2 if there is a payload, 1 if there is a number
 ///          | payload length, varint, if any | name | payload | number, varint, unless it is 0
@@ -27,8 +28,17 @@ final class Cells {
   private static final int ARRAY_HEADER_BYTES = 16;
   private static final int LEAST_BYTES = 16;
 
+  /// An eighth of a block is spare, so that a growing leaf is seldom copied.
+  private static final int SPARE_SHIFT = 3;
+
   /// How far from its estimated place a hash is searched first.
-  private static final int WINDOW = 8;
+  private static final int WINDOW = 24;
+
+  /// A shorter hole is not listed.
+  private static final int HOLE_BYTES = 4;
+
+  /// Of so many holes, the newest first, one is looked for that has room for a new body.
+  private static final int TRIED_HOLES = 4;
 
   private final PageMemory memory;
   private final byte keyBytes;
@@ -38,6 +48,9 @@ final class Cells {
   private int count;
   private int top;
   private int usedBytes;
+
+  /// The offset of the newest hole, or 0.
+  private char hole;
 
   /// How many objects use the native block, if a snapshot has ever shared it.
   private @Nullable AtomicInteger owners;
@@ -77,7 +90,7 @@ final class Cells {
         long key = PageBytes.getFixed(row, 0, at, keyBytes);
         at += keyBytes;
         long bytes = bodyBytes(row, 0, at);
-        if (bytes <= 0 || bytes > row.length - at) {
+        if (bytes <= 0 || bytes > row.length - at || !hasShortestLengths(row, at)) {
           return false;
         }
         PageBytes.copy(row, 0, at, array, address, open(count, key, (int) bytes), (int) bytes);
@@ -87,6 +100,15 @@ final class Cells {
       return false;
     }
     return at == row.length;
+  }
+
+  /// A varint with needless bytes would be read beyond the body that was copied.
+  private static boolean hasShortestLengths(byte[] row, int body) {
+    long header = PageBytes.getVarint(row, 0, body);
+    int at = body + PageBytes.varintBytes(header);
+    return row[at - 1] >= 0
+        && ((header & HAS_PAYLOAD) == 0
+            || row[at + PageBytes.varintBytes(PageBytes.getVarint(row, 0, at)) - 1] >= 0);
   }
 
   /// The value of the leaf's row.
@@ -113,7 +135,7 @@ final class Cells {
 
   /// What a cell adds to [#usedBytes].
   int bytesOf(byte[] name, byte[] payload, long number) {
-    long bytes = slotBytes() + PageBytes.varintBytes(header(name, payload, number));
+    long bytes = (long) slotBytes() + PageBytes.varintBytes(header(name, payload, number));
     bytes += (long) name.length + payload.length;
     bytes += payload.length == 0 ? 0 : PageBytes.varintBytes(payload.length);
     return Math.toIntExact(bytes + (number == 0 ? 0 : PageBytes.varintBytes(number)));
@@ -141,14 +163,33 @@ final class Cells {
   ///
   /// @param estimate about where the key is; negative if that is unknown
   int search(long key, byte[] name, int estimate) {
+    int first = estimate < 0 ? -1 : firstNear(key, estimate);
+    if (first >= 0 && (first == count || key(first) != key)) {
+      return ~first;
+    }
+    return first >= 0 && compareName(first, name) == 0 ? first : bisect(key, name);
+  }
+
+  /// The number of cells with a lower key, or -1 if that is far from the estimate.
+  private int firstNear(long key, int estimate) {
+    int index = Math.min(estimate, count);
+    if (index < count && key(index) < key) {
+      int end = Math.min(count, index + WINDOW);
+      do {
+        index++;
+      } while (index < end && key(index) < key);
+      return index < end || end == count ? index : -1;
+    }
+    int end = Math.max(0, index - WINDOW);
+    while (index > end && key(index - 1) >= key) {
+      index--;
+    }
+    return index > end || end == 0 ? index : -1;
+  }
+
+  private int bisect(long key, byte[] name) {
     int low = 0;
     int high = count;
-    if (estimate >= 0 && count > 2 * WINDOW) {
-      int first = Math.clamp(estimate - WINDOW, 0, count - 1);
-      int last = Math.min(estimate + WINDOW, count - 1);
-      low = key(first) < key ? first + 1 : 0;
-      high = key(last) > key ? last : count;
-    }
     while (low < high) {
       int middle = (low + high) >>> 1;
       long found = key(middle);
@@ -166,14 +207,8 @@ final class Cells {
 
   /// Reads the first byte of the body that is the first with this key, or behind it.
   int touch(long key, int estimate) {
-    int index = Math.clamp(estimate, 0, Math.max(0, count - 1));
-    for (int steps = 0; steps < 2 * WINDOW && index > 0 && key(index - 1) >= key; steps++) {
-      index--;
-    }
-    for (int steps = 0; steps < 2 * WINDOW && index < count && key(index) < key; steps++) {
-      index++;
-    }
-    return index < count ? PageBytes.getByte(array, address, offset(index)) : 0;
+    int index = estimate < 0 ? -1 : firstNear(key, estimate);
+    return index >= 0 && index < count ? PageBytes.getByte(array, address, offset(index)) : 0;
   }
 
   private int compareName(int index, byte[] name) {
@@ -222,8 +257,35 @@ final class Cells {
     int at = nameAt(body, header);
     int length = nameLength(header) + payloadLength(body, header);
     long number = (header & HAS_NUMBER) == 0 ? 0 : varint(at + length);
-    byte[] bytes = target.reset(key(index), nameLength(header), length, number);
-    PageBytes.copy(array, address, at, bytes, 0, 0, length);
+    target.numbers(key(index), number);
+    if (array == null) {
+      byte[] copy = target.buffer(length);
+      Native.copyOut(address + at, copy, 0, length);
+      target.bytes(copy, 0, nameLength(header), length);
+    } else {
+      target.bytes(array, at, nameLength(header), length);
+    }
+  }
+
+  /// Shows so many cells without payloads, from one on in a direction of 1 or -1. That is faster
+  /// than a [#read] of each.
+  void showNames(int first, int cells, int direction, Cell buffer, NameVisitor visitor) {
+    byte[] heap = array;
+    long block = address;
+    for (int i = 0; i < cells; i++) {
+      int body = PageBytes.getShort(heap, block, (first + i * direction) * slotBytes() + keyBytes);
+      long header = PageBytes.getVarint(heap, block, body);
+      int at = body + PageBytes.varintBytes(header);
+      int length = nameLength(header);
+      long number = (header & HAS_NUMBER) == 0 ? 0 : varint(at + length);
+      if (heap == null) {
+        byte[] copy = buffer.buffer(length);
+        Native.copyOut(block + at, copy, 0, length);
+        visitor.visit(copy, 0, length, number);
+      } else {
+        visitor.visit(heap, at, at + length, number);
+      }
+    }
   }
 
   private byte[] bytes(int at, int length) {
@@ -287,10 +349,41 @@ final class Cells {
   /// Inserts a cell that it [#accepts].
   void insert(int index, long key, byte[] name, byte[] payload, long number) {
     int bytes = bytesOf(name, payload, number);
-    if (top - count * slotBytes() < bytes || owners != null || isOversized()) {
-      rebuild(capacityFor(usedBytes + bytes));
+    int free = top - count * slotBytes();
+    boolean isWritable = owners == null && !isOversized();
+    int body = isWritable && free >= slotBytes() ? takeHole(bytes - slotBytes()) : 0;
+    if (body != 0) {
+      addSlot(index, key, body, bytes - slotBytes());
+    } else {
+      if (free < bytes || !isWritable) {
+        // The ends of a list fill up, and are spared most copies of growing.
+        rebuild(capacityFor(usedBytes + bytes, keyBytes == 0 ? 1 : SPARE_SHIFT));
+      }
+      body = open(index, key, bytes - slotBytes());
     }
-    write(open(index, key, bytes - slotBytes()), name, payload, number);
+    write(body, name, payload, number);
+  }
+
+  /// Takes room for a body from the end of a hole, and returns its offset; else 0.
+  private int takeHole(int bytes) {
+    int before = 0;
+    for (int at = hole, tries = 0; at != 0 && tries < TRIED_HOLES; tries++) {
+      int next = PageBytes.getShort(array, address, at);
+      int rest = PageBytes.getShort(array, address, at + OFFSET_BYTES) - bytes;
+      if (rest >= HOLE_BYTES) {
+        PageBytes.putShort(array, address, at + OFFSET_BYTES, rest);
+      } else if (rest < 0) {
+        before = at;
+        at = next;
+        continue;
+      } else if (before == 0) {
+        hole = (char) next;
+      } else {
+        PageBytes.putShort(array, address, before, next);
+      }
+      return at + rest;
+    }
+    return 0;
   }
 
   /// Replaces a body by one of the same length.
@@ -299,17 +392,25 @@ final class Cells {
     write(offset(index), name, payload, number);
   }
 
-  /// Removes the cells `[from, to)`.
-  void remove(int from, int to) {
+  /// Returns by how much [#usedBytes] falls.
+  int remove(int index) {
     unshare();
-    for (int i = to - 1; i >= from; i--) {
-      int bytes = bodyBytes(i);
-      usedBytes -= slotBytes() + bytes;
-      top += offset(i) == top ? bytes : 0;
+    int body = offset(index);
+    int bytes = (int) bodyBytes(array, address, body);
+    usedBytes -= slotBytes() + bytes;
+    moveSlots(index + 1, index);
+    count--;
+    if (count == 0) {
+      top = capacity;
+      hole = 0;
+    } else if (body == top) {
+      top += bytes;
+    } else if (bytes >= HOLE_BYTES) {
+      PageBytes.putShort(array, address, body, hole);
+      PageBytes.putShort(array, address, body + OFFSET_BYTES, bytes);
+      hole = (char) body;
     }
-    moveSlots(to, from);
-    count -= to - from;
-    top = count == 0 ? capacity : top;
+    return slotBytes() + bytes;
   }
 
   /// Moves the cells from an index on to a new block.
@@ -320,11 +421,9 @@ final class Cells {
     }
     Cells right = new Cells(memory, keyBytes, capacityFor(bytes));
     right.append(this, from, count);
-    if (from < count) {
-      count = from;
-      usedBytes -= bytes;
-      rebuild(capacityFor(usedBytes));
-    }
+    count = from;
+    usedBytes -= bytes;
+    rebuild(capacityFor(usedBytes));
     return right;
   }
 
@@ -344,8 +443,8 @@ final class Cells {
     rebuild(capacityFor(usedBytes));
   }
 
-  /// The same cells, to be read by another thread until its [#free]. They cost no copy unless
-  /// these change meanwhile.
+  /// The same cells, to be read by another thread until its [#free]. They cost no copy unless these
+  /// change meanwhile.
   Cells share(PageMemory unmetered) {
     if (array == null) {
       owners = owners == null ? new AtomicInteger(1) : owners;
@@ -374,12 +473,17 @@ final class Cells {
     return capacity > memory.limits().leafBytes();
   }
 
-  /// An eighth is spare, so that a growing leaf is seldom copied.
   private int capacityFor(int bytes) {
+    return capacityFor(bytes, SPARE_SHIFT);
+  }
+
+  private int capacityFor(int bytes, int spareShift) {
     int limit = memory.limits().leafBytes();
     return bytes >= limit
         ? bytes
-        : (int) Math.min(limit, Native.blockBytes(Math.max(LEAST_BYTES, bytes + (bytes >> 3))));
+        : (int)
+            Math.min(
+                limit, Native.blockBytes(Math.max(LEAST_BYTES, bytes + (bytes >> spareShift))));
   }
 
   /// Moves the cells into a new block, without holes.
@@ -427,6 +531,7 @@ final class Cells {
     top = bytes;
     count = 0;
     usedBytes = 0;
+    hole = 0;
     owners = null;
   }
 
@@ -451,13 +556,17 @@ final class Cells {
 
   /// Adds a slot, for which there is room; returns where its body goes.
   private int open(int index, long key, int bodyBytes) {
-    moveSlots(index, index + 1);
     top -= bodyBytes;
+    addSlot(index, key, top, bodyBytes);
+    return top;
+  }
+
+  private void addSlot(int index, long key, int body, int bodyBytes) {
+    moveSlots(index, index + 1);
     PageBytes.putFixed(array, address, index * slotBytes(), keyBytes, key);
-    PageBytes.putShort(array, address, index * slotBytes() + keyBytes, top);
+    PageBytes.putShort(array, address, index * slotBytes() + keyBytes, body);
     count++;
     usedBytes += slotBytes() + bodyBytes;
-    return top;
   }
 
   /// Moves the slots from one index on to another.

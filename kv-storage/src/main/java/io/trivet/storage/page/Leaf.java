@@ -58,13 +58,15 @@ public final class Leaf extends Node {
       return -1;
     }
     if (above == null) {
-      return (int) (key * count >>> Integer.SIZE);
+      return (int) ((key * count) >>> Integer.SIZE);
     }
-    if (index == 0 || index == above.width() - 1) {
+    boolean isLast = index == above.width() - 1;
+    if ((index == 0 || isLast) && above.parent != null) {
       return -1;
     }
-    long low = above.key(index);
-    return (int) ((float) (key - low) * count / (above.key(index + 1) - low + 1));
+    long low = index == 0 ? 0 : above.key(index);
+    long high = isLast ? 1L << Integer.SIZE : above.key(index + 1);
+    return (int) ((float) (key - low) * count / (high - low + 1));
   }
 
   /// The number of cells before it.

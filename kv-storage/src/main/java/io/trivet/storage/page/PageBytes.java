@@ -63,6 +63,11 @@ final class PageBytes {
   }
 
   static long getVarint(byte @Nullable [] array, long address, int at) {
+    byte first = getByte(array, address, at);
+    return first >= 0 ? first : getLongerVarint(array, address, at);
+  }
+
+  private static long getLongerVarint(byte @Nullable [] array, long address, int at) {
     long value = 0;
     for (int shift = 0, next = at; ; shift += 7, next++) {
       byte part = getByte(array, address, next);
@@ -91,7 +96,7 @@ final class PageBytes {
   }
 
   static int varintBytes(long value) {
-    return (70 - Long.numberOfLeadingZeros(value | 1)) / 7;
+    return value >>> 7 == 0 ? 1 : (70 - Long.numberOfLeadingZeros(value)) / 7;
   }
 
   /// The ranges may overlap.

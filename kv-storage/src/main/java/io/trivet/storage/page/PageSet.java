@@ -135,24 +135,22 @@ public final class PageSet {
   public void useNativeMemory(PageMeter meter) {
     if (!memory.isNative()) {
       memory.useNative(meter);
-      forEachNode(
-          node -> {
-            if (node instanceof Leaf leaf && !leaf.isCold()) {
-              leaf.cells().shrink();
-            }
-          });
+      forEachNode(node -> {
+        if (node instanceof Leaf leaf && !leaf.isCold()) {
+          leaf.cells().shrink();
+        }
+      });
     }
   }
 
   /// Frees all pages. Any later use of a tree throws.
   public void free() {
     rows.forget();
-    forEachNode(
-        node -> {
-          if (node.state != Node.State.DROPPED) {
-            node.drop();
-          }
-        });
+    forEachNode(node -> {
+      if (node.state != Node.State.DROPPED) {
+        node.drop();
+      }
+    });
   }
 
   /// Whether [#repair] has something to do.
@@ -237,6 +235,9 @@ public final class PageSet {
   ///
   /// @param durableRound up to which the store keeps what [#takeRows] has shown
   public long evict(long bytes, int durableRound) {
+    if (hasOpenCut()) {
+      return 0; // the repair finds the rows to delete in the branches that were cut off
+    }
     long before = memory.heapBytes() + memory.nativeBytes();
     cache.evictDownTo(memory, before - bytes, durableRound);
     return before - memory.heapBytes() - memory.nativeBytes();
@@ -281,11 +282,10 @@ public final class PageSet {
   public void forgetRows() {
     Invariant.check(!hasColdPages(), "cold pages lose their rows", cache.coldCount(), 0);
     rows.forget();
-    forEachNode(
-        node -> {
-          node.id = Node.NO_ID;
-          cache.enter(node, Node.State.CHANGED);
-        });
+    forEachNode(node -> {
+      node.id = Node.NO_ID;
+      cache.enter(node, Node.State.CHANGED);
+    });
   }
 
   private HeaderRow header() {

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A B+tree of cells whose branches count the cells below them, so that a cell is found by its
-/// rank as well as by its sort key and name.
+/// A B+tree of cells whose branches count the cells below them, so that a cell is found by its rank
+/// as well as by its sort key and name.
 ///
 /// Cells are ordered by sort key, as signed numbers, and then by name, as unsigned bytes. In a tree
 /// whose keys have no bytes they are ordered by where they were inserted.
@@ -95,14 +95,34 @@ public final class PageTree {
   /// @param ahead how many cells are worth reading together with a cold one
   public void walk(int from, int to, boolean isReverse, int ahead, CellVisitor visitor) {
     Cell cell = new Cell();
+    int direction = isReverse ? -1 : 1;
     walkLeaves(
         from,
         to,
         isReverse,
         ahead,
-        (cells, index, _) -> {
-          cells.read(index, cell);
-          return visitor.visit(cell);
+        (cells, first, count, _) -> {
+          for (int i = 0; i < count; i++) {
+            cells.read(first + i * direction, cell);
+            if (!visitor.visit(cell)) {
+              return false;
+            }
+          }
+          return true;
+        });
+  }
+
+  /// Shows all cells `[from, to)` of a tree without payloads.
+  public void walkNames(int from, int to, boolean isReverse, NameVisitor visitor) {
+    Cell buffer = new Cell();
+    walkLeaves(
+        from,
+        to,
+        isReverse,
+        to - from,
+        (cells, first, count, _) -> {
+          cells.showNames(first, count, isReverse ? -1 : 1, buffer, visitor);
+          return true;
         });
   }
 
@@ -122,34 +142,38 @@ public final class PageTree {
       byte[] name,
       long number,
       MatchVisitor visitor) {
+    int direction = isReverse ? -1 : 1;
     walkLeaves(
         from,
         to,
         isReverse,
         ahead,
-        (cells, index, rank) -> !cells.matches(index, name, number) || visitor.visit(rank));
+        (cells, first, count, rank) -> {
+          for (int i = 0; i < count; i++) {
+            if (cells.matches(first + i * direction, name, number)
+                && !visitor.visit(rank + i * direction)) {
+              return false;
+            }
+          }
+          return true;
+        });
   }
 
   private interface Step {
-    boolean take(Cells cells, int index, int rank);
+    /// Takes so many cells of one leaf, from the one with this index and rank on.
+    boolean take(Cells cells, int first, int count, int rank);
   }
 
   private void walkLeaves(int from, int to, boolean isReverse, int ahead, Step step) {
     int direction = isReverse ? -1 : 1;
-    int rank = isReverse ? to - 1 : from;
     for (int left = to - from; left > 0; ) {
+      int rank = isReverse ? from + left - 1 : to - left;
       Position position = at(rank, direction * Math.min(left, ahead));
       Leaf leaf = position.leaf();
-      Cells cells = leaf.cells();
+      int count = Math.min(left, isReverse ? position.index() + 1 : leaf.count - position.index());
       leaf.pin(); // the visitor may read other pages, for which this one could be evicted
       try {
-        for (int i = position.index(); left > 0 && i >= 0 && i < cells.count(); i += direction) {
-          if (!step.take(cells, i, rank)) {
-            return;
-          }
-          rank += direction;
-          left--;
-        }
+        left = step.take(leaf.cells(), position.index(), count, rank) ? left - count : 0;
       } finally {
         leaf.unpin();
       }
@@ -217,10 +241,22 @@ public final class PageTree {
     return want(root, from, to, 1);
   }
 
-  /// [#want(long, long)] of the branches above the first and the last leaf.
-  public void wantEdgeBranches() {
-    wantBranches(0, 1);
-    wantBranches(size() - 1L, size());
+  /// Notes the cold branches above the first and the last leaf, and those leaves if they are less
+  /// than half full: an insertion beside a cold leaf begins a new one, and leaves that one as it
+  /// is.
+  public void wantEdges() {
+    wantEdge(true);
+    wantEdge(false);
+  }
+
+  private void wantEdge(boolean isFirst) {
+    Node node = root;
+    while (!node.isCold() && node instanceof Branch branch) {
+      node = branch.node(isFirst ? 0 : branch.width() - 1);
+    }
+    if (node.height() > 0 || node.storedBytes < pages.limits().leafBytes() / 2) {
+      pages.want(node);
+    }
   }
 
   private boolean want(Node node, long from, long to, int leastHeight) {
@@ -287,19 +323,20 @@ public final class PageTree {
   /// Removes a cell.
   public void remove(Position found) {
     Leaf leaf = found.leaf();
-    Cells cells = leaf.cells();
-    bytes -= cells.bytesOf(found.index());
-    cells.remove(found.index(), found.index() + 1);
+    bytes -= leaf.cells().remove(found.index());
     leaf.addCount(-1);
     leaf.changed();
     repair.shrunk(leaf);
   }
 
-  /// Takes whole pages with at most so many cells off one end, without reading leaves. It needs the
-  /// branches above those cells, and above the next one.
+  /// Takes whole pages with at most so many cells off one end. It reads no leaf, but the branches
+  /// above those cells, which name the rows to delete.
   ///
   /// @return the pages, which [PageSet#repair] frees unless they are put back
   public Cut cut(boolean isFirst, int most) {
+    if (pages.hasColdPages()) {
+      pages.require(() -> wantBranches(isFirst ? 0 : size() - most, isFirst ? most : size()));
+    }
     List<Node> nodes = new ArrayList<>(0);
     int left = most;
     Node node = root;
@@ -330,7 +367,8 @@ public final class PageTree {
     bytes += added;
   }
 
-  int keyBytes() {
+  /// The bytes of its sort keys: 0, 4 or 8.
+  public int keyBytes() {
     return keyBytes;
   }
 

@@ -4,9 +4,11 @@ import io.trivet.storage.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Shrinks a tree between transactions: frees the pages that were cut off, removes empty nodes,
-/// and merges small ones with a neighbour that is in memory. It reads no page.
+/// Shrinks a tree between transactions: frees the pages that were cut off, removes empty nodes, and
+/// merges small ones with a neighbour that is in memory. It reads no page.
 final class TreeRepair {
+  private static final int QUEUE_LEAVES = 4;
+
   private final PageTree tree;
   private final List<Leaf> shrunk = new ArrayList<>(0);
   private final List<Node> detached = new ArrayList<>(0);
@@ -17,10 +19,18 @@ final class TreeRepair {
 
   /// A leaf has lost a cell.
   void shrunk(Leaf leaf) {
-    if (!leaf.isQueued && (isSmall(leaf) || leaf.cells().isSparse())) {
+    if (!leaf.isQueued && (isSmall(leaf) || leaf.cells().isSparse()) && !isDraining(leaf)) {
       leaf.isQueued = true;
       shrunk.add(leaf);
     }
+  }
+
+  /// Pops soon empty the leaf at an end of a long queue, which is not worth merging or moving.
+  private boolean isDraining(Leaf leaf) {
+    return leaf.count > 0
+        && tree.keyBytes() != Integer.BYTES
+        && tree.bytes() > (long) QUEUE_LEAVES * tree.memory().limits().leafBytes()
+        && leaf.isAtEdge(leaf.index == 0);
   }
 
   /// A node has been cut off, all of whose branches are in memory.
@@ -75,10 +85,9 @@ final class TreeRepair {
 
   private boolean isSmall(Node node) {
     PageLimits limits = tree.memory().limits();
-    return switch (node) {
-      case Leaf leaf -> leaf.usedBytes() < limits.leafBytes() / 4;
-      case Branch branch -> branch.width() <= Math.max(1, limits.fanout() / 4);
-    };
+    return node instanceof Branch branch
+        ? branch.width() <= Math.max(1, limits.fanout() / 4)
+        : ((Leaf) node).usedBytes() < limits.leafBytes() / 4;
   }
 
   /// Merges a child into the one before it, if both are in memory and leave a quarter free.
@@ -90,7 +99,7 @@ final class TreeRepair {
     Node right = parent.resident(child);
     if (left instanceof Leaf first && right instanceof Leaf second) {
       if ((long) first.usedBytes() + second.usedBytes()
-          > tree.memory().limits().leafBytes() / 4 * 3) {
+          > tree.memory().limits().leafBytes() * 3L / 4) {
         return false;
       }
       first.cells().absorb(second.cells());

@@ -3,6 +3,7 @@ package io.trivet.storage.value;
 import io.trivet.storage.page.Cell;
 import io.trivet.storage.page.PageLimits;
 import io.trivet.storage.page.Position;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Builds an expanded hash, set, sorted set or list on the heap, from what the cells of its first
@@ -25,6 +26,11 @@ final class CollectionBuilder {
 
   /// An independent copy, of which no row is stored.
   static CollectionValue copyOf(PagedForm source) {
+    return copyOf(source, _ -> true);
+  }
+
+  /// The same of only some cells of the first tree.
+  static CollectionValue copyOf(PagedForm source, Predicate<Cell> isCopied) {
     CollectionBuilder copy =
         new CollectionBuilder(source.type(), source.hasTimes(), source.pages().limits());
     int size = source.pages().tree(0).size();
@@ -37,7 +43,9 @@ final class CollectionBuilder {
             false,
             size,
             cell -> {
-              copy.add(cell);
+              if (isCopied.test(cell)) {
+                copy.add(cell);
+              }
               return true;
             });
     return copy.form.value();

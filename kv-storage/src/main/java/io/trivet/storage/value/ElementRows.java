@@ -41,7 +41,7 @@ final class ElementRows {
       return score;
     }
     return hasTimes
-        ? TimedFields.row(cell.number(), cell.array(), cell.nameLength(), cell.length())
+        ? TimedFields.row(cell.number(), cell.array(), cell.nameTo(), cell.to())
         : cell.payload();
   }
 
@@ -94,6 +94,6 @@ final class ElementRows {
 
   private long show(Cell cell, RowSink sink) {
     sink.row(cell.name(), value(form.type(), form.hasTimes(), cell));
-    return (long) RowSink.ROW_BYTES + cell.length();
+    return (long) RowSink.ROW_BYTES + cell.to() - cell.from();
   }
 }

@@ -9,8 +9,8 @@ import io.trivet.storage.page.PageLimits;
 ///
 /// @param hashMaxListpackEntries most fields of a packed hash
 /// @param hashMaxListpackValue most bytes of a field or value in a packed hash
-/// @param listMaxListpackSize most elements of a packed list; -1 to -5: most bytes,
-///   4, 8, 16, 32 or 64 KiB
+/// @param listMaxListpackSize most elements of a packed list; -1 to -5: most bytes, 4, 8, 16, 32 or
+///   64 KiB
 /// @param setMaxIntsetEntries most members of a set of integers kept as sorted numbers
 /// @param setMaxListpackEntries most members of any other packed set
 /// @param setMaxListpackValue most bytes of a member of such a set
@@ -50,13 +50,50 @@ public record EncodingLimits(
       new EncodingLimits(128, 64, -2, 512, 128, 64, 128, 64, 3000, 100, 4096);
 
   /// The limits that have options; the others are the defaults.
-  public EncodingLimits(int hashMaxListpackEntries, int hashMaxListpackValue, int listMaxListpackSize, int setMaxIntsetEntries, int setMaxListpackEntries, int setMaxListpackValue, int zsetMaxListpackEntries, int zsetMaxListpackValue, int hllSparseMaxBytes, int streamNodeMaxEntries, int streamNodeMaxBytes) {
-    this(hashMaxListpackEntries, hashMaxListpackValue, listMaxListpackSize, setMaxIntsetEntries, setMaxListpackEntries, setMaxListpackValue, zsetMaxListpackEntries, zsetMaxListpackValue, hllSparseMaxBytes, streamNodeMaxEntries, streamNodeMaxBytes, LONG_ELEMENTS_BYTES, PageLimits.DEFAULT);
+  public EncodingLimits(
+      int hashMaxListpackEntries,
+      int hashMaxListpackValue,
+      int listMaxListpackSize,
+      int setMaxIntsetEntries,
+      int setMaxListpackEntries,
+      int setMaxListpackValue,
+      int zsetMaxListpackEntries,
+      int zsetMaxListpackValue,
+      int hllSparseMaxBytes,
+      int streamNodeMaxEntries,
+      int streamNodeMaxBytes) {
+    this(
+        hashMaxListpackEntries,
+        hashMaxListpackValue,
+        listMaxListpackSize,
+        setMaxIntsetEntries,
+        setMaxListpackEntries,
+        setMaxListpackValue,
+        zsetMaxListpackEntries,
+        zsetMaxListpackValue,
+        hllSparseMaxBytes,
+        streamNodeMaxEntries,
+        streamNodeMaxBytes,
+        LONG_ELEMENTS_BYTES,
+        PageLimits.DEFAULT);
   }
 
   /// The same with other limits where there are no options.
   public EncodingLimits with(int newLongElementsBytes, PageLimits newPages) {
-    return new EncodingLimits(hashMaxListpackEntries, hashMaxListpackValue, listMaxListpackSize, setMaxIntsetEntries, setMaxListpackEntries, setMaxListpackValue, zsetMaxListpackEntries, zsetMaxListpackValue, hllSparseMaxBytes, streamNodeMaxEntries, streamNodeMaxBytes, newLongElementsBytes, newPages);
+    return new EncodingLimits(
+        hashMaxListpackEntries,
+        hashMaxListpackValue,
+        listMaxListpackSize,
+        setMaxIntsetEntries,
+        setMaxListpackEntries,
+        setMaxListpackValue,
+        zsetMaxListpackEntries,
+        zsetMaxListpackValue,
+        hllSparseMaxBytes,
+        streamNodeMaxEntries,
+        streamNodeMaxBytes,
+        newLongElementsBytes,
+        newPages);
   }
 
   /// Whether a packed collection stays so with a new element, as far as lengths go.
@@ -64,7 +101,7 @@ public record EncodingLimits(
   /// @param isLong whether any of its elements is, or was, longer than its limit
   /// @param bytes of the collection with the new element
   boolean keepsPacked(boolean isLong, long bytes) {
-    return bytes <= (isLong ? longElementsBytes : MAX_PACKED_BYTES);
+    return Math.max(1, bytes) <= (isLong ? longElementsBytes : MAX_PACKED_BYTES);
   }
 
   /// The defaults of Redis 7.2.

@@ -186,11 +186,10 @@ public final class HashValue implements CollectionValue {
 
   private PagedFields expand(EncodingLimits limits) {
     PagedFields fields = new PagedFields(PagedForm.create(ValueType.HASH, limits.pages()));
-    packed.forEach(
-        (field, fieldFrom, fieldTo, value, valueFrom, valueTo) -> {
-          Bytes name = Bytes.copyOf(field, fieldFrom, fieldTo);
-          fields.put(name.array(), Bytes.copyOf(value, valueFrom, valueTo).array(), expiresAtMs(name));
-        });
+    packed.forEach((field, fieldFrom, fieldTo, value, valueFrom, valueTo) -> {
+      Bytes name = Bytes.copyOf(field, fieldFrom, fieldTo);
+      fields.put(name.array(), Bytes.copyOf(value, valueFrom, valueTo).array(), expiresAtMs(name));
+    });
     paged = fields;
     packed = new PackedFields(PackedBuffer.empty());
     packedTimes = null;
@@ -256,19 +255,25 @@ public final class HashValue implements CollectionValue {
 
   /// How many fields have a time up to this one.
   public int dueCount(long nowMs) {
-    return paged != null ? paged.dueCount(nowMs) : packedTimes == null ? 0 : packedTimes.dueCount(nowMs);
+    return paged != null
+        ? paged.dueCount(nowMs)
+        : packedTimes == null ? 0 : packedTimes.dueCount(nowMs);
   }
 
   /// The fields that expire first, so many at most; the same ones on every copy.
   public List<Bytes> firstToExpire(int count) {
-    return paged != null ? paged.first(count) : packedTimes == null ? List.of() : packedTimes.first(count);
+    return paged != null
+        ? paged.first(count)
+        : packedTimes == null ? List.of() : packedTimes.first(count);
   }
 
   /// The hash as it would be without the fields that are due, to be read only, and only until this
   /// one changes. Of an expanded hash it is a view, which costs nothing to make.
   public HashValue withoutDue(long nowMs) {
     if (paged == null) {
-      return copyWithoutFirst(dueCount(nowMs));
+      HashValue copy = copy();
+      firstToExpire(dueCount(nowMs)).forEach(copy::remove);
+      return copy;
     }
     HashValue view = new HashValue(paged);
     view.hidden = new Hidden(nowMs, dueCount(nowMs));
@@ -313,10 +318,14 @@ public final class HashValue implements CollectionValue {
     }
   }
 
+  private boolean isShown(Cell cell) {
+    return !isHidden(cell.number());
+  }
+
   private void show(Cell cell, FieldVisitor visitor) {
-    if (!isHidden(cell.number())) {
+    if (isShown(cell)) {
       byte[] array = cell.array();
-      visitor.visit(array, 0, cell.nameLength(), array, cell.nameLength(), cell.length());
+      visitor.visit(array, cell.from(), cell.nameTo(), array, cell.nameTo(), cell.to());
     }
   }
 
@@ -334,9 +343,9 @@ public final class HashValue implements CollectionValue {
     } else if (hidden != null && hidden.count > size()) {
       rest(hidden).random(random, visitor);
     } else if (size() > 0) {
-      Cell cell = paged.members().random(random);
-      while (isHidden(cell.number())) {
-        cell = paged.members().random(random);
+      Cell cell = paged.members().random(random).read(new Cell());
+      while (!isShown(cell)) {
+        paged.members().random(random).read(cell);
       }
       show(cell, visitor);
     }
@@ -347,10 +356,10 @@ public final class HashValue implements CollectionValue {
   public void sample(RandomGenerator random, int picks, FieldVisitor visitor) {
     if (paged == null) {
       packed.sample(random, picks, visitor);
-    } else if (hidden != null) {
+    } else if (hidden != null && hidden.count > size()) {
       rest(hidden).sample(random, picks, visitor);
     } else {
-      paged.members().sample(random, picks, cell -> show(cell, visitor));
+      paged.members().sample(random, picks, size(), this::isShown, cell -> show(cell, visitor));
     }
   }
 
@@ -392,19 +401,12 @@ public final class HashValue implements CollectionValue {
 
   @Override
   public HashValue copy() {
-    return copyWithoutFirst(hidden == null ? 0 : hidden.count);
-  }
-
-  private HashValue copyWithoutFirst(int count) {
-    HashValue copy =
-        paged == null
-            ? new HashValue(
-                new PackedFields(packed.buffer().copy()),
-                packedTimes == null ? null : packedTimes.copy(),
-                hadLongElement)
-            : (HashValue) CollectionBuilder.copyOf(paged.members().form());
-    copy.firstToExpire(count).forEach(copy::remove);
-    return copy;
+    return paged == null
+        ? new HashValue(
+            new PackedFields(packed.buffer().copy()),
+            packedTimes == null ? null : packedTimes.copy(),
+            hadLongElement)
+        : (HashValue) CollectionBuilder.copyOf(paged.members().form(), this::isShown);
   }
 
   /// Null while it is packed.

@@ -4,9 +4,6 @@ package io.trivet.storage.value;
 ///
 /// An estimate by design: the JVM may do better (compact headers), never much worse below 32 GiB.
 final class HeapBytes {
-  /// One reference in an array or field.
-  static final int REFERENCE = 4;
-
   private static final int OBJECT_HEADER = 12;
   private static final int ARRAY_HEADER = 16;
 

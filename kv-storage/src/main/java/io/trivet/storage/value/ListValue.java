@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 public final class ListValue implements CollectionValue {
   private static final long UNKNOWN = -1;
 
-  /// A tree with more than so many times the bytes of a packed list cannot become one.
-  private static final int PACKABLE_RATIO = 4;
+  /// The bytes of a tree of more than so many packed lists are not followed any longer.
+  private static final int FOLLOWED_RATIO = 4;
 
   private ListChunk packed;
   private @Nullable PagedElements paged;
 
-  /// What a short tree would take if it were packed.
+  /// What the tree would take if it were packed; known once it has nearly been small enough.
   private long packedBytes = UNKNOWN;
 
   private ListValue(ListChunk packed) {
@@ -82,11 +82,6 @@ public final class ListValue implements CollectionValue {
     return paged == null ? null : paged.form();
   }
 
-  /// Adds an element before the first one.
-  public void pushFirst(Bytes element, EncodingLimits limits) {
-    insertAt(0, element, limits);
-  }
-
   /// Adds an element behind the last one.
   public void pushLast(Bytes element, EncodingLimits limits) {
     insertAt(size(), element, limits);
@@ -120,16 +115,6 @@ public final class ListValue implements CollectionValue {
     }
   }
 
-  /// Removes the first element and gives it; null if the list is empty.
-  public @Nullable Bytes popFirst(EncodingLimits limits) {
-    return size() == 0 ? null : removeAt(0, limits);
-  }
-
-  /// Removes the last element and gives it; null if the list is empty.
-  public @Nullable Bytes popLast(EncodingLimits limits) {
-    return size() == 0 ? null : removeAt(size() - 1, limits);
-  }
-
   /// Removes the element at `index` and gives it.
   ///
   /// @throws IndexOutOfBoundsException if there is none
@@ -151,21 +136,18 @@ public final class ListValue implements CollectionValue {
 
   private void countPacked(Bytes element, int sign, EncodingLimits limits) {
     if (packedBytes != UNKNOWN) {
+      packedBytes += (long) sign * ListChunk.encode(element).length;
       packedBytes =
-          isShort(limits) ? packedBytes + (long) sign * ListChunk.encode(element).length : UNKNOWN;
+          packedBytes > (long) FOLLOWED_RATIO * limits.listChunkBytes() ? UNKNOWN : packedBytes;
     }
-  }
-
-  private boolean isShort(EncodingLimits limits) {
-    return paged != null && paged.tree().bytes() <= (long) PACKABLE_RATIO * limits.listChunkBytes();
   }
 
   /// Not while pages that were cut off may come back.
   private void packIfSmall(EncodingLimits limits) {
     PagedElements tree = paged;
     if (tree == null
-        || (size() > 0 && (!isShort(limits) || hasColdPages()))
-        || !ListChunk.isPackable(Math.max(0, packedBytes), size(), limits)
+        || !ListChunk.isPackable(Math.max(tree.leastPackedBytes(), packedBytes), size(), limits)
+        || hasColdPages()
         || tree.form().pages().hasOpenCut()) {
       return;
     }
@@ -209,8 +191,11 @@ public final class ListValue implements CollectionValue {
     if (paged == null) {
       packed.replace(packed.position(index), ListChunk.encode(element));
     } else {
+      if (packedBytes != UNKNOWN) {
+        countPacked(paged.get(index), -1, limits);
+      }
       paged.set(index, element.array());
-      packedBytes = UNKNOWN;
+      countPacked(element, 1, limits);
       packIfSmall(limits);
     }
     return true;
@@ -227,7 +212,8 @@ public final class ListValue implements CollectionValue {
   /// `-count` if that is negative, of all if it is 0.
   public int[] matches(int count, Bytes element) {
     IntStream.Builder found = IntStream.builder();
-    positions(element, count < 0 ? -1 : 1, count == Integer.MIN_VALUE ? 0 : Math.abs(count), 0, found);
+    positions(
+        element, count < 0 ? -1 : 1, count == Integer.MIN_VALUE ? 0 : Math.abs(count), 0, found);
     return found.build().map(index -> -index).sorted().map(index -> -index).toArray();
   }
 
@@ -331,7 +317,9 @@ public final class ListValue implements CollectionValue {
 
   @Override
   public long heapBytes() {
-    return HeapBytes.object(16) + packed.heapBytes() + (paged == null ? 0 : paged.form().heapBytes());
+    return HeapBytes.object(16)
+        + packed.heapBytes()
+        + (paged == null ? 0 : paged.form().heapBytes());
   }
 
   @Override

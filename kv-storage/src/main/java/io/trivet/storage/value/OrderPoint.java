@@ -86,13 +86,10 @@ final class OrderPoint {
     return new OrderPoint(false, 0, true, member.array(), 0, member.length(), equalIsBefore);
   }
 
-  /// The number of elements before the point.
+  /// The number of elements before the start or the end of a range.
   int rankIn(PagedScores scores) {
-    byte[] member = Arrays.copyOfRange(array, from, to);
     if (byMember) {
-      return byScore
-          ? scores.rankOf(score, member, equalIsBefore)
-          : scores.rankOf(member, equalIsBefore);
+      return scores.rankOf(Arrays.copyOfRange(array, from, to), equalIsBefore);
     }
     return byScore ? scores.rankOf(score, equalIsBefore) : equalIsBefore ? scores.size() : 0;
   }

@@ -1,7 +1,5 @@
 package io.trivet.storage.value;
 
-import java.util.Arrays;
-
 /// The bytes of a packed collection while a command works on it: a count and a run of elements.
 ///
 /// ```
@@ -136,16 +134,6 @@ final class PackedBuffer {
   void verifyCount(int counted) {
     if (counted != count) {
       throw new CorruptValueException(counted + " packed elements instead of " + count);
-    }
-  }
-
-  /// Drops spare room.
-  void trim() {
-    if (bytes.length != length()) {
-      bytes = Arrays.copyOfRange(bytes, from, to);
-      from = 0;
-      to = bytes.length;
-      grown = false;
     }
   }
 

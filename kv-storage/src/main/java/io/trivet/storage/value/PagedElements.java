@@ -29,15 +29,17 @@ final class PagedElements {
   static byte[] chunkRow(Consumer<Consumer<Cell>> cells) {
     ListChunk chunk = new ListChunk(PackedBuffer.empty());
     ElementReader digits = new ElementReader();
-    cells.accept(cell -> show(cell, digits, chunk::append));
+    cells.accept(cell ->
+        show(cell.array(), cell.from(), cell.nameTo(), cell.number(), digits, chunk::append));
     return chunk.buffer().packed();
   }
 
-  private static void show(Cell cell, ElementReader digits, BytesVisitor visitor) {
-    if (cell.number() == 0) {
-      visitor.visit(cell.array(), 0, cell.nameLength());
+  private static void show(
+      byte[] array, int from, int to, long number, ElementReader digits, BytesVisitor visitor) {
+    if (number == 0) {
+      visitor.visit(array, from, to);
     } else {
-      readNumber(cell.number(), digits).show(visitor);
+      readNumber(number, digits).show(visitor);
     }
   }
 
@@ -60,8 +62,9 @@ final class PagedElements {
   }
 
   private static Bytes element(Position position) {
-    long number = position.number();
-    return number == 0 ? Bytes.of(position.name()) : readNumber(number, new ElementReader()).copy();
+    byte[] name = position.name();
+    long number = name.length > 0 ? 0 : position.number();
+    return number == 0 ? Bytes.of(name) : readNumber(number, new ElementReader()).copy();
   }
 
   PagedForm form() {
@@ -74,6 +77,12 @@ final class PagedElements {
 
   int size() {
     return tree.size();
+  }
+
+  /// The elements of a packed list take at least so much: two bytes each, and at most three less
+  /// than their cells.
+  long leastPackedBytes() {
+    return Math.max(2L * size(), tree.bytes() - 3L * size());
   }
 
   Bytes get(int index) {
@@ -102,7 +111,8 @@ final class PagedElements {
   void wantEnd(boolean isFirst, long count) {
     if (!tree.want(isFirst ? 0 : size() - count, isFirst ? count : size())) {
       long elementBytes = Math.max(1, tree.bytes() / size());
-      long more = count + Math.min(POP_AHEAD, 8L * form.pages().limits().leafBytes() / elementBytes);
+      long more =
+          count + Math.min(POP_AHEAD, 8L * form.pages().limits().leafBytes() / elementBytes);
       tree.want(isFirst ? 0 : size() - more, isFirst ? more : size());
     }
   }
@@ -110,15 +120,11 @@ final class PagedElements {
   /// Shows the elements `[from, to)`.
   void forEach(int from, int to, boolean isReverse, BytesVisitor visitor) {
     ElementReader digits = new ElementReader();
-    tree.walk(
+    tree.walkNames(
         from,
         to,
         isReverse,
-        to - from,
-        cell -> {
-          show(cell, digits, visitor);
-          return true;
-        });
+        (array, start, end, number) -> show(array, start, end, number, digits, visitor));
   }
 
   /// Shows the indexes in `[from, to)` of the elements that equal this one.

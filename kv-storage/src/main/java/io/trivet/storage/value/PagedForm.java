@@ -1,8 +1,8 @@
 package io.trivet.storage.value;
 
-import io.trivet.storage.page.Page;
 import io.trivet.storage.page.CorruptPageException;
 import io.trivet.storage.page.OrderedLeafRows;
+import io.trivet.storage.page.Page;
 import io.trivet.storage.page.PageLimits;
 import io.trivet.storage.page.PageSet;
 import io.trivet.storage.page.PageTree;
@@ -53,11 +53,16 @@ public final class PagedForm {
   /// No elements yet.
   static PagedForm create(ValueType type, PageLimits limits) {
     PageSet pages = new PageSet(limits, Bytes.HASH.seed());
-    pages.addTree(type == ValueType.LIST ? 0 : Integer.BYTES);
+    pages.addTree(keyBytes(type));
     if (type == ValueType.ZSET) {
       pages.addTree(Long.BYTES);
     }
     return new PagedForm(type, pages);
+  }
+
+  /// Of the sort keys in the first tree.
+  private static int keyBytes(ValueType type) {
+    return type == ValueType.LIST ? 0 : Integer.BYTES;
   }
 
   /// A collection that is stored in pages. It reads their roots and the ends of a list, or all of
@@ -76,7 +81,7 @@ public final class PagedForm {
             if (pages.contentBytes() <= (long) WHOLE_LEAVES * pages.limits().leafBytes()) {
               pages.wantAll();
             } else if (type == ValueType.LIST) {
-              tree.wantEdgeBranches();
+              tree.wantEdges();
             }
           });
     } catch (CorruptPageException e) {
@@ -94,8 +99,9 @@ public final class PagedForm {
     } catch (CorruptPageException e) {
       throw new CorruptValueException(String.valueOf(e.getMessage()));
     }
-    if (pages.treeCount() != (type == ValueType.ZSET || hasTimes ? 2 : 1)) {
-      throw new CorruptValueException("a " + type.wireName() + " of " + pages.treeCount() + " trees");
+    if (pages.treeCount() != (type == ValueType.ZSET || hasTimes ? 2 : 1)
+        || pages.tree(0).keyBytes() != keyBytes(type)) {
+      throw new CorruptValueException("a header row that is not that of a " + type.wireName());
     }
     PagedForm form = new PagedForm(type, pages);
     form.hasStoredRows = true;
@@ -127,7 +133,9 @@ public final class PagedForm {
   }
 
   long heapBytes() {
-    return OBJECTS_BYTES + pages.unmeteredBytes() + (elementRows == null ? 0 : elementRows.heapBytes());
+    return OBJECTS_BYTES
+        + pages.unmeteredBytes()
+        + (elementRows == null ? 0 : elementRows.heapBytes());
   }
 
   /// What evicts its pages and takes them back, if it [#isStoredInPages].

@@ -4,9 +4,12 @@ import io.trivet.storage.page.Cell;
 import io.trivet.storage.page.CellVisitor;
 import io.trivet.storage.page.PageTree;
 import io.trivet.storage.page.Position;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /// The first tree of a hash, set or sorted set: its elements in the order of their names' hashes.
@@ -148,8 +151,8 @@ final class PagedMembers implements SetForm {
   }
 
   /// An element, each equally likely. There must be one.
-  Cell random(RandomGenerator random) {
-    return tree.at(randomRank(random), 1).read(new Cell());
+  Position random(RandomGenerator random) {
+    return tree.at(randomRank(random), 1);
   }
 
   /// The same number from the generator gives about the same rank when the size has changed a
@@ -161,22 +164,47 @@ final class PagedMembers implements SetForm {
   /// Shows `picks` different elements (all, if there are no more), each set of so many equally
   /// likely.
   void sample(RandomGenerator random, int picks, Consumer<Cell> visitor) {
-    if (picks > size() / SEQUENTIAL_SAMPLE_RATIO) {
-      SequentialSample sample = new SequentialSample(random, size(), picks);
-      forEach(
-          cell -> {
-            if (!sample.isComplete() && sample.takesNext()) {
-              visitor.accept(cell);
-            }
-          });
+    sample(random, picks, size(), _ -> true, visitor);
+  }
+
+  /// The same among only some elements, of which there are `candidates`.
+  void sample(
+      RandomGenerator random,
+      int picks,
+      int candidates,
+      Predicate<Cell> isCandidate,
+      Consumer<Cell> visitor) {
+    if (picks > candidates / SEQUENTIAL_SAMPLE_RATIO) {
+      SequentialSample sample = new SequentialSample(random, candidates, picks);
+      forEach(cell -> {
+        if (!sample.isComplete() && isCandidate.test(cell) && sample.takesNext()) {
+          visitor.accept(cell);
+        }
+      });
       return;
     }
-    Set<Integer> ranks = new LinkedHashSet<>();
-    while (ranks.size() < picks) {
-      ranks.add(randomRank(random));
+    Set<Integer> tried = new HashSet<>();
+    Cell cell = new Cell();
+    for (int left = picks; left > 0; ) {
+      for (int rank : newRanks(random, left, tried)) {
+        if (isCandidate.test(tree.at(rank, 1).read(cell))) {
+          visitor.accept(cell);
+          left--;
+        }
+      }
+    }
+  }
+
+  /// So many random ranks that were not tried before, with their pages in memory.
+  private List<Integer> newRanks(RandomGenerator random, int count, Set<Integer> tried) {
+    List<Integer> ranks = new ArrayList<>(count);
+    while (ranks.size() < count) {
+      int rank = randomRank(random);
+      if (tried.add(rank)) {
+        ranks.add(rank);
+      }
     }
     form.pages().require(() -> ranks.forEach(rank -> tree.want(rank, rank + 1L)));
-    Cell cell = new Cell();
-    ranks.forEach(rank -> visitor.accept(tree.at(rank, 1).read(cell)));
+    return ranks;
   }
 }

@@ -111,13 +111,13 @@ final class PagedScores {
     order.remove(position);
   }
 
-  /// The number of elements before this one, or up to and including it.
-  int rankOf(double score, byte[] member, boolean isInclusive) {
-    return order.rankOf(key(score), member, isInclusive);
+  /// The number of elements before this one.
+  int rankOf(double score, byte[] member) {
+    return order.rankOf(key(score), member, false);
   }
 
-  /// The same by members alone, which must ascend with their ranks. The separators in the branches
-  /// are of use only if all scores are equal.
+  /// The number of members before this one, or up to and including it. Members must ascend with
+  /// their ranks. The separators in the branches are of use only if all scores are equal.
   int rankOf(byte[] member, boolean isInclusive) {
     long firstKey = size() == 0 ? 0 : order.at(0, 1).key();
     if (size() == 0 || order.at(size() - 1, 1).key() == firstKey) {
@@ -148,7 +148,7 @@ final class PagedScores {
         isReverse,
         to - from,
         cell -> {
-          visitor.visit(cell.array(), 0, cell.nameLength(), orderedScore(cell));
+          visitor.visit(cell.array(), cell.from(), cell.nameTo(), orderedScore(cell));
           return true;
         });
   }

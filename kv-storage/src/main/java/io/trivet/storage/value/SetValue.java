@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// A set of byte strings.
 ///
 /// Sorted numbers while all members are integers and not too many; else a packed run of members
-/// while those are few; else expanded. It never goes back. A member that is too long changes only the
-/// name of its encoding, until the set is too large for that ([EncodingLimits#keepsPacked]).
+/// while those are few; else expanded. It never goes back. A member that is too long changes only
+/// the name of its encoding, until the set is too large for that ([EncodingLimits#keepsPacked]).
 public final class SetValue implements CollectionValue {
   private SetForm form;
   private boolean hadLongElement;
@@ -129,7 +129,8 @@ public final class SetValue implements CollectionValue {
   }
 
   private boolean addTo(PackedMembers members, Bytes member, EncodingLimits limits) {
-    return !members.contains(member.array(), 0, member.length()) && append(members, member, 0, limits);
+    return !members.contains(member.array(), 0, member.length())
+        && append(members, member, 0, limits);
   }
 
   /// Adds a new member to others whose longest has so many bytes, if that is known.
@@ -191,7 +192,7 @@ public final class SetValue implements CollectionValue {
   }
 
   private static void show(Cell cell, BytesVisitor visitor) {
-    visitor.visit(cell.array(), 0, cell.nameLength());
+    visitor.visit(cell.array(), cell.from(), cell.nameTo());
   }
 
   /// A member, each equally likely; null if the set is empty.

@@ -154,7 +154,7 @@ public final class ZSetValue implements CollectionValue {
       return packed.rank(member);
     }
     double score = paged.scoreOr(member.array(), Double.NaN);
-    return Double.isNaN(score) ? -1 : paged.rankOf(score, member.array(), false);
+    return Double.isNaN(score) ? -1 : paged.rankOf(score, member.array());
   }
 
   /// The number of elements behind a member, or -1 if it is not there.
@@ -226,7 +226,7 @@ public final class ZSetValue implements CollectionValue {
   }
 
   private static void show(Cell cell, ScoredVisitor visitor) {
-    visitor.visit(cell.array(), 0, cell.nameLength(), PagedScores.score(cell.number()));
+    visitor.visit(cell.array(), cell.from(), cell.nameTo(), PagedScores.score(cell.number()));
   }
 
   /// Shows one element, each equally likely; none if the set is empty.
@@ -234,7 +234,7 @@ public final class ZSetValue implements CollectionValue {
     if (paged == null) {
       packed.sample(random, 1, visitor);
     } else if (size() > 0) {
-      show(paged.members().random(random), visitor);
+      show(paged.members().random(random).read(new Cell()), visitor);
     }
   }
 

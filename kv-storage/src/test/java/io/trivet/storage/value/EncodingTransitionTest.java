@@ -3,7 +3,10 @@ package io.trivet.storage.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.trivet.storage.page.PageLimits;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Values change their encoding exactly where Redis 7.2 does.
 final class EncodingTransitionTest {
@@ -26,13 +29,13 @@ final class EncodingTransitionTest {
   }
 
   @Test
-  void hashExpandsWithTheFirstFieldOrValueTooLong() {
+  void hashIsAHashtableWithTheFirstFieldOrValueTooLong() {
     for (boolean longField : new boolean[] {true, false}) {
       HashValue hash = HashValue.create();
       hash.put(letters(64), letters(64), LIMITS);
       assertThat(hash.encoding()).isEqualTo(Encoding.LISTPACK);
       hash.put(longField ? letters(65) : letters(1), letters(longField ? 1 : 65), LIMITS);
-      assertThat(hash.encoding()).isEqualTo(Encoding.HASHTABLE);
+      assertThat(hash.encoding()).isEqualTo(Encoding.HASHTABLE_PACKED);
       assertThat(hash.get(letters(64))).isEqualTo(letters(64));
     }
   }
@@ -72,15 +75,15 @@ final class EncodingTransitionTest {
   }
 
   @Test
-  void setExpandsWithAMemberTooLong() {
+  void setIsAHashtableWithAMemberTooLong() {
     SetValue set = SetValue.create();
     set.add(letters(64), LIMITS);
     assertThat(set.encoding()).isEqualTo(Encoding.LISTPACK);
     set.add(letters(65), LIMITS);
-    assertThat(set.encoding()).isEqualTo(Encoding.HASHTABLE);
+    assertThat(set.encoding()).isEqualTo(Encoding.HASHTABLE_PACKED);
     SetValue fresh = SetValue.create();
     fresh.add(letters(65), LIMITS);
-    assertThat(fresh.encoding()).isEqualTo(Encoding.HASHTABLE);
+    assertThat(fresh.encoding()).isEqualTo(Encoding.HASHTABLE_PACKED);
   }
 
   @Test
@@ -117,7 +120,7 @@ final class EncodingTransitionTest {
   }
 
   @Test
-  void sortedSetExpandsWithAMemberTooManyOrTooLong() {
+  void sortedSetIsASkiplistWithAMemberTooManyOrTooLong() {
     ZSetValue zset = ZSetValue.create();
     for (int number = 0; number < 128; number++) {
       zset.put(number(number), number, LIMITS);
@@ -130,7 +133,77 @@ final class EncodingTransitionTest {
     other.put(letters(64), 1, LIMITS);
     assertThat(other.encoding()).isEqualTo(Encoding.LISTPACK);
     other.put(letters(65), 1, LIMITS);
-    assertThat(other.encoding()).isEqualTo(Encoding.SKIPLIST);
+    assertThat(other.encoding()).isEqualTo(Encoding.SKIPLIST_PACKED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"HASH,hashtable", "SET,hashtable", "ZSET,skiplist"})
+  void longElementsStayPackedUpToEightKibibytesUnderTheNameThatRedisReports(
+      ValueType type, String name) {
+    CollectionValue value = CollectionValue.create(type);
+    for (int length = 1000; length < 1008; length++) {
+      add(value, letters(length), LIMITS);
+      assertThat(value.encoding().wireName()).isEqualTo(name);
+      value = CollectionValue.ofPacked(type, value.copy().encoding(), value.packed().clone());
+      value.verify();
+    }
+    add(value, letters(1), LIMITS);
+    assertThat(value.isPacked()).isTrue();
+    assertThat(value.encoding().wireName()).isEqualTo(name);
+    add(value, letters(200), LIMITS);
+    assertThat(value.isPacked()).isFalse();
+    assertThat(value.encoding().wireName()).isEqualTo(name);
+    assertThat(value.size()).isEqualTo(10);
+
+    CollectionValue forOlderPeers = CollectionValue.create(type);
+    add(forOlderPeers, letters(65), LIMITS.with(0, PageLimits.DEFAULT));
+    assertThat(forOlderPeers.isPacked()).isFalse();
+  }
+
+  private static void add(CollectionValue value, Bytes element, EncodingLimits limits) {
+    switch (value) {
+      case HashValue hash -> hash.put(element, Bytes.EMPTY, limits);
+      case SetValue set -> set.add(element, limits);
+      case ZSetValue zset -> zset.put(element, 1, limits);
+      case ListValue _, StreamValue _ -> throw new IllegalArgumentException();
+    }
+  }
+
+  @Test
+  void hashWithALongValueStaysAHashtableWithAndWithoutTimes() {
+    HashValue hash = HashValue.create();
+    hash.put(letters(1), letters(65), LIMITS);
+    hash.expireAt(letters(1), 7);
+    assertThat(hash.encoding()).isEqualTo(Encoding.HASHTABLE_EX_PACKED);
+    hash = HashValue.ofPacked(hash.encoding(), hash.packed().clone());
+    assertThat(hash.expiresAtMs(letters(1))).isEqualTo(7);
+    hash.put(letters(1), letters(1), LIMITS);
+    assertThat(hash.encoding()).isEqualTo(Encoding.HASHTABLE_PACKED);
+  }
+
+  /// Regression: a number has more digits than bytes, so the new size was estimated below zero.
+  @Test
+  void olderPeersGetNoPackedHashtableWhenALongValueReplacesANumber() {
+    HashValue hash = HashValue.create();
+    hash.put(letters(1), Bytes.utf8("1234567890123456789"), LIMITS);
+    EncodingLimits lowered = new EncodingLimits(128, 4, -2, 512, 128, 64, 128, 64, 3000, 100, 4096);
+    hash.put(letters(1), letters(5), lowered.with(0, PageLimits.DEFAULT));
+    assertThat(hash.encoding()).isEqualTo(Encoding.HASHTABLE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0,2", "127,2", "128,3", "-9223372036854775808,10", "x,3", "element,9"})
+  void listReturnsAtExactlyHalfOfItsBytesWhateverItsElements(String element, int packedBytes) {
+    EncodingLimits limits = TestLimits.lists(-1);
+    ListValue list = ListValue.create();
+    while (list.isPacked()) {
+      list.pushLast(Bytes.utf8(element), limits);
+    }
+    while (!list.isPacked()) {
+      list.set(1, Bytes.utf8(element), limits);
+      list.removeAt(0, limits);
+    }
+    assertThat(list.size()).isEqualTo((2048 - 7) / packedBytes);
   }
 
   @Test
@@ -150,10 +223,10 @@ final class EncodingTransitionTest {
     list.pushLast(letters(1), limits);
     assertThat(list.encoding()).isEqualTo(Encoding.QUICKLIST);
     for (int size = 9; size > 5; size--) {
-      list.popLast(limits);
+      list.removeAt(list.size() - 1, limits);
     }
     assertThat(list.encoding()).isEqualTo(Encoding.QUICKLIST);
-    list.popFirst(limits);
+    list.removeAt(0, limits);
     assertThat(list.encoding()).isEqualTo(Encoding.LISTPACK);
     assertThat(list.size()).isEqualTo(4);
     assertThat(list.changedRowCount()).isZero();
@@ -173,23 +246,23 @@ final class EncodingTransitionTest {
     assertThat(fitting.encoding()).isEqualTo(Encoding.LISTPACK);
     list.pushLast(letters(73), limits);
     assertThat(list.encoding()).isEqualTo(Encoding.QUICKLIST);
-    list.popLast(limits);
+    list.removeAt(list.size() - 1, limits);
     while (list.size() > 20) {
-      list.popLast(limits);
+      list.removeAt(list.size() - 1, limits);
     }
     assertThat(list.encoding()).isEqualTo(Encoding.QUICKLIST);
-    list.popLast(limits);
+    list.removeAt(list.size() - 1, limits);
     assertThat(list.encoding()).isEqualTo(Encoding.LISTPACK);
   }
 
   @Test
   void listWithOneHugeElementIsExpanded() {
     ListValue list = ListValue.create();
-    list.pushFirst(letters(9000), LIMITS);
+    list.insertAt(0, letters(9000), LIMITS);
     assertThat(list.encoding()).isEqualTo(Encoding.QUICKLIST);
-    list.pushFirst(letters(1), LIMITS);
+    list.insertAt(0, letters(1), LIMITS);
     list.pushLast(letters(2), LIMITS);
-    assertThat(list.changedRowCount()).isEqualTo(3);
+    assertThat(list.changedRowCount()).as("three leaves and a branch").isEqualTo(4);
     assertThat(list.get(1)).isEqualTo(letters(9000));
     list.set(1, letters(3), LIMITS);
     assertThat(list.get(1)).isEqualTo(letters(3));
@@ -217,7 +290,10 @@ final class EncodingTransitionTest {
             "skiplist",
             "listpackex",
             "hashtable",
-            "stream");
+            "stream",
+            "hashtable",
+            "hashtable",
+            "skiplist");
     for (Encoding encoding : Encoding.values()) {
       assertThat(encoding.code()).isEqualTo((byte) (encoding.ordinal() + 1));
       assertThat(Encoding.ofCode(encoding.code())).isEqualTo(encoding);
@@ -228,7 +304,7 @@ final class EncodingTransitionTest {
     assertThatThrownBy(() -> ValueType.ofCode(7)).isInstanceOf(CorruptValueException.class);
     assertThatThrownBy(() -> ValueType.ofCode(0)).isInstanceOf(CorruptValueException.class);
     assertThatThrownBy(() -> Encoding.ofCode(-1)).isInstanceOf(CorruptValueException.class);
-    assertThatThrownBy(() -> Encoding.ofCode(12)).isInstanceOf(CorruptValueException.class);
+    assertThatThrownBy(() -> Encoding.ofCode(15)).isInstanceOf(CorruptValueException.class);
   }
 
   private static Bytes letters(int length) {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Random picks are fair.
@@ -55,6 +56,30 @@ final class RandomPickTest {
       picked.merge(set.random(random), 1, Integer::sum);
     }
     checkSpread(picked, 300);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"50,3", "50,100", "900,3"})
+  void aSampleOfAHashLeavesOutTheFieldsThatAreDue(int due, int picks) {
+    HashValue hash = HashValue.create();
+    for (int number = 0; number < 200 + due; number++) {
+      hash.put(Bytes.utf8("f" + number), Bytes.EMPTY, EncodingLimits.defaults());
+      hash.expireAt(Bytes.utf8("f" + number), number < due ? 5 : 6 * (number % 2));
+    }
+    HashValue view = hash.withoutDue(5);
+    Random random = new Random(due);
+    Map<Bytes, Integer> picked = new HashMap<>();
+    for (int round = 0; round < 30_000 / picks; round++) {
+      view.sample(
+          random,
+          picks,
+          (array, from, to, _, _, _) ->
+              picked.merge(Bytes.copyOf(array, from, to), 1, Integer::sum));
+    }
+    checkSpread(picked, 200);
+    assertThat(picked.keySet()).allMatch(view::has);
+    assertThat(picked.values().stream().mapToInt(Integer::intValue).sum()).isEqualTo(30_000);
+    assertThat(view.copy().size()).isEqualTo(200);
   }
 
   private static SetValue set(int members) {

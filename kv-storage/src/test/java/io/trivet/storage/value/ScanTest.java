@@ -3,8 +3,10 @@ package io.trivet.storage.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -45,11 +47,60 @@ final class ScanTest {
         int leaving = Math.min(guests.size(), random.nextInt(600));
         guests.subList(guests.size() - leaving, guests.size()).forEach(set::remove);
         guests.subList(guests.size() - leaving, guests.size()).clear();
+        set.repair(EXPANDED);
       }
     } while (cursor != 0);
     assertThat(new HashSet<>(shown).containsAll(staying)).isTrue();
     shown.retainAll(staying);
     assertThat(shown).as("nothing that stays is shown twice").hasSameSizeAs(staying);
+  }
+
+  @Test
+  void scanGoesOnWhilePagesAreMergedEvictedAndReadAgain() {
+    Random random = new Random(9);
+    EncodingLimits limits = TestLimits.tiny(EXPANDED);
+    StoredRows rows = new StoredRows();
+    SetValue set = SetValue.create();
+    List<Bytes> staying = new ArrayList<>();
+    for (int number = 0; number < 500; number++) {
+      staying.add(Bytes.utf8("stays" + number));
+      set.add(staying.getLast(), limits);
+    }
+    List<Bytes> shown = new ArrayList<>();
+    long cursor = 0;
+    do {
+      cursor = set.scan(cursor, 7, (bytes, from, to) -> shown.add(Bytes.copyOf(bytes, from, to)));
+      for (int change = 0; change < 30; change++) {
+        Bytes guest = Bytes.utf8("guest" + random.nextInt(500));
+        assertThat(set.add(guest, limits) || set.remove(guest)).isTrue();
+      }
+      rows.store(set);
+      rows.evict(set, random.nextInt(100_000));
+      set = random.nextInt(4) == 0 ? (SetValue) rows.read(ValueType.SET) : set;
+    } while (cursor != 0);
+    shown.retainAll(new HashSet<>(staying));
+    assertThat(shown.stream().sorted().toList()).isEqualTo(staying.stream().sorted().toList());
+  }
+
+  /// A cursor cannot point between members of one hash, so they are shown together.
+  @Test
+  void membersWithTheSameHashAreAllShownOnce() {
+    SetValue set = SetValue.create();
+    Map<Integer, Bytes> byHash = new HashMap<>();
+    for (int number = 0; set.size() < 6; number++) {
+      Bytes member = Bytes.utf8("a member that fills a tiny leaf " + number);
+      Bytes other = byHash.put(member.hashCode(), member);
+      if (other != null) {
+        set.add(member, TestLimits.tiny(EXPANDED));
+        set.add(other, EXPANDED);
+      }
+    }
+    List<Bytes> shown = new ArrayList<>();
+    long cursor = 0;
+    do {
+      cursor = set.scan(cursor, 1, (bytes, from, to) -> shown.add(Bytes.copyOf(bytes, from, to)));
+    } while (cursor != 0);
+    assertThat(shown).hasSize(6).doesNotHaveDuplicates().allMatch(set::contains);
   }
 
   private static List<Bytes> invite(SetValue set, int guests) {
