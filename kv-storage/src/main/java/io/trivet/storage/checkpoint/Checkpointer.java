@@ -358,13 +358,14 @@ public final class Checkpointer {
 
   private Step drain() throws StoreException {
     CheckpointOptions now = options;
-    while (source.isInEntry() || (slot < Slot.COUNT && batch.bytes() < now.batchBytes())) {
+    while (source.isInEntry() || (slot < Slot.COUNT && hasRoom(now))) {
       long before = batch.entries();
       position = source.drain(slot, position, now.lockBytes(), batch);
       boolean isNew = slotsInBatch.isEmpty() || slotsInBatch.getLast() != slot;
       if (batch.entries() > before && isNew) {
         slotsInBatch.add(slot);
       }
+      addPages(now);
       if (source.isInEntry() && batch.rows().size() >= now.batchBytes()) {
         spill();
       }
@@ -375,6 +376,22 @@ public final class Checkpointer {
     }
     batch.end();
     return next(Phase.WRITE);
+  }
+
+  /// A spilled batch is written twice, so it takes no further entry.
+  private boolean hasRoom(CheckpointOptions now) {
+    return spilled.isEmpty() && batch.bytes() < now.batchBytes();
+  }
+
+  /// At once: the next drain may show the same key again, with newer rows.
+  private void addPages(CheckpointOptions now) throws StoreException {
+    try {
+      while (!batch.addPages(2L * now.batchBytes())) {
+        spill();
+      }
+    } finally {
+      batch.endPages();
+    }
   }
 
   /// Puts the rows so far aside: the entry that they belong to does not end soon.

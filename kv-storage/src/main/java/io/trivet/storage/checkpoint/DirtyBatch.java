@@ -1,5 +1,8 @@
 package io.trivet.storage.checkpoint;
 
+import java.util.Queue;
+import java.util.ArrayDeque;
+import io.trivet.storage.page.RowSnapshot;
 import io.trivet.storage.keyspace.DirtySink;
 import io.trivet.storage.keyspace.Loan;
 import io.trivet.storage.keyspace.RecordKind;
@@ -28,10 +31,15 @@ final class DirtyBatch implements DirtySink {
 
   private final StoreBatch expiries = new StoreBatch();
   private final LargeStrings strings = new LargeStrings();
+  private final Queue<Pages> pages = new ArrayDeque<>();
   private final StoreKey key = new StoreKey();
+  private long pageBytes;
   private long version;
   private long entries;
   private boolean isExtended;
+
+  /// Changed pages, and the name of their collection's rows.
+  private record Pages(RowSnapshot snapshot, StoreKey name, int prefixLength) {}
 
   StoreBatch rows() {
     return rows;
@@ -50,7 +58,7 @@ final class DirtyBatch implements DirtySink {
 
   @Override
   public long bytes() {
-    return (long) rows.size() + expiries.size() + counts.size() + strings.bytes();
+    return (long) rows.size() + expiries.size() + counts.size() + strings.bytes() + pageBytes;
   }
 
   /// The highest version of what was taken.
@@ -118,6 +126,33 @@ final class DirtyBatch implements DirtySink {
       isExtended = true;
     }
     list(place);
+  }
+
+  @Override
+  public void putPages(Place place, RowSnapshot snapshot) {
+    StoreKey name =
+        new StoreKey().rows(place.space(), place.slot(), place.keyAddress(), place.keyLength());
+    pages.add(new Pages(snapshot, name, name.length()));
+    pageBytes += snapshot.bytes();
+  }
+
+  /// Adds pages of large collections to the rows until those have so many bytes; returns whether
+  /// none is left.
+  boolean addPages(long bytes) {
+    while (!pages.isEmpty() && rows.size() < bytes) {
+      Pages next = pages.element();
+      if (!next.snapshot.next((name, value) -> putRow(next.name.row(next.prefixLength, name), value))) {
+        pages.remove();
+      }
+    }
+    return pages.isEmpty();
+  }
+
+  /// Ends [#addPages], and frees what a failure has left.
+  void endPages() {
+    pages.forEach(each -> each.snapshot.close());
+    pages.clear();
+    pageBytes = 0;
   }
 
   @Override
@@ -192,15 +227,14 @@ final class DirtyBatch implements DirtySink {
     int prefixLength = key.length();
     long withoutKeys = Math.max(1, bytes / (1 + prefixLength / RowSink.ROW_BYTES));
     return collection.takeChangedRows(
-        withoutKeys, (name, value) -> putRow(prefixLength, name, value));
+        withoutKeys, (name, value) -> putRow(key.row(prefixLength, name), value));
   }
 
-  private void putRow(int prefixLength, byte[] name, byte @Nullable [] value) {
-    key.row(prefixLength, name);
+  private void putRow(StoreKey name, byte @Nullable [] value) {
     if (value == null) {
-      rows.delete(key.array(), key.length());
+      rows.delete(name.array(), name.length());
     } else {
-      int at = rows.put(key.array(), key.length(), value.length);
+      int at = rows.put(name.array(), name.length(), value.length);
       System.arraycopy(value, 0, rows.array(), at, value.length);
     }
   }

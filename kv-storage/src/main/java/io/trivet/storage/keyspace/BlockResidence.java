@@ -1,5 +1,6 @@
 package io.trivet.storage.keyspace;
 
+import java.util.random.RandomGenerator;
 import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.page.PageLimits;
 import io.trivet.storage.memory.Native;
@@ -13,8 +14,8 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Which blocks of streams and pages of other collections are in memory, as [Residence] is for entries. Both
-/// are called blocks here.
+/// Which blocks of streams and pages of other collections are in memory, as [Residence] is for
+/// entries. Both are called blocks here.
 ///
 /// A block's row stays as it is in the store while the block is cold. So what was read is not old
 /// if the block was cold before the read and is after it, and was pinned, so that it cannot have
@@ -101,6 +102,7 @@ public final class BlockResidence {
       Paging paging = paging(table, collection);
       if (collection != null && paging != null) {
         action.accept(collection, paging);
+        keyspace.pageShare().note(table, collection);
       }
     } finally {
       keyspace.locks().unlock(key.slot());
@@ -130,7 +132,15 @@ public final class BlockResidence {
 
   /// Lets some blocks go of a record that [#canCool]; returns the bytes freed.
   long cool(SlotTable table, long record) {
-    CollectionValue collection = collection(table, record);
+    return cool(table, collection(table, record));
+  }
+
+  /// Lets pages of a large collection go if it is their turn ([PageShare]); returns the bytes freed.
+  long coolLarge(RandomGenerator random) {
+    return keyspace.pageShare().payDebt(random, this::cool);
+  }
+
+  private long cool(SlotTable table, @Nullable CollectionValue collection) {
     Paging paging = paging(table, collection);
     if (collection == null || paging == null) {
       return 0;
@@ -144,7 +154,8 @@ public final class BlockResidence {
     return freed;
   }
 
-  private static long cooledBytes(CollectionValue collection) {
+  /// How much of a collection is let go at a time.
+  static long cooledBytes(CollectionValue collection) {
     PagedForm form = collection.paged();
     PageLimits limits = form == null ? PageLimits.DEFAULT : form.pages().limits();
     return (long) COOLED_LEAVES * limits.leafBytes();

@@ -1,5 +1,6 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.page.RowSnapshot;
 import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.Invariant;
 import io.trivet.storage.memory.Native;
@@ -14,10 +15,11 @@ import org.jspecify.annotations.Nullable;
 /// slot may be spread over several batches, each written before the next drain, but an entry may
 /// not ([#isInEntry]). Between drain and stored nothing of the slot leaves memory.
 ///
-/// A large collection is shown in parts, with the slot free between them: what its commands change
-/// meanwhile is shown by a later part, or by the entry itself, which comes last and names the
-/// version. Whatever becomes of the key meanwhile, it stays dirty, so its row comes in any case: a
-/// tombstone, or another value, takes the rows of the parts back.
+/// The pages of a large collection are not copied but shared ([RowSnapshot]). One that is not stored
+/// in pages is shown in parts, with the slot free between them: what its commands change meanwhile
+/// is shown by a later part, or by the entry itself, which comes last and names the version.
+/// Whatever becomes of the key meanwhile, it stays dirty, so its row comes in any case: a tombstone,
+/// or another value, takes the rows of the parts back.
 ///
 /// A large string is not copied but lent ([Loan]).
 ///
@@ -232,7 +234,7 @@ public final class CheckpointSource {
         return;
       }
       CollectionValue collection = collection(table.record(cell));
-      if (collection == null || !isLarge(table.record(cell), collection)) {
+      if (collection == null || !isShownInParts(table.record(cell), collection)) {
         drainWhole(cell);
         return;
       }
@@ -298,13 +300,17 @@ public final class CheckpointSource {
     private boolean drain(int cell) {
       long record = table.record(cell);
       CollectionValue collection = collection(record);
-      if (collection != null && isLarge(record, collection) && !showPart(record, collection)) {
+      if (collection != null && isShownInParts(record, collection) && !showPart(record, collection)) {
         open = new OpenEntry(order(cell), keyOf(record));
         return false;
       }
       open = null;
       drainWhole(cell);
       return true;
+    }
+
+    private boolean isShownInParts(long record, CollectionValue collection) {
+      return !collection.hasPageRows() && isLarge(record, collection);
     }
 
     private boolean isLarge(long record, CollectionValue collection) {
@@ -382,13 +388,23 @@ public final class CheckpointSource {
 
     private void showCollection(long record, RecordKind kind, CollectionValue collection) {
       long heapBytes = collection.heapBytes();
+      DirtySink.Place place = place(record, keepsRows(record, collection));
+      PagedForm form = collection.paged();
+      RowSnapshot pages =
+          form != null && collection.hasPageRows() && isLarge(record, collection)
+              ? form.pages().snapshotRows(table.nextRound())
+              : null;
       sink.put(
-          place(record, keepsRows(record, collection)),
+          place,
           RecordDescriptor.version(record),
           kind,
           RecordDescriptor.expiresAtMs(record),
           new DirtySink.Content(
               RecordDescriptor.valueAddress(record), kind.expandedBytes(), collection));
+      if (pages != null) {
+        sink.putPages(place, pages);
+      }
+      keyspace.pageShare().note(table, collection);
       keyspace.addHeapBytes(collection.heapBytes() - heapBytes);
     }
 

@@ -1,10 +1,13 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.value.PagedForm;
+import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.page.LeafCompaction;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.time.Clock;
 
-/// Moves records out of slabs that hold little else. Where few keys of one size outlive many, they
-/// would keep memory that keys of other sizes cannot use.
+/// Moves records and the leaves of collections out of slabs that hold little else. Where few keys of
+/// one size outlive many, they would keep memory that keys of other sizes cannot use.
 ///
 /// A round over all slots begins when an eighth of what they take could be freed so. The allocator
 /// is that of the process, and what a round leaves may be another member's: the next one waits
@@ -19,7 +22,11 @@ public final class Defragmenter {
   private static final int CELLS_OF_A_LOCK = 512;
   private static final int CELLS_OF_A_STEP = 16 * CELLS_OF_A_LOCK;
 
+  /// A leaf is larger than most records.
+  private static final int CELLS_OF_A_PAGE = 4;
+
   private final Keyspace keyspace;
+  private final LeafCompaction leaves = new LeafCompaction();
 
   /// What could be freed when the round began, or, between two, what the last one could not free.
   private long knownBytes;
@@ -30,6 +37,7 @@ public final class Defragmenter {
   private int slot = Slot.COUNT;
   private int table;
   private int cell;
+  private int collection;
 
   public Defragmenter(Keyspace keyspace) {
     this.keyspace = keyspace;
@@ -99,8 +107,7 @@ public final class Defragmenter {
       tables[table].compact(from, cell);
       int count = Math.max(0, cell - from);
       if (cell == tables[table].cellCount()) {
-        table++;
-        cell = 0;
+        count += compactLeaves(tables[table].expanded());
       }
       return count;
     } finally {
@@ -108,9 +115,35 @@ public final class Defragmenter {
     }
   }
 
+  /// Goes on with the collections of the table, or else to the next table; returns the work in
+  /// cells.
+  private int compactLeaves(ExpandedValues values) {
+    int left = CELLS_OF_A_LOCK / CELLS_OF_A_PAGE;
+    while (left > 0 && collection < values.idCount()) {
+      CollectionValue value = values.getIfAny(collection);
+      PagedForm form = value == null ? null : value.paged();
+      int pages = form == null ? 0 : leaves.step(form.pages(), left);
+      if (pages < left) {
+        collection++;
+        leaves.restart();
+      }
+      left -= Math.max(1, pages);
+    }
+    if (collection >= values.idCount()) {
+      goTo(table + 1);
+    }
+    return CELLS_OF_A_LOCK - left * CELLS_OF_A_PAGE;
+  }
+
   private void nextSlot() {
     slot++;
-    table = 0;
+    goTo(0);
+  }
+
+  private void goTo(int nextTable) {
+    table = nextTable;
     cell = 0;
+    collection = 0;
+    leaves.restart();
   }
 }

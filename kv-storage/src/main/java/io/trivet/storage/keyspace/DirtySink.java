@@ -1,5 +1,6 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.page.RowSnapshot;
 import io.trivet.storage.value.CollectionValue;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,10 @@ public interface DirtySink {
 
   /// A live entry with a string that is stored in chunks; those that the store lacks are lent.
   void putLent(Place place, long version, RecordKind kind, long expiresAtMs, Loan value);
+
+  /// The changed pages of the collection that was just put, which it has not shown. The sink closes
+  /// the snapshot, and takes its rows without the lock, before the next drain.
+  void putPages(Place place, RowSnapshot pages);
 
   /// Changed rows of a large collection, about so many bytes, to be taken now; the entry follows in
   /// the same batch, with the rows that are left or changed meanwhile, or it is deleted there.

@@ -15,6 +15,9 @@ final class ExpandedValues {
   private final List<@Nullable CollectionValue> values = new ArrayList<>(0);
   private final List<Integer> free = new ArrayList<>(0);
 
+  /// The values that [PageShare] has found large; by identity.
+  private List<CollectionValue> large = List.of();
+
   int add(CollectionValue value) {
     if (free.isEmpty()) {
       values.add(value);
@@ -33,10 +36,34 @@ final class ExpandedValues {
     return value;
   }
 
+  /// No value has this number or a higher one.
+  int idCount() {
+    return values.size();
+  }
+
+  /// The value with a number below [#idCount], if there is one.
+  @Nullable CollectionValue getIfAny(int id) {
+    return values.get(id);
+  }
+
+  /// Those of its values that were marked.
+  List<CollectionValue> large() {
+    return large;
+  }
+
+  /// Marks one of its values as large, or takes the mark away.
+  void markLarge(CollectionValue value, boolean isLarge) {
+    if (large.contains(value) != isLarge) {
+      large = new ArrayList<>(large);
+      var _ = isLarge ? large.add(value) : large.remove(value);
+    }
+  }
+
   /// Takes a value out, and leaves its pages to the caller.
   CollectionValue remove(int id) {
     CollectionValue value = get(id);
     values.set(id, null);
+    markLarge(value, false);
     free.add(id);
     return value;
   }
@@ -77,6 +104,7 @@ final class ExpandedValues {
       }
     }
     values.clear();
+    large = List.of();
     free.clear();
   }
 }

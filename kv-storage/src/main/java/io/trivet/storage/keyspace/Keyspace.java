@@ -31,6 +31,7 @@ public final class Keyspace {
   private final SlotLocks locks = new SlotLocks();
   private final Databases databases;
   private final NativePages nativePages = new NativePages(this);
+  private final PageShare pageShare = new PageShare(this);
   private final Departures departures = new Departures();
   private final KeptKeys kept = new KeptKeys();
   private final DroppedSlots droppedSlots = new DroppedSlots(this);
@@ -175,6 +176,10 @@ public final class Keyspace {
 
   CollectionLimit collectionLimit() {
     return collectionLimit;
+  }
+
+  PageShare pageShare() {
+    return pageShare;
   }
 
   public NativePages nativePages() {

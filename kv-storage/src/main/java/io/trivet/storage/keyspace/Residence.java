@@ -234,6 +234,10 @@ public final class Residence {
 
   private long evict(
       RandomGenerator random, long nowMs, int samples, Choice choice, long inUseBytes) {
+    long pageBytes = choice == Choice.TOMBSTONES ? 0 : blocks.coolLarge(random);
+    if (pageBytes > 0) {
+      return pageBytes;
+    }
     int first = random.nextInt(Slot.COUNT);
     for (int i = 0; i < Slot.COUNT; i++) {
       int slot = (first + i) & Slot.COUNT - 1;
@@ -458,7 +462,7 @@ public final class Residence {
     boolean isForBlocks =
         blocks.canCool(table, record) && !(mayGoWhole && blocks.isSmall(table, record));
     long freed = isForBlocks ? blocks.cool(table, record) : 0;
-    return freed == 0 && mayGoWhole ? evict(table, chosen) : freed;
+    return freed == 0 && mayGoWhole ? evict(table, chosen, nowMs) : freed;
   }
 
   private boolean mayGoWhole(
@@ -512,11 +516,16 @@ public final class Residence {
     }
   }
 
-  private long evict(SlotTable table, int cell) {
-    if (!RecordDescriptor.isTombstone(table.record(cell))) {
-      keyspace.countCooled();
+  private long evict(SlotTable table, int cell, long nowMs) {
+    long record = table.record(cell);
+    if (RecordDescriptor.isTombstone(record)) {
+      return takeOut(table, cell);
     }
-    return takeOut(table, cell);
+    long idleMs = keyspace.accessClock().idleMs(RecordDescriptor.access(record), nowMs);
+    long freed = takeOut(table, cell);
+    keyspace.countCooled();
+    keyspace.pageShare().evicted(freed, idleMs, nowMs);
+    return freed;
   }
 
   /// Takes an entry out of memory, of which the store has the rest; returns the bytes freed.

@@ -28,6 +28,11 @@ final class BranchRow {
   }
 
   static byte[] encode(Branch branch, int keyBytes) {
+    return encode(branch, keyBytes, new int[branch.width()]);
+  }
+
+  /// @param checksumsAt gets where the checksum of each child is
+  static byte[] encode(Branch branch, int keyBytes, int[] checksumsAt) {
     byte[] row = new byte[Math.toIntExact(branch.width() * MOST_CHILD_BYTES + branch.nameBytes())];
     int at = 0;
     for (int i = 0; i < branch.width(); i++) {
@@ -39,6 +44,7 @@ final class BranchRow {
       at = PageBytes.putVarint(row, 0, at + name.length, ref.id());
       at = PageBytes.putVarint(row, 0, at, ref.count());
       at = PageBytes.putVarint(row, 0, at, ref.bytes());
+      checksumsAt[i] = at;
       PageBytes.putFixed(row, 0, at, Integer.BYTES, ref.checksum());
       at += Integer.BYTES;
     }

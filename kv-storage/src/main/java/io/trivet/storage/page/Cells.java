@@ -52,8 +52,11 @@ final class Cells {
   /// The offset of the newest hole, or 0.
   private char hole;
 
-  /// How many objects use the native block, if a snapshot has ever shared it.
-  private @Nullable AtomicInteger owners;
+  /// Who uses the native block, if a snapshot has ever shared it.
+  private @Nullable Owners owners;
+
+  /// The block counts for the meter of its tree's memory until the last of them frees it.
+  private record Owners(AtomicInteger count, PageMemory treeMemory) {}
 
   /// No cells, with room for so many bytes.
   Cells(PageMemory memory, int keyBytes, int bytes) {
@@ -447,12 +450,19 @@ final class Cells {
   /// change meanwhile.
   Cells share(PageMemory unmetered) {
     if (array == null) {
-      owners = owners == null ? new AtomicInteger(1) : owners;
-      owners.incrementAndGet();
+      owners = owners == null ? new Owners(new AtomicInteger(1), memory) : owners;
+      owners.count.incrementAndGet();
     }
     Cells view = alias(unmetered);
     view.array = array == null ? null : array.clone();
     return view;
+  }
+
+  /// Has the allocator move a native block where that frees memory, unless a snapshot reads it.
+  void compact() {
+    if (array == null && (owners == null || owners.count.get() == 1)) {
+      address = Native.compact(address);
+    }
   }
 
   /// Gives the memory back. There are no cells afterwards.
@@ -522,7 +532,8 @@ final class Cells {
     if (memory.isNative()) {
       address = Native.allocate(bytes);
       array = null;
-      memory.addNative(Native.blockBytes(bytes));
+      memory.addOwnNative(Native.blockBytes(bytes));
+      memory.meterNative(Native.blockBytes(bytes));
     } else {
       array = new byte[bytes];
       memory.addHeap(ARRAY_HEADER_BYTES + (long) bytes);
@@ -540,8 +551,10 @@ final class Cells {
       memory.addHeap(-ARRAY_HEADER_BYTES - (long) capacity);
       return;
     }
-    memory.addNative(-Native.blockBytes(capacity));
-    if (owners == null || owners.decrementAndGet() == 0) {
+    long bytes = Native.blockBytes(capacity);
+    memory.addOwnNative(-bytes);
+    if (owners == null || owners.count.decrementAndGet() == 0) {
+      (owners == null ? memory : owners.treeMemory).meterNative(-bytes);
       Native.free(address, capacity);
     }
   }

@@ -34,8 +34,13 @@ final class PageMemory {
     }
   }
 
-  void addNative(long bytes) {
+  /// Of the blocks that its leaves have.
+  void addOwnNative(long bytes) {
     nativeBytes += bytes;
+  }
+
+  /// Of the blocks that are allocated, for its leaves or a snapshot of them; by any thread.
+  void meterNative(long bytes) {
     if (meter != null) {
       meter.addNative(bytes);
     }

@@ -76,13 +76,18 @@ final class PageRows {
           case Leaf leaf -> leaf.cells().toRow();
           case Branch branch -> BranchRow.encode(branch, node.tree.keyBytes());
         };
-    node.id = node.id == Node.NO_ID ? nextId++ : node.id;
-    node.storedBytes = node instanceof Leaf leaf ? leaf.usedBytes() : row.length;
+    taken(node, node instanceof Leaf leaf ? leaf.usedBytes() : row.length, round);
     node.checksum = PageRef.checksum(row);
-    node.round = round;
-    cache.enter(node, Node.State.TAKEN);
     sink.row(node.row(), row);
     return row.length;
+  }
+
+  /// A checkpoint has a changed node as it is; its checksum is the caller's.
+  void taken(Node node, int storedBytes, int round) {
+    node.id = node.id == Node.NO_ID ? nextId++ : node.id;
+    node.storedBytes = storedBytes;
+    node.round = round;
+    cache.enter(node, Node.State.TAKEN);
   }
 
   private void resize(int capacity) {

@@ -202,9 +202,20 @@ public final class PageSet {
     }
   }
 
-  /// Notes all cold pages whose parent is in memory.
+  /// Notes all cold pages whose parent is in memory, also those of a [Cut] that may be put back.
   public void wantAll() {
-    trees.forEach(tree -> tree.want(0, tree.size()));
+    for (PageTree tree : trees) {
+      tree.want(0, tree.size());
+      tree.repair().detachedNodes().forEach(this::wantAll);
+    }
+  }
+
+  private void wantAll(Node node) {
+    if (want(node) && node instanceof Branch branch) {
+      for (int child = 0; child < branch.width(); child++) {
+        wantAll(branch.node(child));
+      }
+    }
   }
 
   /// The pages that were noted since the last call.
@@ -276,6 +287,19 @@ public final class PageSet {
       sink.row(Cell.NO_BYTES, header().encode());
     }
     return true;
+  }
+
+  /// Takes all changed rows as they are now, to be shown without the slot's lock. The snapshot must
+  /// be used up before rows are taken again.
+  ///
+  /// @param round as [#takeRows] has it
+  public RowSnapshot snapshotRows(int round) {
+    repair();
+    isHeaderChanged = false;
+    RowSnapshot snapshot = new RowSnapshot(limits(), rows, round);
+    trees.forEach(tree -> snapshot.addTree(tree.root()));
+    snapshot.addHeader(header());
+    return snapshot;
   }
 
   /// Notes that none of its rows is stored any more. All pages must be in memory.

@@ -1,5 +1,6 @@
 package io.trivet.storage.member;
 
+import io.trivet.storage.page.RowSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -304,6 +305,11 @@ class EvictionTest {
 
     @Override
     public void putLent(Place place, long version, RecordKind kind, long expiresAtMs, Loan value) {}
+
+    @Override
+    public void putPages(Place place, RowSnapshot pages) {
+      pages.close();
+    }
 
     @Override
     public boolean part(Place place, CollectionValue collection, long bytes) {
