@@ -1,5 +1,7 @@
 package io.trivet.storage.cold;
 
+import java.util.Set;
+import io.trivet.storage.keyspace.PagePrefetch;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
@@ -22,6 +24,9 @@ import java.util.concurrent.Executor;
 public final class BulkLoad {
 
   private static final int KEYS_AT_ONCE = 64;
+
+  /// Of both trees of a collection. Pages may be evicted as fast as they are read.
+  private static final int MOST_LEVELS = 10;
 
   private final Residence residence;
   private final ReadRoom room;
@@ -50,6 +55,19 @@ public final class BulkLoad {
   /// Keys that were looked for.
   public long loadedKeys() {
     return loadedKeys;
+  }
+
+  /// Brings as many pages into memory as it has room for, level by level.
+  public void prefetchPages(PagePrefetch pages) throws IOException {
+    Set<ColdKey> before = Set.of();
+    for (int level = 0; level < MOST_LEVELS; level++) {
+      Set<ColdKey> missing = pages.missing();
+      if (missing.isEmpty() || missing.equals(before)) {
+        return;
+      }
+      prefetch(missing);
+      before = missing;
+    }
   }
 
   /// The clock by which loaded keys count as used.

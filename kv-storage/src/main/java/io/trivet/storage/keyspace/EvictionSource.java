@@ -1,5 +1,7 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.value.PagedForm;
+import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
 import java.util.random.RandomGenerator;
@@ -130,7 +132,7 @@ public final class EvictionSource {
         }
         touched = RecordDescriptor.touchHeaders(records, count);
         for (int r = 0; r < count; r++) {
-          if (mayGo(records[r])) {
+          if (mayGo(records[r]) && (!onlyCollections || freesHeap(table, records[r]))) {
             compare(records[r], database, table.slot());
           }
         }
@@ -140,6 +142,16 @@ public final class EvictionSource {
     private boolean mayGo(long record) {
       return policy.mayDelete(RecordDescriptor.expires(record))
           && (!onlyCollections || RecordDescriptor.isExpanded(record));
+    }
+
+    /// Pages are mostly native: to delete them for streams that fill the heap would gain little. Some
+    /// collection always has the average share of heap, and half of that is enough.
+    private boolean freesHeap(SlotTable table, long record) {
+      CollectionValue value = table.expanded().get(Native.getInt(RecordDescriptor.valueAddress(record)));
+      PagedForm form = value.paged();
+      double nativeBytes = form == null ? 0 : (double) form.pages().nativeBytes();
+      double heapBytes = value.residentBytes() - nativeBytes;
+      return 2 * heapBytes * keyspace.nativeBytes() >= nativeBytes * keyspace.heapBytes();
     }
 
     private void compare(long record, int database, int slot) {

@@ -24,6 +24,7 @@ public final class FrameApplier implements AutoCloseable {
   private final Keyspace keyspace;
   private final KeyspaceTxn txn;
   private final EffectApplier effects;
+  private final HeldPages heldPages;
   private final StringPutReader put = new StringPutReader();
   private final KeyArena keys = new KeyArena();
   private @Nullable Entry reused;
@@ -32,6 +33,7 @@ public final class FrameApplier implements AutoCloseable {
     this.keyspace = keyspace;
     this.txn = keyspace.replay();
     this.effects = EffectApplier.live(txn);
+    this.heldPages = new HeldPages(txn);
   }
 
   /// Applies one frame.
@@ -50,12 +52,17 @@ public final class FrameApplier implements AutoCloseable {
 
   /// Adds the keys to `missing` that must be loaded before a frame can be applied, as far as that
   /// can be told while frames before it are not applied yet.
-  public void gather(long address, int bytes, Collection<ColdKey> missing) {
+  ///
+  /// @param pages gets the effects of a small frame
+  public void gather(long address, int bytes, Collection<ColdKey> missing, PagePrefetch pages) {
     if (put.read(address, bytes) && put.replaced() != Replaced.ANYTHING) {
       return;
     }
     EffectRecord former = null;
     for (EffectRecord effect : new EffectSequence(address, bytes)) {
+      if (bytes <= MOST_DECODED_BYTES) {
+        pages.add(Long.MAX_VALUE, effect);
+      }
       if (!EffectApplier.saysWhatItMet(effect) && !EffectApplier.isMet(effect, former)) {
         gather(effect, missing);
         former = effect;
@@ -112,13 +119,13 @@ public final class FrameApplier implements AutoCloseable {
     entry.access(keyspace.accessClock().touched(entry.access(), wallTimeMs, txn.random()));
     entry.stamp(sequence);
     entry.release();
-    txn.pages().forget();
+    heldPages.forget();
   }
 
   private Entry entry(SlotTable table) {
     Entry entry = reused;
     if (entry == null) {
-      entry = new Entry(table, txn.pages());
+      entry = new Entry(table, heldPages);
       reused = entry;
     }
     bind(entry, table);

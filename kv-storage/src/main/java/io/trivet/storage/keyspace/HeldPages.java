@@ -13,16 +13,13 @@ import io.trivet.storage.value.PagedForm;
 final class HeldPages {
   private final KeyspaceTxn txn;
   private final SequencedSet<PagedForm> released = new LinkedHashSet<>();
-  private boolean isOnEventLoop;
+  
 
   HeldPages(KeyspaceTxn txn) {
     this.txn = txn;
   }
 
-  /// From now on it leaves the freeing of large collections to the housekeeping.
-  void onEventLoop() {
-    isOnEventLoop = true;
-  }
+  
 
   /// What reads the cold pages of an entry's collection for this transaction.
   PageReader readerOf(Entry entry, CollectionValue value) {
@@ -51,12 +48,7 @@ final class HeldPages {
   /// The transaction has ended.
   void forget() {
     while (!released.isEmpty()) {
-      PagedForm form = released.removeLast();
-      if (isOnEventLoop) {
-        txn.keyspace().nativePages().freeSoon(form);
-      } else {
-        form.pages().free();
-      }
+      txn.keyspace().nativePages().freeSoon(released.removeLast());
     }
   }
 }

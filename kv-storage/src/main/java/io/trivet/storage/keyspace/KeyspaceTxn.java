@@ -145,7 +145,6 @@ public final class KeyspaceTxn implements AutoCloseable {
   /// then. For the transactions of event loops.
   public void impatient() {
     held.impatient();
-    pages.onEventLoop();
   }
 
   /// From now, when it holds nothing, until [#unlock] it may hold slots for long, gets them in any
@@ -239,9 +238,8 @@ public final class KeyspaceTxn implements AutoCloseable {
 
   /// An exception has broken off what this transaction was for; its commit follows as always.
   ///
-  /// Where the frame or memory has no room, or a page is cold, all is taken back that an undo was
-  /// kept for. If half of the changes remain, the log fails, which ends the process: it cannot tell
-  /// of them (I15, I19).
+  /// A lack of room or a cold page takes back all that an undo was kept for. If half of the changes
+  /// remain, the log fails, which ends the process: it cannot tell of them (I15, I19).
   public void breakOff(Throwable cause) {
     boolean lacksRoom = cause instanceof FrameTooLargeException || cause instanceof NoRoomException;
     if (lacksRoom || (cause instanceof ColdMissException && frame.ownBytes() > 0)) {
@@ -699,10 +697,6 @@ public final class KeyspaceTxn implements AutoCloseable {
   EntryChanges changes() {
     requireWritable();
     return changes;
-  }
-
-  HeldPages pages() {
-    return pages;
   }
 
   EntryLookup lookup() {

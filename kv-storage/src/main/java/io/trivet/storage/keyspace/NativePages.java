@@ -1,5 +1,6 @@
 package io.trivet.storage.keyspace;
 
+import java.util.concurrent.atomic.AtomicLong;
 import io.trivet.storage.page.PageMeter;
 import io.trivet.storage.value.PagedForm;
 import java.util.Queue;
@@ -15,6 +16,7 @@ public final class NativePages implements PageMeter {
 
   private final Keyspace keyspace;
   private final Queue<PagedForm> deferred = new ConcurrentLinkedQueue<>();
+  private final AtomicLong deferredBytes = new AtomicLong();
 
   NativePages(Keyspace keyspace) {
     this.keyspace = keyspace;
@@ -35,19 +37,28 @@ public final class NativePages implements PageMeter {
     form.pages().useNativeMemory(this);
   }
 
-  /// Frees a collection that no entry has, or leaves a large one to [#freeDeferred].
+  /// Frees a collection that no entry has. A large one is left to [#freeDeferred], or it would keep
+  /// the slot locked for long.
   void freeSoon(PagedForm form) {
     if (form.pages().nativeBytes() > AT_ONCE_BYTES) {
+      deferredBytes.addAndGet(form.pages().meteredBytes());
       deferred.add(form);
     } else {
       form.pages().free();
     }
   }
 
-  /// Frees the large collections that commands have deleted; not on an event loop.
+  /// What [#freeDeferred] will free: nothing else needs to be evicted for it.
+  public long deferredBytes() {
+    return deferredBytes.get();
+  }
+
+  /// Frees the large collections that were deleted; not on an event loop.
   public void freeDeferred() {
     for (PagedForm form = deferred.poll(); form != null; form = deferred.poll()) {
+      long bytes = form.pages().meteredBytes();
       form.pages().free();
+      deferredBytes.addAndGet(-bytes);
     }
   }
 }

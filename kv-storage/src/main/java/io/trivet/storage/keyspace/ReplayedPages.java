@@ -79,7 +79,8 @@ final class ReplayedPages {
     }
   }
 
-  private static void add(ListNeeds needs, EffectRecord effect) {
+  /// Notes the cold pages of a list that an effect needs after the earlier ones.
+  static void add(ListNeeds needs, EffectRecord effect) {
     switch (effect) {
       case EffectRecord.ListPush e -> needs.push(e.first());
       case EffectRecord.ListPop e -> needs.pop(e.first(), e.count());

@@ -1,5 +1,6 @@
 package io.trivet.storage.replay;
 
+import io.trivet.storage.keyspace.PagePrefetch;
 import io.trivet.storage.cold.BulkLoad;
 import io.trivet.storage.effect.CorruptEffectException;
 import io.trivet.storage.effect.EffectDecoder;
@@ -152,6 +153,7 @@ final class LogReplay implements FrameVisitor, AutoCloseable {
   /// Applies what is gathered.
   void finish() throws IOException {
     loads.prefetch(needs.missing());
+    prefetchPages();
     for (Frame frame : gathered) {
       whileCold(() -> applier.apply(frame.sequence, frame.effects));
     }
@@ -159,6 +161,13 @@ final class LogReplay implements FrameVisitor, AutoCloseable {
     gathered.clear();
     gatheredBytes = 0;
     makeRoom.run();
+  }
+
+  private void prefetchPages() throws IOException {
+    try (PagePrefetch pages = new PagePrefetch(txn.keyspace())) {
+      gathered.forEach(frame -> frame.effects.forEach(effect -> pages.add(frame.sequence, effect)));
+      loads.prefetchPages(pages);
+    }
   }
 
   @Override

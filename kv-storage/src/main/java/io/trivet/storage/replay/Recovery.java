@@ -82,6 +82,8 @@ public record Recovery(
       Keyspace keyspace = keyspace(databases, store, manifest);
       made = keyspace;
       keyspace.limits(limits);
+      // The group may be below peer version 3, and what the replay makes is stored and sent later.
+      keyspace.hasOlderPeers(!manifest.isExtended());
       long storedSequence = restore(keyspace, store, manifest);
       long openNs = clock.monotonicNs();
       keyspace.room((bytes, isCollection) -> room.isFor(keyspace, bytes, isCollection));
@@ -96,6 +98,7 @@ public record Recovery(
         replay.finish();
         replayedBytes = replay.bytes();
       }
+      keyspace.hasOlderPeers(false);
       checkLineage(store, manifest, log);
       store.compact();
       StartReport report =

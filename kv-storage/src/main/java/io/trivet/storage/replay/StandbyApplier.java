@@ -1,5 +1,6 @@
 package io.trivet.storage.replay;
 
+import io.trivet.storage.keyspace.PagePrefetch;
 import io.trivet.storage.Invariant;
 import io.trivet.storage.cold.BulkLoad;
 import io.trivet.storage.digest.DigestComparison;
@@ -220,16 +221,20 @@ public final class StandbyApplier {
     }
     hasGathered = true;
     Set<ColdKey> missing = new HashSet<>(missed);
-    gather(missing, frame, bytes);
-    loads.prefetch(missing);
+    missing.removeIf(key -> key.blocks().size() > 1); // those come side by side, or with the frame
+    try (PagePrefetch pages = new PagePrefetch(keyspace)) {
+      gather(missing, pages, frame, bytes);
+      loads.prefetch(missing);
+      loads.prefetchPages(pages);
+    }
   }
 
-  private void gather(Set<ColdKey> missing, long frame, int bytes) throws IOException {
+  private void gather(Set<ColdKey> missing, PagePrefetch pages, long frame, int bytes) throws IOException {
     for (int at = 0; at < bytes; ) {
       int length = FrameDescriptor.length(frame + at);
       long payload = frame + at + FrameDescriptor.HEADER_BYTES;
       try {
-        applier.gather(payload, length - FrameDescriptor.HEADER_BYTES, missing);
+        applier.gather(payload, length - FrameDescriptor.HEADER_BYTES, missing, pages);
       } catch (CorruptEffectException e) {
         throw LogReplay.unreadable(position + at + length, e);
       }

@@ -73,6 +73,7 @@ public final class StartRoom {
   /// Lets entries go that the log has not changed, until there is room or none is left. Then it
   /// looks again only when much has come: a look at all slots takes its time.
   synchronized void make(Keyspace keyspace, long nowMs) {
+    keyspace.nativePages().freeDeferred();
     long used = keyspace.nativeBytes() + heapBytes(keyspace);
     if (used < nextBytes) {
       return;

@@ -92,6 +92,7 @@ final class Truncation {
         appliedSequence,
         (end, epoch, wallTimeMs, address, bytes) -> note(end, new EffectSequence(address, bytes)));
     String cut = log.truncateAfter(sequence);
+    keyspace.nativePages().freeDeferred(); // the housekeeping stands still
     keyspace.droppedSlots().beginTruncation();
     residence.cutAfter(sequence);
     named.forEach(name -> residence.discard(name.space, name.key));

@@ -25,7 +25,7 @@ public interface StoreCursor extends AutoCloseable {
     return seek(key);
   }
 
-  /// Moves forward to the first row at or above `key`.
+  /// Moves to the first row at or above `key`, also backwards.
   ///
   /// @return false if there is none in the range
   boolean seek(byte[] key) throws StoreException;

@@ -166,7 +166,7 @@ public final class Evictor implements ReadRoom {
   /// negative or 0 if there is not.
   long excessBytes() {
     long limit = limitBytes();
-    long used = presentBytes();
+    long used = presentBytes() - keyspace.nativePages().deferredBytes();
     MemoryWaits.Wait next = waits.first();
     return next == null
         ? used - limit

@@ -55,6 +55,7 @@ public final class ExpiryCycle {
   private final Residence residence;
   private final ExpiryWalk coldWalk;
   private final ColdReader reader;
+  private final ColdFieldExpiry coldFields;
   private volatile int effort = 1;
   private long restSinceMs;
   private int slot;
@@ -70,6 +71,7 @@ public final class ExpiryCycle {
     this.residence = new Residence(keyspace);
     this.coldWalk = new ExpiryWalk(store, residence);
     this.reader = reader;
+    this.coldFields = new ColdFieldExpiry(txn, log, reader);
   }
 
   /// Changes how much a step searches: so many times the least.
@@ -135,11 +137,13 @@ public final class ExpiryCycle {
       return 0;
     }
     int expired = 0;
+    coldFields.beginStep(effort);
     for (ColdKey key : due) { // one by one: large strings must not all be in memory
       if (!log.hasRoom(FRAME_BYTES)) {
         return expired;
       }
       expired += load(key) ? expire(List.of(key), nowMs) : 0;
+      expired += key.withValue() ? coldFields.expire(key, nowMs) : 0;
     }
     return expired;
   }
@@ -180,7 +184,7 @@ public final class ExpiryCycle {
       return hasMore ? Outcome.SOME : Outcome.ALL;
     } catch (ColdMissException | SlotDroppedException e) {
       txn.commit();
-      return Outcome.NONE; // dropped meanwhile, or evicted: then the store lists it
+      return Outcome.NONE; // dropped meanwhile, or evicted at least in part: the store lists it
     } finally {
       txn.unlock();
     }
