@@ -1,19 +1,19 @@
 package io.trivet.storage.checkpoint;
 
-import java.util.Queue;
-import java.util.ArrayDeque;
-import io.trivet.storage.page.RowSnapshot;
 import io.trivet.storage.keyspace.DirtySink;
 import io.trivet.storage.keyspace.Loan;
 import io.trivet.storage.keyspace.RecordKind;
 import io.trivet.storage.keyspace.StoredKeys;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.page.RowSink;
+import io.trivet.storage.page.RowSnapshot;
 import io.trivet.storage.store.EntryRow;
 import io.trivet.storage.store.SlotCount;
 import io.trivet.storage.store.StoreBatch;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.value.CollectionValue;
-import io.trivet.storage.page.RowSink;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /// Turns dirty entries into the rows of a batch, and notes the version that must be committed
@@ -141,7 +141,8 @@ final class DirtyBatch implements DirtySink {
   boolean addPages(long bytes) {
     while (!pages.isEmpty() && rows.size() < bytes) {
       Pages next = pages.element();
-      if (!next.snapshot.next((name, value) -> putRow(next.name.row(next.prefixLength, name), value))) {
+      if (!next.snapshot.next(
+          (name, value) -> putRow(next.name.row(next.prefixLength, name), value))) {
         pages.remove();
       }
     }

@@ -1,10 +1,9 @@
 package io.trivet.storage.cold;
 
-import java.util.Set;
-import io.trivet.storage.keyspace.PagePrefetch;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.PagePrefetch;
 import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.store.CheckpointStore;
@@ -14,6 +13,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;

@@ -1,17 +1,17 @@
 package io.trivet.storage.keyspace;
 
-import java.util.random.RandomGenerator;
-import io.trivet.storage.value.PagedForm;
-import io.trivet.storage.page.PageLimits;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.page.Page;
+import io.trivet.storage.page.PageLimits;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.CorruptValueException;
-import io.trivet.storage.page.Page;
+import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.value.Paging;
 import io.trivet.storage.value.StreamValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// Which blocks of streams and pages of other collections are in memory, as [Residence] is for
@@ -135,7 +135,8 @@ public final class BlockResidence {
     return cool(table, collection(table, record));
   }
 
-  /// Lets pages of a large collection go if it is their turn ([PageShare]); returns the bytes freed.
+  /// Lets pages of a large collection go if it is their turn ([PageShare]); returns the bytes
+  /// freed.
   long coolLarge(RandomGenerator random) {
     return keyspace.pageShare().payDebt(random, this::cool);
   }

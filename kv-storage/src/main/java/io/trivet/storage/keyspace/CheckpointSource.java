@@ -1,11 +1,11 @@
 package io.trivet.storage.keyspace;
 
-import io.trivet.storage.page.RowSnapshot;
-import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.Invariant;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.page.RowSnapshot;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.PagedForm;
 import org.jspecify.annotations.Nullable;
 
 /// What a checkpoint takes from the keyspace, slot by slot.
@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 /// slot may be spread over several batches, each written before the next drain, but an entry may
 /// not ([#isInEntry]). Between drain and stored nothing of the slot leaves memory.
 ///
-/// The pages of a large collection are not copied but shared ([RowSnapshot]). One that is not stored
-/// in pages is shown in parts, with the slot free between them: what its commands change meanwhile
-/// is shown by a later part, or by the entry itself, which comes last and names the version.
-/// Whatever becomes of the key meanwhile, it stays dirty, so its row comes in any case: a tombstone,
-/// or another value, takes the rows of the parts back.
+/// The pages of a large collection are not copied but shared ([RowSnapshot]). One that is not
+/// stored in pages is shown in parts, with the slot free between them: what its commands change
+/// meanwhile is shown by a later part, or by the entry itself, which comes last and names the
+/// version. Whatever becomes of the key meanwhile, it stays dirty, so its row comes in any case: a
+/// tombstone, or another value, takes the rows of the parts back.
 ///
 /// A large string is not copied but lent ([Loan]).
 ///
@@ -300,7 +300,9 @@ public final class CheckpointSource {
     private boolean drain(int cell) {
       long record = table.record(cell);
       CollectionValue collection = collection(record);
-      if (collection != null && isShownInParts(record, collection) && !showPart(record, collection)) {
+      if (collection != null
+          && isShownInParts(record, collection)
+          && !showPart(record, collection)) {
         open = new OpenEntry(order(cell), keyOf(record));
         return false;
       }

@@ -1,13 +1,13 @@
 package io.trivet.storage.keyspace;
 
-import io.trivet.storage.value.PagedForm;
-import io.trivet.storage.value.CollectionValue;
-import io.trivet.storage.page.LeafCompaction;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.page.LeafCompaction;
 import io.trivet.storage.time.Clock;
+import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.PagedForm;
 
-/// Moves records and the leaves of collections out of slabs that hold little else. Where few keys of
-/// one size outlive many, they would keep memory that keys of other sizes cannot use.
+/// Moves records and the leaves of collections out of slabs that hold little else. Where few keys
+/// of one size outlive many, they would keep memory that keys of other sizes cannot use.
 ///
 /// A round over all slots begins when an eighth of what they take could be freed so. The allocator
 /// is that of the process, and what a round leaves may be another member's: the next one waits

@@ -1,9 +1,9 @@
 package io.trivet.storage.keyspace;
 
-import io.trivet.storage.value.PagedForm;
-import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.PagedForm;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -144,10 +144,11 @@ public final class EvictionSource {
           && (!onlyCollections || RecordDescriptor.isExpanded(record));
     }
 
-    /// Pages are mostly native: to delete them for streams that fill the heap would gain little. Some
-    /// collection always has the average share of heap, and half of that is enough.
+    /// Pages are mostly native: to delete them for streams that fill the heap would gain little.
+    /// Some collection always has the average share of heap, and half of that is enough.
     private boolean freesHeap(SlotTable table, long record) {
-      CollectionValue value = table.expanded().get(Native.getInt(RecordDescriptor.valueAddress(record)));
+      CollectionValue value =
+          table.expanded().get(Native.getInt(RecordDescriptor.valueAddress(record)));
       PagedForm form = value.paged();
       double nativeBytes = form == null ? 0 : (double) form.pages().nativeBytes();
       double heapBytes = value.residentBytes() - nativeBytes;

@@ -1,7 +1,7 @@
 package io.trivet.storage.keyspace;
 
-import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.PagedForm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

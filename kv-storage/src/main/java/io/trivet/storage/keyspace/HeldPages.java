@@ -1,10 +1,10 @@
 package io.trivet.storage.keyspace;
 
-import java.util.LinkedHashSet;
-import java.util.SequencedSet;
 import io.trivet.storage.page.PageReader;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.PagedForm;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 
 /// The paged collections that one transaction uses. One that loses its entry is freed only when the
 /// transaction ends, because a rename or an undo may give it another.
@@ -13,13 +13,10 @@ import io.trivet.storage.value.PagedForm;
 final class HeldPages {
   private final KeyspaceTxn txn;
   private final SequencedSet<PagedForm> released = new LinkedHashSet<>();
-  
 
   HeldPages(KeyspaceTxn txn) {
     this.txn = txn;
   }
-
-  
 
   /// What reads the cold pages of an entry's collection for this transaction.
   PageReader readerOf(Entry entry, CollectionValue value) {

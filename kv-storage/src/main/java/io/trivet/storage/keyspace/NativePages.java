@@ -1,10 +1,10 @@
 package io.trivet.storage.keyspace;
 
-import java.util.concurrent.atomic.AtomicLong;
 import io.trivet.storage.page.PageMeter;
 import io.trivet.storage.value.PagedForm;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Owns the native pages of a keyspace's collections, from when an entry adopts one until no entry
 /// has it any more. They count as the keyspace's memory until they are freed.

@@ -1,27 +1,27 @@
 package io.trivet.storage.keyspace;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Set;
-import java.util.Objects;
-import java.util.Map;
-import java.util.List;
-import java.util.HashSet;
-import java.util.HashMap;
-import java.util.Collection;
-import java.util.ArrayList;
-import io.trivet.storage.value.ListValue;
-import io.trivet.storage.value.ListNeeds;
-import io.trivet.storage.value.HashValue;
-import io.trivet.storage.value.CollectionValue;
-import io.trivet.storage.value.Bytes;
-import io.trivet.storage.page.Page;
-import io.trivet.storage.memory.Native;
 import io.trivet.storage.effect.EffectRecord;
+import io.trivet.storage.memory.Native;
+import io.trivet.storage.page.Page;
+import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.HashValue;
+import io.trivet.storage.value.ListNeeds;
+import io.trivet.storage.value.ListValue;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Guesses the cold pages that a batch of frames needs, so that they can be read side by side.
 ///
-/// Unlike [ReplayedPages] it looks at frames whose predecessors are not applied yet, so a guess about
-/// a list may be wrong. That costs a read: each frame still requires its own pages.
+/// Unlike [ReplayedPages] it looks at frames whose predecessors are not applied yet, so a guess
+/// about a list may be wrong. That costs a read: each frame still requires its own pages.
 ///
 /// Use: [#add] the effects, whose keys are in memory; then load what is [#missing] and ask again,
 /// once for each level of the trees.
@@ -57,10 +57,10 @@ public final class PagePrefetch implements AutoCloseable {
 
   /// The pages to read next, each as a key of its own.
   public Set<ColdKey> missing() {
-    popped.forEach(
-        (end, count) ->
-            needs.add(
-                new Need(Long.MAX_VALUE, new EffectRecord.ListPop(end.space, end.key, end.isFirst, count))));
+    popped.forEach((end, count) ->
+        needs.add(
+            new Need(
+                Long.MAX_VALUE, new EffectRecord.ListPop(end.space, end.key, end.isFirst, count))));
     popped.clear();
     Set<ColdKey> missing = new HashSet<>();
     List<Need> unmet = new ArrayList<>();
@@ -85,7 +85,8 @@ public final class PagePrefetch implements AutoCloseable {
       }
       want(value, effect);
       List<Page> cold = Objects.requireNonNull(value.paged()).pages().takeWanted();
-      cold.forEach(page -> missing.add(new ColdKey(effect.space(), slot, effect.key(), List.of(page))));
+      cold.forEach(
+          page -> missing.add(new ColdKey(effect.space(), slot, effect.key(), List.of(page))));
       return !cold.isEmpty();
     } finally {
       keyspace.locks().unlock(slot);
@@ -114,7 +115,8 @@ public final class PagePrefetch implements AutoCloseable {
   private static void want(CollectionValue value, EffectRecord effect) {
     if (value instanceof ListValue list) {
       ReplayedPages.add(new ListNeeds(list), effect);
-    } else if (value instanceof HashValue hash && effect instanceof EffectRecord.HashExpire expire) {
+    } else if (value instanceof HashValue hash
+        && effect instanceof EffectRecord.HashExpire expire) {
       hash.wantFirstToExpire(expire.count());
     } else {
       ReplayedPages.wantByName(value, effect);

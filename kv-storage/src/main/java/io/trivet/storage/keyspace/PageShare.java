@@ -1,16 +1,16 @@
 package io.trivet.storage.keyspace;
 
-import java.util.random.RandomGenerator;
-import java.util.function.ToLongBiFunction;
-import java.util.Map;
-import java.util.HashMap;
-import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.PagedForm;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.ToLongBiFunction;
+import java.util.random.RandomGenerator;
 
 /// Makes large paged collections give up their share of the memory that eviction frees.
 ///
-/// Eviction samples keys, and a collection of gigabytes is one key among millions: it would keep its
-/// pages while all other keys leave memory. So each evicted key adds to a *debt* of the large
+/// Eviction samples keys, and a collection of gigabytes is one key among millions: it would keep
+/// its pages while all other keys leave memory. So each evicted key adds to a *debt* of the large
 /// collections, which is paid before the next key goes. It is the greater of two amounts:
 ///
 /// - by bytes: they lose the same part of their memory as all other keys lose of theirs;

@@ -95,19 +95,18 @@ final class ReplayedPages {
 
   /// Names what must be read.
   void addMissing(Collection<ColdKey> missing) {
-    collections.forEach(
-        (entry, changes) -> {
-          int fields = (int) Math.min(changes.fields, Integer.MAX_VALUE - 1);
-          if (changes.value instanceof HashValue hash && changes.expiresFields) {
-            hash.wantFirstToExpire(fields);
-          } else if (changes.value instanceof HashValue hash && fields > 1) {
-            hash.wantFirstTimes(fields + 1);
-          }
-          List<Page> cold = Objects.requireNonNull(changes.value.paged()).pages().takeWanted();
-          if (!cold.isEmpty()) {
-            missing.add(new ColdKey(entry.space(), entry.table().slot(), entry.key(), cold));
-          }
-        });
+    collections.forEach((entry, changes) -> {
+      int fields = (int) Math.min(changes.fields, Integer.MAX_VALUE - 1);
+      if (changes.value instanceof HashValue hash && changes.expiresFields) {
+        hash.wantFirstToExpire(fields);
+      } else if (changes.value instanceof HashValue hash && fields > 1) {
+        hash.wantFirstTimes(fields + 1);
+      }
+      List<Page> cold = Objects.requireNonNull(changes.value.paged()).pages().takeWanted();
+      if (!cold.isEmpty()) {
+        missing.add(new ColdKey(entry.space(), entry.table().slot(), entry.key(), cold));
+      }
+    });
   }
 
   /// The frame has ended.

@@ -1,11 +1,11 @@
 package io.trivet.storage.keyspace;
 
-import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.Invariant;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.page.Page;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
-import io.trivet.storage.page.Page;
+import io.trivet.storage.value.PagedForm;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;

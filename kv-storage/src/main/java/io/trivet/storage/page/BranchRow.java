@@ -33,7 +33,8 @@ final class BranchRow {
 
   /// @param checksumsAt gets where the checksum of each child is
   static byte[] encode(Branch branch, int keyBytes, int[] checksumsAt) {
-    byte[] row = new byte[Math.toIntExact(branch.width() * MOST_CHILD_BYTES + branch.nameBytes())];
+    byte[] row =
+        new byte[Math.toIntExact((long) branch.width() * MOST_CHILD_BYTES + branch.nameBytes())];
     int at = 0;
     for (int i = 0; i < branch.width(); i++) {
       byte[] name = branch.name(i);

@@ -1,16 +1,17 @@
 package io.trivet.storage.page;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Queue;
-import java.util.List;
-import java.util.ArrayList;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 
 /// The changed rows of a [PageSet] as they were at one moment, for a checkpoint. It must be closed.
 ///
 /// Taking them in parts under the slot's lock would not end: one changed element dirties a whole
-/// leaf, so commands dirty bytes faster than a disk takes them. Instead it shares the changed leaves
-/// with the trees, which copy one before they next change it, and encodes them without the lock.
+/// leaf, so commands dirty bytes faster than a disk takes them. Instead it shares the changed
+/// leaves with the trees, which copy one before they next change it, and encodes them without the
+/// lock.
 ///
 /// A leaf's checksum is known only then. It goes into the row of the parent, which comes later, and
 /// into the node: nobody else needs it there before the round is durable.
@@ -75,7 +76,8 @@ public final class RowSnapshot implements AutoCloseable {
     int[] checksumsAt = new int[branch.width()];
     byte[] value = BranchRow.encode(branch, branch.tree.keyBytes(), checksumsAt);
     source.taken(branch, value.length, round);
-    List<Gap> gaps = changed.stream().map(child -> new Gap(checksumsAt[child.index], child)).toList();
+    List<Gap> gaps =
+        changed.stream().map(child -> new Gap(checksumsAt[child.index], child)).toList();
     rows.add(new ParentRow(branch.id, branch, value, gaps));
   }
 
@@ -129,7 +131,8 @@ public final class RowSnapshot implements AutoCloseable {
     List<HeaderRow.Root> tops = new ArrayList<>();
     for (int i = 0; i < roots.size(); i++) {
       HeaderRow.Root top = row.roots().get(i);
-      PageRef ref = new PageRef(top.ref().id(), top.ref().count(), top.ref().bytes(), roots.get(i).checksum);
+      PageRef ref =
+          new PageRef(top.ref().id(), top.ref().count(), top.ref().bytes(), roots.get(i).checksum);
       tops.add(new HeaderRow.Root(top.keyBytes(), top.height(), top.bytes(), ref));
     }
     return new HeaderRow(row.limits(), row.seed(), row.nextId(), row.note(), tops);

@@ -1,6 +1,5 @@
 package io.trivet.storage.replay;
 
-import io.trivet.storage.keyspace.PagePrefetch;
 import io.trivet.storage.cold.BulkLoad;
 import io.trivet.storage.effect.CorruptEffectException;
 import io.trivet.storage.effect.EffectDecoder;
@@ -10,6 +9,7 @@ import io.trivet.storage.effect.StringPutReader;
 import io.trivet.storage.keyspace.EffectApplier;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.PagePrefetch;
 import io.trivet.storage.keyspace.ReplayNeeds;
 import io.trivet.storage.log.FrameVisitor;
 import io.trivet.storage.memory.Native;

@@ -1,6 +1,5 @@
 package io.trivet.storage.replay;
 
-import io.trivet.storage.keyspace.PagePrefetch;
 import io.trivet.storage.Invariant;
 import io.trivet.storage.cold.BulkLoad;
 import io.trivet.storage.digest.DigestComparison;
@@ -12,6 +11,7 @@ import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.FrameApplier;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.PagePrefetch;
 import io.trivet.storage.keyspace.ReplayNeeds;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogReader;
@@ -229,7 +229,8 @@ public final class StandbyApplier {
     }
   }
 
-  private void gather(Set<ColdKey> missing, PagePrefetch pages, long frame, int bytes) throws IOException {
+  private void gather(Set<ColdKey> missing, PagePrefetch pages, long frame, int bytes)
+      throws IOException {
     for (int at = 0; at < bytes; ) {
       int length = FrameDescriptor.length(frame + at);
       long payload = frame + at + FrameDescriptor.HEADER_BYTES;

@@ -1,18 +1,18 @@
 package io.trivet.storage.upkeep;
 
-import java.util.List;
-import io.trivet.storage.store.StoreException;
-import io.trivet.storage.log.GroupLog;
-import io.trivet.storage.keyspace.SlotDroppedException;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.ColdMissException;
-import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.cold.ColdReader;
+import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.SlotDroppedException;
+import io.trivet.storage.log.GroupLog;
+import io.trivet.storage.store.StoreException;
+import java.util.List;
 
 /// Expires the fields of a hash whose pages must be read first, in bounded steps.
 ///
-/// Such a hash is on the store's list of expiries, so [ExpiryCycle] comes to it again and again. The
-/// same thread evicts, so what was read for a frame stays until that frame is made.
+/// Such a hash is on the store's list of expiries, so [ExpiryCycle] comes to it again and again.
+/// The same thread evicts, so what was read for a frame stays until that frame is made.
 ///
 /// Threads: the housekeeping's.
 final class ColdFieldExpiry {

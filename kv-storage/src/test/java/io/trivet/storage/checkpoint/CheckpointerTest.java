@@ -309,7 +309,7 @@ class CheckpointerTest {
           });
       node.set("a", "1");
       node.checkpoint();
-      assertThat(node.rows(StoreKey.ROW)).isEqualTo(300);
+      assertThat(node.rows(StoreKey.ROW)).as("a header and a leaf").isEqualTo(2);
       node.flush(0);
       node.set("b", "2");
       node.checkpoint();

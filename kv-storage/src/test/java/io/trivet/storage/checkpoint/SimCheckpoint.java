@@ -270,6 +270,11 @@ public final class SimCheckpoint implements AutoCloseable {
     }
   }
 
+  /// Its transaction, which holds nothing between the calls of this class.
+  public KeyspaceTxn txn() {
+    return txn;
+  }
+
   /// Commits everything and runs a whole checkpoint.
   public void checkpoint() throws IOException {
     commit();

@@ -9,6 +9,7 @@ import io.trivet.storage.keyspace.History;
 import io.trivet.storage.keyspace.KeyspaceCheck;
 import io.trivet.storage.keyspace.KeyspaceModel;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.PageEviction;
 import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.keyspace.Workload;
 import io.trivet.storage.log.GroupLog;
@@ -62,6 +63,8 @@ final class SimNode {
   private final KeyspaceTxn reader;
   private final Residence residence;
   private final ColdReader coldReader;
+  private final PageEviction pages = new PageEviction();
+  private boolean hasStringInChunks;
   private int checkpoints;
   private int loadedKeys;
   private int refused;
@@ -138,9 +141,11 @@ final class SimNode {
             CHECKPOINT,
             clock,
             new PruningListener());
-    Workload workload = new Workload(random, KEYS, 60).withDueFields().withStringEdits(700);
+    Workload workload =
+        new Workload(random, KEYS, 60).withDueFields().withStringEdits(700).withPagedEdits();
     try (KeyspaceTxn txn = recovery.keyspace().transaction(log().appender())) {
       for (int i = 0; i < steps; i++) {
+        recovery.keyspace().hasOlderPeers(i < steps / 4);
         clock.advanceMs(random.nextInt(5));
         step(workload, txn, syncer, checkpointer);
         checkStore(Math.min(committedSequence(), log().durableSequence()));
@@ -163,6 +168,12 @@ final class SimNode {
   /// Transactions that did not fit into a frame, in this life.
   int refused() {
     return refused;
+  }
+
+  /// Whether this life has stored a string that was changed in place, and has paged all kinds of
+  /// collections.
+  boolean hasMetLargeValues() {
+    return hasStringInChunks && pages.hasMetAll();
   }
 
   /// Keys read from the store in this life.
@@ -200,6 +211,7 @@ final class SimNode {
       }
     } else {
       residence.evictSome(random, clock.wallMs());
+      pages.evict(recovery.keyspace());
     }
   }
 
@@ -233,6 +245,7 @@ final class SimNode {
         EntryRow entry = EntryRow.read(row.getValue());
         assertThat(entry).isNotNull();
         assertThat(entry.version()).as("version in the store").isLessThanOrEqualTo(stable);
+        hasStringInChunks |= entry.isInPieces() && entry.chunksVersion() != entry.version();
       }
     }
   }

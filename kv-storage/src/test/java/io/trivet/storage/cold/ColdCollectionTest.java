@@ -18,17 +18,30 @@ import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueType;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A large collection on disk: what its entry tells and changes needs none of its elements.
+@ParameterizedClass
+@ValueSource(booleans = {false, true})
 class ColdCollectionTest {
 
   private static final Bytes KEY = Bytes.utf8("hash");
   private static final int FIELDS = 1000;
   private static final CheckpointOptions SMALL_BATCHES =
       SimCheckpoint.OPTIONS.withBatchBytes(2_000).withLockBytes(1_000);
+
+  private final boolean hasOlderPeers;
+
+  /// @param hasOlderPeers whether each field is a row; else each page is
+  ColdCollectionTest(boolean hasOlderPeers) {
+    this.hasOlderPeers = hasOlderPeers;
+  }
 
   @Test
   void whatTheEntryKnowsIsToldWithoutTheElements() throws IOException {
@@ -50,11 +63,12 @@ class ColdCollectionTest {
   @Test
   void aNewExpiryIsStoredAndTheElementsStay() throws IOException {
     try (SimCheckpoint node = cold()) {
+      long rows = node.rows(StoreKey.ROW);
       long expiresAtMs = node.clock.wallMs() + 1_000_000;
       change(node, txn -> txn.expireAt(KEY, expiresAtMs));
       node.checkpoint();
       assertThat(node.recovery.keyspace().heapBytes()).as("elements in memory").isZero();
-      assertThat(node.rows(StoreKey.ROW)).isEqualTo(FIELDS);
+      assertThat(node.rows(StoreKey.ROW)).isEqualTo(rows).isPositive();
       node.change(
           "hash", txn -> assertThat(txn.view(CollectionType.HASH, KEY).size()).isEqualTo(FIELDS));
       node.change("hash", txn -> assertThat(txn.expiresAtMs(KEY)).isEqualTo(expiresAtMs));
@@ -115,8 +129,9 @@ class ColdCollectionTest {
   @Test
   void aReadThatIsOvertakenFindsNoDamageEither() throws IOException {
     try (SimCheckpoint node = cold(SMALL_BATCHES)) {
+      Map<Bytes, Bytes> before = elementRows(node);
       node.store.beforeWrite(() -> {
-        if (node.rows(StoreKey.ROW) != FIELDS) {
+        if (!elementRows(node).equals(before)) {
           throw new IOException("the read goes on between two batches");
         }
       });
@@ -126,7 +141,7 @@ class ColdCollectionTest {
             assertThatThrownBy(node::checkpoint).hasStackTraceContaining("between two batches");
           });
       new StoredEntries(node.store, node.residence, others).load(List.of(named(node)), 0);
-      assertThat(node.rows(StoreKey.ROW)).isNotEqualTo(FIELDS);
+      assertThat(elementRows(node)).isNotEqualTo(before);
       node.change(
           "hash", txn -> assertThat(txn.view(CollectionType.HASH, KEY).size()).isEqualTo(FIELDS));
     }
@@ -233,6 +248,12 @@ class ColdCollectionTest {
     public void giveBack(long bytes, boolean isCollection) {}
   }
 
+  private static Map<Bytes, Bytes> elementRows(SimCheckpoint node) {
+    return node.store.rows().entrySet().stream()
+        .filter(row -> row.getKey().at(0) == StoreKey.ROW)
+        .collect(Collectors.toMap(Map.Entry::getKey, row -> Bytes.of(row.getValue())));
+  }
+
   private static ColdKey named(SimCheckpoint node) {
     return node.residence.coldKey(0, Slot.of(KEY.array()), KEY, true);
   }
@@ -249,12 +270,13 @@ class ColdCollectionTest {
         });
   }
 
-  private static SimCheckpoint cold() throws IOException {
+  private SimCheckpoint cold() throws IOException {
     return cold(SimCheckpoint.OPTIONS);
   }
 
-  private static SimCheckpoint cold(CheckpointOptions options) throws IOException {
+  private SimCheckpoint cold(CheckpointOptions options) throws IOException {
     SimCheckpoint node = new SimCheckpoint(options);
+    node.recovery.keyspace().hasOlderPeers(hasOlderPeers);
     node.change(
         "hash",
         txn -> {

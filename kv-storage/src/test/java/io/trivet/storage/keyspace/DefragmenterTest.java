@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.checkpoint.SimCheckpoint;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,36 @@ class DefragmenterTest {
       for (int i = 0; i < KEYS; i++) {
         assertThat(node.get(key(i))).isEqualTo(i % 9 > 0 ? null : value(i));
       }
+    }
+  }
+
+  @Test
+  void movesTheLeavesOfACollectionToo() throws IOException {
+    try (SimCheckpoint node = new SimCheckpoint()) {
+      long ofOthers = Native.fragmentedBytes();
+      for (int i = 0; i < KEYS; i++) {
+        String key = i % 9 == 0 ? "kept" : "deleted";
+        Bytes element = Bytes.utf8(value(i));
+        node.change(key, txn -> txn.edit(CollectionType.LIST, Bytes.utf8(key)).pushLast(element));
+      }
+      node.remove("deleted");
+      node.recovery.keyspace().nativePages().freeDeferred();
+      assertThat(Native.fragmentedBytes() - ofOthers).isGreaterThan(15 << 20);
+      Defragmenter defragmenter = new Defragmenter(node.recovery.keyspace());
+
+      for (int step = 0; step < 100; step++) {
+        defragmenter.step(0);
+      }
+
+      assertThat(Native.fragmentedBytes() - ofOthers).isLessThanOrEqualTo(4 << 20);
+      node.change(
+          "kept",
+          txn -> {
+            for (int i = 0; i < KEYS; i += 9) {
+              assertThat(txn.view(CollectionType.LIST, Bytes.utf8("kept")).get(i / 9))
+                  .isEqualTo(Bytes.utf8(value(i)));
+            }
+          });
     }
   }
 

@@ -8,6 +8,7 @@ import io.trivet.storage.log.EmptyLog;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.page.PageLimits;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.StreamChange;
 import io.trivet.storage.value.StreamId;
@@ -37,6 +38,7 @@ class HeldHeapTest {
   @BeforeEach
   void open() throws IOException {
     log = EmptyLog.open(LogOptions.defaults().withRingBytes(4 << 20));
+    keyspace.limits(keyspace.limits().with(0, PageLimits.DEFAULT)); // a long value expands a hash
     txn = keyspace.transaction(log.appender());
   }
 

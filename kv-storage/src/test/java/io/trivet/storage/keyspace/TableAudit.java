@@ -1,10 +1,10 @@
 package io.trivet.storage.keyspace;
 
-import io.trivet.storage.value.CollectionValue;
-import io.trivet.storage.value.PagedForm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.PagedForm;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -22,7 +22,12 @@ public final class TableAudit {
   /// Fails unless every counter is right, and no table claims to show a frame behind the log's end:
   /// the next ones get the same numbers, and a start would pass over them.
   public static void check(Keyspace keyspace, long logEnd) {
-    check(keyspace);
+    check(keyspace, logEnd, false);
+  }
+
+  /// @param isCheckpointWriting whether a checkpoint may hold former copies of pages
+  public static void check(Keyspace keyspace, long logEnd, boolean isCheckpointWriting) {
+    checkCounters(keyspace, isCheckpointWriting);
     for (int slot = 0; slot < Slot.COUNT; slot++) {
       for (SlotTable table : keyspace.tables(slot)) {
         assertThat(table.lastSequence())
@@ -34,6 +39,11 @@ public final class TableAudit {
 
   /// Fails unless every counter is right. Threads: nobody else touches the keyspace.
   public static void check(Keyspace keyspace) {
+    checkCounters(keyspace, false);
+  }
+
+  private static void checkCounters(Keyspace keyspace, boolean isCheckpointWriting) {
+    keyspace.nativePages().freeDeferred();
     TableAudit audit = new TableAudit(keyspace);
     long heapBytes = 0;
     for (int slot = 0; slot < Slot.COUNT; slot++) {
@@ -48,7 +58,9 @@ public final class TableAudit {
       }
     }
     assertThat(keyspace.heapBytes()).as("heap bytes").isEqualTo(heapBytes);
-    assertThat(keyspace.nativeBytes()).as("native bytes").isEqualTo(audit.nativeBytes);
+    assertThat(keyspace.nativeBytes())
+        .as("native bytes")
+        .isBetween(audit.nativeBytes, isCheckpointWriting ? Long.MAX_VALUE : audit.nativeBytes);
     audit.checkDatabases();
   }
 

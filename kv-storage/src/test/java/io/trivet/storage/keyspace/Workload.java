@@ -1,9 +1,9 @@
 package io.trivet.storage.keyspace;
 
-import io.trivet.storage.page.PageLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.frame.FrameTooLargeException;
+import io.trivet.storage.page.PageLimits;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.value.StreamChange;
@@ -56,6 +56,7 @@ public final class Workload {
   private boolean flushes = true;
   private boolean leavesDueFields;
   private @Nullable StringEdits stringEdits;
+  private @Nullable PagedEdits pagedEdits;
   private int refused;
 
   public Workload(RandomGenerator random, int keys, int maxValueBytes) {
@@ -83,6 +84,12 @@ public final class Workload {
     return this;
   }
 
+  /// Adds frames that change a few large collections, which are deep trees under [#SMALL].
+  public Workload withPagedEdits() {
+    pagedEdits = new PagedEdits(new SplittableRandom(random.nextLong()), 36);
+    return this;
+  }
+
   /// Transactions that did not fit into a frame.
   public int refused() {
     return refused;
@@ -94,6 +101,9 @@ public final class Workload {
       throws IOException {
     if (stringEdits != null && stringEdits.isNext()) {
       return stringEdits.step(txn, model, loader, nowMs);
+    }
+    if (pagedEdits != null && pagedEdits.isNext()) {
+      return pagedEdits.step(txn, model, loader, nowMs);
     }
     if (libraryRandom.nextInt(25) == 0) {
       return changeLibrary(txn, model, loader, nowMs);
@@ -392,7 +402,7 @@ public final class Workload {
   }
 
   /// What LREM does.
-  private static int remove(List<Bytes> list, int count, Bytes element) {
+  static int remove(List<Bytes> list, int count, Bytes element) {
     List<Bytes> rest = count < 0 ? list.reversed() : list;
     int removed = 0;
     while ((count == 0 || removed < Math.abs(count)) && rest.remove(element)) {

@@ -17,6 +17,8 @@ import io.trivet.storage.replay.StandbyApplier;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.StreamChange;
+import io.trivet.storage.value.StreamId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -93,13 +95,14 @@ final class ColdMemoryTest {
   @Test
   void aStandbyLetsOneLargeCollectionGoForTheNext() throws IOException {
     try (Storage storage = open()) {
+      storage.evictor().maxBytes(LIMIT_BYTES);
       storage.start(() -> Long.MAX_VALUE, () -> false, THREADS);
       StandbyApplier applier = follow(storage);
       for (int elements : new int[] {90, 1}) {
         for (Bytes key : keys(3)) {
           push(storage, key, elements);
           applier.step();
-          assertThat(storage.keyspace().heapBytes()).isLessThan(2 * LIMIT_BYTES);
+          assertThat(storage.keyspaceBytes()).isLessThan(2 * LIMIT_BYTES);
         }
       }
       assertThat(storage.keyspace().size(0)).isEqualTo(3);
@@ -113,6 +116,8 @@ final class ColdMemoryTest {
     BeforeLoads loads = new BeforeLoads();
     try (Storage storage =
         Storage.open(directory, options, loads, random, new StorageListener() {})) {
+      storage.evictor().maxBytes(LIMIT_BYTES);
+      storage.keyspace().hasOlderPeers(true); // so each is read as a whole
       StorageSteps steps = SimStorage.start(storage, () -> Long.MAX_VALUE, () -> false).steps();
       StandbyApplier applier = follow(storage);
       for (Bytes key : keys) {
@@ -128,10 +133,10 @@ final class ColdMemoryTest {
       while (applier.step()) {}
       load(storage, keys.subList(1, 2));
 
-      loads.work = () -> assertThat(storage.keyspace().heapBytes()).isLessThan(LIMIT_BYTES);
+      loads.work = () -> assertThat(storage.keyspaceBytes()).isLessThan(LIMIT_BYTES);
       storage.truncateAfter(kept);
       assertThat(storage.keyspace().size(0)).isEqualTo(2);
-      assertThat(storage.keyspace().heapBytes()).isLessThan(LIMIT_BYTES);
+      assertThat(storage.keyspaceBytes()).isLessThan(LIMIT_BYTES);
     }
   }
 
@@ -144,7 +149,7 @@ final class ColdMemoryTest {
       StorageSteps steps = SimStorage.start(storage, () -> Long.MAX_VALUE, () -> false).steps();
       StandbyApplier applier = follow(storage);
       for (Bytes key : keys) {
-        push(storage, key, 8);
+        addGroups(storage, key, 8);
         applier.step();
       }
       var _ = storage.checkpoint();
@@ -213,6 +218,19 @@ final class ColdMemoryTest {
         txn ->
             Collections.nCopies(elements, ELEMENT)
                 .forEach(txn.edit(CollectionType.LIST, key)::pushLast));
+  }
+
+  /// The groups of a stream lie on the heap, and are read with it.
+  private void addGroups(Storage storage, Bytes key, int groups) throws IOException {
+    feed(
+        storage,
+        txn -> {
+          for (int i = 0; i < groups; i++) {
+            Bytes name = Bytes.of(new byte[ELEMENT.length() + i]);
+            txn.edit(CollectionType.STREAM, key)
+                .apply(new StreamChange.PutGroup(name, StreamId.MIN, 0));
+          }
+        });
   }
 
   /// A frame of the primary, which appends to the same log.

@@ -1,6 +1,5 @@
 package io.trivet.storage.member;
 
-import io.trivet.storage.page.RowSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +16,7 @@ import io.trivet.storage.keyspace.StoredKeys;
 import io.trivet.storage.keyspace.Workload;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.memory.MemoryFullException;
+import io.trivet.storage.page.RowSnapshot;
 import io.trivet.storage.store.BlockCache;
 import io.trivet.storage.store.RocksOptions;
 import io.trivet.storage.time.SettableClock;

@@ -12,6 +12,7 @@ import io.trivet.storage.keyspace.KeyspaceCheck;
 import io.trivet.storage.keyspace.KeyspaceModel;
 import io.trivet.storage.keyspace.KeyspaceModel.Held;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.PageEviction;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.keyspace.Workload;
 import io.trivet.storage.log.LogOptions;
@@ -85,9 +86,10 @@ class SnapshotTest {
   @MethodSource("seeds")
   void anImageAndItsLogGiveTheDataAsOfAnySequence(long seed) throws IOException {
     SplittableRandom random = new SplittableRandom(seed);
-    Workload workload = new Workload(random.split(), 60, 400).withStringEdits(40_000);
+    Workload workload =
+        new Workload(random.split(), 60, 400).withStringEdits(40_000).withPagedEdits();
     try (TestNode node = start("node")) {
-      work(node, workload, 400);
+      workUntilPaged(node, workload);
       try (ImageSource image = ImageSource.make(node.storage(), random, Long.MAX_VALUE)) {
         work(node, workload, 400);
         byte[] log = log(node, image.manifest().redoSequence());
@@ -115,11 +117,11 @@ class SnapshotTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void aRunningStorageIsTakenAtOneSequenceWhileWritesGoOn(long seed) throws Exception {
-    Workload workload = new Workload(new SplittableRandom(seed), 60, 400);
+    Workload workload = new Workload(new SplittableRandom(seed), 60, 400).withPagedEdits();
     AtomicBoolean isDone = new AtomicBoolean();
     try (TestNode node = start("node");
         ExecutorService writer = Executors.newSingleThreadExecutor()) {
-      work(node, workload, 300);
+      workUntilPaged(node, workload);
       Future<?> writes =
           writer.submit(() -> {
             while (!isDone.get() && history.size() < 5000) {
@@ -286,7 +288,7 @@ class SnapshotTest {
     KeyspaceModel found = new KeyspaceModel(DATABASES);
     int[] mostParts = {0};
     snapshot.forEach(
-        0,
+        1_000, // behind the fields that the workload has made due, and before all else
         key -> {
           List<Object> parts = new ArrayList<>();
           found.put(key.database(), key.key(), plain(key.value(), parts), key.expiresAtMs());
@@ -364,6 +366,19 @@ class SnapshotTest {
     TestNode node = TestNode.start(directory.resolve(name), OPTIONS);
     node.storage().keyspace().limits(Workload.SMALL);
     return node;
+  }
+
+  /// Begins below peer version 3, and goes on until collections of all types have had cold pages.
+  private void workUntilPaged(TestNode node, Workload workload) throws IOException {
+    PageEviction pages = new PageEviction();
+    for (int round = 0; round < 4 || (round < 30 && !pages.hasMetAll()); round++) {
+      node.storage().keyspace().hasOlderPeers(round == 0);
+      work(node, workload, 100);
+      node.storage().log().flush();
+      node.storage().checkpointNow(TestNode.TIMEOUT_MS);
+      pages.evict(node.storage().keyspace());
+    }
+    pages.assertMetAll();
   }
 
   private void work(TestNode node, Workload workload, int steps) throws IOException {

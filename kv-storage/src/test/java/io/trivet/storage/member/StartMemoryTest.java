@@ -60,7 +60,7 @@ final class StartMemoryTest {
     changeAll(keys);
     try (TestNode node = TestNode.start(directory, OPTIONS);
         KeyspaceTxn txn = node.storage().transaction()) {
-      assertThat(node.storage().keyspace().heapBytes()).isLessThan(2 * MOST_BYTES);
+      assertThat(node.storage().keyspaceBytes()).isLessThan(2 * MOST_BYTES);
       for (Bytes key : keys) {
         change(
             node.storage(),

@@ -15,6 +15,11 @@ final class CheckpointSteps {
     this.random = random;
   }
 
+  /// Whether a step waits for the store.
+  boolean isWaiting() {
+    return isWaiting;
+  }
+
   /// Does some steps, unless it is one of them that waits.
   void some() throws IOException {
     if (!isWaiting) {

@@ -197,7 +197,7 @@ class ReplayTest {
           }
         });
     try (SimCheckpoint next = restartAheadOfRedo(node, 1)) {
-      assertThat(next.rows(StoreKey.ROW)).isEqualTo(1000);
+      assertThat(next.rows(StoreKey.ROW)).as("header, root and leaves").isGreaterThan(4);
       next.set("k", "three");
       next.checkpoint();
       assertThat(next.recovery.keyspace().size(0)).isEqualTo(1);

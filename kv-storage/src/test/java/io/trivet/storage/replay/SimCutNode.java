@@ -14,6 +14,7 @@ import io.trivet.storage.keyspace.History;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.KeyspaceCheck;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.PageEviction;
 import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.keyspace.TableAudit;
 import io.trivet.storage.keyspace.Workload;
@@ -45,11 +46,14 @@ final class SimCutNode {
   private final Checkpointer checkpointer;
   private final CheckpointSteps checkpointSteps;
   private final Workload workload;
+  private final PageEviction pages;
   private long committed;
   private int givenUp;
   private int loadedPieces;
 
-  SimCutNode(SimDisk disk, ModelStore store, History history, long seed) throws IOException {
+  SimCutNode(SimDisk disk, ModelStore store, History history, PageEviction pages, long seed)
+      throws IOException {
+    this.pages = pages;
     this.disk = disk;
     this.store = store;
     this.history = history;
@@ -58,7 +62,8 @@ final class SimCutNode {
     this.committed = recovery.storedSequence(); // of the rest a start knows nothing
     this.residence = new Residence(keyspace());
     this.coldReader = new ColdReader(keyspace(), store, clock, 1);
-    this.workload = new Workload(random, KEYS, 30).withDueFields().withStringEdits(700);
+    this.workload =
+        new Workload(random, KEYS, 30).withDueFields().withStringEdits(700).withPagedEdits();
     this.checkpointer =
         new Checkpointer(
             keyspace(),
@@ -69,6 +74,11 @@ final class SimCutNode {
             clock,
             new PruningListener());
     this.checkpointSteps = new CheckpointSteps(checkpointer, random);
+  }
+
+  /// Whether the group is below peer version 3 from now on.
+  void hasOlderPeers(boolean isTrue) {
+    keyspace().hasOlderPeers(isTrue);
   }
 
   /// Cuts in which a checkpoint was given up that had a batch to write.
@@ -181,6 +191,7 @@ final class SimCutNode {
       checkpointSteps.some();
     } else {
       residence.evictSome(random, clock.wallMs());
+      pages.evict(keyspace());
     }
   }
 

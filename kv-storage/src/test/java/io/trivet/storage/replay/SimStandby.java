@@ -18,6 +18,8 @@ import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.KeyspaceCheck;
 import io.trivet.storage.keyspace.KeyspaceModel;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.PageEviction;
+import io.trivet.storage.keyspace.PagedEdits;
 import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.keyspace.TableAudit;
@@ -62,6 +64,7 @@ public final class SimStandby {
   private final Checkpointer checkpointer;
   private final CheckpointSteps checkpointSteps;
   private final Workload workload;
+  private PageEviction pages = new PageEviction();
   private Primary primary;
   private ColdReader primaryReader;
   private int epoch;
@@ -96,7 +99,8 @@ public final class SimStandby {
     this.history = history;
     this.primary = primary;
     this.random = new SplittableRandom(seed);
-    this.workload = new Workload(random, KEYS, 30).withDueFields().withStringEdits(700);
+    this.workload =
+        new Workload(random, KEYS, 30).withDueFields().withStringEdits(700).withPagedEdits();
     this.recovery = SimStart.recover(disk, store, clock);
     this.epoch = recovery.nextEpoch();
     this.committed = recovery.storedSequence(); // of the rest a start knows nothing
@@ -130,6 +134,17 @@ public final class SimStandby {
 
   public StandbyApplier applier() {
     return applier;
+  }
+
+  /// Sets who evicts its pages, and notes which it has had.
+  void pages(PageEviction eviction) {
+    pages = eviction;
+  }
+
+  /// Whether the group is below peer version 3 from now on.
+  void hasOlderPeers(boolean isTrue) {
+    keyspace().hasOlderPeers(isTrue);
+    primary.keyspace.hasOlderPeers(isTrue);
   }
 
   /// Complete checkpoints in this life.
@@ -256,6 +271,7 @@ public final class SimStandby {
       applier.step();
       checkpointSteps.some();
       residence.evictSome(random, clock.wallMs());
+      pages.evict(keyspace());
     }
     if (applier.isWhole()) {
       check();
@@ -267,7 +283,7 @@ public final class SimStandby {
   void check() throws IOException {
     KeyspaceModel expected = history.at(applier.appliedSequence());
     new KeyspaceCheck(reader, this::load).equal(expected, clock.wallMs());
-    TableAudit.check(keyspace(), applier.appliedSequence());
+    TableAudit.check(keyspace(), applier.appliedSequence(), checkpointSteps.isWaiting());
   }
 
   /// Gives the memory back and leaves disk and store as they are.
@@ -297,10 +313,11 @@ public final class SimStandby {
       checkpointSteps.some();
     } else if (choice < 94) {
       residence.evictSome(random, clock.wallMs());
+      pages.evict(keyspace());
     } else if (choice < 96) {
       digest(verification);
     } else if (choice < 99) {
-      alone(() -> read(random.nextInt(DATABASES), Workload.key(random.nextInt(KEYS))));
+      alone(() -> read(random.nextInt(DATABASES), someKey()));
     } else {
       alone(this::check);
     }
@@ -317,11 +334,16 @@ public final class SimStandby {
   }
 
   private void digest(VerificationStep verification) {
-    int slot = Slot.of(Workload.key(random.nextInt(KEYS)).array());
+    int slot = Slot.of(someKey().array());
     Verification one = new Verification(slot, slot);
     verification.begin(one);
     verification.step(clock.wallMs());
     digests += one.isDone() ? 1 : 0;
+  }
+
+  private Bytes someKey() {
+    int number = random.nextInt(KEYS + PagedEdits.KEYS.size());
+    return number < KEYS ? Workload.key(number) : PagedEdits.KEYS.get(number - KEYS);
   }
 
   private void read(int database, Bytes key) throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.keyspace.History;
+import io.trivet.storage.keyspace.PageEviction;
 import io.trivet.storage.store.ModelStore;
 import java.io.IOException;
 import java.util.SplittableRandom;
@@ -32,6 +33,7 @@ class StandbyApplierTest {
     ModelStore store = new ModelStore(random.split());
     History history = new History(SimStandby.DATABASES);
     SimStandby.Primary primary = SimStandby.Primary.first();
+    PageEviction pages = new PageEviction();
     int loadedKeys = 0;
     int checkpoints = 0;
     int digests = 0;
@@ -40,7 +42,13 @@ class StandbyApplierTest {
         followImage(disk, store, primary, history, random);
       }
       SimStandby standby = new SimStandby(disk, store, primary, history, random.nextLong());
+      standby.pages(pages);
       standby.check();
+      if (life == 0) {
+        standby.hasOlderPeers(true);
+        standby.live(STEPS / 2);
+        standby.hasOlderPeers(false);
+      }
       for (int cut = 0; cut < life; cut++) {
         standby.live(random.nextInt(STEPS));
         if (random.nextBoolean()) {
@@ -63,6 +71,7 @@ class StandbyApplierTest {
     primary.keyspace().free();
     assertThat(loadedKeys).as("keys loaded to apply").isGreaterThan(10);
     assertThat(digests).as("digests").isGreaterThan(100);
+    pages.assertMetAll();
     assertThat(checkpoints).as("checkpoints").isGreaterThan(LIVES);
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.keyspace.History;
+import io.trivet.storage.keyspace.PageEviction;
 import io.trivet.storage.store.ModelStore;
 import java.io.IOException;
 import java.util.SplittableRandom;
@@ -18,6 +19,7 @@ class StorageTruncationTest {
   private static final int LIVES = 4;
   private static final int CUTS = 8;
 
+  private final PageEviction pages = new PageEviction();
   private int givenUp;
   private int loadedPieces;
 
@@ -29,6 +31,7 @@ class StorageTruncationTest {
     }
     assertThat(givenUp).as("checkpoints given up with a batch").isPositive();
     assertThat(loadedPieces).as("keys read again").isPositive();
+    pages.assertMetAll();
   }
 
   private void liveAndCut(long seed) throws IOException {
@@ -37,9 +40,10 @@ class StorageTruncationTest {
     ModelStore store = new ModelStore(random.split());
     History history = new History(SimCutNode.DATABASES);
     for (int life = 0; life < LIVES; life++) {
-      SimCutNode node = new SimCutNode(disk, store, history, random.nextLong());
+      SimCutNode node = new SimCutNode(disk, store, history, pages, random.nextLong());
       node.check();
       for (int cut = 0; cut < CUTS; cut++) {
+        node.hasOlderPeers(life == 0 && cut < CUTS / 2);
         node.cut();
         node.live(random.nextInt(300));
       }

@@ -11,13 +11,16 @@ import io.trivet.storage.memory.MemoryBudget;
 import io.trivet.storage.memory.MemoryShare;
 import io.trivet.storage.memory.ProcessMemory;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.StreamChange;
+import io.trivet.storage.value.StreamId;
 import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Collections that are in use, and too large to be evicted, leave room for all other keys.
+/// Collections that are in use, and too large to be evicted, leave room for all other keys. They
+/// are streams with many groups, which stay on the heap.
 final class CollectionBudgetTest {
   private static final long BUDGET_BYTES = 8 << 20;
   private static final int JOB_BYTES = 64 << 10;
@@ -82,6 +85,22 @@ final class CollectionBudgetTest {
   }
 
   @Test
+  void aPagedCollectionIsNeverFull() throws IOException {
+    Bytes key = Bytes.utf8("queue");
+    while (keyspace.nativeBytes() < 2 * BUDGET_BYTES) {
+      keepHouse(100);
+      assertThat(evictor.hasRoom(JOB_BYTES, true)).isTrue();
+      node.change(
+          "queue",
+          txn -> {
+            txn.heap().growth().beginCommand(JOB_BYTES);
+            txn.edit(CollectionType.LIST, key).pushLast(Bytes.of(new byte[JOB_BYTES]));
+          });
+      node.commit();
+    }
+  }
+
+  @Test
   void aCacheHasNoFullCollections() throws IOException {
     evictor.options(HousekeepingOptions.defaults().withPolicy(EvictionPolicy.ALLKEYS_LRU));
     keepHouse(100);
@@ -97,7 +116,7 @@ final class CollectionBudgetTest {
     }
     node.checkpoint();
     for (int i = 0; keyspace.heapBytes() < BUDGET_BYTES * 5 / 4; i++) {
-      assertThat(add("dirty" + i % 10)).isTrue();
+      assertThat(addDirty("dirty" + i % 10)).isTrue();
     }
     keepHouse(100);
     keepHouse(5_000);
@@ -119,7 +138,6 @@ final class CollectionBudgetTest {
       assertThat(evictor.hasRoom(JOB_BYTES, false)).isTrue();
       assertThat(evictor.hasRoom(JOB_BYTES, true)).isTrue();
       assertThat(add("small" + i)).isTrue();
-      node.checkpoint();
       keepHouse(100);
     }
   }
@@ -131,8 +149,14 @@ final class CollectionBudgetTest {
     } while (add(key));
   }
 
-  /// Returns false if the collection is full.
+  /// Returns false if the collection is full. Until a checkpoint, a group's name takes heap twice.
   private boolean add(String key) throws IOException {
+    boolean isAdded = addDirty(key);
+    node.checkpoint();
+    return isAdded;
+  }
+
+  private boolean addDirty(String key) throws IOException {
     Bytes job = Bytes.utf8(jobs++ + "j".repeat(JOB_BYTES));
     boolean[] isAdded = {true};
     node.change(
@@ -140,7 +164,8 @@ final class CollectionBudgetTest {
         txn -> {
           txn.heap().growth().beginCommand(JOB_BYTES);
           try {
-            txn.edit(CollectionType.SET, Bytes.utf8(key)).add(job);
+            txn.edit(CollectionType.STREAM, Bytes.utf8(key))
+                .apply(new StreamChange.PutGroup(job, StreamId.MIN, 0));
           } catch (NoRoomException e) {
             isAdded[0] = !e.isCollectionFull();
           }

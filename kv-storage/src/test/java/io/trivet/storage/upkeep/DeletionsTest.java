@@ -3,6 +3,7 @@ package io.trivet.storage.upkeep;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.checkpoint.SimCheckpoint;
+import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.EvictionPolicy;
 import io.trivet.storage.keyspace.EvictionSource;
 import io.trivet.storage.keyspace.Keyspace;
@@ -11,6 +12,8 @@ import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.memory.MemoryBudget;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.StreamChange;
+import io.trivet.storage.value.StreamId;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
@@ -126,6 +129,58 @@ class DeletionsTest {
       assertThat(evictor.isFull()).isFalse();
       evict(node, EvictionPolicy.ALLKEYS_LRU, 5, KEYS * 3 / 2);
       assertThat(keyspace(node).size(0)).as("where that is not enough").isLessThan(KEYS);
+    }
+  }
+
+  @Test
+  void aLargeCollectionThatIsDeletedCountsAsFreeAtOnce() throws IOException {
+    try (SimCheckpoint node = filled();
+        KeyspaceTxn txn = keyspace(node).transaction(node.log().appender())) {
+      long maxBytes = keyspace(node).nativeBytes() + 100_000;
+      pushMegabytes(node, "list", 2);
+      node.clock.advanceMs(60_000);
+      node.remove("list");
+      Evictor evictor =
+          evictor(node, keyspace(node)::nativeBytes, maxBytes, EvictionPolicy.ALLKEYS_LRU, 5);
+
+      assertThat(keyspace(node).nativeBytes()).isGreaterThan(maxBytes);
+      assertThat(evictor.isAbove()).isFalse();
+      new Deletions(keyspace(node), txn, node.log(), evictor, () -> 0)
+          .step(new SplittableRandom(7), node.clock.wallMs());
+
+      assertThat(keyspace(node).nativeBytes()).isLessThan(maxBytes);
+      assertThat(keyspace(node).size(0)).isEqualTo(KEYS);
+    }
+  }
+
+  @Test
+  void pagesAreNotDeletedForAStreamThatFillsTheHeap() throws IOException {
+    try (SimCheckpoint node = new SimCheckpoint()) {
+      pushMegabytes(node, "list", 1);
+      node.clock.advanceMs(60_000);
+      Bytes stream = Bytes.utf8("stream");
+      StreamChange group = new StreamChange.PutGroup(Bytes.of(new byte[500_000]), StreamId.MIN, 0);
+      node.change("stream", txn -> txn.edit(CollectionType.STREAM, stream).apply(group));
+
+      assertThat(
+              new EvictionSource(keyspace(node))
+                  .next(
+                      EvictionPolicy.ALLKEYS_LRU,
+                      5,
+                      new SplittableRandom(7),
+                      node.clock.wallMs(),
+                      true)
+                  .key())
+          .isEqualTo(stream);
+    }
+  }
+
+  private static void pushMegabytes(SimCheckpoint node, String key, int megabytes)
+      throws IOException {
+    Bytes element = Bytes.of(new byte[100_000]);
+    for (int i = 0; i < 10 * megabytes; i++) {
+      node.change(key, txn -> txn.edit(CollectionType.LIST, Bytes.utf8(key)).pushLast(element));
+      node.commit();
     }
   }
 

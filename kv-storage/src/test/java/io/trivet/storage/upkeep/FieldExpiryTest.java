@@ -70,6 +70,24 @@ class FieldExpiryTest {
   }
 
   @Test
+  void fieldsOnColdPagesExpire() throws IOException {
+    int fields = 8_000;
+    try (SimCheckpoint node = filled(fields)) {
+      cool(node);
+      node.clock.advanceMs(SOON_MS);
+      expire(node);
+      assertThat(keyspace(node).expiredFields()).isEqualTo(fields / 2);
+
+      node.clock.advanceMs(SOON_MS);
+      cool(node);
+      expire(node);
+
+      assertThat(keyspace(node).size(0)).isZero();
+      TableAudit.check(keyspace(node));
+    }
+  }
+
+  @Test
   void aHashWhoseOwnTimeHasPassedGoesWithoutRoomForItsFields() throws IOException {
     try (SimCheckpoint node = filled(1200)) {
       node.change("h", txn -> txn.expireAt(KEY, txn.nowMs() + SOON_MS + 1));
