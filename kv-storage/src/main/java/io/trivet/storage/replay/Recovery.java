@@ -82,8 +82,6 @@ public record Recovery(
       Keyspace keyspace = keyspace(databases, store, manifest);
       made = keyspace;
       keyspace.limits(limits);
-      // The group may be below peer version 3, and what the replay makes is stored and sent later.
-      keyspace.hasOlderPeers(!manifest.isExtended());
       long storedSequence = restore(keyspace, store, manifest);
       long openNs = clock.monotonicNs();
       keyspace.room((bytes, isCollection) -> room.isFor(keyspace, bytes, isCollection));
@@ -144,7 +142,10 @@ public record Recovery(
                   store.describe(), manifest.spaces().size(), databases, manifest.spaces().size()),
           null);
     }
-    return new Keyspace(databases, manifest.hashSeed(), manifest.spaces());
+    Keyspace keyspace = new Keyspace(databases, manifest.hashSeed(), manifest.spaces());
+    // The group may be below peer version 3, and what the replay makes is stored and sent later.
+    keyspace.hasOlderPeers(!manifest.isExtended());
+    return keyspace;
   }
 
   /// Takes over what the checkpoint says of slots; returns the highest version in it.
