@@ -52,6 +52,9 @@ final class PageTreeTest {
       isNative = becomesNative && step > 5;
       use(pages);
       transact(random, step % 120 < 65, 12 + limits.fanout() / 6);
+      assertThat(meter.nativeBytes())
+          .as("with the leaves that only snapshots have")
+          .isEqualTo(Native.allocatedBytes() - allocatedBytes);
       upkeep(random);
     }
     assertThat(store.take(pages, Long.MAX_VALUE)).isTrue();
@@ -84,7 +87,8 @@ final class PageTreeTest {
       pages.repair();
       TreeAudit.check(pages);
     }
-    assertThat(meter.heapBytes() + meter.nativeBytes()).isEqualTo(pages.meteredBytes());
+    long nativeBytes = snapshots.isEmpty() ? meter.nativeBytes() : pages.nativeBytes();
+    assertThat(meter.heapBytes() + nativeBytes).isEqualTo(pages.meteredBytes());
   }
 
   private void upkeep(Random random) {
