@@ -78,14 +78,17 @@ public final class DurabilityOptions {
   public static final Option<Integer> COLD_READ_THREADS =
       integer("cold-read-threads", 1, 64)
           .byDefault(2)
-          .means("Threads that read keys which are not in memory from the disk.");
+          .means(
+              "Threads of each copy that read keys which are not in memory from the disk. The"
+                  + " default adapts: it uses more on a machine with many processors, and up to"
+                  + " 256 while reads wait for the disk. Any other value is a fixed limit.");
   public static final Option<Long> ROCKSDB_BLOCK_CACHE_SIZE =
       memory("rocksdb-block-cache-size", MIB, Long.MAX_VALUE)
           .byDefault(64 * MIB)
           .means(
               "Memory for RocksDB's block cache, including indexes and filters. It helps when"
-                  + " the data is larger than maxmemory. The default is at most a sixteenth of the"
-                  + " machine's memory.");
+                  + " the data is larger than maxmemory. The default is at most 1/16 and at least"
+                  + " 1/64 of the machine's memory.");
   public static final Option<Long> ROCKSDB_WRITE_BUFFER_SIZE =
       memory("rocksdb-write-buffer-size", MIB, Long.MAX_VALUE)
           .byDefault(32 * MIB)

@@ -16,6 +16,7 @@ import io.trivet.server.net.IoTransport;
 import io.trivet.server.net.ListenAddress;
 import io.trivet.server.resp.RequestLimits;
 import io.trivet.storage.checkpoint.CheckpointOptions;
+import io.trivet.storage.cold.ReaderThreads;
 import io.trivet.storage.keyspace.AccessClock;
 import io.trivet.storage.keyspace.EvictionPolicy;
 import io.trivet.storage.log.LogOptions;
@@ -63,20 +64,30 @@ final class Settings {
             .withRetainedBytes(retainedLogBytes(config, share))
             .withForceTruncate(config.get(DurabilityOptions.FORCE_TRUNCATE_LOG))
             .withSyncPolicy(syncPolicy(config));
+    ThreadCounts threads = ThreadCounts.ofMachine(share.copies());
     RocksOptions rocks =
         RocksOptions.defaults()
             .withCache(share.cache())
             .withWriteBufferBytes(share.writeBufferBytes())
+            .withBackgroundJobs(threads.rocksJobs())
             .withOpenFiles(share.openFiles());
     return StorageOptions.defaults()
         .withDatabases(config.get(KeyspaceOptions.DATABASES))
         .withLog(log)
         .withCheckpoint(checkpoint(config, share))
         .withRocks(rocks)
-        .withColdReadThreads(config.get(DurabilityOptions.COLD_READ_THREADS))
+        .withColdReadThreads(coldReaders(config, threads))
         .withMaxMemoryBytes(config.get(MemoryOptions.MAXMEMORY))
         .withMemory(memory)
         .withEncodingLimits(encodingLimits(config));
+  }
+
+  /// The default follows the machine and the disk; any other number is taken as it is.
+  private static ReaderThreads coldReaders(Config config, ThreadCounts threads) {
+    int count = config.get(DurabilityOptions.COLD_READ_THREADS);
+    return count == DurabilityOptions.COLD_READ_THREADS.defaultValue()
+        ? threads.coldReaders()
+        : ReaderThreads.fixed(count);
   }
 
   /// Log that is kept for standbys: at most a quarter of the volume, and half of it for all copies.

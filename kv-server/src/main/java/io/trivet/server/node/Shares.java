@@ -150,8 +150,7 @@ final class Shares {
   private Share oneOf(int copies, @Nullable Share before) {
     long cacheBytes =
         before == null
-            ? cache.resizeIfUnused(
-                copies * part(DurabilityOptions.ROCKSDB_BLOCK_CACHE_SIZE, 16, copies))
+            ? cache.resizeIfUnused(cacheBytes(copies))
             : before.cacheBytes();
     return new Share(
         copies,
@@ -160,6 +159,14 @@ final class Shares {
         cacheBytes,
         part(DurabilityOptions.ROCKSDB_WRITE_BUFFER_SIZE, 32, copies),
         descriptors.filesOfEachStore(copies));
+  }
+
+  /// On a large machine the default grows: it holds the filters and indexes of all data on disk.
+  private long cacheBytes(int copies) {
+    Option<Long> option = DurabilityOptions.ROCKSDB_BLOCK_CACHE_SIZE;
+    long bytes = copies * part(option, 16, copies);
+    boolean isDefault = config.get(option).equals(option.defaultValue());
+    return isDefault ? Math.max(bytes, machineBytes / 64) : bytes;
   }
 
   /// What is configured for each copy; if nothing is, an equal part of the default, and of no more

@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// starts its threads.
 final class StoredData implements NodeData {
 
-  private static final int WORKERS = 2;
   private static final long LAST_CHECKPOINT_MS = 30_000;
 
   private final Clock clock;
@@ -88,7 +87,7 @@ final class StoredData implements NodeData {
     Storage opened =
         recover(config, Settings.storage(config, share, shares.memory()), clock, listener);
     StartLog.tell(config, opened.startReport());
-    WorkerPool workers = new WorkerPool(WORKERS, threads, opened::transaction);
+    WorkerPool workers = new WorkerPool(ThreadCounts.ofMachine(share.copies()).workers(), threads, opened::transaction);
     CommitWatermark watermark = new CommitWatermark(opened.startReport().redoSequence(), permit);
     return new StoredData(clock, shares, share, opened, watermark, listener, workers, threads);
   }

@@ -13,6 +13,9 @@ import io.trivet.server.config.Transport;
 import io.trivet.server.net.DescriptorPool;
 import io.trivet.server.net.IoTransport;
 import io.trivet.server.process.DescriptorLimit;
+import io.trivet.server.process.Machine;
+import io.trivet.storage.cold.ReaderThreads;
+import io.trivet.storage.member.StorageOptions;
 import io.trivet.storage.memory.MemoryShare;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -52,6 +55,26 @@ class SettingsTest {
       assertThat(Settings.storage(config, shares.share(), shares.memory()).rocks().openFiles())
           .isEqualTo(shares.share().openFiles());
     }
+  }
+
+  @Test
+  void configuredReadersAndBlockCacheAreTakenAsTheyAre() throws Exception {
+    Config config =
+        ConfigLoader.load(null, List.of("--cold-read-threads=3", "--rocksdb-block-cache-size=5mb"));
+    Shares shares = new Shares(config);
+    assertThat(shares.share().cacheBytes()).isEqualTo(5 << 20);
+    assertThat(Settings.storage(config, shares.share(), shares.memory()).coldReadThreads())
+        .isEqualTo(ReaderThreads.fixed(3));
+  }
+
+  @Test
+  void defaultReadersJobsAndBlockCacheFollowTheMachine() throws Exception {
+    Config config = ConfigLoader.load(null, List.of());
+    Shares shares = new Shares(config);
+    StorageOptions options = Settings.storage(config, shares.share(), shares.memory());
+    assertThat(options.coldReadThreads()).isEqualTo(ThreadCounts.ofMachine(1).coldReaders());
+    assertThat(options.rocks().backgroundJobs()).isEqualTo(ThreadCounts.ofMachine(1).rocksJobs());
+    assertThat(shares.share().cacheBytes()).isGreaterThanOrEqualTo(Machine.memoryBytes() / 64);
   }
 
   @Test

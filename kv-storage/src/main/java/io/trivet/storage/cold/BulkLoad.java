@@ -21,7 +21,11 @@ import java.util.concurrent.Executor;
 /// Threads: one asks, the executor's load.
 public final class BulkLoad {
 
-  private static final int KEYS_AT_ONCE = 64;
+  /// Keys are spread over so many pieces before a piece gets a second one: on a slow disk each
+  /// piece can have a thread.
+  private static final int LEAST_PIECES = 64;
+
+  private static final int MOST_PIECE_KEYS = 8;
 
   private final Residence residence;
   private final ReadRoom room;
@@ -30,6 +34,14 @@ public final class BulkLoad {
   private final Executor executor;
   private final Clock clock;
   private long loadedKeys;
+
+  /// The threads that load, for an owner who ends them.
+  @FunctionalInterface
+  public interface Loaders extends Executor, AutoCloseable {
+    /// Waits until they have ended.
+    @Override
+    default void close() {}
+  }
 
   /// Loads whatever room it needs.
   public BulkLoad(Keyspace keyspace, CheckpointStore store, Executor executor, Clock clock) {
@@ -82,7 +94,7 @@ public final class BulkLoad {
           }
           e.keys().forEach(residence::keep);
           kept.addAll(e.keys());
-          load(e.keys(), entries);
+          load(e.keys(), entries, room);
         }
       }
     } finally {
@@ -92,31 +104,29 @@ public final class BulkLoad {
 
   /// Brings as many keys into memory as it has room for. The others are missed again.
   public void prefetch(Collection<ColdKey> keys) throws IOException {
-    load(keys, prefetched);
+    load(keys, prefetched, ReadRoom.UNBOUNDED);
   }
 
-  private void load(Collection<ColdKey> keys, StoredEntries from) throws IOException {
+  /// @param pause may have each piece after the first wait until memory has room
+  private void load(Collection<ColdKey> keys, StoredEntries from, ReadRoom pause)
+      throws IOException {
     long nowMs = clock.wallMs();
+    List<ColdKey> all = List.copyOf(keys);
+    int pieceKeys = Math.clamp(all.size() / LEAST_PIECES, 1, MOST_PIECE_KEYS);
     List<CompletableFuture<Void>> pieces = new ArrayList<>();
-    List<ColdKey> piece = new ArrayList<>(KEYS_AT_ONCE);
-    for (ColdKey key : keys) {
-      piece.add(key);
-      if (piece.size() == KEYS_AT_ONCE) {
-        pieces.add(start(piece, from, nowMs));
-        piece = new ArrayList<>(KEYS_AT_ONCE);
-      }
-    }
-    if (!piece.isEmpty()) {
-      pieces.add(start(piece, from, nowMs));
+    for (int first = 0; first < all.size(); first += pieceKeys) {
+      List<ColdKey> piece = all.subList(first, Math.min(all.size(), first + pieceKeys));
+      pieces.add(start(piece, from, first == 0 ? ReadRoom.UNBOUNDED : pause, nowMs));
     }
     loadedKeys += keys.size();
     await(pieces);
   }
 
-  private CompletableFuture<Void> start(List<ColdKey> piece, StoredEntries from, long nowMs) {
+  private CompletableFuture<Void> start(List<ColdKey> piece, StoredEntries from, ReadRoom pause, long nowMs) {
     return CompletableFuture.runAsync(
         () -> {
           try {
+            pause.goOn();
             from.load(piece, nowMs);
           } catch (StoreException e) {
             if (!(e.getCause() instanceof MemoryFullException)) {
@@ -127,10 +137,11 @@ public final class BulkLoad {
         executor);
   }
 
-  /// Waits for all, so that none is left behind when one has failed.
+  /// Waits for all, so that none is left behind when one has failed. The last comes first:
+  /// it ends last, so the caller is woken about once.
   private static void await(List<CompletableFuture<Void>> pieces) throws IOException {
     StoreException failure = null;
-    for (CompletableFuture<Void> piece : pieces) {
+    for (CompletableFuture<Void> piece : pieces.reversed()) {
       try {
         piece.join();
       } catch (CompletionException e) {

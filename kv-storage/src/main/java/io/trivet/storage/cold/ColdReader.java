@@ -14,12 +14,10 @@ import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.value.Bytes;
 import java.io.UncheckedIOException;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -29,12 +27,6 @@ import org.jspecify.annotations.Nullable;
 /// Threads: any. The queue has a bound, at which [#load] refuses.
 public final class ColdReader implements ColdKeys, AutoCloseable {
 
-  /// No guess is read when a request has taken so long.
-  static final long GUESSING_NS = 300_000;
-
-  /// Guesses that come to more could push each other out of memory before they are used.
-  private static final int GUESSED_BYTES = 256 << 10;
-
   private final Keyspace keyspace;
   private final StoredEntries entries;
   private final StoredEntries intoFreeRoom;
@@ -42,11 +34,10 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
   private final Clock clock;
   private final int maxQueuedKeys;
   private final LongConsumer durations;
-  private final Queue<Request> queue = new ArrayDeque<>();
-  private final List<Thread> workers = new ArrayList<>();
+  private final ReadPool pool;
+  private final ColdLoad.Source source;
   private final LongAdder loadedKeys = new LongAdder();
-  private int queuedKeys;
-  private boolean isClosed;
+  private final AtomicInteger queuedKeys = new AtomicInteger();
 
   /// Hears that a request is done. Threads: one of the reader's; must not block.
   @FunctionalInterface
@@ -56,8 +47,6 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
     /// @param failure null if memory now knows the keys; else nothing is known about them
     void done(@Nullable StoreException failure);
   }
-
-  private record Request(List<ColdKey> keys, long queuedNs, Completion completion) {}
 
   public ColdReader(Keyspace keyspace, CheckpointStore store, Clock clock, int maxQueuedKeys) {
     this(keyspace, store, ReadRoom.UNBOUNDED, clock, maxQueuedKeys, durationNs -> {});
@@ -80,49 +69,55 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
     this.store = store;
     this.clock = clock;
     this.maxQueuedKeys = maxQueuedKeys;
+    this.pool = new ReadPool("cold-read", clock);
+    this.source =
+        new ColdLoad.Source(
+            pool, new RunningReads(), new PartialLoads(), store, entries, new Residence(keyspace), room, clock, loadedKeys);
   }
 
-  /// Starts the reading threads.
-  public void start(int threads, ThreadFactory factory) {
-    for (int i = 0; i < threads; i++) {
-      Thread worker = factory.newThread(this::work);
-      worker.setName("cold-read-" + i);
-      workers.add(worker);
-      worker.start();
-    }
+  /// Starts the first reading thread; more follow when reads need them.
+  public void start(ReaderThreads threads, ThreadFactory factory) {
+    pool.start(threads, factory);
   }
 
   /// Loads keys in the background; `completion` is called when memory knows all of them. A key may
   /// miss again at once if it was evicted meanwhile: the caller just asks anew.
   ///
+  /// @param keys guesses come last. While the disk is slow they are read side by side
   /// @return false, without a completion to come, if too much is waiting: try again when a load is
   ///   done
   public boolean load(List<ColdKey> keys, Completion completion) {
-    synchronized (queue) {
-      if (!isClosed) {
-        if (queuedKeys > 0 && queuedKeys + keys.size() > maxQueuedKeys) {
-          return false;
-        }
-        queuedKeys += keys.size();
-        queue.add(new Request(List.copyOf(keys), clock.monotonicNs(), completion));
-        queue.notify();
-        return true;
-      }
+    int count = keys.size();
+    if (count == 0) {
+      completion.done(null);
+      return true;
     }
-    completion.done(new StoreException("storage is closing", null));
+    int queued = queuedKeys.getAndUpdate(now -> mayQueue(now, count) ? now + count : now);
+    if (!mayQueue(queued, count)) {
+      return false;
+    }
+    long queuedNs = clock.monotonicNs();
+    Runnable dequeue = () -> queuedKeys.addAndGet(-count);
+    Completion measured =
+        failure -> {
+          durations.accept(clock.monotonicNs() - queuedNs);
+          completion.done(failure);
+        };
+    if (!pool.offer(new ColdLoad(source, keys, dequeue, measured))) {
+      dequeue.run();
+      completion.done(ColdLoad.closing());
+    }
     return true;
   }
 
-  /// Loads keys on the caller's thread, which is never an event loop. Guesses come last.
+  private boolean mayQueue(int queued, int count) {
+    return queued == 0 || queued + count <= maxQueuedKeys;
+  }
+
+  /// Loads keys one after another on the caller's thread, which is never an event loop.
   public void loadNow(List<ColdKey> keys) throws StoreException {
-    long beganNs = clock.monotonicNs();
-    int needed = keys.size();
-    while (needed > 0 && keys.get(needed - 1).isGuess()) {
-      needed--;
-    }
-    entries.load(keys.subList(0, needed), clock.wallMs());
-    loadedKeys.add(needed);
-    loadGuesses(keys.subList(needed, keys.size()), beganNs);
+    entries.load(keys, clock.wallMs());
+    loadedKeys.add(keys.size());
   }
 
   /// Loads a key on this thread if memory has room for it as it is; returns whether it had.
@@ -190,76 +185,7 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
   /// Ends the threads after what they are at; requests that still wait fail.
   @Override
   public void close() {
-    List<Request> left;
-    synchronized (queue) {
-      isClosed = true;
-      left = List.copyOf(queue);
-      queue.clear();
-      queuedKeys = 0;
-      queue.notifyAll();
-    }
-    left.forEach(
-        request -> request.completion.done(new StoreException("storage is closing", null)));
-    for (Thread worker : workers) {
-      join(worker);
-    }
-  }
-
-  private void work() {
-    try {
-      for (Request next = take(); next != null; next = take()) {
-        StoreException failure = load(next.keys);
-        durations.accept(clock.monotonicNs() - next.queuedNs);
-        next.completion.done(failure);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  /// Waits for a request; null at the end.
-  private @Nullable Request take() throws InterruptedException {
-    synchronized (queue) {
-      while (queue.isEmpty() && !isClosed) {
-        queue.wait();
-      }
-      Request next = queue.poll();
-      queuedKeys -= next == null ? 0 : next.keys.size();
-      return next;
-    }
-  }
-
-  private @Nullable StoreException load(List<ColdKey> keys) {
-    try {
-      loadNow(keys);
-      return null;
-    } catch (StoreException e) {
-      return e;
-    }
-  }
-
-  /// Guesses spare the way to this reader and back, which counts only where a read takes no longer.
-  /// So they end soon on a slow disk, and keep those who wait behind them for a moment at most.
-  private void loadGuesses(List<ColdKey> guesses, long beganNs) {
-    long bytes = 0;
-    for (ColdKey guess : guesses) {
-      if (bytes >= GUESSED_BYTES || clock.monotonicNs() - beganNs >= GUESSING_NS) {
-        return;
-      }
-      loadedKeys.increment();
-      try {
-        bytes += entries.loadEntry(guess, clock.wallMs());
-      } catch (StoreException _) {
-        return; // who needs the key has it read again, and hears why that fails
-      }
-    }
-  }
-
-  private static void join(Thread worker) {
-    try {
-      worker.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    source.partial().close();
+    pool.close();
   }
 }

@@ -64,7 +64,6 @@ public interface ReadRoom {
     private static final int ROW_BYTES = 40;
 
     static final int BYTES_AT_ONCE = 1 << 20;
-    private static final int LARGE_BYTES = 4 << 20;
 
     private final ReadRoom room;
     private long taken;
@@ -82,7 +81,7 @@ public interface ReadRoom {
       if (pending >= BYTES_AT_ONCE) {
         long bytesMore = pending;
         pending = 0;
-        if (!isLarge && taken >= LARGE_BYTES) {
+        if (!isLarge) { // of the many threads that may be reading, only one holds room and wants more
           isLarge = true;
           room.beginLarge();
         }

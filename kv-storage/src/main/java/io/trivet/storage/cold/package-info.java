@@ -2,7 +2,7 @@
 ///
 /// It knows the store and the keyspace, and not who asks. Main types: [ColdReader] (for clients, in
 /// the background), [BulkLoad] (for a replay, many side by side), [ReadRoom] (memory for what
-/// comes). Threads: those of the reader, or the caller's.
+/// comes). Threads: those of a [ReadPool], or the caller's.
 @NullMarked
 package io.trivet.storage.cold;
 

@@ -8,7 +8,9 @@ import io.trivet.storage.checkpoint.CheckpointReport;
 import io.trivet.storage.checkpoint.CheckpointThread;
 import io.trivet.storage.checkpoint.Checkpointer;
 import io.trivet.storage.checkpoint.LogProgress;
+import io.trivet.storage.cold.BulkLoad;
 import io.trivet.storage.cold.ColdReader;
+import io.trivet.storage.cold.ReadPool;
 import io.trivet.storage.digest.Verification;
 import io.trivet.storage.digest.VerificationStep;
 import io.trivet.storage.disk.Disk;
@@ -46,11 +48,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -71,11 +69,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// This file is long because it is the one face of the package; most of its lines are contracts.
 public final class Storage implements AutoCloseable {
-
-  /// Loads side by side during a replay: they wait for the disk more than they work.
-  private static final int LOADERS = 8;
-
-  private static final long LOADER_IDLE_SECONDS = 10;
 
   private static final long FIRST_CHECKPOINT_MS = 600_000;
 
@@ -120,7 +113,7 @@ public final class Storage implements AutoCloseable {
       ImageOutcome imageOutcome,
       Disk disk,
       Recovery recovery,
-      ExecutorService loaders) {
+      BulkLoad.Loaders loaders) {
     this.options = options;
     this.clock = clock;
     this.random = random;
@@ -171,7 +164,7 @@ public final class Storage implements AutoCloseable {
     DataDirectory directory = DataDirectory.open(path, listener);
     StorageSignals signals = new StorageSignals(listener);
     Recovery recovery = null;
-    try (ExecutorService loaders = Executors.newFixedThreadPool(LOADERS);
+    try (ReadPool loaders = loaders("recovery-load", options, clock);
         MemoryShare memory = options.memory().share()) {
       directory.deleteImages();
       CorruptCopy.finish(directory);
@@ -193,9 +186,10 @@ public final class Storage implements AutoCloseable {
               loaders,
               signals,
               new StartRoom(memory, options.maxMemoryBytes(), random));
+      ReadPool standbyLoaders = loaders("standby-load", options, clock);
       Storage storage =
           new Storage(
-              options, clock, random, listener, directory, image, disk, recovery, standbyLoaders());
+              options, clock, random, listener, directory, image, disk, recovery, standbyLoaders);
       signals.storage(storage);
       return storage;
     } finally {
@@ -779,16 +773,8 @@ public final class Storage implements AutoCloseable {
     };
   }
 
-  private static ExecutorService standbyLoaders() {
-    ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(
-            LOADERS,
-            LOADERS,
-            LOADER_IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            Thread.ofPlatform().daemon().name("standby-load-", 0).factory());
-    pool.allowCoreThreadTimeOut(true);
-    return pool;
+  private static ReadPool loaders(String name, StorageOptions options, Clock clock) {
+    return new ReadPool(name, clock)
+        .start(options.coldReadThreads().forReplay(), Thread.ofPlatform().daemon().factory());
   }
 }

@@ -1,6 +1,7 @@
 package io.trivet.storage.member;
 
 import io.trivet.storage.checkpoint.CheckpointOptions;
+import io.trivet.storage.cold.ReaderThreads;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.memory.MemoryBudget;
 import io.trivet.storage.store.RocksOptions;
@@ -23,7 +24,7 @@ public record StorageOptions(
     LogOptions log,
     CheckpointOptions checkpoint,
     RocksOptions rocks,
-    int coldReadThreads,
+    ReaderThreads coldReadThreads,
     int maxQueuedKeys,
     long maxMemoryBytes,
     MemoryBudget memory,
@@ -32,20 +33,19 @@ public record StorageOptions(
 
   public StorageOptions {
     require(databases > 0, "databases", databases);
-    require(coldReadThreads > 0, "coldReadThreads", coldReadThreads);
     require(maxQueuedKeys > 0, "maxQueuedKeys", maxQueuedKeys);
     require(maxMemoryBytes >= 0, "maxMemoryBytes", maxMemoryBytes);
     require(tickMs > 0, "tickMs", tickMs);
   }
 
-  /// 16 databases, two threads for cold reads, 16,384 keys waiting, no limit of memory, 100 ms.
+  /// 16 databases, 2 to 64 threads for cold reads, 16,384 keys waiting, no limit of memory, 100 ms.
   public static StorageOptions defaults() {
     return new StorageOptions(
         16,
         LogOptions.defaults(),
         CheckpointOptions.defaults(),
         RocksOptions.defaults(),
-        2,
+        new ReaderThreads(2, 64),
         1 << 14,
         0,
         MemoryBudget.unlimited(),
@@ -109,7 +109,7 @@ public record StorageOptions(
         encodingLimits);
   }
 
-  public StorageOptions withColdReadThreads(int threads) {
+  public StorageOptions withColdReadThreads(ReaderThreads threads) {
     return new StorageOptions(
         databases,
         log,

@@ -11,7 +11,6 @@ import io.trivet.storage.store.StoreException;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
 import java.util.Set;
-import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +36,7 @@ public final class Standby {
   private final GroupLog log;
   private final BulkLoad loads;
   private final Clock clock;
-  private final ExecutorService loaders;
+  private final BulkLoad.Loaders loaders;
   private final long wholeSequence;
   private final Runnable onProgress;
   private volatile long appliedAtRest;
@@ -47,7 +46,7 @@ public final class Standby {
   /// @param room for what the applier reads
   /// @param loaders load cold keys side by side; closed with this
   public Standby(
-      Recovery recovery, ReadRoom room, Clock clock, ExecutorService loaders, Runnable onProgress) {
+      Recovery recovery, ReadRoom room, Clock clock, BulkLoad.Loaders loaders, Runnable onProgress) {
     this.keyspace = recovery.keyspace();
     this.store = recovery.store();
     this.log = recovery.log();

@@ -1,5 +1,6 @@
 package io.trivet.storage.snapshot;
 
+import io.trivet.storage.cold.ReaderThreads;
 import io.trivet.storage.Invariant;
 import io.trivet.storage.checkpoint.CheckpointCopy;
 import io.trivet.storage.disk.RealDisk;
@@ -162,7 +163,7 @@ public final class RunningClone implements AutoCloseable {
                 .withWriteBufferBytes(Math.min(own.rocks().writeBufferBytes(), WRITE_BUFFER_BYTES))
                 .withOpenFiles(Math.min(own.rocks().openFiles(), OPEN_FILES)))
         .withDatabases(databases)
-        .withColdReadThreads(1)
+        .withColdReadThreads(ReaderThreads.fixed(1))
         .withEncodingLimits(source.keyspace().limits())
         .withMaxMemoryBytes(allowedBytes > 0 ? Math.min(allowedBytes, nodeBytes) : nodeBytes);
   }

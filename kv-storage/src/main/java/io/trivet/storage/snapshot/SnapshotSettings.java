@@ -1,5 +1,6 @@
 package io.trivet.storage.snapshot;
 
+import io.trivet.storage.cold.ReaderThreads;
 import io.trivet.storage.member.StorageOptions;
 import io.trivet.storage.store.BlockCache;
 import io.trivet.storage.store.RocksOptions;
@@ -35,7 +36,7 @@ public record SnapshotSettings(long memoryBytes, Clock clock, ThreadFactory thre
                 .withSegmentBytes(LOG_BYTES)
                 .withRetainedBytes(0))
         .withRocks(rocks())
-        .withColdReadThreads(1)
+        .withColdReadThreads(ReaderThreads.fixed(1))
         .withMaxMemoryBytes(memoryBytes);
   }
 }

@@ -17,6 +17,12 @@ public interface CheckpointStore extends AutoCloseable {
   /// The value of a row, or null if there is none; the caller owns the array.
   byte @Nullable [] get(byte[] key) throws StoreException;
 
+  /// False if what is in memory suggests that there is no such row, so that [#get] will not need
+  /// the disk. Reads no disk itself. Only a hint: an unreadable row may look absent.
+  default boolean mayHave(byte[] key) {
+    return true;
+  }
+
   /// The values of several rows, in their order; the caller owns the arrays.
   List<byte @Nullable []> getAll(List<byte[]> keys) throws StoreException;
 

@@ -5,7 +5,8 @@ package io.trivet.storage.store;
 /// @param cache of blocks, which other stores may use too
 /// @param writeBufferBytes memory of one memtable
 /// @param openFiles bound of the files open at one time
-/// @param backgroundJobs threads for flushes and compactions
+/// @param backgroundJobs threads for flushes (a quarter) and compactions. The stores of a process
+///   share them: it has as many as the store that asks for most
 public record RocksOptions(
     BlockCache cache, long writeBufferBytes, int openFiles, int backgroundJobs) {
 
@@ -32,6 +33,10 @@ public record RocksOptions(
 
   public RocksOptions withOpenFiles(int files) {
     return new RocksOptions(cache, writeBufferBytes, files, backgroundJobs);
+  }
+
+  public RocksOptions withBackgroundJobs(int jobs) {
+    return new RocksOptions(cache, writeBufferBytes, openFiles, jobs);
   }
 
   private static void require(boolean isValid, String name, long value) {

@@ -48,6 +48,9 @@ final class RocksSettings implements AutoCloseable {
   private static final long MANIFEST_BYTES = 16 << 20;
   private static final int MEMTABLES = 3;
 
+  /// Their threads come on top of the background jobs.
+  private static final int MOST_SUBCOMPACTIONS = 4;
+
   private final BlockCache cache;
   private final WriteBufferManager writeBuffers;
   private final BloomFilter filter;
@@ -133,7 +136,7 @@ final class RocksSettings implements AutoCloseable {
         .setMaxBytesForLevelBase(Math.max(BASE_LEVEL_BYTES, 4 * wanted.writeBufferBytes()))
         .setRateLimiter(pace.limiter())
         .setBytesPerSync(SYNC_STEP_BYTES)
-        .setMaxSubcompactions(wanted.backgroundJobs())
+        .setMaxSubcompactions(Math.min(MOST_SUBCOMPACTIONS, wanted.backgroundJobs()))
         .setDisableAutoCompactions(true); // until the store is told to
   }
 

@@ -106,6 +106,16 @@ final class RocksStore implements CheckpointStore {
     }
   }
 
+  @Override
+  public boolean mayHave(byte[] key) {
+    use.readLock().lock();
+    try {
+      return isClosed || database.keyMayExist(reads, key, null);
+    } finally {
+      leave();
+    }
+  }
+
   /// {@inheritDoc}
   ///
   /// RocksDB gives null for a row that is not there and for one that it cannot read. So each of

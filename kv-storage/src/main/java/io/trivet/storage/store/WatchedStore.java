@@ -59,6 +59,11 @@ public final class WatchedStore implements CheckpointStore {
   }
 
   @Override
+  public boolean mayHave(byte[] key) {
+    return store.mayHave(key);
+  }
+
+  @Override
   public List<byte @Nullable []> getAll(List<byte[]> keys) throws StoreException {
     return ask(() -> store.getAll(keys));
   }

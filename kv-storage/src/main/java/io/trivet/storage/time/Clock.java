@@ -23,4 +23,10 @@ public interface Clock {
   /// The monotonic clock in nanoseconds since a moment that means nothing. Only differences of two
   /// readings of one clock have a meaning; they may wrap, so compare by subtraction.
   long monotonicNs();
+
+  /// The processor time of the calling thread, in nanoseconds. Only differences have a meaning. A
+  /// clock that cannot tell counts all time.
+  default long threadCpuNs() {
+    return monotonicNs();
+  }
 }

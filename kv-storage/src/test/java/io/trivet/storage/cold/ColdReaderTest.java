@@ -19,9 +19,12 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Loads of keys that only the store has.
 class ColdReaderTest {
@@ -29,7 +32,7 @@ class ColdReaderTest {
   @Test
   void loadsInTheBackgroundAndTellsWhenItIsDone() throws IOException {
     try (SimCheckpoint node = cold(50)) {
-      node.coldReader.start(2, Thread.ofPlatform().daemon().factory());
+      node.coldReader.start(ReaderThreads.fixed(2), Thread.ofPlatform().daemon().factory());
       for (int i = 0; i < 50; i++) {
         CompletableFuture<@Nullable StoreException> done = new CompletableFuture<>();
         assertThat(node.coldReader.load(List.of(key(node, i)), done::complete)).isTrue();
@@ -67,7 +70,7 @@ class ColdReaderTest {
   void aFailureReachesWhoAsked() throws IOException {
     try (SimCheckpoint node = cold(1)) {
       node.store.failAt(node.store.calls(), ModelStore.Fault.FAIL);
-      node.coldReader.start(1, Thread.ofPlatform().daemon().factory());
+      node.coldReader.start(ReaderThreads.fixed(1), Thread.ofPlatform().daemon().factory());
       CompletableFuture<@Nullable StoreException> done = new CompletableFuture<>();
       node.coldReader.load(List.of(key(node, 0)), done::complete);
       assertThat(done.join()).isInstanceOf(StoreException.class);
@@ -88,7 +91,7 @@ class ColdReaderTest {
         node.coldReader.load(List.of(key(node, i)), done::complete);
         loads.add(done);
       }
-      node.coldReader.start(1, Thread.ofPlatform().daemon().factory());
+      node.coldReader.start(ReaderThreads.fixed(1), Thread.ofPlatform().daemon().factory());
       for (int i = 0; i < 6; i++) {
         if (i == 3) {
           assertThat(loads.get(i).join()).isInstanceOf(CorruptStoreException.class);
@@ -156,29 +159,18 @@ class ColdReaderTest {
       }
       node.checkpoint();
       node.evictAll();
-      node.coldReader.loadNow(keys.stream().map(key -> requireNonNull(guess(node, key))).toList());
+      load(node.coldReader, keys.stream().map(key -> requireNonNull(guess(node, key))).toList());
       assertThat(keys.stream().filter(key -> guess(node, key) != null))
           .containsExactly("in pieces", "third");
     }
   }
 
   @Test
-  void onASlowDiskGuessesEndSoon() throws IOException {
+  void guessesThatAreReadOneAfterAnotherEndSoon() throws IOException {
     try (SimCheckpoint node = cold(5)) {
-      Clock byReads =
-          new Clock() {
-            @Override
-            public long wallMs() {
-              return node.clock.wallMs();
-            }
-
-            @Override
-            public long monotonicNs() {
-              return node.store.calls() * ColdReader.GUESSING_NS / 3;
-            }
-          };
+      Clock byReads = byReads(node, ColdLoad.TURN_NS / 3);
       ColdReader reader = new ColdReader(node.recovery.keyspace(), node.store, byReads, 8);
-      reader.loadNow(firstWithGuesses(node, 5));
+      load(reader, firstWithGuesses(node, 5));
       assertThat(reader.loadedKeys()).isEqualTo(3);
       assertThat(guess(node, "key2")).isNull();
       assertThat(guess(node, "key3")).isNotNull();
@@ -189,9 +181,66 @@ class ColdReaderTest {
   void aGuessThatFailsIsNothingToWhoAsked() throws IOException {
     try (SimCheckpoint node = cold(2)) {
       node.store.failAt(node.store.calls() + 1, ModelStore.Fault.FAIL);
-      node.coldReader.loadNow(firstWithGuesses(node, 2));
+      load(node.coldReader, firstWithGuesses(node, 2));
       assertThat(guess(node, "key0")).isNull();
       assertThat(guess(node, "key1")).isNotNull();
+    }
+  }
+
+  /// Each key takes a whole turn. If the requests just took turns, all would be nearly complete,
+  /// with their keys kept in memory, before the first one is. The bound is 4 MiB and two requests.
+  @ParameterizedTest
+  @CsvSource({"100000, 12, 8, 58", "1100000, 6, 2, 4"})
+  void requestsForSeveralKeysDoNotFillMemoryHalfDone(
+      int valueBytes, int requests, int keysEach, int mostInMemory) throws IOException {
+    try (SimCheckpoint node = new SimCheckpoint()) {
+      for (int i = 0; i < requests * keysEach; i++) {
+        node.set("key" + i, "x".repeat(valueBytes));
+        node.commit();
+      }
+      node.checkpoint();
+      node.evictAll();
+      List<ColdKey> all = IntStream.range(0, requests * keysEach).mapToObj(i -> key(node, i)).toList();
+      List<CompletableFuture<Long>> inMemory = new ArrayList<>();
+      try (ColdReader reader =
+          new ColdReader(node.recovery.keyspace(), node.store, byReads(node, ColdLoad.TURN_NS), 999)) {
+        for (int i = 0; i < all.size(); i += keysEach) {
+          CompletableFuture<Long> then = new CompletableFuture<>();
+          reader.load(
+              all.subList(i, i + keysEach),
+              _ -> then.complete(all.stream().filter(key -> !node.residence.lacks(key)).count()));
+          inMemory.add(then.orTimeout(10, TimeUnit.SECONDS));
+        }
+        reader.start(ReaderThreads.fixed(1), Thread.ofPlatform().daemon().factory());
+        assertThat(inMemory.stream().map(CompletableFuture::join).sorted().toList().getFirst())
+            .isBetween((long) keysEach, (long) mostInMemory);
+      }
+      assertThat(all).noneMatch(node.residence::lacks);
+    }
+  }
+
+  /// A clock on which each call of the store takes so long.
+  private static Clock byReads(SimCheckpoint node, long readNs) {
+    return new Clock() {
+      @Override
+      public long wallMs() {
+        return node.clock.wallMs();
+      }
+
+      @Override
+      public long monotonicNs() {
+        return node.store.calls() * readNs;
+      }
+    };
+  }
+
+  /// Loads on one thread, and closes the reader.
+  private static void load(ColdReader reader, List<ColdKey> keys) {
+    try (reader) {
+      reader.start(ReaderThreads.fixed(1), Thread.ofPlatform().daemon().factory());
+      CompletableFuture<@Nullable StoreException> done = new CompletableFuture<>();
+      assertThat(reader.load(keys, done::complete)).isTrue();
+      assertThat(done.join()).isNull();
     }
   }
 

@@ -7,9 +7,6 @@ import io.trivet.storage.replay.StartRoom;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.AbstractExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -84,7 +81,7 @@ public final class SimStorage {
             image,
             disk,
             recovery,
-            new OnCaller());
+            Runnable::run);
     signals.storage(opened);
     return opened;
   }
@@ -137,36 +134,5 @@ public final class SimStorage {
 
     @Override
     public void close() {}
-  }
-
-  /// Runs what it is given at once.
-  private static final class OnCaller extends AbstractExecutorService {
-    @Override
-    public void execute(Runnable command) {
-      command.run();
-    }
-
-    @Override
-    public void shutdown() {}
-
-    @Override
-    public List<Runnable> shutdownNow() {
-      return List.of();
-    }
-
-    @Override
-    public boolean isShutdown() {
-      return false;
-    }
-
-    @Override
-    public boolean isTerminated() {
-      return true;
-    }
-
-    @Override
-    public boolean awaitTermination(long timeout, TimeUnit unit) {
-      return true;
-    }
   }
 }

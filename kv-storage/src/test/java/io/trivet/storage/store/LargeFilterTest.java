@@ -31,6 +31,12 @@ final class LargeFilterTest {
         assertThat(store.get(key(2 * i + 1))).isNull();
       }
       assertThat(store.figures().cacheBytes()).as("ten bits a row").isGreaterThan(ROWS);
+      int ruledOut = 0;
+      for (int i = 0; i < ROWS; i += 1_000) {
+        assertThat(store.mayHave(key(2 * i))).isTrue();
+        ruledOut += store.mayHave(key(2 * i + 1)) ? 0 : 1;
+      }
+      assertThat(ruledOut).as("absent rows, of 1,000").isGreaterThan(950);
     }
   }
 
