@@ -149,9 +149,7 @@ final class Shares {
   /// @param before of the running copies; null if none runs. One that recovers uses the cache too
   private Share oneOf(int copies, @Nullable Share before) {
     long cacheBytes =
-        before == null
-            ? cache.resizeIfUnused(cacheBytes(copies))
-            : before.cacheBytes();
+        before == null ? cache.resizeIfUnused(cacheBytes(copies)) : before.cacheBytes();
     return new Share(
         copies,
         Long.highestOneBit(part(DurabilityOptions.LOG_RING_SIZE, 16, copies)),

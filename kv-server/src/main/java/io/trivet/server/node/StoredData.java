@@ -87,7 +87,9 @@ final class StoredData implements NodeData {
     Storage opened =
         recover(config, Settings.storage(config, share, shares.memory()), clock, listener);
     StartLog.tell(config, opened.startReport());
-    WorkerPool workers = new WorkerPool(ThreadCounts.ofMachine(share.copies()).workers(), threads, opened::transaction);
+    WorkerPool workers =
+        new WorkerPool(
+            ThreadCounts.ofMachine(share.copies()).workers(), threads, opened::transaction);
     CommitWatermark watermark = new CommitWatermark(opened.startReport().redoSequence(), permit);
     return new StoredData(clock, shares, share, opened, watermark, listener, workers, threads);
   }

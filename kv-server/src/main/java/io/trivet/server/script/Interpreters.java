@@ -5,18 +5,42 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// The interpreters of a member, made when they are needed: as many as have run at the same time,
-/// so one for each event loop and worker at most. The one that was used last is lent first, which
-/// has compiled what is in use.
+/// so one for each event loop and worker at most.
 ///
-/// Threads: any.
+/// Each thread keeps the interpreter that it used last, which has compiled what that thread runs.
+/// So event loops that all run scripts share no lock. A thread that has none takes another thread's
+/// idle one before it makes a new one.
+///
+/// Threads: any. This object's lock comes before that of a [Shelf].
 public final class Interpreters implements AutoCloseable {
+
   private final LongSupplier limitBytes;
   private final List<Interpreter> all = new ArrayList<>(); // Threads: under this lock
-  private final Deque<Interpreter> idle = new ArrayDeque<>(); // the same
-  private boolean isClosed; // the same
+  private final List<Shelf> shelves = new CopyOnWriteArrayList<>();
+
+  @SuppressWarnings("ThreadLocalUsage") // of one member; after close a shelf is empty
+  private final ThreadLocal<Shelf> ownShelf = ThreadLocal.withInitial(Shelf::new);
+
+  private volatile boolean isClosed;
+
+  /// The idle interpreters of one thread.
+  private static final class Shelf {
+    private final Deque<Interpreter> idle = new ArrayDeque<>();
+    private boolean isListed; // Threads: the owner's
+
+    synchronized @Nullable Interpreter take() {
+      return idle.poll();
+    }
+
+    synchronized void put(Interpreter interpreter) {
+      idle.push(interpreter);
+    }
+  }
 
   /// @param limitBytes what one may hold
   Interpreters(LongSupplier limitBytes) {
@@ -24,17 +48,30 @@ public final class Interpreters implements AutoCloseable {
   }
 
   /// An interpreter that is the caller's until [#giveBack].
-  public synchronized Interpreter borrow() {
-    if (idle.isEmpty()) {
-      all.add(new Interpreter(limitBytes.getAsLong()));
-      return all.getLast();
+  public Interpreter borrow() {
+    Interpreter own = ownShelf.get().take();
+    return own != null ? own : anyOther();
+  }
+
+  private synchronized Interpreter anyOther() {
+    for (Shelf shelf : shelves) {
+      Interpreter other = shelf.take();
+      if (other != null) {
+        return other;
+      }
     }
-    return idle.pop();
+    all.add(new Interpreter(limitBytes.getAsLong()));
+    return all.getLast();
   }
 
   /// Ends a loan.
-  public synchronized void giveBack(Interpreter interpreter) {
-    idle.push(interpreter);
+  public void giveBack(Interpreter interpreter) {
+    Shelf shelf = ownShelf.get();
+    if (!shelf.isListed) {
+      shelf.isListed = true;
+      shelves.add(shelf);
+    }
+    shelf.put(interpreter);
     if (isClosed) {
       trim();
     }
@@ -42,9 +79,12 @@ public final class Interpreters implements AutoCloseable {
 
   /// Frees those that are not in use.
   public synchronized void trim() {
-    all.removeAll(idle);
-    idle.forEach(Interpreter::close);
-    idle.clear();
+    for (Shelf shelf : shelves) {
+      for (Interpreter idle = shelf.take(); idle != null; idle = shelf.take()) {
+        all.remove(idle);
+        idle.close();
+      }
+    }
   }
 
   /// The native memory of all.
@@ -54,7 +94,7 @@ public final class Interpreters implements AutoCloseable {
 
   /// Frees all; those in use when they come back.
   @Override
-  public synchronized void close() {
+  public void close() {
     isClosed = true;
     trim();
   }

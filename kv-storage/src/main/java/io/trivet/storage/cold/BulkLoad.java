@@ -122,7 +122,8 @@ public final class BulkLoad {
     await(pieces);
   }
 
-  private CompletableFuture<Void> start(List<ColdKey> piece, StoredEntries from, ReadRoom pause, long nowMs) {
+  private CompletableFuture<Void> start(
+      List<ColdKey> piece, StoredEntries from, ReadRoom pause, long nowMs) {
     return CompletableFuture.runAsync(
         () -> {
           try {
@@ -137,8 +138,8 @@ public final class BulkLoad {
         executor);
   }
 
-  /// Waits for all, so that none is left behind when one has failed. The last comes first:
-  /// it ends last, so the caller is woken about once.
+  /// Waits for all, so that none is left behind when one has failed. The last comes first: it ends
+  /// last, so the caller is woken about once.
   private static void await(List<CompletableFuture<Void>> pieces) throws IOException {
     StoreException failure = null;
     for (CompletableFuture<Void> piece : pieces.reversed()) {

@@ -72,7 +72,15 @@ public final class ColdReader implements ColdKeys, AutoCloseable {
     this.pool = new ReadPool("cold-read", clock);
     this.source =
         new ColdLoad.Source(
-            pool, new RunningReads(), new PartialLoads(), store, entries, new Residence(keyspace), room, clock, loadedKeys);
+            pool,
+            new RunningReads(),
+            new PartialLoads(),
+            store,
+            entries,
+            new Residence(keyspace),
+            room,
+            clock,
+            loadedKeys);
   }
 
   /// Starts the first reading thread; more follow when reads need them.

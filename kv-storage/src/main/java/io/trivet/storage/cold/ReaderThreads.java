@@ -21,6 +21,7 @@ public record ReaderThreads(int usual, int most) {
 
   /// For recovery and a standby, which can do nothing else until their keys are read.
   public ReaderThreads forReplay() {
-    return new ReaderThreads(Math.max(LEAST_FOR_REPLAY.usual, usual), Math.max(LEAST_FOR_REPLAY.most, most));
+    return new ReaderThreads(
+        Math.max(LEAST_FOR_REPLAY.usual, usual), Math.max(LEAST_FOR_REPLAY.most, most));
   }
 }

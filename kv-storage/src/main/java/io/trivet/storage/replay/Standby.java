@@ -46,7 +46,11 @@ public final class Standby {
   /// @param room for what the applier reads
   /// @param loaders load cold keys side by side; closed with this
   public Standby(
-      Recovery recovery, ReadRoom room, Clock clock, BulkLoad.Loaders loaders, Runnable onProgress) {
+      Recovery recovery,
+      ReadRoom room,
+      Clock clock,
+      BulkLoad.Loaders loaders,
+      Runnable onProgress) {
     this.keyspace = recovery.keyspace();
     this.store = recovery.store();
     this.log = recovery.log();

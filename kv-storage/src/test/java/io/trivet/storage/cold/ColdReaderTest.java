@@ -200,10 +200,12 @@ class ColdReaderTest {
       }
       node.checkpoint();
       node.evictAll();
-      List<ColdKey> all = IntStream.range(0, requests * keysEach).mapToObj(i -> key(node, i)).toList();
+      List<ColdKey> all =
+          IntStream.range(0, requests * keysEach).mapToObj(i -> key(node, i)).toList();
       List<CompletableFuture<Long>> inMemory = new ArrayList<>();
       try (ColdReader reader =
-          new ColdReader(node.recovery.keyspace(), node.store, byReads(node, ColdLoad.TURN_NS), 999)) {
+          new ColdReader(
+              node.recovery.keyspace(), node.store, byReads(node, ColdLoad.TURN_NS), 999)) {
         for (int i = 0; i < all.size(); i += keysEach) {
           CompletableFuture<Long> then = new CompletableFuture<>();
           reader.load(
