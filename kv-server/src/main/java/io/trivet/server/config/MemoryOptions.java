@@ -28,9 +28,10 @@ public final class MemoryOptions {
               "What happens at maxmemory. With noeviction nothing is lost: cold keys leave"
                   + " memory, stay on disk and are read back on demand. Faster writes wait for"
                   + " room, and are refused (OOM) only if nothing could leave memory for two"
-                  + " seconds. The other policies are for caches: they delete keys that are in"
-                  + " memory, and also refuse writes if no key may be deleted. The lfu policies"
-                  + " start counting when they are selected.");
+                  + " seconds. The other policies are for caches: they delete keys, and refuse"
+                  + " writes if no key may be deleted. Keys on disk beyond maxmemory are deleted"
+                  + " as new data is written. The lfu policies start counting when they are"
+                  + " selected.");
   public static final Option<Integer> MAXMEMORY_SAMPLES =
       integer("maxmemory-samples", 1, Integer.MAX_VALUE)
           .atRunTime()

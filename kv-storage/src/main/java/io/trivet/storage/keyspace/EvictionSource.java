@@ -2,6 +2,8 @@ package io.trivet.storage.keyspace;
 
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
+import java.util.function.IntConsumer;
+import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +29,16 @@ public final class EvictionSource {
 
   /// A key to delete.
   ///
-  /// @param remainingBytes memory that the deletion needs until the store knows of it
-  public record Victim(int database, int slot, Bytes key, long remainingBytes) {}
+  /// @param version that the key had when it was chosen, as is `expiresAtMs`
+  /// @param bytes the size of the key with its value, about
+  public record Victim(
+      int database, int slot, Bytes key, long version, long expiresAtMs, long bytes) {
+
+    /// Memory that the deletion needs until the store knows of it.
+    public long tombstoneBytes() {
+      return Native.blockBytes(RecordDescriptor.allocationBytes(key.length(), 0, false));
+    }
+  }
 
   /// The best of a sample, or null if the policy allows no key in memory to go.
   ///
@@ -56,6 +66,41 @@ public final class EvictionSource {
     return sample.best;
   }
 
+  /// The keys of all numbered databases, in memory or not.
+  public long keys() {
+    return sum(Space::liveKeys);
+  }
+
+  /// Those of them that are only on disk.
+  public long coldKeys() {
+    return sum(Space::coldKeys);
+  }
+
+  /// Those on disk only that a policy may delete. Frames of the first release can make the count of
+  /// those with an expiry too high.
+  public long coldKeys(EvictionPolicy policy) {
+    long all = policy.deletes() ? coldKeys() : 0;
+    return all > 0 && policy.sparesLasting() ? Math.min(all, sum(Space::coldExpiringKeys)) : all;
+  }
+
+  private long sum(ToLongFunction<Space> count) {
+    long sum = 0;
+    for (int database = 0; database < keyspace.databaseCount(); database++) {
+      sum += count.applyAsLong(keyspace.databases().space(database));
+    }
+    return sum;
+  }
+
+  /// Shows the spaces of numbered databases that have cold keys in a slot. It takes no lock, so the
+  /// answer may be out of date.
+  public void spacesWithColdKeys(int slot, IntConsumer visitor) {
+    for (SlotTable table : keyspace.tables(slot)) {
+      if (!table.isComplete() && table.space().database() >= 0) {
+        visitor.accept(table.space().id());
+      }
+    }
+  }
+
   /// Memory of flushed databases and dropped slots, which a checkpoint will free. Walks all slots
   /// if there is any.
   public long flushedBytes() {
@@ -74,6 +119,34 @@ public final class EvictionSource {
       }
     }
     return bytes;
+  }
+
+  /// Whether a live record may be deleted.
+  static boolean mayGo(long record, EvictionPolicy policy, boolean onlyCollections) {
+    return policy.mayDelete(RecordDescriptor.expires(record))
+        && (!onlyCollections || RecordDescriptor.isExpanded(record));
+  }
+
+  /// The key of a live record; under its slot's lock.
+  static Victim victim(SlotTable table, int database, long record) {
+    byte[] key = new byte[RecordDescriptor.keyLength(record)];
+    Native.copyOut(RecordDescriptor.keyAddress(record), key, 0, key.length);
+    return new Victim(
+        database,
+        table.slot(),
+        Bytes.of(key),
+        RecordDescriptor.version(record),
+        RecordDescriptor.expiresAtMs(record),
+        bytes(table, record));
+  }
+
+  private static long bytes(SlotTable table, long record) {
+    long bytes = Native.blockBytes(RecordDescriptor.allocationBytes(record));
+    if (!RecordDescriptor.isExpanded(record)) {
+      return bytes;
+    }
+    int number = Native.getInt(RecordDescriptor.valueAddress(record));
+    return bytes + table.expanded().get(number).loadedBytes();
   }
 
   /// The keys compared so far, of which the best is kept.
@@ -121,6 +194,7 @@ public final class EvictionSource {
       }
       int first = random.nextInt(table.cellCount());
       int cells = onlyCollections ? table.cellCount() : Math.min(CELLS_AT_ONCE, table.cellCount());
+      long better = 0;
       for (int i = 0; i < cells && !isComplete(); ) {
         int count = 0;
         for (; i < cells && count < Math.min(records.length, size - seen); i++) {
@@ -130,27 +204,23 @@ public final class EvictionSource {
         }
         touched = RecordDescriptor.touchHeaders(records, count);
         for (int r = 0; r < count; r++) {
-          if (mayGo(records[r])) {
-            compare(records[r], database, table.slot());
+          if (mayGo(records[r], policy, onlyCollections) && isBest(records[r])) {
+            better = records[r];
           }
         }
       }
-    }
-
-    private boolean mayGo(long record) {
-      return policy.mayDelete(RecordDescriptor.expires(record))
-          && (!onlyCollections || RecordDescriptor.isExpanded(record));
-    }
-
-    private void compare(long record, int database, int slot) {
-      long rank = rank(record);
-      if (seen++ == 0 || rank > bestRank) {
-        bestRank = rank;
-        byte[] key = new byte[RecordDescriptor.keyLength(record)];
-        Native.copyOut(RecordDescriptor.keyAddress(record), key, 0, key.length);
-        long tombstone = RecordDescriptor.allocationBytes(key.length, 0, false);
-        best = new Victim(database, slot, Bytes.of(key), Native.blockBytes(tombstone));
+      if (better != 0) {
+        best = victim(table, database, better);
       }
+    }
+
+    private boolean isBest(long record) {
+      long rank = rank(record);
+      if (seen++ > 0 && rank <= bestRank) {
+        return false;
+      }
+      bestRank = rank;
+      return true;
     }
 
     private long rank(long record) {

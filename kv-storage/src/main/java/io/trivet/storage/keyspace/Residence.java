@@ -229,6 +229,20 @@ public final class Residence {
     return evict(random, nowMs, samples, Choice.COLLECTIONS, inUseBytes);
   }
 
+  /// Lets a clean entry of one slot go, whether it is in use or not.
+  ///
+  /// @return bytes freed; 0 if none could go
+  public long evictFromSlot(
+      int slot, RandomGenerator random, long nowMs, int samples, boolean onlyCollections) {
+    Choice choice = onlyCollections ? Choice.COLLECTIONS : Choice.EVERYTHING;
+    keyspace.locks().lock(slot);
+    try {
+      return evictFrom(slot, random, nowMs, samples, choice, Long.MAX_VALUE);
+    } finally {
+      keyspace.locks().unlock(slot);
+    }
+  }
+
   /// Forgets that some key is absent.
   ///
   /// @return bytes freed; 0 if nothing is remembered that could be forgotten

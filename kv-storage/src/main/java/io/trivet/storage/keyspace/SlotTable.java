@@ -65,6 +65,7 @@ final class SlotTable {
     this.storedExpiring = stored.expiring();
     addLiveKeys(stored.all());
     addColdExpiring(stored.expiring());
+    space.addColdKeys(stored.all());
     allocate(START_CAPACITY);
   }
 
@@ -87,6 +88,7 @@ final class SlotTable {
     space.addLiveKeys(sign * liveKeys);
     space.addExpiringKeys((long) sign * expiringKeys);
     space.addColdExpiringKeys(sign * coldExpiring);
+    space.addColdKeys(sign * (storedKeys - residentStored));
     space.addTimedHashes((long) sign * timedHashes);
   }
 
@@ -470,6 +472,7 @@ final class SlotTable {
     addDirty(-dirty);
     addLiveKeys(-liveKeys);
     addColdExpiring(-coldExpiring);
+    space.addColdKeys(residentStored - storedKeys);
     addExpiringKeys(-expiringKeys);
     addTimedHashes(-timedHashes);
     expanded.clear();
@@ -497,6 +500,7 @@ final class SlotTable {
   private void countResident(long record, int keys) {
     if (RecordDescriptor.isFlagged(record, RecordDescriptor.STORED)) {
       residentStored += keys;
+      space.addColdKeys(-keys);
     }
     if (RecordDescriptor.isFlagged(record, RecordDescriptor.STORED_EXPIRING)) {
       addColdExpiring(-keys);

@@ -25,6 +25,7 @@ final class Space {
   private final int id;
   private final LongAdder liveKeys = new LongAdder();
   private final LongAdder expiringKeys = new LongAdder();
+  private final LongAdder coldKeys = new LongAdder();
   private final LongAdder coldExpiringKeys = new LongAdder();
   private final LongAdder timedHashes = new LongAdder();
   private final LongAdder nativeBytes;
@@ -94,6 +95,15 @@ final class Space {
   /// Keys in memory that have an expiry.
   long expiringKeys() {
     return expiringKeys.sum();
+  }
+
+  /// Keys that are only in the checkpoint store.
+  long coldKeys() {
+    return coldKeys.sum();
+  }
+
+  void addColdKeys(long keys) {
+    coldKeys.add(keys);
   }
 
   /// Keys that are only in the checkpoint store and have an expiry.

@@ -459,6 +459,7 @@ public final class Storage implements AutoCloseable {
         new Housekeeping(
             evictor,
             new Deletions(keyspace(), txn, log(), evictor, made::redoSequence),
+            recovery.store(),
             new ExpiryCycle(keyspace(), txn, log(), recovery.store(), expiryReader),
             digests,
             new Defragmenter(keyspace()),

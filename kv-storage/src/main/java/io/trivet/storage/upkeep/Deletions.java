@@ -1,12 +1,20 @@
 package io.trivet.storage.upkeep;
 
+import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.EvictionPolicy;
 import io.trivet.storage.keyspace.EvictionSource;
+import io.trivet.storage.keyspace.EvictionSource.Victim;
 import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.keyspace.SlotDroppedException;
+import io.trivet.storage.keyspace.UnusedKeys;
 import io.trivet.storage.log.GroupLog;
+import io.trivet.storage.store.CheckpointStore;
+import io.trivet.storage.time.Clock;
+import io.trivet.storage.value.Bytes;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -18,11 +26,27 @@ import org.jspecify.annotations.Nullable;
 /// free already: else three keys would be deleted where one is enough, and a checkpoint is asked
 /// for instead. So does what flushed databases take.
 ///
+/// A key that the [EvictionAllowance] spares moves to disk instead. [ColdEviction] evicts the keys
+/// that are only there.
+///
 /// Threads: the housekeeping's.
 public final class Deletions {
 
   private static final int KEYS_AT_ONCE = 1_000;
   private static final int FRAME_BYTES = 64 << 10;
+
+  /// If so many keys in a row cannot move to disk, a checkpoint must write them first.
+  private static final int MOST_FAILED_UNLOADS = 64;
+
+  /// A checkpoint visits all slots and syncs the disk, so fewer tombstones than a 32nd of the limit
+  /// get one only once in [#CHECKPOINT_PAUSE_MS].
+  private static final int MANY_TOMBSTONES_SHIFT = 5;
+
+  private static final long CHECKPOINT_PAUSE_MS = 1_000;
+  private static final long NEVER = -1;
+
+  /// The room where nothing limits memory; small enough to compute with.
+  private static final long MOST_FREE_BYTES = Long.MAX_VALUE / 4;
 
   private final Keyspace keyspace;
   private final KeyspaceTxn txn;
@@ -30,15 +54,29 @@ public final class Deletions {
   private final Evictor evictor;
   private final LongSupplier redoSequence;
   private final EvictionSource source;
-
-  /// Tombstones of deletions up to the mark, and of those behind it.
-  private long awaitedBytes;
-
-  private long laterBytes;
-  private long markSequence;
+  private final Residence residence;
+  private final UnusedKeys unusedKeys;
+  private final UnusedKeys unusedCollections;
+  private final Tombstones tombstones = new Tombstones();
+  private final EvictionAllowance allowance = new EvictionAllowance();
+  private long hurriedMs;
+  private long hurriedRedoSequence = NEVER;
 
   /// Whether this step has found no large collection to delete: other keys are deleted then.
   private boolean doCollectionsStay;
+
+  private boolean hasUnloaded;
+
+  /// What came of an attempt to evict one key.
+  private enum Outcome {
+    EVICTED,
+    /// The key must move to disk, and cannot yet.
+    DELAYED,
+    /// Memory is within its limits, or the WAL has no room.
+    DONE,
+    /// The policy allows no key to go.
+    STUCK
+  }
 
   /// @param redoSequence up to where the last checkpoint covers the log
   public Deletions(
@@ -53,59 +91,175 @@ public final class Deletions {
     this.evictor = evictor;
     this.redoSequence = redoSequence;
     this.source = new EvictionSource(keyspace);
+    this.residence = new Residence(keyspace);
+    this.unusedKeys = new UnusedKeys(keyspace, false);
+    this.unusedCollections = new UnusedKeys(keyspace, true);
   }
 
   /// Deletes keys until memory is below the limit, a thousand at most.
   ///
   /// @return true if another step at once would delete more
   boolean step(RandomGenerator random, long nowMs) {
-    settle();
+    tombstones.settle(redoSequence.getAsLong(), log.appendedSequence());
     evictor.look(nowMs);
-    evictor.forgetAbsent(random);
+    if (source.coldKeys() > 0) {
+      allowance.begin(log.appendedSequence(), evictor.maxBytes());
+      evictor.forgetAbsent(random); // only a miss beside cold keys is remembered
+    }
+    allowance.update(log.appendedSequence(), evictor.maxBytes(), -freeBytes());
     long flushedBytes = flushedBytes();
-    boolean isStuck = false;
-    int deleted = 0;
-    doCollectionsStay = false;
-    while (deleted < KEYS_AT_ONCE && isShort(flushedBytes) && !isStuck) {
-      EvictionSource.Victim victim = next(random, nowMs, flushedBytes);
-      isStuck = victim == null;
-      if (victim != null) {
-        delete(victim, nowMs);
-        deleted++;
-      }
-    }
-    boolean isFreeing = tombstoneBytes() + flushedBytes > 0;
-    if (evictor.isAbove() && isFreeing) {
+    Outcome outcome = evict(random, nowMs, flushedBytes);
+    boolean isFreeing = tombstones.bytes() + flushedBytes > 0;
+    if (outcome == Outcome.DELAYED) {
       evictor.checkpointSoon();
+    } else if (isFreeing && evictor.isAbove()) {
+      hurryCheckpoint(nowMs, flushedBytes > 0 || outcome == Outcome.STUCK);
     }
-    boolean isHopeless = isStuck && !isFreeing && evictor.policy().deletes();
+    boolean isHopeless = outcome == Outcome.STUCK && !isFreeing && evictor.policy().deletes();
     if (isHopeless) {
+      long cooledKeys = keyspace.cooledKeys();
       evictor.makeRoomToRead(random, nowMs);
+      hasUnloaded |= keyspace.cooledKeys() != cooledKeys;
     }
     evictor.settle(isHopeless, wait -> !wait.isRead());
-    return deleted == KEYS_AT_ONCE;
+    return outcome == Outcome.EVICTED;
   }
 
-  private boolean isShort(long flushedBytes) {
-    return log.hasRoom(FRAME_BYTES)
-        && (evictor.excessBytes() > tombstoneBytes() + flushedBytes
-            || (flushedBytes == 0 && evictor.hasManyCollections()));
+  /// The part of eviction that concerns the keys which are only in this store.
+  ColdEviction ofColdKeys(CheckpointStore store, Clock clock) {
+    return new ColdEviction(keyspace, txn, store, evictor, this, clock);
   }
 
-  private EvictionSource.@Nullable Victim next(
-      RandomGenerator random, long nowMs, long flushedBytes) {
-    if (!doCollectionsStay && evictor.hasManyCollections()) {
-      EvictionSource.Victim victim =
-          source.next(evictor.policy(), evictor.samples(), random, nowMs, true);
-      if (victim != null) {
-        return victim;
+  EvictionAllowance allowance() {
+    return allowance;
+  }
+
+  /// A key was loaded for no client, and goes before those that were used after `usedAtMs`.
+  void loadedUnused(int slot, boolean isCollection, long usedAtMs) {
+    unusedKeys.add(slot, usedAtMs);
+    if (isCollection) {
+      unusedCollections.add(slot, usedAtMs);
+    }
+  }
+
+  /// Whether the last step moved something to disk instead of deleting it.
+  boolean hasUnloaded() {
+    return hasUnloaded;
+  }
+
+  /// The room below the limit once tombstones are freed; negative above the limit.
+  long freeBytes() {
+    return tombstones.bytes() - Math.max(evictor.excessBytes(), -MOST_FREE_BYTES);
+  }
+
+  /// Whether the WAL has room for a deletion, and tombstones take less than `mostBytes`. If they
+  /// take more, a checkpoint is requested.
+  boolean mayAddTombstone(long mostBytes) {
+    if (tombstones.bytes() >= mostBytes) {
+      evictor.checkpointSoon();
+      return false;
+    }
+    return log.hasRoom(FRAME_BYTES);
+  }
+
+  /// Deletes a key that is in memory, unless it or the policy has changed since the choice.
+  boolean delete(Victim victim, long nowMs) {
+    Bytes key = victim.key();
+    txn.begin(victim.database(), nowMs);
+    txn.keepAccessClock();
+    txn.lock(victim.slot());
+    boolean isDeleted = false;
+    try {
+      isDeleted =
+          txn.version(key) == victim.version()
+              && evictor.policy().mayDelete(txn.expiresAtMs(key) != KeyspaceTxn.NEVER)
+              && txn.remove(key);
+      if (isDeleted) {
+        keyspace.countEvicted(1);
+        txn.raise(KeyEvent.EVICTED, key);
+        allowance.ignoreFrame(FrameDescriptor.HEADER_BYTES + txn.changedBytes());
+      }
+      return isDeleted;
+    } catch (ColdMissException | SlotDroppedException e) {
+      return false; // it is gone by other means
+    } finally {
+      long sequence = txn.commit();
+      txn.unlock();
+      if (isDeleted) {
+        tombstones.add(sequence, victim.tombstoneBytes());
+      }
+    }
+  }
+
+  private Outcome evict(RandomGenerator random, long nowMs, long flushedBytes) {
+    doCollectionsStay = false;
+    hasUnloaded = false;
+    int delayed = 0;
+    for (int i = 0; i < KEYS_AT_ONCE; i++) {
+      Outcome outcome =
+          log.hasRoom(FRAME_BYTES) ? evictOne(random, nowMs, flushedBytes) : Outcome.DONE;
+      delayed = outcome == Outcome.DELAYED ? delayed + 1 : 0;
+      if (outcome == Outcome.DONE || outcome == Outcome.STUCK || delayed == MOST_FAILED_UNLOADS) {
+        return outcome;
+      }
+    }
+    return Outcome.EVICTED;
+  }
+
+  private Outcome evictOne(RandomGenerator random, long nowMs, long flushedBytes) {
+    boolean isShort = freeBytes() + flushedBytes < 0;
+    boolean hasManyCollections = evictor.hasManyCollections();
+    if (!isShort && !(hasManyCollections && flushedBytes == 0)) {
+      return Outcome.DONE;
+    }
+    if (hasManyCollections && !doCollectionsStay) {
+      Outcome outcome = evictBest(random, nowMs, true);
+      if (outcome != Outcome.STUCK) {
+        return outcome;
       }
       doCollectionsStay = true;
       evictor.collectionsStay(nowMs);
     }
-    return evictor.excessBytes() > tombstoneBytes() + flushedBytes
-        ? source.next(evictor.policy(), evictor.samples(), random, nowMs, false)
-        : null;
+    return isShort ? evictBest(random, nowMs, false) : Outcome.STUCK;
+  }
+
+  private Outcome evictBest(RandomGenerator random, long nowMs, boolean onlyCollections) {
+    Victim victim = choose(random, nowMs, onlyCollections);
+    if (victim == null) {
+      return Outcome.STUCK;
+    }
+    if (allowance.permits(victim)) {
+      if (delete(victim, nowMs)) {
+        allowance.deletedFromMemory(victim);
+      }
+      return Outcome.EVICTED;
+    }
+    int samples = evictor.samples();
+    long freed = residence.evictFromSlot(victim.slot(), random, nowMs, samples, onlyCollections);
+    hasUnloaded |= freed > 0;
+    return freed > 0 ? Outcome.EVICTED : Outcome.DELAYED;
+  }
+
+  private @Nullable Victim choose(RandomGenerator random, long nowMs, boolean onlyCollections) {
+    EvictionPolicy policy = evictor.policy();
+    UnusedKeys unused = onlyCollections ? unusedCollections : unusedKeys;
+    Victim victim = policy == EvictionPolicy.VOLATILE_TTL ? null : unused.next(policy, nowMs);
+    return victim != null
+        ? victim
+        : source.next(policy, evictor.samples(), random, nowMs, onlyCollections);
+  }
+
+  private void hurryCheckpoint(long nowMs, boolean isUrgent) {
+    long redo = redoSequence.getAsLong();
+    boolean areMany = tombstones.bytes() >= evictor.limitBytes() >> MANY_TOMBSTONES_SHIFT;
+    if (isUrgent
+        || evictor.isAwaited()
+        || (areMany && redo != hurriedRedoSequence)
+        || Math.abs(nowMs - hurriedMs) >= CHECKPOINT_PAUSE_MS) {
+      hurriedMs = nowMs;
+      hurriedRedoSequence = redo;
+      evictor.checkpointSoon();
+    }
   }
 
   /// What a crash has left of a flushed database goes only with the checkpoint after the next
@@ -113,39 +267,5 @@ public final class Deletions {
   private long flushedBytes() {
     boolean isUnsaved = log.appendedSequence() > redoSequence.getAsLong();
     return isUnsaved && evictor.isAbove() ? source.flushedBytes() : 0;
-  }
-
-  private long tombstoneBytes() {
-    return awaitedBytes + laterBytes;
-  }
-
-  /// Forgets tombstones that a checkpoint has covered, or that were taken back with the log: they
-  /// are gone.
-  private void settle() {
-    if (redoSequence.getAsLong() >= markSequence || log.appendedSequence() < markSequence) {
-      awaitedBytes = laterBytes;
-      laterBytes = 0;
-      markSequence = log.appendedSequence();
-    }
-  }
-
-  /// Asks the policy again under the lock: it and the key may have changed since the choice.
-  private void delete(EvictionSource.Victim victim, long nowMs) {
-    txn.begin(victim.database(), nowMs);
-    txn.keepAccessClock();
-    txn.lock(victim.slot());
-    try {
-      boolean expires = txn.expiresAtMs(victim.key()) != KeyspaceTxn.NEVER;
-      if (evictor.policy().mayDelete(expires) && txn.remove(victim.key())) {
-        keyspace.countEvicted(1);
-        txn.raise(KeyEvent.EVICTED, victim.key());
-        laterBytes += victim.remainingBytes();
-      }
-    } catch (ColdMissException | SlotDroppedException e) {
-      return; // it is gone by other means
-    } finally {
-      txn.commit();
-      txn.unlock();
-    }
   }
 }

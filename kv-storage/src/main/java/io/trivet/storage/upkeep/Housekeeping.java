@@ -4,6 +4,7 @@ import io.trivet.storage.digest.VerificationStep;
 import io.trivet.storage.keyspace.Defragmenter;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogFailedException;
+import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.time.Clock;
@@ -37,6 +38,7 @@ public final class Housekeeping {
 
   private final Evictor evictor;
   private final Deletions deletions;
+  private final ColdEviction coldEviction;
   private final ExpiryCycle expiry;
   private final VerificationStep verification;
   private final Defragmenter defragmenter;
@@ -54,6 +56,7 @@ public final class Housekeeping {
   public Housekeeping(
       Evictor evictor,
       Deletions deletions,
+      CheckpointStore store,
       ExpiryCycle expiry,
       VerificationStep verification,
       Defragmenter defragmenter,
@@ -65,6 +68,7 @@ public final class Housekeeping {
       BooleanSupplier mayWrite) {
     this.evictor = evictor;
     this.deletions = deletions;
+    this.coldEviction = deletions.ofColdKeys(store, clock);
     this.expiry = expiry;
     this.verification = verification;
     this.defragmenter = defragmenter;
@@ -89,8 +93,14 @@ public final class Housekeeping {
     spareDisk.accept(reserve.spareBytes());
     boolean isPrimary = mayWrite.getAsBoolean();
     long startNs = clock.monotonicNs();
-    boolean hasMore = evict(isPrimary && evictor.policy().deletes(), nowMs);
+    boolean deletes = isPrimary && evictor.policy().deletes();
+    boolean hasMore = evict(deletes, nowMs);
     defragment(clock.monotonicNs() - startNs);
+    if (deletes) {
+      hasMore |= coldEviction.step(random, nowMs);
+    } else {
+      coldEviction.stop();
+    }
     if (!isPrimary) {
       return hasMore;
     }
@@ -168,6 +178,9 @@ public final class Housekeeping {
 
   /// Whether memory is so full, or so much to do, that turns must follow each other quickly.
   boolean isHurried() {
-    return evictor.isNear() || verification.isActive() || defragmenter.isActive();
+    return evictor.isNear()
+        || coldEviction.isBusy()
+        || verification.isActive()
+        || defragmenter.isActive();
   }
 }

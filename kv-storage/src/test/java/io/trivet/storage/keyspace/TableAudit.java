@@ -84,19 +84,23 @@ public final class TableAudit {
     assertThat(table.liveKeys()).as(where + "live").isEqualTo(live + table.storedKeys() - resident);
     boolean isDropped = keyspace.droppedSlots().has(table.space().id(), table.slot());
     long[] sums =
-        isDropped ? new long[2] : spaces.computeIfAbsent(table.space().id(), id -> new long[2]);
+        isDropped ? new long[3] : spaces.computeIfAbsent(table.space().id(), id -> new long[3]);
     sums[0] += table.liveKeys();
     sums[1] += expiring + table.storedCount().expiring() - residentExpiring;
+    sums[2] += table.storedKeys() - resident;
   }
 
   private void checkDatabases() {
     for (int database = 0; database < keyspace.databaseCount(); database++) {
       int space = keyspace.databases().space(database).id();
-      long[] sums = spaces.getOrDefault(space, new long[2]);
+      long[] sums = spaces.getOrDefault(space, new long[3]);
       assertThat(keyspace.size(database)).as("size of db %d", database).isEqualTo(sums[0]);
       assertThat(keyspace.expiringKeys(database))
           .as("expiring keys of db %d", database)
           .isEqualTo(sums[1]);
+      assertThat(keyspace.databases().space(database).coldKeys())
+          .as("cold keys of db %d", database)
+          .isEqualTo(sums[2]);
     }
   }
 }

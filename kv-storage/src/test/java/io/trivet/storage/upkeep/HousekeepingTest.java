@@ -276,6 +276,7 @@ class HousekeepingTest {
           new Housekeeping(
               evictor,
               new Deletions(keyspace(node), txn, node.log(), evictor, () -> 0),
+              node.store,
               cycle,
               verification,
               new Defragmenter(keyspace(node)),
