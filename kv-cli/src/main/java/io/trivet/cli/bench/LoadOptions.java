@@ -6,7 +6,12 @@ import io.trivet.cli.bench.workload.CommandMix;
 import io.trivet.cli.bench.workload.KeyDistribution;
 import io.trivet.cli.bench.workload.KeyLayout;
 import io.trivet.cli.bench.workload.Workload;
+import io.trivet.cli.bench.workload.WorkloadFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -75,9 +80,11 @@ final class LoadOptions {
   @Option(
       names = "--command",
       paramLabel = "COMMAND",
-      description =
-          "The only command: a name, or a text with {key}, {value} and {random} in it, such as"
-              + " \"HSET {key} field {value}\". Names: see --mix.")
+      description = {
+        "The only command: a name, or a text with {key}, {value} and {random} in it, such as"
+            + " \"HSET {key} field {value}\". Names: see --mix.",
+        "{value:300} has 300 bytes, and {number:10-99} is in that range."
+      })
   private @Nullable String command;
 
   @Option(
@@ -90,6 +97,19 @@ final class LoadOptions {
             + " zpopmin, zrange, zscore."
       })
   private @Nullable String mix;
+
+  @Option(
+      names = "--workload",
+      paramLabel = "FILE",
+      description =
+          "Commands and their expected replies, in lines such as \"9 $100|_ GET {key}\": a weight,"
+              + " RESP types with an optional length or value, and a text as for --command. With"
+              + " \"then\" for its weight, a command follows the line above, with the same key;"
+              + " with \"miss\", only after a null reply.")
+  private @Nullable Path workloadFile;
+
+  /// Read once, because the file may be a pipe.
+  private @Nullable List<String> workloadLines;
 
   @Option(
       names = "--wait",
@@ -171,15 +191,35 @@ final class LoadOptions {
 
   /// What is sent.
   Workload workload() {
+    KeyLayout layout = layout(0);
+    return new Workload(
+        commands(layout), layout, KeyDistribution.parse(distribution), valueBytes());
+  }
+
+  private CommandMix commands(KeyLayout layout) {
     if (command != null && mix != null) {
       throw new IllegalArgumentException("give either --command or --mix");
     }
-    KeyLayout layout = layout(0);
-    CommandMix commands =
-        command == null
-            ? CommandMix.parse(mix == null ? DEFAULT_MIX : mix, layout, valueBytes())
-            : CommandMix.single(command, layout, valueBytes());
-    return new Workload(commands, layout, KeyDistribution.parse(distribution), valueBytes());
+    if (workloadFile != null) {
+      if (command != null || mix != null) {
+        throw new IllegalArgumentException("--workload goes with neither --command nor --mix");
+      }
+      return WorkloadFile.parse(workloadFile.toString(), lines(workloadFile), layout, valueBytes());
+    }
+    return command == null
+        ? CommandMix.parse(mix == null ? DEFAULT_MIX : mix, layout, valueBytes())
+        : CommandMix.single(command, layout, valueBytes());
+  }
+
+  private List<String> lines(Path file) {
+    if (workloadLines == null) {
+      try {
+        workloadLines = Files.readAllLines(file);
+      } catch (IOException e) {
+        throw new IllegalArgumentException("cannot read the file of --workload: " + e, e);
+      }
+    }
+    return workloadLines;
   }
 
   /// The WAIT behind each batch, or null.

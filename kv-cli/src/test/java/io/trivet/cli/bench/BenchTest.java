@@ -9,6 +9,8 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +87,23 @@ final class BenchTest {
   }
 
   @Test
+  void workloadFillsEachKeyThatItMissesAndChecksTheReplies(@TempDir Path folder) throws Exception {
+    Path file = folder.resolve("cache");
+    Files.writeString(file, "1 $5|_ GET {key}\nmiss + SET {key} {value:5}\n");
+    Map<String, String> cache = new ConcurrentHashMap<>();
+    try (ScriptedServer server = new ScriptedServer(words -> answerFrom(cache, words))) {
+      String options = server.port() + " -c 2 -P 40 -r 50 -n 2000 --warmup 0 --workload " + file;
+      assertThat(bench(options)).isZero();
+      assertThat(cache).hasSize(50);
+
+      cache.put("key:000000000007", "short!");
+      assertThat(bench(options)).isEqualTo(1);
+      assertThat(bench(options + " --command get")).isEqualTo(CommandLine.ExitCode.USAGE);
+    }
+    assertThat(out.toString()).contains("get#1", "set#2", "expected the reply $5|_, got $6");
+  }
+
+  @Test
   void passwordOfTheEnvironmentGoesToAServerThatAsksForOne() throws Exception {
     environmentPassword = "secret";
     AtomicBoolean isLoggedIn = new AtomicBoolean();
@@ -132,6 +151,7 @@ final class BenchTest {
         "--populate=-1",
         "--command get --mix get=1",
         "--mix nonsense=1",
+        "--workload no-such-file",
         "--distribution normal",
         "--duration never",
         "--format xml",
@@ -158,6 +178,17 @@ final class BenchTest {
         .setOut(new PrintWriter(out, true))
         .setErr(new PrintWriter(err, true))
         .execute(options.strip().split(" +", -1));
+  }
+
+  private static String answerFrom(Map<String, String> cache, List<String> words) {
+    if (words.getFirst().equals("GET")) {
+      String value = cache.get(words.get(1));
+      return value == null ? "$-1\r\n" : "$" + value.length() + "\r\n" + value + "\r\n";
+    }
+    if (words.getFirst().equals("SET")) {
+      cache.put(words.get(1), words.get(2));
+    }
+    return answer(words, new AtomicInteger());
   }
 
   private static String answer(List<String> words, AtomicInteger sets) {

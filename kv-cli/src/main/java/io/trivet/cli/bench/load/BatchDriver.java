@@ -1,6 +1,7 @@
 package io.trivet.cli.bench.load;
 
 import io.trivet.cli.bench.workload.OperationStream;
+import io.trivet.cli.bench.workload.ReplyShape;
 import io.trivet.cli.resp.CommandEncoder;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ final class BatchDriver {
   private final int pipeline;
   private final boolean hasOneCommand;
   private final byte[] commands;
+  private final long[] keys;
 
   /// Operations that may still be sent.
   private long remaining;
@@ -49,6 +51,7 @@ final class BatchDriver {
     this.pipeline = phase.pipeline();
     this.hasOneCommand = phase.commandNames().size() == 1;
     this.commands = new byte[pipeline];
+    this.keys = new long[pipeline];
     this.remaining = operations;
   }
 
@@ -68,6 +71,7 @@ final class BatchDriver {
     for (int index = 0; index < operations; index++) {
       end = stream.write(target, end);
       commands[index] = (byte) stream.command();
+      keys[index] = stream.key();
     }
     System.arraycopy(wait, 0, target, end, wait.length);
     firstOperation = sent;
@@ -86,6 +90,21 @@ final class BatchDriver {
       recorder.error(commands[index], message);
     } else {
       recorder.error(message);
+    }
+  }
+
+  /// Checks the reply that `replies` more precede than were counted so far. An unexpected one
+  /// counts as an error.
+  void replyAfter(int replies, byte type, long number) {
+    int index = answered + replies;
+    if (index >= operations) {
+      return;
+    }
+    ReplyShape expected = stream.expectedReply(commands[index]);
+    if (!expected.matches(type, number)) {
+      recorder.error(commands[index], expected.mismatch(type, number));
+    } else if (type == ReplyShape.NULL) {
+      stream.noteMiss(commands[index], keys[index]);
     }
   }
 

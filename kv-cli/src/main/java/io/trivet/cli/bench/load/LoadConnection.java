@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// its last byte when its last reply is here.
 ///
 /// Threads: its event loop.
-final class LoadConnection extends ChannelInboundHandlerAdapter implements ReplyCounter.Errors {
+final class LoadConnection extends ChannelInboundHandlerAdapter implements ReplyCounter.Listener {
   private final LoadLoop loop;
   private final byte[] greeting;
   private final CompletableFuture<Void> greeted = new CompletableFuture<>();
@@ -128,6 +128,14 @@ final class LoadConnection extends ChannelInboundHandlerAdapter implements Reply
       current.driver.errorAfter(replies, message);
     } else {
       greeted.completeExceptionally(new IOException(message));
+    }
+  }
+
+  @Override
+  public void replyAfter(int replies, byte type, long number) {
+    Run current = run;
+    if (current != null) {
+      current.driver.replyAfter(replies, type, number);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.trivet.cli.bench.load;
 
+import io.trivet.cli.bench.workload.ReplyShape;
 import io.trivet.cli.resp.RespProtocolException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -14,13 +15,19 @@ final class ReplyCounter {
   private static final int INITIAL_DEPTH = 8;
   private static final int MAX_DEPTH = 512;
 
-  /// Hears of error replies.
-  interface Errors {
+  /// Hears of replies.
+  interface Listener {
     /// An error ended inside the reply that `replies` complete ones precede in the same scan.
     void errorAfter(int replies, String message);
+
+    /// That reply ended, and was no error itself.
+    ///
+    /// @param type its type byte, or [ReplyShape#NULL]
+    /// @param number the integer, length or count in its first line, if its type has one
+    default void replyAfter(int replies, byte type, long number) {}
   }
 
-  private final Errors errors;
+  private final Listener listener;
 
   /// The type byte of the line being read, or 0 between lines.
   private byte type;
@@ -43,8 +50,13 @@ final class ReplyCounter {
   private int replies;
   private int nulls;
 
-  ReplyCounter(Errors errors) {
-    this.errors = errors;
+  /// From the first line of the reply being read.
+  private byte replyType;
+
+  private long replyNumber;
+
+  ReplyCounter(Listener listener) {
+    this.listener = listener;
   }
 
   /// Reads the bytes `[from, to)` and returns how many replies ended there.
@@ -130,6 +142,7 @@ final class ReplyCounter {
     }
     byte ended = type;
     type = 0;
+    endLine(ended, 0);
     switch (ended) {
       case '-' -> {
         tellError();
@@ -146,6 +159,7 @@ final class ReplyCounter {
     byte ended = type;
     number = 0;
     isNegative = false;
+    endLine(ended, value);
     switch (ended) {
       case '$', '!', '=' -> {
         if (value >= 0) {
@@ -164,6 +178,13 @@ final class ReplyCounter {
         type = 0;
         open(ended, value);
       }
+    }
+  }
+
+  private void endLine(byte ended, long value) {
+    if (depth == 0) {
+      replyType = ended;
+      replyNumber = value;
     }
   }
 
@@ -193,6 +214,7 @@ final class ReplyCounter {
 
   private void endNull() {
     nulls += depth == 0 ? 1 : 0;
+    endLine(ReplyShape.NULL, 0);
     endValue();
   }
 
@@ -208,6 +230,9 @@ final class ReplyCounter {
         return;
       }
     }
+    if (replyType != '-' && replyType != '!') {
+      listener.replyAfter(replies, replyType, replyNumber);
+    }
     replies++;
   }
 
@@ -220,6 +245,6 @@ final class ReplyCounter {
   private void tellError() {
     String text = new String(errorText, 0, errorBytes, StandardCharsets.UTF_8).strip();
     errorBytes = 0;
-    errors.errorAfter(replies, text);
+    listener.errorAfter(replies, text);
   }
 }

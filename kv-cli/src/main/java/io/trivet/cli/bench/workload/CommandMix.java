@@ -1,5 +1,6 @@
 package io.trivet.cli.bench.workload;
 
+import io.trivet.cli.bench.workload.Step.Trigger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -10,18 +11,21 @@ public final class CommandMix {
   private static final int MAX_WEIGHT = 1_000_000;
 
   private final String text;
-  private final CommandTemplate[] templates;
+  private final Step[] steps;
 
   /// `cumulated[k]` is the weight of commands 0 to k.
   private final int[] cumulated;
 
-  private CommandMix(String text, List<CommandTemplate> templates, List<Integer> weights) {
+  CommandMix(String text, List<Step> steps) {
+    if (steps.size() > MAX_COMMANDS) {
+      throw new IllegalArgumentException("a mix of more than " + MAX_COMMANDS + " commands");
+    }
     this.text = text;
-    this.templates = templates.toArray(CommandTemplate[]::new);
-    this.cumulated = new int[templates.size()];
+    this.steps = steps.toArray(Step[]::new);
+    this.cumulated = new int[steps.size()];
     int sum = 0;
     for (int index = 0; index < cumulated.length; index++) {
-      sum += weights.get(index);
+      sum += steps.get(index).weight();
       cumulated[index] = sum;
     }
   }
@@ -33,27 +37,23 @@ public final class CommandMix {
     String name = isText ? stripped.substring(0, stripped.indexOf(' ')) : stripped;
     String body = isText ? stripped : NamedCommands.text(stripped);
     CommandTemplate template = CommandTemplate.of(name, body, layout, valueBytes);
-    return new CommandMix(stripped, List.of(template), List.of(1));
+    return new CommandMix(stripped, List.of(Step.drawn(template, 1)));
   }
 
   /// Reads names with weights, such as `get=90,set=10`.
   ///
   /// @throws IllegalArgumentException if the text is ill-formed or a name is unknown
   public static CommandMix parse(String mix, KeyLayout layout, int valueBytes) {
-    List<CommandTemplate> templates = new ArrayList<>();
-    List<Integer> weights = new ArrayList<>();
+    List<Step> steps = new ArrayList<>();
     for (String part : mix.split(",", -1)) {
       String[] pair = part.strip().split("=", -1);
       if (pair.length != 2) {
         throw new IllegalArgumentException("--mix expects NAME=WEIGHT,NAME=WEIGHT, not " + mix);
       }
-      templates.add(CommandTemplate.of(pair[0], NamedCommands.text(pair[0]), layout, valueBytes));
-      weights.add(weight(pair[1]));
+      String body = NamedCommands.text(pair[0]);
+      steps.add(Step.drawn(CommandTemplate.of(pair[0], body, layout, valueBytes), weight(pair[1])));
     }
-    if (templates.size() > MAX_COMMANDS) {
-      throw new IllegalArgumentException("a mix of more than " + MAX_COMMANDS + " commands");
-    }
-    return new CommandMix(mix.strip(), templates, weights);
+    return new CommandMix(mix.strip(), steps);
   }
 
   /// The text it was read from.
@@ -63,23 +63,32 @@ public final class CommandMix {
 
   /// How many commands there are; they are numbered from 0.
   int size() {
-    return templates.length;
+    return steps.length;
   }
 
   CommandTemplate template(int command) {
-    return templates[command];
+    return steps[command].template();
+  }
+
+  ReplyShape reply(int command) {
+    return steps[command].reply();
+  }
+
+  /// Whether the command after this one has that trigger.
+  boolean isFollowedBy(int command, Trigger trigger) {
+    return command + 1 < steps.length && steps[command + 1].trigger() == trigger;
   }
 
   /// The names of the commands, by number.
   List<String> names() {
-    return List.of(templates).stream().map(CommandTemplate::name).toList();
+    return List.of(steps).stream().map(step -> step.template().name()).toList();
   }
 
   /// Length of the longest operation.
   int maxBytes() {
     int longest = 0;
-    for (CommandTemplate template : templates) {
-      longest = Math.max(longest, template.bytes());
+    for (Step step : steps) {
+      longest = Math.max(longest, step.template().bytes());
     }
     return longest;
   }
@@ -98,7 +107,8 @@ public final class CommandMix {
     return command;
   }
 
-  private static int weight(String text) {
+  /// @throws IllegalArgumentException if the text is no weight
+  static int weight(String text) {
     try {
       int weight = Integer.parseInt(text);
       if (weight >= 1 && weight <= MAX_WEIGHT) {

@@ -26,7 +26,7 @@ public record Workload(
   /// The operations of each of a number of connections.
   public List<OperationStream> streams(int connections, long seed) {
     SplittableRandom root = new SplittableRandom(seed);
-    ValuePool values = new ValuePool(valueBytes, root.split());
+    ValuePool values = new ValuePool(mix.maxBytes(), root.split());
     return IntStream.range(0, connections)
         .mapToObj(index -> {
           SplittableRandom random = root.split();

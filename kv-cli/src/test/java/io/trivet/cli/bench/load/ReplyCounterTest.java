@@ -78,6 +78,32 @@ final class ReplyCounterTest {
   }
 
   @Test
+  void reportsTheFirstLineOfEachReplyThatIsNoError() throws Exception {
+    byte[] wire = ALL.getBytes(UTF_8);
+    for (int pieceBytes = 1; pieceBytes <= wire.length; pieceBytes++) {
+      List<String> shapes = new ArrayList<>();
+      ReplyCounter counter = new ReplyCounter(collecting(shapes));
+      for (int from = 0; from < wire.length; from += pieceBytes) {
+        counter.scan(wire, from, Math.min(wire.length, from + pieceBytes));
+      }
+      assertThat(String.join(" ", shapes))
+          .isEqualTo("+0 $5 $0 _0 _0 _0 :-42 *0 *2 #0 ,0 (0 =8 %2 ~3 *1 *2");
+    }
+  }
+
+  private static ReplyCounter.Listener collecting(List<String> shapes) {
+    return new ReplyCounter.Listener() {
+      @Override
+      public void errorAfter(int replies, String message) {}
+
+      @Override
+      public void replyAfter(int replies, byte type, long number) {
+        shapes.add(Character.toString(type) + number);
+      }
+    };
+  }
+
+  @Test
   void keepsTheBeginningOfALongError() throws Exception {
     byte[] wire = ("-ERR " + "x".repeat(5000) + "\r\n+OK\r\n").getBytes(UTF_8);
     assertThat(scanner.scan(wire, 0, wire.length)).isEqualTo(2);

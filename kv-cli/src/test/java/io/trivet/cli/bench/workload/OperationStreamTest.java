@@ -44,6 +44,66 @@ final class OperationStreamTest {
   }
 
   @Test
+  void fillsSizedValuesAndNumbersOfARange() throws Exception {
+    OperationStream stream =
+        only("SET {number:10-13} {value:300}", new KeyDistribution.Uniform(), 1).getFirst();
+    List<List<String>> commands = commands(stream, 100);
+    assertThat(commands).extracting(words -> words.get(1)).containsOnly("10", "11", "12", "13");
+    assertThat(commands).allMatch(words -> words.get(2).matches("[a-zA-Z]{300}"));
+  }
+
+  @Test
+  void sendsFollowingCommandsWithTheKeyOfTheFirst() throws Exception {
+    OperationStream stream =
+        fromFile("# a comment", "1 : INCR {key}", "", "then :1 EXPIRE {key} 9", "then : TTL {key}");
+    assertThat(commands(stream, 4))
+        .extracting(words -> words.get(0) + " " + words.get(1).substring(15))
+        .containsExactly("INCR 0", "EXPIRE 0", "TTL 0", "INCR 1");
+  }
+
+  @Test
+  void sendsTheCommandOfAMissOnlyForTheKeysThatMissed() throws Exception {
+    OperationStream stream = fromFile("1 $|_ GET {key}", "miss + SET {key} v", "then : TTL {key}");
+    assertThat(commands(stream, 5)).allMatch(words -> words.getFirst().equals("GET"));
+    stream.noteMiss(0, 1);
+    stream.noteMiss(0, 3);
+    stream.noteMiss(1, 4); // nothing follows a miss of this command
+    assertThat(commands(stream, 5))
+        .extracting(words -> words.get(0) + " " + words.get(1).substring(15))
+        .containsExactly("SET 3", "TTL 3", "SET 1", "TTL 1", "GET 5");
+  }
+
+  @Test
+  void expectsOnlyTheRepliesOfItsLine() {
+    ReplyShape shape = fromFile("1 $100|:|_ GET {key}").expectedReply(0);
+    assertThat(shape.matches((byte) '$', 100)).isTrue();
+    assertThat(shape.matches((byte) ':', -7)).isTrue();
+    assertThat(shape.matches(ReplyShape.NULL, 0)).isTrue();
+    assertThat(shape.matches((byte) '$', 99)).isFalse();
+    assertThat(shape.matches((byte) '*', 100)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "# nothing",
+        "then + PING",
+        "0 + PING",
+        "1 PING",
+        "1 GET {key}",
+        "1 +1 PING",
+        "1 $| GET {key}",
+        "1 + SET k {number:9-10}",
+        "1 + SET k {number:5-4}",
+        "1 + SET k {value:99999999999}"
+      })
+  void refusesAMalformedWorkloadFile(String line) {
+    assertThatThrownBy(() -> fromFile(line))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageStartingWith("file");
+  }
+
+  @Test
   void sendsTheSameOperationsForTheSameSeed() throws Exception {
     for (String mix : new String[] {"get=90,set=10", "zadd=1,mset=1,incr=3"}) {
       assertThat(firstOf(mix, 7)).isEqualTo(firstOf(mix, 7)).isNotEqualTo(firstOf(mix, 8));
@@ -125,6 +185,13 @@ final class OperationStreamTest {
 
   private static List<List<String>> firstOf(String mix, long seed) throws Exception {
     return commands(mixed(mix, 1, seed).getFirst(), 50);
+  }
+
+  private static OperationStream fromFile(String... lines) {
+    CommandMix mix = WorkloadFile.parse("file", List.of(lines), LAYOUT, VALUE_BYTES);
+    return new Workload(mix, LAYOUT, new KeyDistribution.Sequential(), VALUE_BYTES)
+        .streams(1, 1)
+        .getFirst();
   }
 
   private static List<OperationStream> mixed(String mix, int connections, long seed) {
