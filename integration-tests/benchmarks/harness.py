@@ -5,6 +5,7 @@ import json
 import os
 import random
 import re
+import shutil
 import signal
 import socket
 import statistics
@@ -20,13 +21,53 @@ KV = os.environ.get("KV", str(ROOT / "kv"))
 WAIT_SECONDS = 120
 SHARD_PORTS = 16
 IDLE_CORES = 0.25
+MB = 1_000_000
+PEER_VERSIONS = {"Valkey": "9.1", "Redis": "8.8"}
 
 
 class Failure(Exception):
     """A section cannot be measured."""
 
 
+# Options
+
+
+def add_logs_option(parser):
+    parser.add_argument("--logs", type=Path, metavar="DIR", help="keep the servers' logs in this directory")
+
+
+def add_peer_options(parser):
+    parser.add_argument("--valkey", default="valkey-server", metavar="PATH", help="valkey-server 9.1")
+    parser.add_argument("--redis", default="redis-server", metavar="PATH", help="redis-server 8.8")
+
+
+def find_peers(arguments):
+    """The peers' programs, by name and version."""
+    peers = {}
+    for name, wanted in PEER_VERSIONS.items():
+        program = shutil.which(getattr(arguments, name.lower()))
+        version = find(r"v=(\S+)", run(program, "--version"))[0] if program else "none"
+        if not version.startswith(wanted + "."):
+            raise Failure(f"{name} {wanted} is needed, but found {version}. Install it from conda-forge and give --{name.lower()} PATH")
+        peers[f"{name} {version}"] = os.path.abspath(program)
+    return peers
+
+
 # Processes
+
+
+@contextlib.contextmanager
+def timed(name):
+    began = time.monotonic()
+    try:
+        yield
+    finally:
+        print(f"{name}: {time.monotonic() - began:.0f} s", file=sys.stderr)
+
+
+def kv_on_machine(mebibytes):
+    """The command that runs kv as on a machine with so much memory. The page cache is not limited."""
+    return ["env", f"KV_JAVA_OPTS={os.environ.get('KV_JAVA_OPTS', '')} -XX:MaxRAM={mebibytes}m", KV]
 
 
 def run(*command, env=None):
@@ -59,9 +100,9 @@ def find(pattern, text):
     return match.groups()
 
 
-def wait_until(what, condition):
+def wait_until(what, condition, seconds=WAIT_SECONDS):
     """Polls until the condition is true and raises no Failure."""
-    deadline = time.monotonic() + WAIT_SECONDS
+    deadline = time.monotonic() + seconds
     while time.monotonic() < deadline:
         with contextlib.suppress(Failure):
             if condition():
@@ -85,19 +126,20 @@ def resident_bytes(pid):
 
 
 def cpu_seconds(pid):
+    """Of a process and its children that have ended, such as a rewrite of the AOF."""
     fields = Path(f"/proc/{pid}/stat").read_text().rsplit(") ", 1)[1].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+    return sum(map(int, fields[11:15])) / os.sysconf("SC_CLK_TCK")
 
 
-def wait_until_idle(servers):
+def wait_until_idle(servers, seconds=1):
     """Waits for the end of compactions, AOF rewrites and JIT compilation, which would disturb a measurement."""
     pids = [server.process.pid for server in servers if server.process.poll() is None]
 
     def is_idle():
         before = sum(map(cpu_seconds, pids))
-        time.sleep(1)
+        time.sleep(seconds)
         has_children = any(Path(f"/proc/{pid}/task/{pid}/children").read_text() for pid in pids)
-        return sum(map(cpu_seconds, pids)) - before < IDLE_CORES and not has_children
+        return sum(map(cpu_seconds, pids)) - before < IDLE_CORES * seconds and not has_children
 
     try:
         wait_until("idle servers", is_idle)
@@ -131,6 +173,13 @@ class Server:
         if self.process.poll() is not None:
             raise Failure(f"{self.command[0]} exited:\n{self.log.read_text()}")
 
+    def stop(self):
+        self.process.terminate()
+        wait_until("a server to stop", lambda: self.process.poll() is not None)
+
+    def remove_data(self):
+        shutil.rmtree(self.directory)
+
     def kill(self):
         """kill -9, also of a child that rewrites the AOF."""
         if self.process and self.process.poll() is None:
@@ -141,15 +190,39 @@ class Server:
 class Section(contextlib.ExitStack):
     """The servers and files of one section, which are removed when it ends."""
 
-    def __init__(self, peers, is_short):
+    def __init__(self, peers, is_short=False, rounds=None, scale=1, logs=None):
+        """`logs` is a directory in which to keep the servers' logs."""
         super().__init__()
         self.peers = peers
         self.is_short = is_short
-        self.rounds = self.size(3, 1)
+        self.rounds = rounds or self.size(3, 1)
+        self.scale = scale
+        self.logs = logs
         self.directory = self.enter_context(tempfile.TemporaryDirectory(prefix="trivet-benchmark-"))
+        if logs:
+            self.callback(self.keep_logs)
+
+    def keep_logs(self):
+        self.logs.mkdir(parents=True, exist_ok=True)
+        for log in Path(self.directory).glob("*.log"):
+            shutil.copy(log, self.logs)
+
+    def part(self):
+        """A section with the same settings, for servers and files that are removed earlier."""
+        return Section(self.peers, self.is_short, self.rounds, self.scale, self.logs)
 
     def size(self, full, short):
         return short if self.is_short else full
+
+    def scaled(self, full, least):
+        return max(least, round(full * self.scale))
+
+    def settle(self, servers):
+        wait_until_idle(servers, self.scaled(1_000, 100) / 1000)
+
+    def valkey(self):
+        """The name of that peer, with its version."""
+        return next(name for name in self.peers if name.startswith("Valkey"))
 
     def server(self, *command):
         server = Server(command, self.directory)
@@ -249,6 +322,11 @@ def spread(median, least, most):
 def ratio(pairs):
     ratios = [a / b for a, b in pairs]
     return spread(statistics.median(ratios), min(ratios), max(ratios))
+
+
+def rows_of(markdown):
+    """The cells of a table that a script has printed, without its header."""
+    return [line.strip("| ").split(" | ") for line in markdown.splitlines() if line.startswith("| ")][1:]
 
 
 def table(method, header, rows):

@@ -10,10 +10,9 @@ import time
 from datetime import datetime
 from pathlib import Path
 
-from harness import (KV, WAIT_SECONDS, Cluster, Failure, Server, bench, call, find, free_ports, info, ratio, run, table,
+from harness import (KV, MB, WAIT_SECONDS, Cluster, Failure, Server, bench, call, find, free_ports, info, ratio, run, table,
                      wait_until, wait_until_idle)
 
-MB = 1_000_000
 KEY_BYTES = 16
 VALUE_BYTES = 1_000
 BATCH_KEYS = 1_000
