@@ -24,7 +24,8 @@ public final class ExpirySource {
   /// Takes a key whose time has passed.
   @FunctionalInterface
   public interface Visitor {
-    void due(int space, Bytes key);
+    /// Takes a due key; `hasFieldTimes` if it is a hash whose fields may expire.
+    void due(int space, Bytes key, boolean hasFieldTimes);
   }
 
   /// True if some key in memory can expire.
@@ -87,7 +88,7 @@ public final class ExpirySource {
       if (record != 0 && RecordDescriptor.isDue(record, nowMs)) {
         byte[] key = new byte[RecordDescriptor.keyLength(record)];
         Native.copyOut(RecordDescriptor.keyAddress(record), key, 0, key.length);
-        visitor.due(table.space().id(), Bytes.of(key));
+        visitor.due(table.space().id(), Bytes.of(key), RecordDescriptor.kind(record).hasFieldTimes());
       }
     }
   }

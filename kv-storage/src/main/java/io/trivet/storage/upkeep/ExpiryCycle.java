@@ -27,7 +27,7 @@ public final class ExpiryCycle {
 
   private static final int CELLS_AT_ONCE = 512;
   private static final int CELLS_A_STEP = 20_000;
-  private static final int COLD_KEYS_A_STEP = 256;
+  private static final int COLD_KEYS_AT_ONCE = 256;
   private static final int FRAME_BYTES = 64 << 10;
 
   /// What a walk of a smaller slot counts against the budget of a step, for taking its lock.
@@ -40,6 +40,15 @@ public final class ExpiryCycle {
   private static final int FIELDS_AT_ONCE = 500;
 
   private static final int ROUNDS_A_HASH = 200;
+
+  /// Keys of one slot that expire under one lock and in one frame, and the bytes of their names.
+  private static final int KEYS_A_FRAME = 32;
+
+  private static final int KEY_BYTES_A_FRAME = FRAME_BYTES / 4;
+
+  /// A step in the store goes on while it finds keys, until they are so many that the housekeeping
+  /// takes its next turn at once.
+  private static final int COLD_KEYS_A_STEP = 1_000;
 
   /// How much has gone of what is due of a key.
   private enum Outcome {
@@ -97,6 +106,7 @@ public final class ExpiryCycle {
         continue;
       }
       List<ColdKey> due = new ArrayList<>();
+      List<ColdKey> hashes = new ArrayList<>();
       int here = slot;
       position =
           source.walk(
@@ -104,12 +114,13 @@ public final class ExpiryCycle {
               position,
               CELLS_AT_ONCE,
               nowMs,
-              (space, key) -> due.add(new ColdKey(space, here, key, 0, false)));
+              (space, key, hasFieldTimes) ->
+ (hasFieldTimes ? hashes : due).add(new ColdKey(space, here, key, 0, false)));
       cells += Math.clamp(slotCells, LEAST_CELLS_A_WALK, CELLS_AT_ONCE);
       if (position == ExpirySource.DONE) {
         nextSlot();
       }
-      expired += expire(due, nowMs);
+      expired += expireInFrames(due, nowMs) + expire(hashes, nowMs);
     }
     return expired;
   }
@@ -120,8 +131,18 @@ public final class ExpiryCycle {
     if (0 <= restMs && restMs < STORE_REST_MS) {
       return 0;
     }
+    int expired = 0;
+    int more;
+    do {
+      more = expireStored(nowMs);
+      expired += more;
+    } while (more >= COLD_KEYS_AT_ONCE / 4 && expired < COLD_KEYS_A_STEP && !coldWalk.isAtStart());
+    return expired;
+  }
+
+  private int expireStored(long nowMs) throws StoreException {
     List<ColdKey> due = new ArrayList<>();
-    for (ExpiryWalk.Due each : coldWalk.step(nowMs, COLD_KEYS_A_STEP * effort)) {
+    for (ExpiryWalk.Due each : coldWalk.step(nowMs, COLD_KEYS_AT_ONCE * effort)) {
       int space = each.expiry().space();
       if (!each.isStale()
           && keyspace.databaseOf(space) >= 0
@@ -151,6 +172,57 @@ public final class ExpiryCycle {
     }
     reader.loadNow(List.of(key));
     return true;
+  }
+
+  /// Expires keys of one slot and space, several in a frame.
+  private int expireInFrames(List<ColdKey> due, long nowMs) {
+    int expired = 0;
+    int from = 0;
+    while (from < due.size() && log.hasRoom(FRAME_BYTES)) {
+      int to = endOfFrame(due, from);
+      expired += expireTogether(due.subList(from, to), nowMs);
+      from = to;
+    }
+    return expired;
+  }
+
+  private static int endOfFrame(List<ColdKey> due, int from) {
+    int last = Math.min(due.size(), from + KEYS_A_FRAME);
+    int to = from;
+    long bytes = 0;
+    while (to < last && bytes < KEY_BYTES_A_FRAME) {
+      bytes += due.get(to++).key().length();
+    }
+    return to;
+  }
+
+  private int expireTogether(List<ColdKey> keys, long nowMs) {
+    int database = keyspace.databaseOf(keys.getFirst().space());
+    if (database < 0) {
+      return 0;
+    }
+    txn.begin(database, nowMs);
+    txn.keepAccessClock();
+    txn.lock(keys.getFirst().slot());
+    try {
+      int met = 0;
+      for (ColdKey key : keys) {
+        met += meet(key.key()) ? 1 : 0;
+      }
+      return txn.commit() == 0 ? 0 : met;
+    } finally {
+      txn.unlock();
+    }
+  }
+
+  /// Returns false if the key was dropped meanwhile, or evicted: then the store lists it.
+  private boolean meet(Bytes key) {
+    try {
+      var _ = txn.expireSome(key, FIELDS_AT_ONCE);
+      return true;
+    } catch (ColdMissException | SlotDroppedException _) {
+      return false;
+    }
   }
 
   private int expire(List<ColdKey> due, long nowMs) {

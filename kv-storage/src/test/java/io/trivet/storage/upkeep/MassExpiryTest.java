@@ -1,0 +1,70 @@
+package io.trivet.storage.upkeep;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.storage.checkpoint.SimCheckpoint;
+import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.value.Bytes;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Many keys that expire at the same time.
+class MassExpiryTest {
+  private final SimCheckpoint node;
+  private final Keyspace keyspace;
+  private final KeyspaceTxn txn;
+  private final ExpiryCycle cycle;
+  private final long dueMs;
+
+  MassExpiryTest() throws IOException {
+    node = new SimCheckpoint();
+    keyspace = node.recovery.keyspace();
+    txn = keyspace.transaction(node.log().appender());
+    cycle = new ExpiryCycle(keyspace, txn, node.log(), node.store, node.coldReader);
+    dueMs = node.clock.wallMs() + 10_000;
+  }
+
+  @AfterEach
+  void close() {
+    txn.close();
+    node.close();
+  }
+
+  @Test
+  void keysOfOneSlotExpireSeveralToAFrame() throws IOException {
+    fill(200);
+    node.set("{t}stays", "1");
+    Set<Long> frames = new HashSet<>();
+    assertThat(cycle.stepInMemory(dueMs)).isEqualTo(200);
+    for (int i = 0; i < 200; i++) {
+      Bytes key = Bytes.utf8("{t}" + i);
+      node.change("{t}" + i, reader -> frames.add(reader.version(key)));
+    }
+    assertThat(frames).hasSizeBetween(200 / 32, 200 / 16);
+    assertThat(keyspace.expiredKeys()).isEqualTo(200);
+    assertThat(keyspace.size(0)).isEqualTo(1);
+  }
+
+  /// Fewer would make the housekeeping sleep for a tick after each step.
+  @Test
+  void aStepExpiresAThousandKeysOnDisk() throws IOException {
+    fill(1_100);
+    node.checkpoint();
+    node.evictAll();
+    assertThat(cycle.stepInStore(dueMs)).isBetween(1_000, 1_099);
+    cycle.stepInStore(dueMs);
+    assertThat(keyspace.size(0)).isZero();
+  }
+
+  private void fill(int keys) throws IOException {
+    for (int i = 0; i < keys; i++) {
+      Bytes key = Bytes.utf8("{t}" + i);
+      node.change("{t}" + i, writer -> writer.putString(key, key, dueMs));
+    }
+    node.commit();
+  }
+}
