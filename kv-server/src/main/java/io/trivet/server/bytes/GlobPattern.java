@@ -118,6 +118,28 @@ public final class GlobPattern {
     return isAll;
   }
 
+  /// Whether only [#literalPrefix] matches.
+  public boolean isLiteral() {
+    return literalElements() == elements.length;
+  }
+
+  /// The bytes with which every match begins.
+  public Bytes literalPrefix() {
+    byte[] prefix = new byte[literalElements()];
+    for (int i = 0; i < prefix.length; i++) {
+      prefix[i] = (byte) elements[i];
+    }
+    return Bytes.of(prefix);
+  }
+
+  private int literalElements() {
+    int count = 0;
+    while (!isAnyCase && count < elements.length && elements[count] >= 0) {
+      count++;
+    }
+    return count;
+  }
+
   /// Whether `text` matches.
   public boolean matches(Bytes text) {
     return matches(text.array(), 0, text.length());

@@ -686,6 +686,11 @@ public final class CommandSpec {
       return build(handler);
     }
 
+    /// A function that lists or counts keys, which runs on the event loop while it is short.
+    public CommandSpec scanHandler(ScanHandler handler) {
+      return build(handler);
+    }
+
     /// A command that may wait for its keys; at the timeout it answers `atTimeout`.
     public CommandSpec blockingHandler(
         BlockingHandler.Attempt attempt, TimeoutArg timeout, Reply atTimeout) {

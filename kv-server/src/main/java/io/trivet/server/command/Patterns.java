@@ -3,7 +3,11 @@ package io.trivet.server.command;
 import io.trivet.server.bytes.GlobPattern;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
+import io.trivet.storage.keyspace.KeyVisitor;
+import io.trivet.storage.keyspace.KeyspaceScan;
+import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.value.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /// Compiles the glob patterns that clients send, and refuses those beyond the limits of
 /// [GlobPattern] with a [CommandError].
@@ -27,6 +31,23 @@ public final class Patterns {
     if (bytes > GlobPattern.MOST_BYTES) {
       throw tooLong();
     }
+  }
+
+  /// A step of SCAN that visits only one slot if all keys that match `pattern` are in it. The
+  /// visitor still has to apply the pattern.
+  public static long scan(
+      KeyspaceScan scan,
+      @Nullable GlobPattern pattern,
+      long cursor,
+      long count,
+      KeyVisitor visitor) {
+    if (pattern != null) {
+      byte[] prefix = pattern.literalPrefix().array();
+      if (pattern.isLiteral() || Slot.hasTag(prefix)) {
+        return scan.scanOnly(Slot.of(prefix), cursor, count, visitor);
+      }
+    }
+    return scan.scan(cursor, count, visitor);
   }
 
   private static GlobPattern checked(GlobPattern pattern) {

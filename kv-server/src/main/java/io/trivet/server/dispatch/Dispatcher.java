@@ -12,6 +12,7 @@ import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.KeyspaceHandler;
 import io.trivet.server.command.LongWords;
+import io.trivet.server.command.ScanHandler;
 import io.trivet.server.command.ScriptHandler;
 import io.trivet.server.command.ServerHandler;
 import io.trivet.server.command.SessionHandler;
@@ -355,7 +356,10 @@ public final class Dispatcher implements AutoCloseable {
       }
       case WholeKeyspaceHandler handler -> {
         requireAllSlots(client.session());
-        yield offload.run(client, spec, handler, request);
+        yield handler instanceof ScanHandler scan
+                && keyed.scan(client, parse(client, spec, request), scan)
+            ? RequestState.DONE
+            : offload.run(client, spec, handler, request);
       }
       case ScriptHandler _ -> runScripts(client, spec, request);
       case DeferredHandler handler -> defer(client, parse(client, spec, request), handler);

@@ -9,6 +9,7 @@ import io.trivet.server.command.ErrandHandler;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.KeyspaceHandler;
+import io.trivet.server.command.ScanHandler;
 import io.trivet.server.command.ScriptHandler;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
@@ -18,6 +19,7 @@ import io.trivet.server.session.Session;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.ScanLimitException;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
@@ -101,6 +103,23 @@ final class KeyedExecution {
     }
     session.reply(reply, txn.observedSequence());
     return RequestState.DONE;
+  }
+
+  /// Lists or counts keys; false if that needs a worker.
+  boolean scan(Client client, Call call, ScanHandler handler) {
+    Session session = client.session();
+    shared.begin(txn, call.databaseIndex(), time.nowMs());
+    session.executes(call.spec(), txn);
+    Reply reply;
+    try {
+      reply = handler.read(call, txn.scan().brief());
+    } catch (ScanLimitException _) {
+      return false;
+    } finally {
+      txn.commit();
+    }
+    session.reply(reply, txn.observedSequence());
+    return true;
   }
 
   /// The first step of a command with an errand, or, when the request comes again, the last.

@@ -417,6 +417,7 @@ final class Entry implements FrameKey {
     RecordDescriptor.version(record, version);
     table.markDirty(cell());
     table.met(version);
+    table.publishKeys();
     changed = false;
   }
 

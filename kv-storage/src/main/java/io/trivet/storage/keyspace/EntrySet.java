@@ -89,6 +89,7 @@ final class EntrySet {
 
   /// Gives those that were changed the sequence of their frame.
   void stamp(long sequence) {
+    KeyCounts.publish(this);
     for (int i = 0; i < size; i++) {
       Entry entry = get(i);
       if (entry.isChanged()) {

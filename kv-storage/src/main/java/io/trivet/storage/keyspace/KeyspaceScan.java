@@ -24,9 +24,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// What a slot has, even that it has nothing, is read under its lock: in the middle of a
 /// transaction a key may be missing that is there before and after (I15). The answer depends on all
-/// that was appended by then, since that may be why a key is not seen (I21).
+/// that was appended by then, since that may be why a key is not seen (I21). Slots that
+/// [KeyCounts] knows to be empty are skipped.
 ///
-/// Threads: any that may read the disk, with its own transaction, which holds all slots or none.
+/// Threads: any that may read the disk, or any if it is [#brief]; with its own transaction, which
+/// holds all slots or none.
 public final class KeyspaceScan {
 
   private static final long ORDER_END = 1L << 32;
@@ -42,9 +44,20 @@ public final class KeyspaceScan {
   /// Keys among which one is chosen: those that follow a random place of the slot, in a circle.
   private static final int KEYS_OF_A_CHOICE = 16;
 
+  /// The work that a brief scan may do, in cells: about a quarter of a millisecond.
+  private static final int BRIEF_CELLS = 4096;
+
+  /// What a lock and a copied key count for in that work, besides the bytes of the key.
+  private static final int CELLS_PER_LOCK = 2;
+
+  private static final int CELLS_PER_KEY = 4;
+  private static final int KEY_BYTES_PER_CELL = 32;
+
   private final KeyspaceTxn txn;
   private final Keyspace keyspace;
   private final ColdKeys coldKeys;
+  private boolean isBrief;
+  private long cellsLeft = Long.MAX_VALUE;
 
   public KeyspaceScan(KeyspaceTxn txn, ColdKeys coldKeys) {
     this.txn = txn;
@@ -52,14 +65,23 @@ public final class KeyspaceScan {
     this.coldKeys = coldKeys;
   }
 
-  /// Number of keys, with those that the transaction made and without those that it removed. The
-  /// transaction holds all slots from now on.
+  /// Makes this scan fit for an event loop: from now on it throws [ScanLimitException] instead of
+  /// blocking or taking long.
+  public KeyspaceScan brief() {
+    isBrief = true;
+    cellsLeft = BRIEF_CELLS;
+    return this;
+  }
+
+  /// The exact number of keys. A transaction that holds all slots sees its own changes; any other
+  /// takes one lock, which keeps flushes and swaps out.
   public long size() {
-    if (!txn.holdsAll()) {
-      txn.lockAll();
+    enter(0);
+    try {
+      return txn.holdsAll() ? space().liveKeys() : space().counts().published();
+    } finally {
+      leave(0);
     }
-    txn.observeAll();
-    return txn.keyspace().size(txn.database());
   }
 
   /// Number of keys in a slot.
@@ -95,13 +117,26 @@ public final class KeyspaceScan {
   }
 
   private void enter(int slot) {
+    spend(CELLS_PER_LOCK);
     if (!txn.holds(slot)) {
-      keyspace.locks().lock(slot);
+      if (!isBrief) {
+        keyspace.locks().lock(slot);
+      } else if (!keyspace.locks().lockUnlessLasting(slot)) {
+        throw new ScanLimitException();
+      }
     }
-    txn.observeAll();
   }
 
+  private void spend(long cells) {
+    cellsLeft -= cells;
+    if (cellsLeft < 0) {
+      throw new ScanLimitException();
+    }
+  }
+
+  /// What was read may depend on a frame that another slot's holder has appended meanwhile.
   private void leave(int slot) {
+    txn.observeAll();
     if (!txn.holds(slot)) {
       keyspace.locks().unlock(slot);
     }
@@ -111,14 +146,17 @@ public final class KeyspaceScan {
   private record Found(long order, Bytes key, RecordKind kind, long expiresAtMs) {}
 
   /// Shows about `count` keys of the transaction's database from `cursor` on; returns the cursor to
-  /// go on with, 0 at the end.
+  /// go on with, 0 at the end. A step that passes many expired keys ends early, perhaps with none.
   public long scan(long cursor, long count, KeyVisitor visitor) {
     return scan(cursor, Slot.COUNT, count, visitor);
   }
 
   /// The same, for a walk that ends before `toSlot`.
   public long scan(long cursor, int toSlot, long count, KeyVisitor visitor) {
-    int slot = (int) (cursor >>> 32) & (Slot.COUNT - 1);
+    int slot = slotOf(cursor);
+    if (isBrief && toSlot - slot > 1 && Math.min(count, space().liveKeys()) > KEYS_AT_ONCE / 2) {
+      throw new ScanLimitException(); // before the work is wasted
+    }
     long order = cursor & (ORDER_END - ORDER_STEP);
     long wanted = count;
     if (order != 0 && cursor != cursor(slot, order)) { // of another copy
@@ -126,24 +164,64 @@ public final class KeyspaceScan {
       wanted = Math.max(count, KEYS_AT_ONCE); // who asks two copies in turn gets on
     }
     long shown = 0;
+    long expired = 0;
     while (slot < toSlot) {
       long toOrder = shown < wanted ? ORDER_END : -(-order & -ORDER_STEP);
       if (order == toOrder) {
         return cursor(slot, order);
       }
-      if (!isEmpty(slot)) {
-        long more = shown < wanted ? wanted - shown : wanted;
-        SlotWalk walk = new SlotWalk(slot, order, toOrder, more);
-        order = walk.run(visitor);
-        shown += walk.shown;
-        if (order < ORDER_END) {
-          continue;
-        }
+      long more = shown < wanted ? wanted - shown : wanted;
+      SlotWalk walk = new SlotWalk(slot, order, toOrder, more);
+      order = walk.run(visitor);
+      shown += walk.shown;
+      expired += walk.expired;
+      if (expired >= Math.max(wanted, KEYS_AT_ONCE)) {
+        shown = Math.max(shown, wanted); // the step has done its share of work
       }
-      slot++;
-      order = 0;
+      if (order == ORDER_END) {
+        slot = nextSlot(slot + 1, toSlot);
+        order = 0;
+      }
     }
     return 0;
+  }
+
+  /// [#scan(long, long, KeyVisitor)] that skips all slots but one.
+  public long scanOnly(int slot, long cursor, long count, KeyVisitor visitor) {
+    return scan(slotOf(cursor) < slot ? cursor(slot, 0) : cursor, slot + 1, count, visitor);
+  }
+
+  /// Shows a key if it exists, at a cost that does not depend on the size of its slot.
+  public void find(Bytes key, KeyVisitor visitor) {
+    long order = KeyHash.order(KeyHash.of(key.array(), keyspace.hashSeed()));
+    new SlotWalk(Slot.of(key.array()), order, order + 1, 1)
+        .run((other, kind, expiresAtMs) -> {
+          if (other.equals(key)) {
+            visitor.key(other, kind, expiresAtMs);
+          }
+        });
+  }
+
+  private static int slotOf(long cursor) {
+    return (int) (cursor >>> 32) & (Slot.COUNT - 1);
+  }
+
+  /// The first slot in `[from, to)` that may have keys, or `to`.
+  private int nextSlot(int from, int to) {
+    if (from >= to) {
+      return to;
+    }
+    enter(from);
+    try {
+      return space().counts().nextMarked(from, to);
+    } finally {
+      leave(from);
+    }
+  }
+
+  /// Under any slot lock; without one only a hint, because a flush may be under way.
+  private Space space() {
+    return keyspace.databases().space(txn.database());
   }
 
   /// The beginning of a slot is the same for all copies.
@@ -162,21 +240,27 @@ public final class KeyspaceScan {
     }
   }
 
+  /// [#randomKey(RandomGenerator)] with the transaction's generator.
+  public @Nullable Bytes randomKey() {
+    return randomKey(txn.random());
+  }
+
   /// A key of the transaction's database chosen at random, or null if there is none.
   public @Nullable Bytes randomKey(RandomGenerator random) {
     int first = randomSlot(random);
-    for (int i = 0; i < Slot.COUNT; i++) {
-      int slot = (first + i) % Slot.COUNT;
-      Bytes key = isEmpty(slot) ? null : randomKey(slot, random);
+    Bytes key = randomKeyOfFirst(first, Slot.COUNT, random);
+    return key != null ? key : randomKeyOfFirst(0, first, random);
+  }
+
+  /// A key of the first slot in `[from, to)` that has any.
+  private @Nullable Bytes randomKeyOfFirst(int from, int to, RandomGenerator random) {
+    for (int slot = nextSlot(from, to); slot < to; slot = nextSlot(slot + 1, to)) {
+      Bytes key = randomKey(slot, random);
       if (key != null) {
         return key;
       }
     }
     return null;
-  }
-
-  private boolean isEmpty(int slot) {
-    return size(slot) == 0;
   }
 
   private @Nullable Bytes randomKey(int slot, RandomGenerator random) {
@@ -198,19 +282,30 @@ public final class KeyspaceScan {
 
   /// A slot with the probability of its share of keys; counts are read without locks.
   private int randomSlot(RandomGenerator random) {
-    long keys = keyspace.size(txn.database());
+    Space space = space();
+    long keys = space.liveKeys();
     long wanted = keys > 0 ? random.nextLong(keys) : 0;
-    Space space = keyspace.databases().space(txn.database());
-    for (int slot = 0; slot < Slot.COUNT; slot++) {
-      SlotTable table = keyspace.tableIfAny(slot, space);
-      if (table != null) {
-        wanted -= table.liveKeys();
-        if (wanted < 0) {
-          return slot;
-        }
+    for (int group = 0; group < KeyCounts.GROUPS; group++) {
+      long inGroup = space.counts().running(group);
+      if (wanted < inGroup) {
+        return slotOfKey(space, group * KeyCounts.GROUP_SLOTS, wanted);
       }
+      wanted -= inGroup;
     }
     return 0;
+  }
+
+  /// The slot that has the key of this rank in the group that begins at `first`.
+  private int slotOfKey(Space space, int first, long rank) {
+    long left = rank;
+    for (int slot = first; slot < first + KeyCounts.GROUP_SLOTS; slot++) {
+      SlotTable table = keyspace.tableIfAny(slot, space);
+      left -= table == null ? 0 : table.liveKeys();
+      if (left < 0) {
+        return slot;
+      }
+    }
+    return first;
   }
 
   /// A step through one slot: first what is in memory, then, if that is not all, what is stored. In
@@ -225,6 +320,7 @@ public final class KeyspaceScan {
     private int space;
     private boolean complete = true;
     private long shown;
+    private long expired;
 
     SlotWalk(int slot, long fromOrder, long toOrder, long wanted) {
       this.slot = slot;
@@ -235,20 +331,17 @@ public final class KeyspaceScan {
 
     /// Returns the order to go on at, `toOrder` at most.
     long run(KeyVisitor visitor) {
-      if (keyspace.tables(slot).length == 0) {
-        return toOrder;
-      }
       enter(slot);
       long next;
       try {
-        Space current = keyspace.databases().space(txn.database());
+        Space current = space();
         space = current.id();
         SlotTable table = keyspace.tableIfAny(slot, current);
-        next = table == null ? ORDER_END : visitMemory(table);
+        next = table == null || table.liveKeys() == 0 ? ORDER_END : visitMemory(table);
       } finally {
         leave(slot);
       }
-      long end = rounded(Math.min(toOrder, complete ? next : shorten(visitStore(next))));
+      long end = rounded(Math.min(toOrder, complete ? next : shorten(visitStore(Math.min(toOrder, next)))));
       for (Found each : found) {
         if (each.order < end) {
           visitor.key(each.key, each.kind, each.expiresAtMs);
@@ -269,12 +362,16 @@ public final class KeyspaceScan {
       int bucket = table.bucketOfOrder(fromOrder);
       int cell = bucket;
       for (; cell < table.cellCount(); cell++) {
-        if (cell > bucket && found.size() >= wanted && cell < table.capacity()) {
+        if (cell > bucket && cell < table.capacity() && isEnough(table, cell)) {
           return visitRun(table, cell);
         }
         take(table, cell, ORDER_END);
       }
       return ORDER_END;
+    }
+
+    private boolean isEnough(SlotTable table, int cell) {
+      return found.size() >= wanted || (toOrder < ORDER_END && table.orderOfBucket(cell) >= toOrder);
     }
 
     /// Takes what lies from `cell` on but belongs to buckets before it; returns the order of
@@ -289,6 +386,7 @@ public final class KeyspaceScan {
 
     private void take(SlotTable table, int cell, long limit) {
       long record = table.record(cell);
+      spend(record == 0 ? 1 : CELLS_PER_KEY + RecordDescriptor.keyLength(record) / KEY_BYTES_PER_CELL);
       if (record == 0) {
         return;
       }
@@ -310,6 +408,9 @@ public final class KeyspaceScan {
 
     /// Takes about as many keys from the store; returns the order before which all are taken.
     private long visitStore(long toOrder) {
+      if (isBrief) {
+        throw new ScanLimitException();
+      }
       ColdStep step = new ColdStep(toOrder);
       coldKeys.visit(space, slot, fromOrder, toOrder, step);
       return step.end;
@@ -326,8 +427,11 @@ public final class KeyspaceScan {
       return Math.min(end, Math.max(last + 1, found.get((int) wanted).order));
     }
 
+    /// Counts the keys that are not.
     private boolean isAlive(long expiresAtMs) {
-      return expiresAtMs == KeyspaceTxn.NEVER || expiresAtMs > txn.nowMs();
+      boolean isAlive = expiresAtMs == KeyspaceTxn.NEVER || expiresAtMs > txn.nowMs();
+      expired += isAlive ? 0 : 1;
+      return isAlive;
     }
 
     /// Takes keys of the store that memory does not know. It ends between two orders, since an

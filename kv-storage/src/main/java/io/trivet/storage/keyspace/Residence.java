@@ -513,6 +513,7 @@ public final class Residence {
       int stored = RecordDescriptor.isFlagged(record, RecordDescriptor.STORED) ? 1 : 0;
       int live = RecordDescriptor.isTombstone(record) ? 0 : 1;
       table.addLiveKeys(stored - live);
+      table.publishKeys();
       takeOut(table, cell);
     }
   }

@@ -75,6 +75,12 @@ public final class Slot {
     return (close > open + 1 ? crc(bytes, open + 1, close) : crc(bytes, from, to)) & (COUNT - 1);
   }
 
+  /// Whether these bytes hold a hash tag, so that all keys that begin with them share their slot.
+  public static boolean hasTag(byte[] prefix) {
+    int open = indexOf('{', prefix, 0, prefix.length);
+    return open >= 0 && indexOf('}', prefix, open + 1, prefix.length) > open + 1;
+  }
+
   private static int crc(long address, int length) {
     int crc = 0;
     for (int i = 0; i < length; i++) {

@@ -44,6 +44,8 @@ final class SlotTable {
   private int layoutChanges;
   private long nativeBytes;
   private long liveKeys;
+  private long publishedKeys;
+  private boolean hasUnpublishedKeys;
   private int expiringKeys;
   private int timedHashes;
   private long storedKeys;
@@ -64,6 +66,7 @@ final class SlotTable {
     this.storedKeys = stored.all();
     this.storedExpiring = stored.expiring();
     addLiveKeys(stored.all());
+    publishKeys();
     addColdExpiring(stored.expiring());
     space.addColdKeys(stored.all());
     allocate(START_CAPACITY);
@@ -80,12 +83,14 @@ final class SlotTable {
   /// Counts for another space of the same number from now on: see [DroppedSlots].
   void moveTo(Space twin) {
     countKeys(-1);
+    space.counts().unmark(slot);
     space = twin;
     countKeys(1);
   }
 
   private void countKeys(int sign) {
-    space.addLiveKeys(sign * liveKeys);
+    space.counts().addRunning(slot, sign * liveKeys);
+    space.counts().addPublished(sign * publishedKeys);
     space.addExpiringKeys((long) sign * expiringKeys);
     space.addColdExpiringKeys(sign * coldExpiring);
     space.addColdKeys(sign * (storedKeys - residentStored));
@@ -181,9 +186,34 @@ final class SlotTable {
     lastSequence = Math.min(lastSequence, sequence);
   }
 
+  /// Changes the running count; see [KeyCounts]. [#publishKeys] follows under the same lock.
   void addLiveKeys(long keys) {
     liveKeys += keys;
-    space.addLiveKeys(keys);
+    hasUnpublishedKeys = true;
+    space.counts().addRunning(slot, keys);
+  }
+
+  boolean hasUnpublishedKeys() {
+    return hasUnpublishedKeys;
+  }
+
+  /// Adds the changes of this table to the published count of its space.
+  void publishKeys() {
+    space.counts().addPublished(takeUnpublishedKeys());
+  }
+
+  /// The change in the number of keys since the last call, which the caller publishes.
+  long takeUnpublishedKeys() {
+    if (!hasUnpublishedKeys) {
+      return 0;
+    }
+    if (liveKeys == 0) {
+      space.counts().unmark(slot);
+    }
+    long keys = liveKeys - publishedKeys;
+    publishedKeys = liveKeys;
+    hasUnpublishedKeys = false;
+    return keys;
   }
 
   /// Hashes in memory whose fields may expire.
@@ -471,6 +501,7 @@ final class SlotTable {
     addNativeBytes(-bytes);
     addDirty(-dirty);
     addLiveKeys(-liveKeys);
+    space.counts().addPublished(-publishedKeys); // the mark stays: no lock is held
     addColdExpiring(-coldExpiring);
     space.addColdKeys(residentStored - storedKeys);
     addExpiringKeys(-expiringKeys);

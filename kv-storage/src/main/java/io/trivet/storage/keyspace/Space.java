@@ -23,7 +23,7 @@ final class Space {
   static final int OF_LIBRARIES = -2;
 
   private final int id;
-  private final LongAdder liveKeys = new LongAdder();
+  private final KeyCounts counts = new KeyCounts();
   private final LongAdder expiringKeys = new LongAdder();
   private final LongAdder coldKeys = new LongAdder();
   private final LongAdder coldExpiringKeys = new LongAdder();
@@ -33,6 +33,7 @@ final class Space {
   private long assignedSequence;
   private volatile int database = NONE;
   private volatile @Nullable Space hidden;
+  private volatile TtlSample.@Nullable Estimate ttlEstimate;
 
   /// @param nativeBytes of all spaces of the keyspace: its records and tables
   /// @param dirtyEntries likewise of all
@@ -89,7 +90,20 @@ final class Space {
 
   /// Keys that exist, in memory or only in the checkpoint store.
   long liveKeys() {
-    return liveKeys.sum();
+    return counts.running();
+  }
+
+  KeyCounts counts() {
+    return counts;
+  }
+
+  /// The last estimate of the mean time to live that was costly enough to keep, or null.
+  TtlSample.@Nullable Estimate ttlEstimate() {
+    return ttlEstimate;
+  }
+
+  void ttlEstimate(TtlSample.Estimate estimate) {
+    ttlEstimate = estimate;
   }
 
   /// Keys in memory that have an expiry.
@@ -122,10 +136,6 @@ final class Space {
 
   void addColdExpiringKeys(long keys) {
     coldExpiringKeys.add(keys);
-  }
-
-  void addLiveKeys(long keys) {
-    liveKeys.add(keys);
   }
 
   void addNativeBytes(long bytes) {

@@ -11,10 +11,19 @@ public final class TtlSample {
   private static final int MOST_CELLS = 16_384;
   private static final int CELLS_A_TABLE = 512;
 
+  /// A sample that looks at more cells and slots than this is reused for a second.
+  private static final int CHEAP_STEPS = 256;
+
+  private static final long REUSE_MS = 1_000;
+
+  /// The result of a sample, and when it was taken.
+  record Estimate(long averageMs, long atMs) {}
+
   private final long nowMs;
   private double sumMs;
   private int keys;
   private int cells;
+  private int slots;
 
   private TtlSample(long nowMs) {
     this.nowMs = nowMs;
@@ -23,15 +32,27 @@ public final class TtlSample {
   /// The mean time to live; 0 if the sample has met no key that has any.
   public static long averageMs(Keyspace keyspace, int database, long nowMs) {
     Space space = keyspace.databases().space(database);
-    TtlSample sample = new TtlSample(nowMs);
-    if (space.expiringKeys() > 0) {
-      sample.gather(keyspace, space);
+    if (space.expiringKeys() <= 0) {
+      return 0;
     }
-    return sample.keys == 0 ? 0 : (long) (sample.sumMs / sample.keys);
+    Estimate last = space.ttlEstimate();
+    if (last != null && last.atMs <= nowMs && nowMs < last.atMs + REUSE_MS) {
+      return last.averageMs;
+    }
+    TtlSample sample = new TtlSample(nowMs);
+    sample.gather(keyspace, space);
+    long averageMs = sample.keys == 0 ? 0 : (long) (sample.sumMs / sample.keys);
+    if (sample.slots + sample.cells > CHEAP_STEPS) {
+      space.ttlEstimate(new Estimate(averageMs, nowMs));
+    }
+    return averageMs;
   }
 
   private void gather(Keyspace keyspace, Space space) {
-    for (int slot = 0; slot < Slot.COUNT && keys < MOST_KEYS && cells < MOST_CELLS; slot++) {
+    for (int slot = space.counts().nextMarked(0, Slot.COUNT);
+        slot < Slot.COUNT && keys < MOST_KEYS && cells < MOST_CELLS;
+        slot = space.counts().nextMarked(slot + 1, Slot.COUNT)) {
+      slots++;
       if (expiring(keyspace, slot, space) != null && keyspace.locks().tryLock(slot)) {
         try {
           SlotTable table = expiring(keyspace, slot, space);

@@ -41,6 +41,7 @@ public final class KeyspaceCheck {
       assertThat(txn.keyspace().size(database))
           .as("size of db %d", database)
           .isEqualTo(expected.size());
+      assertThat(txn.scan().size()).as("DBSIZE of db %d", database).isEqualTo(expected.size());
       assertThat(txn.keyspace().expiringKeys(database))
           .as("expiring keys of db %d", database)
           .isEqualTo(expected.values().stream().filter(held -> held.expiresAtMs() != 0).count());

@@ -8,7 +8,7 @@ import io.trivet.server.command.AclCategory;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.KeyspaceScan;
 
 /// DBSIZE: the number of keys in the database.
 public final class DbSize {
@@ -23,12 +23,12 @@ public final class DbSize {
           .hints("request_policy:all_shards", "response_policy:agg_sum")
           .flags(READONLY, FAST)
           .categories(AclCategory.KEYSPACE)
-          .wholeKeyspaceHandler(DbSize::execute);
+          .scanHandler(DbSize::execute);
 
   private DbSize() {}
 
   /// Keys count until their deletion, also if their expiry has passed.
-  private static Reply execute(Call call, KeyspaceTxn txn) {
-    return Reply.integer(txn.scan().size());
+  private static Reply execute(Call call, KeyspaceScan scan) {
+    return Reply.integer(scan.size());
   }
 }

@@ -12,7 +12,8 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Patterns;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.KeyVisitor;
+import io.trivet.storage.keyspace.KeyspaceScan;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,24 +33,26 @@ public final class Keys {
           .flags(READONLY)
           .categories(AclCategory.DANGEROUS)
           .arguments(PATTERN)
-          .wholeKeyspaceHandler(Keys::execute);
+          .scanHandler(Keys::execute);
 
   private Keys() {}
 
-  private static Reply execute(Call call, KeyspaceTxn txn) {
+  private static Reply execute(Call call, KeyspaceScan scan) {
     GlobPattern wanted = Patterns.of(call.get(PATTERN));
     List<Bytes> found = new ArrayList<>();
     ReplySize size = new ReplySize();
-    txn.scan()
-        .scan(
-            0,
-            Long.MAX_VALUE,
-            (key, _, _) -> {
-              if (wanted.isAll() || wanted.matches(key)) {
-                size.add(key);
-                found.add(key);
-              }
-            });
+    KeyVisitor visitor =
+        (key, _, _) -> {
+          if (wanted.isAll() || wanted.matches(key)) {
+            size.add(key);
+            found.add(key);
+          }
+        };
+    if (wanted.isLiteral()) {
+      scan.find(wanted.literalPrefix(), visitor);
+    } else {
+      Patterns.scan(scan, wanted, 0, Long.MAX_VALUE, visitor);
+    }
     return Reply.bulks(found);
   }
 }

@@ -6,7 +6,7 @@ import static io.trivet.server.command.CommandGroup.GENERIC;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.KeyspaceScan;
 
 /// RANDOMKEY: some key of the database.
 public final class RandomKey {
@@ -20,11 +20,11 @@ public final class RandomKey {
           .complexity("O(1)")
           .hints("request_policy:all_shards", "response_policy:special", "nondeterministic_output")
           .flags(READONLY)
-          .wholeKeyspaceHandler(RandomKey::execute);
+          .scanHandler(RandomKey::execute);
 
   private RandomKey() {}
 
-  private static Reply execute(Call call, KeyspaceTxn txn) {
-    return Reply.bulkOrAbsent(txn.scan().randomKey(txn.random()));
+  private static Reply execute(Call call, KeyspaceScan scan) {
+    return Reply.bulkOrAbsent(scan.randomKey());
   }
 }

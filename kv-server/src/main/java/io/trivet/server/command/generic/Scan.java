@@ -10,10 +10,11 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.ParsedArg;
+import io.trivet.server.command.Patterns;
 import io.trivet.server.command.ScanOptions;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.KeyspaceScan;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueType;
 import java.util.ArrayList;
@@ -41,21 +42,22 @@ public final class Scan {
           .hints("nondeterministic_output", "request_policy:special", "response_policy:special")
           .flags(READONLY)
           .arguments(CURSOR, MATCH, COUNT, TYPE)
-          .wholeKeyspaceHandler(Scan::execute);
+          .scanHandler(Scan::execute);
 
   private Scan() {}
 
   /// Replies with the next cursor, 0 at the end, and the keys.
-  private static Reply execute(Call call, KeyspaceTxn txn) {
+  private static Reply execute(Call call, KeyspaceScan scan) {
     ScanOptions options = ScanOptions.of(call, CURSOR, MATCH, COUNT);
     Bytes type = call.find(TYPE);
     String typeName = type == null ? null : type.toString();
     List<Bytes> found = new ArrayList<>();
     ReplySize size = new ReplySize();
     long next =
-        txn.scan()
-            .scan(
-                options.cursor(),
+        Patterns.scan(
+scan,
+call.find(MATCH),
+options.cursor(),
                 options.count(),
                 (key, kind, _) -> {
                   if (isOf(typeName, kind.type())
