@@ -9,6 +9,7 @@ import io.trivet.server.dispatch.UsageRecorder;
 import io.trivet.server.metrics.ErrorMetrics;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.metrics.StatisticsReset;
+import io.trivet.server.process.MemoryRelease;
 import io.trivet.server.pubsub.Channels;
 import io.trivet.server.pubsub.PrimaryAnnouncement;
 import io.trivet.server.resp.RespEncoder;
@@ -63,6 +64,9 @@ final class Services implements AutoCloseable {
   private final ClientRegistry clients;
   private final AccessControl users;
   private final Runnable review;
+  private final MemoryRelease memoryRelease =
+      new MemoryRelease(
+          () -> Server.THREADS.daemons("memory").newThread(MemoryRelease::releaseNow).start());
   private volatile @Nullable ServerAccess access;
   private final ScheduledExecutorService sweeps =
       Executors.newSingleThreadScheduledExecutor(Server.THREADS.daemons("clients"));
@@ -206,7 +210,7 @@ final class Services implements AutoCloseable {
   private void sweep(ServerAccess access) {
     clients.sweep(access);
     access.backups().sweep(clients::isConnected);
-    access.storage().keyspaceBytes(); // so that the peak is seen
+    memoryRelease.look(access.storage().keyspaceBytes()); // which also notes used_memory_peak
   }
 
   private void observeOptions() {

@@ -1,0 +1,74 @@
+package io.trivet.server.process;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import io.trivet.storage.memory.ProcessMemory;
+import java.lang.management.ManagementFactory;
+
+/// Returns memory to the operating system after the data has shrunk, as by FLUSHALL or a mass
+/// expiry. Otherwise the heap shrinks only at a collection that an idle server never needs, and the
+/// C allocator keeps the blocks of large values.
+///
+/// Threads: one calls [#look].
+public final class MemoryRelease {
+
+  /// A smaller decrease is not worth a collection.
+  private static final long LEAST_BYTES = 32 << 20;
+
+  /// The data must stay small for so many looks: a database that is refilled needs its memory.
+  private static final int LOW_LOOKS = 3;
+
+  private static final String MIN_FREE_PERCENT = "MinHeapFreeRatio";
+  private static final String MAX_FREE_PERCENT = "MaxHeapFreeRatio";
+
+  private final Runnable release;
+  private long peakBytes;
+  private int lowLooks;
+
+  /// @param release has [#releaseNow] run, without waiting for it
+  public MemoryRelease(Runnable release) {
+    this.release = release;
+  }
+
+  /// Notes what keys and values take, about once a second. Releases memory once they have shrunk to
+  /// half of their peak.
+  public void look(long usedBytes) {
+    peakBytes = Math.max(peakBytes, usedBytes);
+    boolean isLow = usedBytes <= peakBytes / 2 && peakBytes - usedBytes >= LEAST_BYTES;
+    lowLooks = isLow ? lowLooks + 1 : 0;
+    if (lowLooks == LOW_LOOKS) {
+      peakBytes = usedBytes;
+      lowLooks = 0;
+      release.run();
+    }
+  }
+
+  /// Shrinks the heap and trims the allocators, which may take seconds. The heap is left alone
+  /// where its collection would stop all threads, because that could cost a primary its lease.
+  public static synchronized void releaseNow() {
+    HotSpotDiagnosticMXBean jvm =
+        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    if (isEnabled(jvm, "UseG1GC") && isEnabled(jvm, "ExplicitGCInvokesConcurrent")) {
+      shrinkHeap(jvm);
+    }
+    ProcessMemory.OWN.trim();
+  }
+
+  private static boolean isEnabled(HotSpotDiagnosticMXBean jvm, String option) {
+    try {
+      return Boolean.parseBoolean(jvm.getVMOption(option).getValue());
+    } catch (IllegalArgumentException _) {
+      return false;
+    }
+  }
+
+  /// G1 would keep over three times what is in use.
+  private static void shrinkHeap(HotSpotDiagnosticMXBean jvm) {
+    String usual = jvm.getVMOption(MAX_FREE_PERCENT).getValue();
+    jvm.setVMOption(MAX_FREE_PERCENT, jvm.getVMOption(MIN_FREE_PERCENT).getValue());
+    try {
+      System.gc();
+    } finally {
+      jvm.setVMOption(MAX_FREE_PERCENT, usual);
+    }
+  }
+}
