@@ -1,12 +1,9 @@
 package io.trivet.server.node;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.trivet.server.failover.CopyHealth;
 import io.trivet.server.process.Machine;
+import io.trivet.server.process.ProcessUsage;
 import io.trivet.server.view.ServerFacts;
-import io.trivet.storage.memory.ProcessMemory;
-import io.trivet.storage.platform.KernelFiles;
-import java.lang.management.ManagementFactory;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
@@ -20,11 +17,7 @@ record NodeFacts(
     CopyHealth copy)
     implements ServerFacts {
   private static final int RUN_ID_BYTES = 20;
-  private static final double NS_PER_SECOND = 1e9;
-  private static final double MS_PER_SECOND = 1e3;
   private static final long MACHINE_BYTES = Machine.memoryBytes();
-  private static final OperatingSystemMXBean PROCESS =
-      ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
 
   /// An identity that no other start has.
   static String newRunId() {
@@ -46,17 +39,17 @@ record NodeFacts(
 
   @Override
   public long residentBytes() {
-    return ProcessMemory.residentBytes();
+    return ProcessUsage.OWN.recent().residentBytes();
   }
 
   @Override
   public double cpuSystemSeconds() {
-    return KernelFiles.SYSTEM.systemCpuMs() / MS_PER_SECOND;
+    return ProcessUsage.OWN.recent().systemSeconds();
   }
 
   @Override
   public double cpuUserSeconds() {
-    return Math.max(0, PROCESS.getProcessCpuTime() / NS_PER_SECOND - cpuSystemSeconds());
+    return ProcessUsage.OWN.recent().userSeconds();
   }
 
   @Override

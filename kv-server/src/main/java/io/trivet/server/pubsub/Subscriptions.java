@@ -17,6 +17,7 @@ public final class Subscriptions {
 
   private final Channels channels;
   private final Subscriber subscriber;
+  private final Runnable whenAnyChanges;
   private Set<Bytes> byName = new LinkedHashSet<>(0);
   private Set<Bytes> byPattern = new LinkedHashSet<>(0);
   private Set<Bytes> byShard = new LinkedHashSet<>(0);
@@ -30,7 +31,10 @@ public final class Subscriptions {
   private volatile int shardNames;
 
   /// No subscriptions of `subscriber` yet.
-  public Subscriptions(Channels channels, Subscriber subscriber) {
+  ///
+  /// @param whenAnyChanges runs after each change of [#isAny]
+  public Subscriptions(Channels channels, Subscriber subscriber, Runnable whenAnyChanges) {
+    this.whenAnyChanges = whenAnyChanges;
     this.channels = channels;
     this.subscriber = subscriber;
   }
@@ -108,11 +112,15 @@ public final class Subscriptions {
   }
 
   private void count(long moreBytes) {
+    boolean wasAny = isAny();
     long bytes = heapBytes + moreBytes;
     heapBytes = bytes;
     names = byName.size();
     patterns = byPattern.size();
     shardNames = byShard.size();
+    if (isAny() != wasAny) {
+      whenAnyChanges.run();
+    }
     int total = names + patterns + shardNames;
     peakCount = Math.max(peakCount, total);
     if (peakCount > SMALL_COUNT + 8 * total) {

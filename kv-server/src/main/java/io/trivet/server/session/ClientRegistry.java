@@ -1,9 +1,6 @@
 package io.trivet.server.session;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.trivet.server.command.CommandFlag;
-import io.trivet.server.command.CommandGroup;
-import io.trivet.server.command.CommandSpec;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.MemoryOptions;
 import io.trivet.server.config.NetworkOptions;
@@ -18,13 +15,11 @@ import io.trivet.storage.value.Bytes;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,12 +30,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: any.
 public final class ClientRegistry implements ClientDirectory {
+  private static final ClientTotals NO_CLIENTS = new ClientTotals();
+
   private final Traffic traffic;
   private final Monitors monitors;
   private final RespEncoder encoder;
   private final ConcurrentSkipListMap<Long, Session> sessions = new ConcurrentSkipListMap<>();
-  private final RecentPeak inputPeak = new RecentPeak();
-  private final RecentPeak outputPeak = new RecentPeak();
+  private final ClientTotals totals = new ClientTotals();
   private final AtomicLong lastId;
   private final ClientMemory memory;
   private final TrackingTable tracking = new TrackingTable(this::recipient);
@@ -81,7 +77,15 @@ public final class ClientRegistry implements ClientDirectory {
   public Session open(ServerAccess server, Outbox outbox, ClientLink link) {
     Session session =
         new Session(
-            lastId.incrementAndGet(), server, outbox, link, encoder, monitors, traffic, memory);
+            lastId.incrementAndGet(),
+            server,
+            outbox,
+            link,
+            encoder,
+            monitors,
+            traffic,
+            memory,
+            totals.newPart());
     LocalMember first = link.firstMember();
     if (first != null) {
       session.moveTo(first);
@@ -204,40 +208,24 @@ public final class ClientRegistry implements ClientDirectory {
     return session.kind() == ClientKind.NODE ? nodeCount : count;
   }
 
-  /// Memory of the buffers of all clients.
+  @Override
   public long bufferBytes() {
-    return shown().mapToLong(each -> each.buffers().memory().totalBytes()).sum();
+    return totals.bufferBytes() + partnerTotals().bufferBytes();
   }
 
   @Override
   public int blockedCount() {
-    return (int) shown().filter(Session::isWaiting).count();
+    return totals.waiting() + partnerTotals().waiting();
   }
 
   @Override
   public ClientLoad load() {
-    List<BlockedCall> waits = shown().map(Session::blockedCall).filter(Objects::nonNull).toList();
-    return new ClientLoad(
-        inputPeak.with(largest(ClientFacts.Memory::inputBufferBytes)),
-        outputPeak.with(largest(ClientFacts.Memory::outputBytes)),
-        waits.stream().filter(wait -> wait.deadlineNs() != BlockedCall.NEVER).count(),
-        keyCount(waits.stream()),
-        keyCount(waits.stream().filter(wait -> isOfConsumer(wait.call().spec()))));
+    return totals.loadWith(partnerTotals());
   }
 
-  private static long keyCount(Stream<BlockedCall> waits) {
-    return waits
-        .flatMap(wait -> wait.keys().stream().map(key -> Map.entry(wait.databaseIndex(), key)))
-        .distinct()
-        .count();
-  }
-
-  private static boolean isOfConsumer(CommandSpec spec) {
-    return spec.group() == CommandGroup.STREAM && spec.has(CommandFlag.WRITE);
-  }
-
-  private long largest(ToLongFunction<ClientFacts.Memory> bytes) {
-    return shown().map(each -> each.buffers().memory()).mapToLong(bytes).max().orElse(0);
+  private ClientTotals partnerTotals() {
+    ClientRegistry partner = partner();
+    return partner == null ? NO_CLIENTS : partner.totals;
   }
 
   @Override
@@ -263,12 +251,11 @@ public final class ClientRegistry implements ClientDirectory {
   /// read what they are sent, and measures the traffic.
   public void sweep(ServerAccess server) {
     traffic.sample(server.clock().monotonicNs());
-    inputPeak.sample(largest(ClientFacts.Memory::inputBufferBytes));
-    outputPeak.sample(largest(ClientFacts.Memory::outputBytes));
     Config config = server.config();
     long mostNs = TimeUnit.SECONDS.toNanos(config.get(NetworkOptions.TIMEOUT));
     boolean mayStray = StrayClient.mayBeOn(server);
     for (Session session : sessions.values()) {
+      totals.notePeaks(session.buffers().memory()); // a silent client has no turn that notes them
       if (mayStray && session.subscriptions().isAny()) {
         session.loop().execute(session.stray()::checkSubscriber);
       }
@@ -281,6 +268,7 @@ public final class ClientRegistry implements ClientDirectory {
         session.loop().execute(session.buffers()::checkMemory);
       }
     }
+    totals.samplePeaks();
     evict(config);
   }
 

@@ -2,12 +2,15 @@ package io.trivet.server.session;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLong;
 
-/// The largest of the last few samples.
+/// The largest value that was noted during the last few samples and since.
 ///
 /// Threads: any.
 final class RecentPeak {
   private static final int SAMPLES = 8;
+
+  private final AtomicLong sinceSample = new AtomicLong();
 
   @GuardedBy("this")
   private final long[] samples = new long[SAMPLES];
@@ -15,13 +18,20 @@ final class RecentPeak {
   @GuardedBy("this")
   private int next;
 
-  synchronized void sample(long value) {
-    samples[next] = value;
+  /// Only reads, unless the value is a new peak.
+  void note(long value) {
+    if (value > sinceSample.get()) {
+      sinceSample.accumulateAndGet(value, Math::max);
+    }
+  }
+
+  /// Replaces the oldest sample with the peak since the last call.
+  synchronized void sample() {
+    samples[next] = sinceSample.getAndSet(0);
     next = (next + 1) % SAMPLES;
   }
 
-  /// The largest of them and of the value of now.
-  synchronized long with(long now) {
-    return Arrays.stream(samples).reduce(now, Math::max);
+  synchronized long largest() {
+    return Arrays.stream(samples).reduce(sinceSample.get(), Math::max);
   }
 }

@@ -58,7 +58,8 @@ public final class Session implements SessionAccess, Subscriber {
 
   private final long connectedAtNs;
   private final ClientTraits traits = new ClientTraits();
-  private final Transaction transaction = new Transaction();
+  private final Transaction transaction = new Transaction(this::recount);
+  private final ClientTotals.Part totals;
   private final Subscriptions subscriptions;
   private final Publisher publisher;
   private final SessionBuffers buffers;
@@ -95,8 +96,10 @@ public final class Session implements SessionAccess, Subscriber {
       RespEncoder encoder,
       Monitors monitors,
       Traffic traffic,
-      ClientMemory clientMemory) {
+      ClientMemory clientMemory,
+      ClientTotals.Part totals) {
     this.id = id;
+    this.totals = totals;
     this.member = new LocalMember(server, traffic);
     this.outbox = outbox;
     this.link = link;
@@ -106,11 +109,11 @@ public final class Session implements SessionAccess, Subscriber {
     this.user = new SessionUser(this, link, server.access());
     this.isAuthenticated = isTrusted();
     this.connectedAtNs = server.clock().monotonicNs();
-    this.subscriptions = new Subscriptions(server.channels(), this);
+    this.subscriptions = new Subscriptions(server.channels(), this, this::recount);
     this.publisher = new Publisher(this, link, outbox, transaction);
     this.activity = new SessionActivity(connectedAtNs);
     this.buffers =
-        new SessionBuffers(this, link, outbox, publisher, activity, clientMemory.newPart());
+        new SessionBuffers(this, link, outbox, publisher, activity, clientMemory.newPart(), totals);
     this.retained = new RetainedState(this, clientMemory);
     this.inbox = new Inbox(link, buffers, this::isReplyDue);
     this.stray = new StrayClient(this, server.clock().wallMs());
@@ -385,6 +388,7 @@ public final class Session implements SessionAccess, Subscriber {
     isErrorAnswered = false;
     if (isHeld) {
       isHeld = false;
+      recount();
     }
   }
 
@@ -400,6 +404,7 @@ public final class Session implements SessionAccess, Subscriber {
   /// The request is held back for a pause or a primary; then it comes again.
   public void held() {
     isHeld = true;
+    recount();
   }
 
   /// Why this session may not run a command now, or null.
@@ -676,6 +681,7 @@ public final class Session implements SessionAccess, Subscriber {
       before.dropTimeout();
     }
     blockedCall = call;
+    recount();
     if (call != null && tracker != null) {
       link.onLoop(inbox::deliver); // what has waited for a reply that is not coming yet
     }
@@ -684,6 +690,11 @@ public final class Session implements SessionAccess, Subscriber {
   /// Notes another wait that can be ended from outside, or with null that there is none any more.
   public void waiting(@Nullable ClientWait endable) {
     wait = endable;
+    recount();
+  }
+
+  private void recount() {
+    totals.update(this);
   }
 
   boolean isWaiting() {
@@ -719,6 +730,7 @@ public final class Session implements SessionAccess, Subscriber {
   /// The connection is gone.
   public void disconnected() {
     isGone = true;
+    recount();
     buffers.release();
     transaction.abandon(() -> {
       subscriptions.endAll();

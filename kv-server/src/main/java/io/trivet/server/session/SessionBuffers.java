@@ -26,6 +26,7 @@ public final class SessionBuffers {
   private final Publisher publisher;
   private final SessionActivity activity;
   private final ClientMemory.Part memoryPart;
+  private final ClientTotals.Part totals;
   private final Transit monitorLines = new Transit();
   private final OutputGuard outputGuard = new OutputGuard();
   private volatile boolean isEvicted;
@@ -37,13 +38,15 @@ public final class SessionBuffers {
       Outbox outbox,
       Publisher publisher,
       SessionActivity activity,
-      ClientMemory.Part memoryPart) {
+      ClientMemory.Part memoryPart,
+      ClientTotals.Part totals) {
     this.session = session;
     this.link = link;
     this.outbox = outbox;
     this.publisher = publisher;
     this.activity = activity;
     this.memoryPart = memoryPart;
+    this.totals = totals;
   }
 
   /// Closes the client if it is memory for its bytes that lacks. What its last request did is done;
@@ -160,9 +163,11 @@ public final class SessionBuffers {
     activity.holds(inputBytes, link.inputRoomBytes(), outputBytes(), stateBytes);
     checkOutput(nowNs);
     if (session.isGone()) {
-      memoryPart.takes(0);
+      release();
     } else {
-      memoryPart.takes(memory());
+      ClientFacts.Memory memory = memory();
+      totals.holds(memory);
+      memoryPart.takes(memory);
     }
   }
 
@@ -180,6 +185,7 @@ public final class SessionBuffers {
 
   /// The connection is gone, and takes nothing any more.
   void release() {
+    totals.holds(0);
     memoryPart.takes(0);
   }
 

@@ -37,6 +37,7 @@ public final class Transaction {
     public static final long ABSENT = -1;
   }
 
+  private final Runnable whenWatchesChange;
   private List<Queued> queued = new ArrayList<>(0);
   private List<Watched> watched = new ArrayList<>(0);
   private @Nullable Runnable endElsewhere;
@@ -52,6 +53,16 @@ public final class Transaction {
   private volatile long watchedBytes;
   private volatile int watchedCount;
   private int lastSlot = KeySlot.NONE;
+
+  /// A transaction whose watches are not counted.
+  public Transaction() {
+    this(() -> {});
+  }
+
+  /// @param whenWatchesChange runs after each change of [#watchedCount]
+  Transaction(Runnable whenWatchesChange) {
+    this.whenWatchesChange = whenWatchesChange;
+  }
 
   /// MULTI has been given.
   public boolean isOpen() {
@@ -122,6 +133,7 @@ public final class Transaction {
     long bytes = watchedBytes + WATCHED_BYTES + key.key().length();
     watchedBytes = bytes;
     watchedCount = watched.size();
+    whenWatchesChange.run();
   }
 
   /// The shard whose member on this node watches keys; 0 if none does, and without a cluster.
@@ -182,7 +194,10 @@ public final class Transaction {
   public void unwatch() {
     watched = emptied(watched);
     watchedBytes = 0;
-    watchedCount = 0;
+    if (watchedCount > 0) {
+      watchedCount = 0;
+      whenWatchesChange.run();
+    }
     watchedShard = 0;
     isWatchLost = false;
     isWatchRefused = false;

@@ -31,7 +31,6 @@ public final class ClientTls implements AutoCloseable {
   /// For which a connection that is closed may wait to say so.
   private static final int GOODBYE_MS = 100;
 
-
   /// A storm of reconnects may use half of the processors; the threads end when they are idle.
   private static final int THREADS = Math.max(2, Runtime.getRuntime().availableProcessors() / 2);
 

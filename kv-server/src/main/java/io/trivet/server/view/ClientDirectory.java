@@ -32,6 +32,9 @@ public interface ClientDirectory {
   /// @return false if the client does not wait, or is gone
   boolean unblock(long id, boolean isError);
 
+  /// Memory of the buffers of all of them.
+  long bufferBytes();
+
   /// What they hold and wait for.
   ClientLoad load();
 

@@ -85,7 +85,8 @@ public final class Signpost {
             new RespEncoder(),
             new Monitors(),
             traffic,
-            new ClientMemory(Long.MAX_VALUE));
+            new ClientMemory(Long.MAX_VALUE),
+            new ClientTotals().newPart());
   }
 
   /// What the rules of a cluster ask nothing of.

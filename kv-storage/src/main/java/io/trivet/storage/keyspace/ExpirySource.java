@@ -88,7 +88,8 @@ public final class ExpirySource {
       if (record != 0 && RecordDescriptor.isDue(record, nowMs)) {
         byte[] key = new byte[RecordDescriptor.keyLength(record)];
         Native.copyOut(RecordDescriptor.keyAddress(record), key, 0, key.length);
-        visitor.due(table.space().id(), Bytes.of(key), RecordDescriptor.kind(record).hasFieldTimes());
+        visitor.due(
+            table.space().id(), Bytes.of(key), RecordDescriptor.kind(record).hasFieldTimes());
       }
     }
   }

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// What a slot has, even that it has nothing, is read under its lock: in the middle of a
 /// transaction a key may be missing that is there before and after (I15). The answer depends on all
-/// that was appended by then, since that may be why a key is not seen (I21). Slots that
-/// [KeyCounts] knows to be empty are skipped.
+/// that was appended by then, since that may be why a key is not seen (I21). Slots that [KeyCounts]
+/// knows to be empty are skipped.
 ///
 /// Threads: any that may read the disk, or any if it is [#brief]; with its own transaction, which
 /// holds all slots or none.
@@ -341,7 +341,9 @@ public final class KeyspaceScan {
       } finally {
         leave(slot);
       }
-      long end = rounded(Math.min(toOrder, complete ? next : shorten(visitStore(Math.min(toOrder, next)))));
+      long end =
+          rounded(
+              Math.min(toOrder, complete ? next : shorten(visitStore(Math.min(toOrder, next)))));
       for (Found each : found) {
         if (each.order < end) {
           visitor.key(each.key, each.kind, each.expiresAtMs);
@@ -371,7 +373,8 @@ public final class KeyspaceScan {
     }
 
     private boolean isEnough(SlotTable table, int cell) {
-      return found.size() >= wanted || (toOrder < ORDER_END && table.orderOfBucket(cell) >= toOrder);
+      return found.size() >= wanted
+          || (toOrder < ORDER_END && table.orderOfBucket(cell) >= toOrder);
     }
 
     /// Takes what lies from `cell` on but belongs to buckets before it; returns the order of
@@ -386,7 +389,10 @@ public final class KeyspaceScan {
 
     private void take(SlotTable table, int cell, long limit) {
       long record = table.record(cell);
-      spend(record == 0 ? 1 : CELLS_PER_KEY + RecordDescriptor.keyLength(record) / KEY_BYTES_PER_CELL);
+      spend(
+          record == 0
+              ? 1
+              : CELLS_PER_KEY + RecordDescriptor.keyLength(record) / KEY_BYTES_PER_CELL);
       if (record == 0) {
         return;
       }

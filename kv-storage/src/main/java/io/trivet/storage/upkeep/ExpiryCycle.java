@@ -115,7 +115,7 @@ public final class ExpiryCycle {
               CELLS_AT_ONCE,
               nowMs,
               (space, key, hasFieldTimes) ->
- (hasFieldTimes ? hashes : due).add(new ColdKey(space, here, key, 0, false)));
+                  (hasFieldTimes ? hashes : due).add(new ColdKey(space, here, key, 0, false)));
       cells += Math.clamp(slotCells, LEAST_CELLS_A_WALK, CELLS_AT_ONCE);
       if (position == ExpirySource.DONE) {
         nextSlot();

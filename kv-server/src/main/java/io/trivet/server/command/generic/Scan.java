@@ -55,17 +55,16 @@ public final class Scan {
     ReplySize size = new ReplySize();
     long next =
         Patterns.scan(
-scan,
-call.find(MATCH),
-options.cursor(),
-                options.count(),
-                (key, kind, _) -> {
-                  if (isOf(typeName, kind.type())
-                      && options.accepts(key.array(), 0, key.length())) {
-                    size.add(key);
-                    found.add(key);
-                  }
-                });
+            scan,
+            call.find(MATCH),
+            options.cursor(),
+            options.count(),
+            (key, kind, _) -> {
+              if (isOf(typeName, kind.type()) && options.accepts(key.array(), 0, key.length())) {
+                size.add(key);
+                found.add(key);
+              }
+            });
     return ScanOptions.reply(next, found);
   }
 

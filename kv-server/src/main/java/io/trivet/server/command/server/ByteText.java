@@ -1,7 +1,5 @@
 package io.trivet.server.command.server;
 
-import java.util.Locale;
-
 /// Numbers of bytes for people: `2.11M`.
 final class ByteText {
   private static final String UNITS = "BKMGTPE";
@@ -16,8 +14,6 @@ final class ByteText {
       number /= STEP;
       unit++;
     }
-    return unit == 0
-        ? bytes + "B"
-        : String.format(Locale.ROOT, "%.2f%c", number, UNITS.charAt(unit));
+    return unit == 0 ? bytes + "B" : InfoText.decimal(number, 2) + UNITS.charAt(unit);
   }
 }

@@ -28,7 +28,7 @@ final class InfoMemory {
     text.bytes("used_memory_rss", resident);
     text.bytes("used_memory_peak", peak);
     text.field("used_memory_peak_perc", percent(used, peak));
-    long clients = Memory.clientBytes(server);
+    long clients = server.clients().bufferBytes();
     text.field("used_memory_overhead", clients + unwritten(storage));
     text.zeros("used_memory_startup");
     text.field("used_memory_dataset", used);
@@ -171,6 +171,6 @@ final class InfoMemory {
 
   private static String percent(long part, long whole) {
     double percent = whole == 0 ? 0 : part * 100.0 / whole;
-    return String.format(Locale.ROOT, "%.2f%%", percent);
+    return InfoText.decimal(percent, 2) + "%";
   }
 }

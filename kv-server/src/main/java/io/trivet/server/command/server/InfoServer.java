@@ -11,8 +11,6 @@ import io.trivet.server.config.MemoryOptions;
 import io.trivet.server.config.NetworkOptions;
 import io.trivet.server.config.PeerProtection;
 import io.trivet.server.config.TlsOptions;
-import io.trivet.server.view.ClientFacts;
-import io.trivet.server.view.ClientKind;
 import io.trivet.server.view.ClientLoad;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
@@ -20,13 +18,18 @@ import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.ServerFacts;
 import io.trivet.server.view.SessionAccess;
 import io.trivet.server.view.StorageFacts;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /// The sections of INFO about the server itself, its clients, and what it holds.
 final class InfoServer {
   private static final long LRU_CLOCK_SECONDS = 1L << 24;
+  private static final String OS =
+      String.join(
+          " ",
+          System.getProperty("os.name"),
+          System.getProperty("os.version"),
+          System.getProperty("os.arch"));
 
   private InfoServer() {}
 
@@ -48,13 +51,7 @@ final class InfoServer {
     text.zeros("redis_git_dirty");
     text.field("redis_build_id", "0000000000000000");
     text.field("redis_mode", server.redisMode());
-    text.field(
-        "os",
-        "%s %s %s"
-            .formatted(
-                System.getProperty("os.name"),
-                System.getProperty("os.version"),
-                System.getProperty("os.arch")));
+    text.field("os", OS);
     text.field("arch_bits", 64);
     text.field("monotonic_clock", "System.nanoTime");
     text.field("multiplexing_api", facts.transport());
@@ -80,7 +77,7 @@ final class InfoServer {
   private static void listeners(InfoText text, ServerAccess server, Config ports) {
     int port = ports.get(NetworkOptions.PORT);
     if (port != 0) {
-      text.field("listener0", "name=tcp,%sport=%d".formatted(bind(server), port));
+      text.field("listener0", "name=tcp," + bind(server) + "port=" + port);
     }
     String socket = ports.get(NetworkOptions.UNIX_SOCKET);
     if (!socket.isEmpty()) {
@@ -88,7 +85,7 @@ final class InfoServer {
     }
     int tlsPort = ports.get(TlsOptions.TLS_PORT);
     if (tlsPort != 0) {
-      text.field("listener2", "name=tls,%sport=%d".formatted(bind(server), tlsPort));
+      text.field("listener2", "name=tls," + bind(server) + "port=" + tlsPort);
     }
   }
 
@@ -110,13 +107,10 @@ final class InfoServer {
     text.field("client_recent_max_output_buffer", load.recentOutputBytes());
     text.field("blocked_clients", server.clients().blockedCount());
     text.field("tracking_clients", server.clients().tracking().clientCount());
-    List<ClientFacts> all = server.clients().all();
-    text.field(
-        "pubsub_clients",
-        all.stream().filter(client -> client.kind() == ClientKind.PUBSUB).count());
-    text.field("watching_clients", all.stream().filter(client -> client.watched() > 0).count());
+    text.field("pubsub_clients", load.subscribers());
+    text.field("watching_clients", load.watchers());
     text.field("clients_in_timeout_table", load.timedWaits());
-    text.field("total_watched_keys", all.stream().mapToLong(ClientFacts::watched).sum());
+    text.field("total_watched_keys", load.watchedKeys());
     text.field("total_blocking_keys", load.awaitedKeys());
     text.field("total_blocking_keys_on_nokey", load.consumedKeys());
   }
@@ -183,7 +177,10 @@ final class InfoServer {
     StorageFacts storage = server.storage();
     long averageMs = storage.averageTtlMs(database, server.clock().wallMs());
     long hashes = storage.timedHashes(database);
-    return ",expires=%d,avg_ttl=%d".formatted(storage.expiringKeys(database), averageMs)
+    return ",expires="
+        + storage.expiringKeys(database)
+        + ",avg_ttl="
+        + averageMs
         + (hashes == 0 ? "" : ",subexpiry=" + hashes);
   }
 }

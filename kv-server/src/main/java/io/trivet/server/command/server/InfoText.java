@@ -1,10 +1,13 @@
 package io.trivet.server.command.server;
 
-import java.util.Locale;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 
 /// A text of INFO: sections with a headline, and lines `name:value`, each ended by CR LF.
 final class InfoText {
-  private final StringBuilder text = new StringBuilder();
+  private static final int USUAL_CHARS = 8 << 10;
+
+  private final StringBuilder text = new StringBuilder(USUAL_CHARS);
 
   /// Begins a section.
   void section(String name) {
@@ -19,12 +22,19 @@ final class InfoText {
   }
 
   void field(String name, long value) {
-    field(name, Long.toString(value));
+    text.append(name).append(':').append(value).append("\r\n");
   }
 
   /// A number with so many digits behind the point.
   void field(String name, double value, int digits) {
-    field(name, String.format(Locale.ROOT, "%." + digits + "f", value));
+    field(name, decimal(value, digits));
+  }
+
+  /// The same as the format `%.Nf`, at a fraction of its cost.
+  static String decimal(double value, int digits) {
+    return Double.isFinite(value)
+        ? BigDecimal.valueOf(value).setScale(digits, RoundingMode.HALF_UP).toPlainString()
+        : Double.toString(value);
   }
 
   void flag(String name, boolean isTrue) {

@@ -159,14 +159,14 @@ final class Memory {
     list.bytes("startup.allocated", 0);
     list.bytes("replication.backlog", 0);
     list.bytes("clients.slaves", 0);
-    list.bytes("clients.normal", clientBytes(server));
+    list.bytes("clients.normal", server.clients().bufferBytes());
     list.bytes("cluster.links", 0);
     list.bytes("aof.buffer", storage.appendedSequence() - storage.writtenSequence());
     list.bytes("lua.caches", server.scripts().cache().bytes());
     list.bytes("functions.caches", 0);
     list.bytes("overhead.db.hashtable.lut", 0);
     list.bytes("overhead.db.hashtable.rehashing", 0);
-    list.bytes("overhead.total", clientBytes(server));
+    list.bytes("overhead.total", server.clients().bufferBytes());
     list.bytes("db.dict.rehashing.count", 0);
     list.bytes("keys.count", keys);
     list.bytes("keys.bytes-per-key", keys == 0 ? 0 : used / keys);
@@ -180,11 +180,6 @@ final class Memory {
     list.ratio("fragmentation", used == 0 ? 0 : (double) resident / used);
     list.bytes("fragmentation.bytes", resident - used);
     return Reply.map(list.flat);
-  }
-
-  /// Bytes that the buffers of all clients take.
-  static long clientBytes(ServerAccess server) {
-    return server.clients().all().stream().mapToLong(client -> client.memory().totalBytes()).sum();
   }
 
   /// Names and numbers alternating.
