@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// shows, long before the bytes that need the space have been promised to anybody.
 ///
 /// Filled with zeros, it takes writes and syncs at the least cost, but the disk gets it twice. So
-/// when a writer has had to wait for one, the next [#HURRIED_FILES] are only reserved.
+/// when a writer has had to wait for one, the next [#HURRIED_FILES] are only reserved. So is the
+/// next file while the WAL consists of large frames, for which the disk is the limit.
 ///
 /// Threads: [#prepare] by one at a time, [#take] by the holder of the log's write right.
 final class SegmentSupply {
@@ -22,6 +23,9 @@ final class SegmentSupply {
   private static final String SPARE_SUFFIX = ".tmp";
 
   static final int HURRIED_FILES = 32;
+
+  /// See [#take].
+  static final int LARGE_FRAME_BYTES = 1 << 10;
 
   /// See [#startSmall].
   static final int SMALL_BYTES = 4 << 20;
@@ -96,6 +100,9 @@ final class SegmentSupply {
 
   /// Hands out a file with space for a header and `frameBytes`; null if it is not ready: then it is
   /// what the next [#prepare] makes.
+  ///
+  /// The frame that overflows a segment is a sample of the WAL, weighted by size: it is large as
+  /// often as large frames fill the segments.
   synchronized @Nullable Spare take(long frameBytes) {
     long needed = frameBytes + SegmentDescriptor.HEADER_BYTES;
     Spare spare = ready;
@@ -108,6 +115,9 @@ final class SegmentSupply {
     }
     ready = null;
     wantedBytes = segmentBytes;
+    if (frameBytes >= LARGE_FRAME_BYTES) {
+      hurriedFiles = Math.max(hurriedFiles, 1);
+    }
     isWanting = true;
     return spare;
   }

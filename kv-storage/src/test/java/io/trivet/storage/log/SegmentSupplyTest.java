@@ -23,6 +23,14 @@ final class SegmentSupplyTest {
   }
 
   @Test
+  void whileFramesAreLargeAllAreOnlyReserved() throws IOException {
+    assertThat(reservedOf(5, SegmentSupply.LARGE_FRAME_BYTES)).as("but the first").isEqualTo(4);
+    assertThat(reservedOf(5, SegmentSupply.LARGE_FRAME_BYTES - 1)).isEqualTo(1);
+    isSyncedOften = true;
+    assertThat(reservedOf(5, SegmentSupply.LARGE_FRAME_BYTES)).isZero();
+  }
+
+  @Test
   void notWhereEachWriteIsSynced() throws IOException {
     isSyncedOften = true;
     assertThat(supply.take(100)).isNull();
@@ -58,11 +66,15 @@ final class SegmentSupplyTest {
   }
 
   private long reservedOf(int files) throws IOException {
+    return reservedOf(files, 100);
+  }
+
+  private long reservedOf(int files, int frameBytes) throws IOException {
     List<String> calls = new ArrayList<>();
     disk.onCall((operation, _) -> calls.add(operation));
     for (int i = 0; i < files; i++) {
       supply.prepare();
-      assertThat(supply.take(100)).isNotNull();
+      assertThat(supply.take(frameBytes)).isNotNull();
     }
     return calls.stream().filter("reserve"::equals).count();
   }
