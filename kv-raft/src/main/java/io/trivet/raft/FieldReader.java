@@ -70,12 +70,19 @@ final class FieldReader {
     }
     List<CopyReport> reports = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      reports.add(new CopyReport(node(), position(), flag()));
+      reports.add(copy(node()));
       if (i > 0 && reports.get(i - 1).node().compareTo(reports.get(i).node()) >= 0) {
         throw malformed("reports that are not in order");
       }
     }
     return reports;
+  }
+
+  /// The report of that node.
+  CopyReport copy(NodeId node) throws MalformedConfigException {
+    LogPosition end = position();
+    int flags = choice(3);
+    return new CopyReport(node, end, (flags & 1) != 0, (flags & 2) != 0);
   }
 
   boolean flag() throws MalformedConfigException {

@@ -57,8 +57,13 @@ final class FieldWriter {
 
   FieldWriter reports(List<CopyReport> reports) {
     int8(reports.size());
-    reports.forEach(report -> node(report.node()).position(report.end()).flag(report.isWhole()));
+    reports.forEach(report -> node(report.node()).copy(report));
     return this;
+  }
+
+  /// A report without its node: the end, then u8 with 1 for whole and 2 for volatile.
+  FieldWriter copy(CopyReport report) {
+    return position(report.end()).int8((report.isWhole() ? 1 : 0) | (report.isVolatile() ? 2 : 0));
   }
 
   FieldWriter flag(boolean value) {

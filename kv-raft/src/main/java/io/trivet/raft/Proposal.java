@@ -80,8 +80,21 @@ public sealed interface Proposal {
   /// @param member as it now is
   /// @param end of its log, all of which is synced
   /// @param isWhole whether its copy can serve (I14)
-  record Report(ConfigVersion expected, Member member, LogPosition end, boolean isWhole)
+  /// @param isVolatile as in [CopyReport]
+  record Report(
+      ConfigVersion expected, Member member, LogPosition end, boolean isWhole, boolean isVolatile)
       implements Proposal {
+
+    /// Of a member that keeps its data on disk.
+    public Report(ConfigVersion expected, Member member, LogPosition end, boolean isWhole) {
+      this(expected, member, end, isWhole, false);
+    }
+
+    /// What the configuration keeps of it.
+    public CopyReport copy() {
+      return new CopyReport(member.node(), end, isWhole, isVolatile);
+    }
+
     @Override
     public NodeId proposer() {
       return member.node();

@@ -55,6 +55,7 @@ final class ConfigCodecTest {
           new RaisePeerVersion(PAIR.at(), Configs.A, 2, PAIR.floor()),
           new ChangeLease(PAIR.at(), Configs.A, 1000, PAIR.floor()),
           new Proposal.Report(PAIR.at(), Configs.member(Configs.B), PAIR.floor(), true),
+          new Proposal.Report(PAIR.at(), Configs.member(Configs.B), PAIR.floor(), false, true),
           new Proposal.Resume(PAIR.at(), Configs.member(Configs.B)),
           new Release(PAIR.at(), Configs.A, PAIR.floor(), Configs.B),
           Shards.split(Shards.PAIR),
@@ -271,7 +272,7 @@ final class ConfigCodecTest {
             new ResumeState(
                 Integer.MAX_VALUE,
                 all.members().stream()
-                    .map(member -> new CopyReport(member.node(), PAIR.floor(), false))
+                    .map(member -> new CopyReport(member.node(), PAIR.floor(), false, true))
                     .toList()))
         .released(all.nodes().getFirst())
         .withShard(largestShard(all));

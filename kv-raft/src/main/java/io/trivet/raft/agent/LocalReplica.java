@@ -4,6 +4,7 @@ import io.trivet.raft.GroupConfig;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.group.EpochFence;
 import io.trivet.raft.group.Lineage;
+import java.util.List;
 import java.util.function.LongConsumer;
 
 /// This node's copy of the group's data, as the agent sees it.
@@ -41,6 +42,17 @@ public interface LocalReplica {
   /// Whether the group may begin with this copy, which all others follow then: no other may have
   /// data that is not here.
   boolean mayFound();
+
+  /// Whether the copy is only in memory, and so empty after each start (ADR 0080).
+  default boolean isVolatile() {
+    return false;
+  }
+
+  /// Of a volatile copy: the copies outside the in-sync set that have not said that they are empty.
+  /// They are asked from now on, until the configuration changes.
+  default List<NodeId> staleCopies(GroupConfig config) {
+    return List.of();
+  }
 
   /// The [io.trivet.raft.RosterEntry#copyVersion] for which this copy was created.
   default long copyVersion() {

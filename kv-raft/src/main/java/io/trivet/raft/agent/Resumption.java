@@ -3,6 +3,7 @@ package io.trivet.raft.agent;
 import io.trivet.raft.ConfigVersion;
 import io.trivet.raft.CopyReport;
 import io.trivet.raft.GroupConfig;
+import io.trivet.raft.NodeId;
 import io.trivet.raft.Outcome;
 import io.trivet.raft.PeerVersions;
 import io.trivet.raft.Proposal;
@@ -10,6 +11,7 @@ import io.trivet.raft.group.Lineage;
 import io.trivet.raft.group.ResumeRule;
 import io.trivet.raft.group.ResumeRule.Action;
 import io.trivet.raft.group.ResumeWait;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -114,6 +116,10 @@ final class Resumption {
     boolean isEnabled = world.settings().resumes().getAsBoolean();
     Lineage log = replica.lineage();
     ResumeRule.Step step = ResumeRule.next(config, world.self(), log, replica.isWhole(), isEnabled);
+    if (step == Action.RESUME && replica.isVolatile() && log.endSequence() == 0) {
+      List<NodeId> stale = replica.staleCopies(config);
+      return stale.isEmpty() ? step : new ResumeWait(ResumeWait.Reason.STALE_COPY, stale);
+    }
     return step == Action.NONE && isComparing()
         ? ResumeRule.compare(config, world.self(), log)
         : step;
@@ -142,7 +148,9 @@ final class Resumption {
         ResumeRule.report(world.self().node(), replica.lineage(), replica.isWhole());
     LOG.info(
         "not eligible for promotion; reporting the end of the log copy={} config={}", report, on);
-    propose(new Proposal.Report(on, world.self(), report.end(), report.isWhole()));
+    propose(
+        new Proposal.Report(
+            on, world.self(), report.end(), report.isWhole(), replica.isVolatile()));
   }
 
   /// A group that lost power before or during an upgrade has no serving primary to raise it.

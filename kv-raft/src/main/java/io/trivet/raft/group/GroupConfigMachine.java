@@ -1,7 +1,6 @@
 package io.trivet.raft.group;
 
 import io.trivet.raft.ConfigVersion;
-import io.trivet.raft.CopyReport;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.InSyncSet;
 import io.trivet.raft.LogPosition;
@@ -142,8 +141,7 @@ public final class GroupConfigMachine {
     if (report.end().epoch() > current.epoch()) {
       return new Rejected(current, Refusal.BAD_FLOOR);
     }
-    CopyReport copy = new CopyReport(report.proposer(), report.end(), report.isWhole());
-    return committed(current, current.next().withResume(current.resume().with(copy)));
+    return committed(current, current.next().withResume(current.resume().with(report.copy())));
   }
 
   /// The epoch counts as forced: another copy's checkpoint may show frames that this log lacks

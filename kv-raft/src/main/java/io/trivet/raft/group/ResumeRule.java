@@ -69,8 +69,9 @@ public final class ResumeRule {
       if (unable != null) {
         return unable;
       }
-      CopyReport report = report(self, log, isWhole);
-      if (isTurnOf(committed, self) && !report.equals(committed.resume().reportOf(self))) {
+      CopyReport told = committed.resume().reportOf(self);
+      boolean isTold = told != null && told.end().equals(end(log)) && told.isWhole() == isWhole;
+      if (isTurnOf(committed, self) && !isTold) {
         return Action.REPORT;
       }
     }
@@ -133,7 +134,8 @@ public final class ResumeRule {
     if (!best.isWhole()) {
       return waitFor(Reason.UNFINISHED_RESYNC, best.node());
     }
-    if (committed.ackLevel() == AckLevel.SYNCED && best.end().compareTo(committed.floor()) < 0) {
+    boolean wasSynced = committed.ackLevel() == AckLevel.SYNCED && !best.isVolatile();
+    if (wasSynced && best.end().compareTo(committed.floor()) < 0) {
       return waitFor(Reason.BELOW_FLOOR, best.node());
     }
     return best.node().equals(node) ? null : waitFor(Reason.MISSING_COPY, best.node());

@@ -27,7 +27,11 @@ public record ResumeWait(Reason reason, List<NodeId> nodes) implements ResumeRul
         "the most complete copy, on %s, lacks writes that it had synced: its disk is corrupt or was"
             + " rolled back"),
     /// No in-sync member has a copy that can serve.
-    UNFINISHED_RESYNC("the only copy, on %s, is an unfinished full resync");
+    UNFINISHED_RESYNC("the only copy, on %s, is an unfinished full resync"),
+    /// With `persistence none`, resuming empty would wipe a copy outside the in-sync set.
+    STALE_COPY(
+        "all in-sync copies have restarted empty, and the copy on %s is down or still has older"
+            + " data; once it has restarted too, the group resumes empty");
 
     private final String explanation;
 

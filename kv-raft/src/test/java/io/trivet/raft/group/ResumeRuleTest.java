@@ -120,6 +120,19 @@ final class ResumeRuleTest {
   }
 
   @Test
+  void onlyAVolatileCopyResumesBelowWhatItHadSynced() {
+    Lineage empty = new Lineage(List.of(), 0);
+    Member restarted = member(A, 1, 2);
+    config = upgraded(Configs.lone(AckLevel.WRITTEN));
+    report(restarted, empty);
+    assertThat(next(restarted, empty)).isEqualTo(waitFor(Reason.BELOW_FLOOR, A));
+
+    commit(new Proposal.Report(config.at(), restarted, LogPosition.START, true, true));
+    resume(restarted, empty);
+    assertThat(config.floor()).isEqualTo(LogPosition.START);
+  }
+
+  @Test
   void copyWhoseLogHasChangedReportsAgain() {
     report(REBOOTED_A, log(200));
     report(REBOOTED_B, log(150));
