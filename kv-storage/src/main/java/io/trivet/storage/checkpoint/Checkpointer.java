@@ -37,6 +37,9 @@ import org.slf4j.LoggerFactory;
 /// no frame behind the redo sequence knows them. Dropped slots go the same way, but their rows are
 /// deleted in steps between checkpoints ([DroppedRows]).
 ///
+/// Under `persistence none` (3) and (4) are left out: a checkpoint then only frees memory and prunes
+/// the WAL (ADR 0080).
+///
 /// Why a fuzzy image is enough: an entry in the store may be newer than the redo sequence, never
 /// older than its last change before it, and replay skips what an entry has already by its version
 /// (I11). Why an entry that changes all the time does not hold anything up: its state was copied,
@@ -85,6 +88,7 @@ public final class Checkpointer {
   private final StableSequence log;
   private final CheckpointListener listener;
   private final Clock clock;
+  private final boolean isVolatile;
   private final DirtyBatch batch = new DirtyBatch();
   private final SpilledBatch spilled;
   private final StaleExpiries staleExpiries;
@@ -143,6 +147,7 @@ public final class Checkpointer {
     this.lastReport = new CheckpointReport(manifest.redoSequence(), 0, 0, 0, 0, 0);
     this.options = options;
     this.clock = clock;
+    this.isVolatile = keyspace.isVolatile();
     this.listener = listener;
     this.spilled = new SpilledBatch(this.store);
     this.staleExpiries = new StaleExpiries(this.store, residence);
@@ -330,7 +335,7 @@ public final class Checkpointer {
     settleDroppedSlots();
     databases = source.databases();
     buryDeadSpaces();
-    return next(Phase.DRAIN);
+    return next(isVolatile ? Phase.SPACES : Phase.DRAIN);
   }
 
   /// The changes of freed slots are never written, so no manifest from now on may precede the frame

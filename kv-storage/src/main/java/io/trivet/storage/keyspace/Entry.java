@@ -419,11 +419,34 @@ final class Entry implements FrameKey {
     table.met(version);
     table.publishKeys();
     changed = false;
+    dropTombstone();
   }
 
   /// All changes were taken back: what the store has of the key, it still has as it is.
   void unchanged() {
     changed = false;
+    dropTombstone();
+  }
+
+  /// Without persistence no checkpoint needs a tombstone, nor would one free it.
+  private void dropTombstone() {
+    DeletionVersions deletions = table.deletions();
+    if (deletions != null && record != 0 && !isLive()) {
+      deletions.note(hash, version());
+      table.drop(cell());
+      hide();
+    }
+  }
+
+  /// Without persistence, a version at or above that of the key's last deletion; else 0.
+  long droppedVersion() {
+    DeletionVersions deletions = table.deletions();
+    return deletions == null ? 0 : deletions.of(hash);
+  }
+
+  /// A version at or above that of the deletion of a key that is not live.
+  long deletedVersion() {
+    return Math.max(Math.max(version(), droppedVersion()), table.lastForgottenDeletion());
   }
 
   void access(int access) {

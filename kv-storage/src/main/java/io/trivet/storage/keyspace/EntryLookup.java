@@ -205,6 +205,7 @@ final class EntryLookup {
       entry.bind(table, key, keyLength, hash);
     }
     if (entry.record() == 0) {
+      txn.observe(entry.droppedVersion());
       return entry;
     }
     txn.observe(entry.version());

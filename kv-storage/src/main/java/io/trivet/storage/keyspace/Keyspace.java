@@ -41,6 +41,7 @@ public final class Keyspace {
   private final LongAdder evictedKeys = new LongAdder();
   private final LongAdder cooledKeys = new LongAdder();
   private final List<KeyspaceTxn> transactions = new CopyOnWriteArrayList<>();
+  private @Nullable DeletionVersions deletions; // set before the keyspace is shared
   private volatile EncodingLimits limits = EncodingLimits.defaults();
   private volatile int epoch = 1;
   private volatile long flushedSequence;
@@ -86,6 +87,22 @@ public final class Keyspace {
   /// A transaction that applies logged frames and logs nothing itself.
   public KeyspaceTxn replay() {
     return new KeyspaceTxn(this, null);
+  }
+
+  /// From now on no store is behind this keyspace (`persistence none`): entries never leave memory,
+  /// and deleted keys leave no tombstone. Called before anything else uses it.
+  public void makeVolatile() {
+    deletions = new DeletionVersions();
+  }
+
+  /// Whether [#makeVolatile] was called.
+  public boolean isVolatile() {
+    return deletions != null;
+  }
+
+  /// Whether keys of a flushed database or of a dropped slot still take memory.
+  public boolean hasFlushedKeys() {
+    return databases.hasFlushedKeys();
   }
 
   /// The epoch that frames carry from now on.
@@ -397,6 +414,7 @@ public final class Keyspace {
       throw new SlotDroppedException(slot);
     }
     SlotTable table = new SlotTable(slot, space, hashSeed, stored, recoveredSequence);
+    table.deletions(deletions);
     SlotTable[] old = tables[slot];
     SlotTable[] more = Arrays.copyOf(old, old.length + 1);
     more[old.length] = table;

@@ -405,7 +405,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   public long version(Bytes key) {
     Entry entry = lookup.entry(key);
     if (!entry.isLive()) {
-      return Math.max(entry.version(), entry.table().lastForgottenDeletion());
+      return entry.deletedVersion();
     }
     return entry.isChanged() ? Long.MAX_VALUE : entry.version();
   }

@@ -252,6 +252,9 @@ public final class Residence {
 
   private long evict(
       RandomGenerator random, long nowMs, int samples, Choice choice, long inUseBytes) {
+    if (keyspace.isVolatile()) {
+      return 0;
+    }
     int first = random.nextInt(Slot.COUNT);
     for (int i = 0; i < Slot.COUNT; i++) {
       int slot = (first + i) & Slot.COUNT - 1;

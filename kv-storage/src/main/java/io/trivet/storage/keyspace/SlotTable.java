@@ -56,6 +56,7 @@ final class SlotTable {
   private boolean isUnflushed;
   private long lastSequence;
   private long lastForgottenDeletion;
+  private @Nullable DeletionVersions deletions;
 
   SlotTable(int slot, Space space, long hashSeed, StoredKeys stored, long recoveredSequence) {
     this.slot = slot;
@@ -430,7 +431,7 @@ final class SlotTable {
     Invariant.check(isTombstone == isTombstone(cell), "cell and record differ", slot, cell);
     if (isTombstone) {
       tombstones--;
-      if (!isDirty(cell)) { // else its deletion is being taken back
+      if (!isDirty(cell) && deletions == null) { // a dirty one's deletion is being taken back
         lastForgottenDeletion = Math.max(lastForgottenDeletion, RecordDescriptor.version(record));
       }
     }
@@ -442,6 +443,15 @@ final class SlotTable {
   /// The highest version of a tombstone that was dropped: no key without a record went later.
   long lastForgottenDeletion() {
     return lastForgottenDeletion;
+  }
+
+  /// What stands in for its tombstones; null if it keeps them until a checkpoint.
+  @Nullable DeletionVersions deletions() {
+    return deletions;
+  }
+
+  void deletions(@Nullable DeletionVersions versions) {
+    deletions = versions;
   }
 
   long hashOf(long record) {

@@ -10,6 +10,7 @@ public final class LogPins {
 
   private final List<LogPin> pins = new ArrayList<>();
   private volatile long spareBytes = Long.MAX_VALUE;
+  private volatile long maxBytes = Long.MAX_VALUE;
 
   LogPins() {}
 
@@ -17,6 +18,11 @@ public final class LogPins {
   /// more than that beyond what stays anyway.
   public void spareBytes(long bytes) {
     spareBytes = bytes;
+  }
+
+  /// A pin also expires when it keeps more than this beyond what stays anyway.
+  public void maxBytes(long bytes) {
+    maxBytes = bytes;
   }
 
   /// As [GroupLog#pin], but never waits for the disk: a prune that is under way does not see it.
@@ -35,7 +41,7 @@ public final class LogPins {
   synchronized long limit(long sequence, long endSequence) {
     long limit = sequence;
     for (LogPin pin : pins) {
-      pin.look(endSequence, sequence - pin.sequence() > spareBytes);
+      pin.look(endSequence, sequence - pin.sequence() > Math.min(spareBytes, maxBytes));
       if (!pin.isExpired()) {
         limit = Math.min(limit, pin.sequence());
       }

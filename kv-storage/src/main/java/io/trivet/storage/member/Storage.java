@@ -737,7 +737,7 @@ public final class Storage implements AutoCloseable {
     return current;
   }
 
-  private boolean hurryCheckpoint() {
+  boolean hurryCheckpoint() {
     Checkpointer current = checkpointer;
     if (current == null) {
       return false;

@@ -14,9 +14,16 @@ public final class MemoryShare implements AutoCloseable {
   private volatile long usedBytes;
   private volatile long collectionBytes;
   private volatile long nativeBytes;
+  private volatile boolean borrows = true;
 
   MemoryShare(MemoryBudget budget) {
     this.budget = budget;
+  }
+
+  /// From now on it takes no more than an equal part. Without persistence its standbys could not
+  /// give back on their nodes what it has borrowed here.
+  public void borrowNothing() {
+    borrows = false;
   }
 
   /// What large collections may take of the heap.
@@ -69,6 +76,6 @@ public final class MemoryShare implements AutoCloseable {
   }
 
   private long mine(long all, long ofOthers) {
-    return Math.max(all / budget.shares(), all - ofOthers);
+    return Math.max(all / budget.shares(), borrows ? all - ofOthers : 0);
   }
 }

@@ -144,6 +144,9 @@ public final class Standby {
     Invariant.check(!isPrimary, "the log of a primary is cut", sequence, log.appendedSequence());
     StandbyApplier current = applier;
     long applied = current == null ? appliedAtRest : current.appliedSequence();
+    if (keyspace.isVolatile() && sequence < log.appendedSequence()) {
+      throw new StoreException("with persistence none, former values are not kept", null);
+    }
     long stored = Math.max(manifest.redoSequence(), Math.max(storedSequence, wholeSequence));
     if (sequence < stored) {
       throw new StoreException(

@@ -185,7 +185,7 @@ public final class Deletions {
     } finally {
       long sequence = txn.commit();
       txn.unlock();
-      if (isDeleted) {
+      if (isDeleted && !keyspace.isVolatile()) {
         tombstones.add(sequence, victim.tombstoneBytes());
       }
     }

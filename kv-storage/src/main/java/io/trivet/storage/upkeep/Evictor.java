@@ -120,6 +120,9 @@ public final class Evictor implements ReadRoom {
     this.collections = new CollectionBudget(keyspace, memory);
     this.memoryIsShort = memoryIsShort;
     this.checkpointSoon = checkpointSoon;
+    if (keyspace.isVolatile()) {
+      memory.borrowNothing();
+    }
   }
 
   /// Changes limit, policy and samples.
@@ -217,7 +220,7 @@ public final class Evictor implements ReadRoom {
   /// command: two volatile reads, unless the last step was stuck.
   public boolean isFull() {
     long allowedBytes = maxBytes;
-    return (isFull && excessBytes() > 0)
+    return (isFull && excessBytes() > 0 && !(keyspace.isVolatile() && keyspace.hasFlushedKeys()))
         || (allowedBytes != 0 && allowedBytes < SMALLEST_LIMIT_BYTES);
   }
 
@@ -344,7 +347,8 @@ public final class Evictor implements ReadRoom {
     }
     isSparing = nowMs - goneMs < SPARING_MS && (isSparing || !isShort);
     long stuckMs = nowMs - hopeMs;
-    settle(stuckMs >= PATIENCE_MS, wait -> !wait.isPatient() || stuckMs >= READ_PATIENCE_MS);
+    boolean isStuck = keyspace.isVolatile() ? !keyspace.hasFlushedKeys() : stuckMs >= PATIENCE_MS;
+    settle(isStuck, wait -> !wait.isPatient() || stuckMs >= READ_PATIENCE_MS);
     return count == ENTRIES_AT_ONCE;
   }
 

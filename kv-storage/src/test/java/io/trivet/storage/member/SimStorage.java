@@ -1,5 +1,6 @@
 package io.trivet.storage.member;
 
+import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.replay.Recovery;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// A whole [Storage] on a simulated disk and a model of the store, without a thread: the caller
 /// makes the steps.
@@ -81,6 +83,35 @@ public final class SimStorage {
             image,
             disk,
             recovery,
+            Runnable::run);
+    signals.storage(opened);
+    return opened;
+  }
+
+  /// A start under `persistence none`.
+  ///
+  /// @param disk empty
+  /// @param image that has come as a whole; null if none has
+  public static Storage startVolatile(
+      SimDisk disk,
+      @Nullable Disk image,
+      StorageOptions options,
+      Clock clock,
+      RandomGenerator random,
+      StorageListener listener,
+      Runnable forgetIncoming)
+      throws IOException {
+    StorageSignals signals = new StorageSignals(listener);
+    Storage opened =
+        new Storage(
+            options,
+            clock,
+            random,
+            listener,
+            new NoImages(forgetIncoming),
+            image == null ? ImageOutcome.NONE : ImageOutcome.INSTALLED,
+            disk,
+            new VolatileStorage(options, clock, random, signals).recover(disk, image),
             Runnable::run);
     signals.storage(opened);
     return opened;
