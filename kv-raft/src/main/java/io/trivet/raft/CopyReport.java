@@ -5,8 +5,8 @@ package io.trivet.raft;
 ///
 /// @param end of its log, all of which is synced
 /// @param isWhole false for an unfinished full resync, which cannot serve (I14)
-/// @param isVolatile whether the member runs with `persistence none`, so that a restart explains why
-///   it lacks what it had synced (ADR 0080)
+/// @param isVolatile whether the member runs with `persistence none`, so that a restart explains
+///   why it lacks what it had synced (ADR 0080)
 public record CopyReport(NodeId node, LogPosition end, boolean isWhole, boolean isVolatile) {
 
   /// Of a member that keeps its data on disk.

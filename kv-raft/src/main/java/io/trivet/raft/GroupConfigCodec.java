@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
 /// forced epoch (that field is there), 8 has another lease than the usual one (that field is
 /// there), 16 has another peer version than the first (that field is there). Two more fields may
 /// follow: with flag 32 the resumed epoch (i32), with flag 64 the reports (u8 of them, each a node,
-/// a position and u8: 1 whole, 2 volatile). With flag 128 a second byte of flags follows them, which is not 0, and
-/// then its fields: 1 the successor (node), 2 the shard's state ([ShardCodec]). A reader refuses a
-/// format, a flag or a choice that it does not know: the checksum is the carrier's.
+/// a position and u8: 1 whole, 2 volatile). With flag 128 a second byte of flags follows them,
+/// which is not 0, and then its fields: 1 the successor (node), 2 the shard's state ([ShardCodec]).
+/// A reader refuses a format, a flag or a choice that it does not know: the checksum is the
+/// carrier's.
 ///
 /// Persistent, little-endian: never change, never reuse.
 public final class GroupConfigCodec {

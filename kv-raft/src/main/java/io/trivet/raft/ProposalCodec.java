@@ -27,10 +27,10 @@ import io.trivet.raft.Proposal.Split;
 /// (proposer, member, floor) · 4 release (proposer, floor) · 5 policy (proposer, policy, floor) · 6
 /// floor (proposer, floor) · 7 found (member, epoch i32, policy) · 8 force (member, floor) · 9
 /// lease (proposer, i32 ms, floor) · 10 peer version (proposer, u8, floor) · 11 report (member,
-/// end, u8: 1 whole, 2 volatile) · 12 resume (member) · 13 release to a successor (proposer, floor, node) · 14
-/// roster (proposer, map version i64, change, floor) · 15 split (proposer, map version i64, child
-/// i32, range, clones, floor) · 16 found a child (member, split, members, i32 ms). The parts are
-/// written as in [GroupConfigCodec] and [ShardCodec].
+/// end, u8: 1 whole, 2 volatile) · 12 resume (member) · 13 release to a successor (proposer, floor,
+/// node) · 14 roster (proposer, map version i64, change, floor) · 15 split (proposer, map version
+/// i64, child i32, range, clones, floor) · 16 found a child (member, split, members, i32 ms). The
+/// parts are written as in [GroupConfigCodec] and [ShardCodec].
 ///
 /// Persistent, little-endian: never change, never reuse.
 public final class ProposalCodec {
@@ -65,8 +65,7 @@ public final class ProposalCodec {
       case Found found ->
           fields.member(found.primary()).epoch(found.epoch()).policy(found.policy());
       case Force force -> fields.member(force.primary()).position(force.floor());
-      case Report report ->
-          fields.member(report.member()).copy(report.copy());
+      case Report report -> fields.member(report.member()).copy(report.copy());
       case Resume resume -> fields.member(resume.primary());
       case Shrink shrink -> fields.node(shrink.removed()).position(shrink.floor());
       case Admit admit -> fields.member(admit.admitted()).position(admit.floor());

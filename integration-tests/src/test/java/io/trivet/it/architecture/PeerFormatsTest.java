@@ -24,7 +24,7 @@ final class PeerFormatsTest {
           Map.entry("raft.jraft.RpcMessageType", 16),
           Map.entry("raft.jraft.JoinRequest", 7),
           Map.entry("server.replication.LinkMessage", 20),
-          Map.entry("server.replication.LinkRefusal", 6),
+          Map.entry("server.replication.LinkRefusal", 7),
           Map.entry("server.cluster.leader.ControlMessage", 4),
           Map.entry("server.cluster.TalkMessage", 11));
 

@@ -12,8 +12,6 @@ import io.trivet.server.ConfiguredDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -35,10 +33,6 @@ final class ClusterFiles {
 
   /// The file that a node has in its `dir` once it is in a cluster.
   private static final String MAP = "map";
-
-  /// A directive may be a password.
-  private static final FileAttribute<?> OWNER_ONLY =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
   /// How far the ports between nodes are above the base port where those are free.
   private static final int PEER_DISTANCE = 10_000;
@@ -95,7 +89,7 @@ final class ClusterFiles {
       lines.addAll(directives);
       Path file = LocalNode.configFile(folder, id);
       Files.deleteIfExists(file);
-      Files.write(Files.createFile(file, OWNER_ONLY), lines);
+      Files.write(Files.createFile(file, LocalNodes.OWNER_ONLY), lines);
     }
   }
 

@@ -143,13 +143,7 @@ final class ClusterStart implements Callable<Integer> {
   /// which no node has ever come to data are made anew.
   private void makeFiles() throws IOException {
     Path folder = LocalNodes.full(dir);
-    List<String> lines = new ArrayList<>();
-    for (String directive : directives) {
-      if (directive.indexOf('=') < 1) {
-        throw new IOException("--set expects DIRECTIVE=VALUE, not '" + directive + "'");
-      }
-      lines.add(directive.replaceFirst("=", " "));
-    }
+    List<String> lines = LocalNodes.lines(directives);
     if (ClusterFiles.exist(folder)) {
       String difference = ClusterFiles.difference(folder, basePort, nodes, lines);
       if (difference == null) {

@@ -37,7 +37,9 @@ final class BackupChecks {
     double last = lastSeconds(nodes);
     String cure = "Run kv backup, and schedule it daily.";
     if (last == 0
-        && nodes.stream().anyMatch(node -> node.metrics().sum("trivet_keyspace_keys") > 0)) {
+        && nodes.stream()
+            .anyMatch(
+                node -> !node.isVolatile() && node.metrics().sum("trivet_keyspace_keys") > 0)) {
       found.add(Finding.warning("backup", "there are keys, but no backup is known", cure));
     } else if (last > 0 && nowSeconds - last > LATE_SECONDS) {
       found.add(

@@ -8,6 +8,7 @@ import io.trivet.server.ConfiguredNode;
 import io.trivet.storage.disk.FileFailure;
 import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.log.LogBeginning;
+import io.trivet.storage.member.DataDirectory;
 import io.trivet.storage.member.UnfinishedRestore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -202,6 +203,12 @@ final class FileExam {
     long tableBytes = 0;
     long newestMs = 0;
     for (Path data : Stream.concat(Stream.of(dir), list(dir, "shard-\\d+").stream()).toList()) {
+      if (setting("persistence").equals("none") && DataDirectory.hasData(data)) {
+        problem(
+            "files",
+            "has persistence none, and data in " + data,
+            "That data is not served: remove the directive, or move checkpoint and wal away.");
+      }
       List<Path> tables = list(data.resolve("checkpoint"), ".*\\.sst");
       List<Path> segments = list(data.resolve("wal"), "\\d+\\.wal");
       if (!tables.isEmpty() && segments.isEmpty() && !beginsBehindImage(data.resolve("wal"))) {

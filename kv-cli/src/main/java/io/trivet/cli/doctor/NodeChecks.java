@@ -54,7 +54,8 @@ final class NodeChecks {
       problem(
           "disk",
           "has %s free, and disk-reserve-size is %s".formatted(bytes(free), bytes(reserve)),
-          "Free space on the disk of dir: writes are refused below the reserve.");
+          "Free space on the disk of dir: %s are refused below the reserve."
+              .formatted(node.isVolatile() ? "full resyncs" : "writes"));
     } else if (free < 2 * reserve || free < reserve + tables) {
       warning(
           "disk",
@@ -142,7 +143,9 @@ final class NodeChecks {
       warning(
           "memory",
           "uses %d%% of its memory limit for keys".formatted(Math.round(100 * share)),
-          "Nothing is lost, but keys beyond the limit are read from disk. For speed, add memory or raise maxmemory.");
+          node.isVolatile()
+              ? "With persistence none, writes are refused at the limit. Add memory, or choose an allkeys policy."
+              : "Nothing is lost, but keys beyond the limit are read from disk. For speed, add memory or raise maxmemory.");
     }
     if (share > NEARLY_FULL
         && policy.startsWith("volatile-")

@@ -40,6 +40,11 @@ record Patient(
     return settings.getOrDefault(name, "");
   }
 
+  /// Whether it keeps its keys only in memory.
+  boolean isVolatile() {
+    return setting("persistence").equals("none");
+  }
+
   /// Whether it is a member of a group or a node of a cluster.
   boolean hasPeers() {
     return setting("cluster-enabled").equals("yes") || !setting("group-member").isEmpty();

@@ -12,6 +12,7 @@ final class SettingChecks {
   /// A shard goes by those of its primary's node, so a failover would change what it does.
   private static final List<String> SAME_ON_ALL =
       List.of(
+          "persistence",
           "tls-replication",
           "confirmed-reads",
           "maxmemory-policy",

@@ -50,8 +50,10 @@ final class GroupFiles {
   /// Writes the files of a new group.
   ///
   /// @param basePort the first of three client ports
+  /// @param directives further lines for all of them; they may hold passwords
   /// @throws IOException if a port is in use or a file is there or cannot be written
-  static List<GroupMember> write(Path folder, int basePort) throws IOException {
+  static List<GroupMember> write(Path folder, int basePort, List<String> directives)
+      throws IOException {
     if (basePort < 1 || basePort > LocalPorts.LAST - MEMBERS + 1) {
       throw new IOException(
           "--base-port is from 1 to %d, not %d".formatted(LocalPorts.LAST - MEMBERS + 1, basePort));
@@ -72,12 +74,17 @@ final class GroupFiles {
     }
     Files.createDirectories(folder);
     for (GroupMember member : members.reversed()) {
-      Files.writeString(LocalNode.configFile(folder, member.id()), text(folder, member, members));
+      Path file = LocalNode.configFile(folder, member.id());
+      if (!directives.isEmpty()) {
+        Files.createFile(file, LocalNodes.OWNER_ONLY);
+      }
+      Files.writeString(file, text(folder, member, members, directives));
     }
     return members;
   }
 
-  private static String text(Path folder, GroupMember self, List<GroupMember> members) {
+  private static String text(
+      Path folder, GroupMember self, List<GroupMember> members, List<String> directives) {
     List<String> lines = new ArrayList<>();
     lines.add("# A member of a group of this machine, made by kv group start.");
     lines.add("port " + self.client().port());
@@ -85,6 +92,7 @@ final class GroupFiles {
     lines.add("dir \"" + folder.resolve(self.id()).resolve("data") + "\"");
     lines.add("node-id " + self.id());
     members.forEach(member -> lines.add(member.line()));
+    lines.addAll(directives);
     return String.join("\n", lines) + "\n";
   }
 }

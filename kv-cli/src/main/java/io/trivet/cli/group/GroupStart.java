@@ -1,6 +1,7 @@
 package io.trivet.cli.group;
 
 import io.trivet.cli.node.LocalNode;
+import io.trivet.cli.node.LocalNodes;
 import io.trivet.cli.node.LoginOptions;
 import io.trivet.cli.node.Polling;
 import io.trivet.cli.node.Printing;
@@ -51,6 +52,12 @@ final class GroupStart implements Callable<Integer> {
               + ").")
   private @Nullable Integer basePort;
 
+  @Option(
+      names = "--set",
+      paramLabel = "DIRECTIVE=VALUE",
+      description = "A directive for the new configuration files; may be repeated.")
+  private List<String> directives = List.of();
+
   @Mixin private WaitOptions timeout = new WaitOptions(30);
 
   @Mixin private LoginOptions login = new LoginOptions();
@@ -59,7 +66,11 @@ final class GroupStart implements Callable<Integer> {
   public Integer call() throws IOException {
     PrintWriter out = Printing.out(spec);
     LocalGroup group =
-        LocalGroup.openOrMake(dir, Objects.requireNonNullElse(basePort, BASE_PORT), login);
+        LocalGroup.openOrMake(
+            dir,
+            Objects.requireNonNullElse(basePort, BASE_PORT),
+            LocalNodes.lines(directives),
+            login);
     int first = group.members().getFirst().client().port();
     if (basePort != null && basePort != first) {
       // no error: scripts that were written for a released version may name any

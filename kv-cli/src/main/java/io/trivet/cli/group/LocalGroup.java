@@ -6,6 +6,7 @@ import io.trivet.cli.node.Login;
 import io.trivet.cli.node.LoginOptions;
 import io.trivet.raft.SlotRange;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -55,11 +56,21 @@ public record LocalGroup(List<GroupMember> members, LocalNodes nodes) {
   }
 
   /// The group of a folder, made if there is none.
-  static LocalGroup openOrMake(Path folder, int basePort, LoginOptions login) throws IOException {
+  ///
+  /// @param lines that its files are to have
+  static LocalGroup openOrMake(Path folder, int basePort, List<String> lines, LoginOptions login)
+      throws IOException {
     Path full = LocalNodes.full(folder);
-    return GroupFiles.exist(full)
-        ? open(folder, login)
-        : of(full, GroupFiles.write(full, basePort), login.login());
+    if (!GroupFiles.exist(full)) {
+      return of(full, GroupFiles.write(full, basePort, lines), login.login());
+    }
+    Path first = LocalNode.configFile(full, LocalNodes.id(0));
+    if (!lines.isEmpty() && !Files.readAllLines(first).containsAll(lines)) {
+      throw new IOException(
+          "%s has a group already: its directives are in %s and the other members' files"
+              .formatted(full, first));
+    }
+    return open(folder, login);
   }
 
   private static LocalGroup of(Path folder, List<GroupMember> members, Login given) {

@@ -6,6 +6,8 @@ import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +21,11 @@ import java.util.concurrent.TimeUnit;
 ///
 /// @param all in the order of their names' numbers
 public record LocalNodes(List<LocalNode> all) {
+
+  /// For a configuration file that may hold passwords.
+  public static final FileAttribute<?> OWNER_ONLY =
+      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+
   public LocalNodes {
     all = List.copyOf(all);
   }
@@ -39,6 +46,18 @@ public record LocalNodes(List<LocalNode> all) {
         nodes,
         MachineMemory.totalBytes(),
         ManagementFactory.getRuntimeMXBean().getInputArguments());
+  }
+
+  /// The lines of a configuration file for the values of `--set`.
+  public static List<String> lines(List<String> directives) throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (String directive : directives) {
+      if (directive.indexOf('=') < 1) {
+        throw new IOException("--set expects DIRECTIVE=VALUE, not '" + directive + "'");
+      }
+      lines.add(directive.replaceFirst("=", " "));
+    }
+    return lines;
   }
 
   /// A path that does not depend on where a command runs, also not through a symbolic link.

@@ -23,9 +23,21 @@ final class GroupFilesTest {
   @TempDir Path folder;
 
   @Test
+  void directivesGoIntoNewFilesAndAreNotIgnoredForExistingOnes() throws IOException {
+    List<String> lines = List.of("persistence none");
+    LocalGroup.openOrMake(folder, freePorts(), lines, new LoginOptions());
+    assertThat(Files.readAllLines(folder.resolve("n3.conf"))).containsAll(lines);
+
+    LocalGroup.openOrMake(folder, 1, lines, new LoginOptions());
+    assertThatThrownBy(
+            () -> LocalGroup.openOrMake(folder, 1, List.of("maxmemory 1gb"), new LoginOptions()))
+        .hasMessageContaining("has a group already");
+  }
+
+  @Test
   void filesNameTheSameMembersAndEachItsOwnNode() throws IOException {
     int port = freePorts();
-    List<GroupMember> members = GroupFiles.write(folder, port);
+    List<GroupMember> members = GroupFiles.write(folder, port, List.of());
     assertThat(members).hasSize(3);
     assertThat(members.getFirst().client()).isEqualTo(new ServerAddress("127.0.0.1", port));
     assertThat(members).extracting(GroupMember::kind).containsExactly("data", "data", "voter");
@@ -41,15 +53,15 @@ final class GroupFilesTest {
 
   @Test
   void writtenFilesAreNotWrittenAgain() throws IOException {
-    LocalGroup made = LocalGroup.openOrMake(folder, freePorts(), new LoginOptions());
-    LocalGroup opened = LocalGroup.openOrMake(folder, 1, new LoginOptions());
+    LocalGroup made = LocalGroup.openOrMake(folder, freePorts(), List.of(), new LoginOptions());
+    LocalGroup opened = LocalGroup.openOrMake(folder, 1, List.of(), new LoginOptions());
     assertThat(opened.members()).isEqualTo(made.members());
   }
 
   @Test
   void filesThatAreLeftOfAGroupAreNotWrittenOver() throws IOException {
     Path file = Files.writeString(LocalNode.configFile(folder, "n2"), "requirepass secret");
-    assertThatThrownBy(() -> GroupFiles.write(folder, freePorts()))
+    assertThatThrownBy(() -> GroupFiles.write(folder, freePorts(), List.of()))
         .hasMessageStartingWith(file + " already exists");
     assertThat(file).hasContent("requirepass secret");
   }
@@ -64,7 +76,7 @@ final class GroupFilesTest {
   void portInUseIsToldBeforeAnythingIsWritten() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       int port = taken.getLocalPort();
-      assertThatThrownBy(() -> GroupFiles.write(folder.resolve("g"), port))
+      assertThatThrownBy(() -> GroupFiles.write(folder.resolve("g"), port, List.of()))
           .hasMessageStartingWith("port " + port + " is in use");
       assertThat(folder.resolve("g")).doesNotExist();
     }
@@ -73,7 +85,7 @@ final class GroupFilesTest {
   @Test
   void portThatIsNoneIsNotCalledInUse() {
     for (int port : new int[] {0, 65_534, 70_000}) {
-      assertThatThrownBy(() -> GroupFiles.write(folder.resolve("g"), port))
+      assertThatThrownBy(() -> GroupFiles.write(folder.resolve("g"), port, List.of()))
           .hasMessage("--base-port is from 1 to 65533, not " + port);
     }
   }
@@ -84,7 +96,7 @@ final class GroupFilesTest {
     while (LocalPorts.freeRow(port, 3) != port) {
       port += 3;
     }
-    List<GroupMember> members = GroupFiles.write(folder, port);
+    List<GroupMember> members = GroupFiles.write(folder, port, List.of());
     assertThat(members).allSatisfy(member -> assertThat(member.peer().port()).isLessThan(56_000));
   }
 
@@ -92,7 +104,7 @@ final class GroupFilesTest {
   @Test
   void passwordsAreThoseOfTheMembersFiles() throws IOException {
     Login sesame = new Login(Bytes.utf8("open sesame"));
-    List<GroupMember> members = GroupFiles.write(folder, 25_001);
+    List<GroupMember> members = GroupFiles.write(folder, 25_001, List.of());
     add("n1", "requirepass \"open sesame\"");
     Path secret = folder.resolve("secret");
     Files.writeString(secret, "open sesame\nand no more\n");

@@ -26,6 +26,7 @@ final class ConfigRelations {
     if (values.get(BackupOptions.ARCHIVE_LOG) && values.get(BackupOptions.BACKUP_TO).isEmpty()) {
       problems.add("archive-log", "backup-to is missing; it names the repository for the archive");
     }
+    DurabilityOptions.check(values, problems);
     new GroupRelations(values, places, problems).check();
     if (values.get(ClusterOptions.CLUSTER_ENABLED)) {
       checkCluster(values, places, problems);

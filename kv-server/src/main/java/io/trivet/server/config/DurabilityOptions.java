@@ -7,6 +7,7 @@ import static io.trivet.server.config.OptionDraft.path;
 import static io.trivet.server.config.OptionDraft.text;
 import static io.trivet.server.config.OptionDraft.yesNo;
 
+import io.trivet.raft.PeerVersions;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -19,6 +20,15 @@ public final class DurabilityOptions {
       path("dir")
           .byDefault(Path.of("data"))
           .means("Data directory. It is created if missing; only one server can use it at a time.");
+  private static final Option<Persistence> PERSISTENCE =
+      choice("persistence", Persistence.class)
+          .byDefault(Persistence.DISK)
+          .means(
+              "disk: writes go to the WAL and to checkpoints. none: keys are only in memory, as in"
+                  + " a cache, and a restarted node is empty. Replication and failover still"
+                  + " work; backups, exports and splits do not. The server refuses to start with"
+                  + " none in a dir that holds data. Use the same value on all nodes.");
+
   public static final Option<AppendFsync> APPENDFSYNC =
       choice("appendfsync", AppendFsync.class)
           .atRunTime()
@@ -114,11 +124,31 @@ public final class DurabilityOptions {
 
   private DurabilityOptions() {}
 
+  /// Whether `persistence` is `none`.
+  public static boolean isVolatile(Config config) {
+    return config.get(PERSISTENCE) == Persistence.NONE;
+  }
+
+  /// Notes the options that `persistence none` contradicts.
+  static void check(ConfigValues values, ConfigProblems problems) {
+    if (values.get(PERSISTENCE) != Persistence.NONE) {
+      return;
+    }
+    if (values.get(BackupOptions.ARCHIVE_LOG)) {
+      problems.add("persistence, archive-log", "with persistence none there is no WAL to archive");
+    }
+    int peerVersion = values.get(GroupOptions.MAX_PEER_VERSION);
+    if (peerVersion != 0 && peerVersion < PeerVersions.WITH_RECOVERY) {
+      problems.add("persistence, max-peer-version", "persistence none needs peer version 3");
+    }
+  }
+
   static OptionSection section() {
     return new OptionSection(
         "Disk and durability",
         List.of(
             DIR,
+            PERSISTENCE,
             APPENDFSYNC,
             LOG_RING_SIZE,
             WAL_SEGMENT_SIZE,
@@ -161,8 +191,8 @@ public final class DurabilityOptions {
   static OptionSection aofSectionWithoutEffect() {
     return OptionSection.withoutEffect(
         "Append-only file",
-        "The WAL is always on and has its own format; checkpoints prune it, so it is"
-            + " never rewritten. appendfsync controls when it is synced.",
+        "The WAL is always on, unless you set persistence none. It has its own format; checkpoints"
+            + " prune it, so it is never rewritten. appendfsync controls when it is synced.",
         List.of(
             yesNo("appendonly").atRunTime().byDefault(true),
             text("appendfilename").byDefault("appendonly.aof"),

@@ -1,6 +1,10 @@
 package io.trivet.server.failover;
 
+import io.trivet.raft.GroupConfig;
+import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.Roster;
+import io.trivet.raft.RosterEntry;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.server.replication.LinkListener;
@@ -9,7 +13,9 @@ import io.trivet.server.replication.PrimaryLink;
 import io.trivet.server.replication.PrimaryMark;
 import io.trivet.server.replication.PrimaryTarget;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -23,7 +29,8 @@ import org.slf4j.LoggerFactory;
 /// decides whether this copy may bootstrap the group.
 ///
 /// Of several copies with data, the first in the list of members bootstraps. An empty copy does so
-/// only if all are empty.
+/// only if all are empty. With `persistence none` the same question comes before a group resumes
+/// empty (ADR 0080).
 ///
 /// Threads: the group's; answers come on the event loop of the links.
 final class BootstrapProbe {
@@ -34,6 +41,7 @@ final class BootstrapProbe {
   private final Function<LinkListener, PrimaryLink> links;
   private final Map<NodeId, PrimaryLink> asking = new LinkedHashMap<>();
   private final Map<NodeId, Loss> answers = new ConcurrentHashMap<>();
+  private volatile boolean isResuming;
 
   /// @param awaitsData whether another copy is to bring restored data
   /// @param links makes a link that follows nobody yet
@@ -54,17 +62,40 @@ final class BootstrapProbe {
     }
     for (GroupMember other : settings.get().others()) {
       if (!other.isVoter()) {
-        asking
-            .computeIfAbsent(other.id(), node -> links.apply(new Answers(node)))
-            .follow(PrimaryTarget.of(other.id(), other.peer(), 0));
+        ask(other.id(), other.peer());
       }
     }
   }
 
+  private void ask(NodeId other, NodeAddress peer) {
+    asking
+        .computeIfAbsent(other, node -> links.apply(new Answers(node)))
+        .follow(PrimaryTarget.of(other, peer, 0));
+  }
+
+  /// Asks the copies outside the in-sync set, until [#stop]; returns those that have not said that
+  /// they are empty.
+  List<NodeId> staleCopies(GroupConfig config) {
+    Map<NodeId, NodeAddress> copies = new TreeMap<>();
+    Roster roster = config.roster();
+    if (roster == null) {
+      settings.get().dataMembers().forEach(member -> copies.put(member.id(), member.peer()));
+    } else {
+      roster.entries().stream()
+          .filter(RosterEntry::hasCopy)
+          .forEach(entry -> copies.put(entry.node(), entry.peer()));
+    }
+    copies.keySet().removeIf(config.inSync()::contains);
+    isResuming = true;
+    copies.forEach(this::ask);
+    return copies.keySet().stream().filter(node -> answers.get(node) != Loss.WITHOUT_DATA).toList();
+  }
+
   /// Asks no more.
   void stop() {
-    asking.values().forEach(link -> link.stop(() -> {}));
+    asking.forEach((node, link) -> link.stop(() -> answers.remove(node)));
     asking.clear();
+    answers.clear();
   }
 
   /// Whether no other copy may have data that would be passed over.
@@ -79,14 +110,15 @@ final class BootstrapProbe {
 
   /// Takes what another copy says, or that it says nothing.
   void answered(NodeId node, Loss answer) {
-    if (answers.put(node, answer) == answer) {
+    if (answers.put(node, answer) == answer || isResuming) {
       return;
     }
     LOG.info(
         "the group is not bootstrapped yet: {} node={}",
         switch (answer) {
           case WITHOUT_DATA -> "the other copy has no data";
-          case TURNED_AWAY -> "the other copy has data, or a newer configuration";
+          case TURNED_AWAY, OTHER_PERSISTENCE ->
+              "the other copy has data, or a newer configuration";
           case REFUSED, RESET, SILENT, CLOSED -> "waiting to learn whether the other copy has data";
         },
         node);

@@ -231,7 +231,9 @@ final class DataMember implements LogListener {
       GroupView view,
       NodeSurroundings node,
       LongSupplier clockNs) {
-    sessions.withoutData(() -> log.lastEpoch() == 0 && !files.awaitsData());
+    sessions.withoutData(() ->
+        (log.lastEpoch() == 0 && !files.awaitsData())
+            || (following.isVolatile() && !following.isWhole()));
     view.roles().staleness(following::ageMs);
     GroupVerification verification =
         new GroupVerification(storage, sessions, role::isServing, clockNs);

@@ -57,6 +57,9 @@ final class Following implements StandbyCopy, LinkListener {
   /// A primary with a corrupt checkpoint has no image to give, but may have its whole WAL.
   private static final int OPTIONAL_IMAGE_ATTEMPTS = 3;
 
+  /// With `persistence none`, how many command caches of frames may wait to be applied.
+  private static final int UNAPPLIED_RINGS = 8;
+
   private final Storage storage;
   private final ImageStore images;
   private final MemberFiles files;
@@ -84,6 +87,7 @@ final class Following implements StandbyCopy, LinkListener {
   private volatile long lostNs;
   private volatile boolean isConnected;
   private volatile boolean isLeaving;
+  private volatile boolean awaitsApplier;
   private volatile @Nullable CloneStatus cloneStatus;
   private volatile Consumer<CloneRequest> cloneRequests = _ -> {};
   private int optionalImages; // on the disk's thread
@@ -312,6 +316,11 @@ final class Following implements StandbyCopy, LinkListener {
   }
 
   @Override
+  public boolean isVolatile() {
+    return storage.keyspace().isVolatile();
+  }
+
+  @Override
   public ConfigVersion config() {
     return agent().status().config().at();
   }
@@ -372,11 +381,27 @@ final class Following implements StandbyCopy, LinkListener {
     if (!agent().fence().admits(epoch)) {
       throw new IOException("epoch " + epoch + " is over here");
     }
+    if (isVolatile()) {
+      awaitsApplier = true; // first, or the applier's last step could go unnoticed
+      if (unappliedBytes() > maxUnappliedBytes()) {
+        return 0;
+      }
+      awaitsApplier = false;
+    }
     int taken = received.take(address, bytes);
     if (taken < bytes && received.isNextEpochWanted()) {
       disk.execute(this::beginNextEpoch);
     }
     return taken;
+  }
+
+  private long unappliedBytes() {
+    return storage.log().appendedSequence() - appliedSequence();
+  }
+
+  /// Bounds a WAL that is in memory (I36).
+  private long maxUnappliedBytes() {
+    return (long) UNAPPLIED_RINGS * storage.options().log().ringBytes();
   }
 
   /// {@inheritDoc} Only as far as the mark has recorded it, or a loss of acknowledged frames could
@@ -568,12 +593,15 @@ final class Following implements StandbyCopy, LinkListener {
 
   /// The group went on without what this node has beyond `sequence`. After a forced epoch, or with
   /// `write-policy primary`, that may have been acknowledged. So it is kept in a file, once, before
-  /// an image takes the place of this node's data.
+  /// an image takes the place of this node's data; but not with `persistence none`.
   ///
   /// @param how the epoch came about, for the log
   private void keepAside(String how, long sequence, Consumer<Meeting> answer) {
     try {
-      if (!isKeptAside) {
+      if (isVolatile()) {
+        received.close();
+        var _ = door.close();
+      } else if (!isKeptAside) {
         received.close();
         var _ = door.close();
         String file = storage.log().exportAfter(sequence);
@@ -635,6 +663,10 @@ final class Following implements StandbyCopy, LinkListener {
 
   private void applied() {
     advance();
+    if (awaitsApplier && unappliedBytes() <= maxUnappliedBytes() / 2) {
+      awaitsApplier = false;
+      roomAvailable();
+    }
     PrimaryLink used = link;
     if (used != null) {
       used.applied();

@@ -17,6 +17,7 @@ import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogListener;
+import io.trivet.storage.member.ImageOutcome;
 import io.trivet.storage.platform.BootId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -343,8 +344,11 @@ public final class GroupNode implements AutoCloseable {
       data.storage().requireWhole(); // it can only found the group
     }
     UUID bootId = BootId.current();
+    ImageOutcome image = data.storage().imageOutcome();
     MemberFiles files =
-        MemberFiles.start(known, node.random(), log, data.storage().imageOutcome(), bootId);
+        data.storage().keyspace().isVolatile()
+            ? MemberFiles.startVolatile(known, node.random(), log, image, bootId)
+            : MemberFiles.start(known, node.random(), log, image, bootId);
     files.maintain(groupData);
     MemberThreads threads =
         new MemberThreads(group, disk, work -> ApplyThread.start(work, node.threads()));

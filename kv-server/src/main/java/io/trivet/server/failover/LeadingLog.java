@@ -45,6 +45,11 @@ final class LeadingLog implements PrimaryNode {
   }
 
   @Override
+  public boolean isVolatile() {
+    return storage.keyspace().isVolatile();
+  }
+
+  @Override
   public Lineage lineage() {
     return Lineages.of(storage.log());
   }

@@ -90,7 +90,7 @@ final class MemberFiles {
   private final MetadataFile originFile;
   private final LogEndMark logEnd;
   private final Boot boot;
-  private final UUID storageId;
+  private UUID storageId; // final once the start has returned
   private volatile int originEpoch;
   private volatile boolean awaitsData;
   private EpochFence fence;
@@ -161,6 +161,21 @@ final class MemberFiles {
     }
     files.logEnd.begin(
         files.storageId, machineBootId, log.writtenSequence(), mark != null && mark.hasPeer());
+    return files;
+  }
+
+  /// [#start] under `persistence none`. The copy has lost everything, so it gets a new identity at
+  /// each start (I6). That identity is never written, so no later process can have it, whatever its
+  /// settings or its release. The end of the log is not recorded either.
+  static MemberFiles startVolatile(
+      Disk disk, RandomGenerator random, GroupLog log, ImageOutcome image, UUID machineBootId)
+      throws IOException {
+    boolean wasCorrupt = areIn(disk) && repair(disk, random, log.lineage(), LogEndMark.read(disk));
+    MemberFiles files = open(disk, random, log.lineage(), machineBootId);
+    files.storageId = Incarnation.renewedOnSameDisk(files.storageId, random);
+    files.started(image);
+    files.wasCorrupt = wasCorrupt;
+    files.logEnd.advance(log);
     return files;
   }
 

@@ -3,12 +3,15 @@ package io.trivet.server.failover;
 import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.DiskFullException;
 import io.trivet.storage.disk.RealDisk;
+import io.trivet.storage.image.DumpImage;
 import io.trivet.storage.image.ImageSink;
 import io.trivet.storage.image.ImageSource;
 import io.trivet.storage.image.PinnedImage;
 import io.trivet.storage.member.DataDirectory;
 import io.trivet.storage.member.Storage;
+import io.trivet.storage.member.VolatileStorage;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.random.RandomGenerator;
 
 /// The images of a member whose data is in a directory.
@@ -18,7 +21,9 @@ record StoredImages(Storage storage) implements ImageStore {
     if (storage.diskReserve().isTouched()) { // it would be void at once
       throw new DiskFullException("free disk space is below disk-reserve-size");
     }
-    return ImageSource.make(storage, random, maxPinnedBytes);
+    return storage.keyspace().isVolatile()
+        ? DumpImage.make(storage, RealDisk.at(directory()), random, maxPinnedBytes)
+        : ImageSource.make(storage, random, maxPinnedBytes);
   }
 
   @Override
@@ -28,7 +33,14 @@ record StoredImages(Storage storage) implements ImageStore {
 
   @Override
   public Disk installed() throws IOException {
-    return RealDisk.at(DataDirectory.checkpoint(storage.incomingDirectory().resolveSibling("")));
+    return RealDisk.at(
+        storage.keyspace().isVolatile()
+            ? VolatileStorage.installed(storage)
+            : DataDirectory.checkpoint(directory()));
+  }
+
+  private Path directory() {
+    return storage.incomingDirectory().resolveSibling("");
   }
 
   @Override

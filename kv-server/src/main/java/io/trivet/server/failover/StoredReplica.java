@@ -8,6 +8,7 @@ import io.trivet.raft.group.EpochFence;
 import io.trivet.raft.group.Lineage;
 import io.trivet.storage.member.Storage;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -94,6 +95,16 @@ final class StoredReplica implements LocalReplica {
   @Override
   public boolean mayFound() {
     return probe.mayBootstrap(storage.log().lastEpoch() > 0);
+  }
+
+  @Override
+  public boolean isVolatile() {
+    return storage.keyspace().isVolatile();
+  }
+
+  @Override
+  public List<NodeId> staleCopies(GroupConfig config) {
+    return probe.staleCopies(config);
   }
 
   @Override

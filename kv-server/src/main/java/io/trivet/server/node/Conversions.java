@@ -208,6 +208,11 @@ final class Conversions implements ConversionControl {
   ///
   /// @throws IOException with the remedy
   static void requireRoom(Config config, ConversionLayout layout) throws IOException {
+    if (DurabilityOptions.isVolatile(config)) {
+      throw new IOException(
+          "a conversion restarts the node, which is empty then with persistence none. Create a new"
+              + " cluster instead, and copy the keys with kv import");
+    }
     if (!GroupOptions.peerVersions(config).has(PeerVersions.WITH_ROSTER)) {
       throw new IOException("max-peer-version: a conversion needs peer version 3: raise it");
     }

@@ -260,7 +260,8 @@ final class MemberRun {
             stored.storage(),
             copy,
             config.get(DurabilityOptions.DIR),
-            () -> config.get(DurabilityOptions.SCRUB_RATE),
+            () ->
+                DurabilityOptions.isVolatile(config) ? 0 : config.get(DurabilityOptions.SCRUB_RATE),
             () -> joined == null ? null : joined.configIfInSync(),
             node.clock());
     upkeep.bind(metrics);

@@ -59,6 +59,9 @@ final class NodeListener implements StorageListener {
 
   @Override
   public void checkpointed(CheckpointReport report) {
+    if (isVolatile()) {
+      return; // nothing was saved
+    }
     times.checkpointed(report);
     NodeSaves waiting = saves;
     if (waiting != null) {
@@ -111,7 +114,12 @@ final class NodeListener implements StorageListener {
 
   @Override
   public void diskReserve(boolean isTouched, long usableBytes) {
-    if (isTouched) {
+    if (isTouched && isVolatile()) {
+      LOG.error(
+          "low disk space, full resyncs are refused. Free space or enlarge the volume"
+              + " usableBytes={}",
+          usableBytes);
+    } else if (isTouched) {
       LOG.error(
           "low disk space, writes are refused. Free space or enlarge the volume"
               + " usableBytes={}",
@@ -173,6 +181,11 @@ final class NodeListener implements StorageListener {
   private boolean hasRoom(int bytes) {
     Storage opened = storage;
     return opened != null && opened.log().hasRoom(bytes);
+  }
+
+  private boolean isVolatile() {
+    Storage opened = storage;
+    return opened != null && opened.keyspace().isVolatile();
   }
 
   private boolean isDiskShort() {

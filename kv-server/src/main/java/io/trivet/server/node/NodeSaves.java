@@ -118,8 +118,11 @@ final class NodeSaves implements SaveControl {
     return lastSaveMs;
   }
 
-  /// Seconds since the last checkpoint, or since the start if there was none.
+  /// Seconds since the last checkpoint, or since the start if there was none; NaN if none are made.
   double ageSeconds() {
+    if (storage.keyspace().isVolatile()) {
+      return Double.NaN;
+    }
     return Math.max(0, clock.wallMs() - lastSaveMs) / MS_PER_SECOND;
   }
 

@@ -108,7 +108,7 @@ final class NodeStorage implements StorageFacts {
   @Override
   public long lastCheckpointMs() {
     var last = storage.lastCheckpoint();
-    return last.redoSequence() == 0 ? -1 : last.durationMs();
+    return last.redoSequence() == 0 || storage.keyspace().isVolatile() ? -1 : last.durationMs();
   }
 
   @Override
@@ -158,6 +158,7 @@ final class NodeStorage implements StorageFacts {
 
   /// Whether writes are refused for want of space.
   static boolean isDiskShort(Storage storage) {
-    return storage.diskReserve().isTouched() || storage.log().isDiskFull();
+    return (storage.diskReserve().isTouched() && !storage.keyspace().isVolatile())
+        || storage.log().isDiskFull();
   }
 }

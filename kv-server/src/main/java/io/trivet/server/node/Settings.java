@@ -52,6 +52,11 @@ final class Settings {
 
   private static final long SMALLEST_SEGMENT_BYTES = 1 << 20;
 
+  /// With `persistence none` the segments are in memory and hold the backlog, so the ring is small.
+  private static final int VOLATILE_RING_BYTES = 8 << 20;
+
+  private static final int VOLATILE_SEGMENT_BYTES = 4 << 20;
+
   private Settings() {}
 
   static StorageOptions storage(Config config, Shares.Share share, MemoryBudget memory) {
@@ -64,6 +69,11 @@ final class Settings {
             .withRetainedBytes(retainedLogBytes(config, share))
             .withForceTruncate(config.get(DurabilityOptions.FORCE_TRUNCATE_LOG))
             .withSyncPolicy(syncPolicy(config));
+    if (DurabilityOptions.isVolatile(config)) {
+      log =
+          log.withRingBytes(Math.min(log.ringBytes(), VOLATILE_RING_BYTES))
+              .withSegmentBytes(Math.min(log.ringBytes() / 2, VOLATILE_SEGMENT_BYTES));
+    }
     ThreadCounts threads = ThreadCounts.ofMachine(share.copies());
     RocksOptions rocks =
         RocksOptions.defaults()
@@ -91,7 +101,12 @@ final class Settings {
   }
 
   /// Log that is kept for standbys: at most a quarter of the volume, and half of it for all copies.
+  /// In memory it is at most `log-ring-size`, and a single node keeps none.
   static long retainedLogBytes(Config config, Shares.Share share) {
+    if (DurabilityOptions.isVolatile(config)) {
+      long keptBytes = Math.min(config.get(DurabilityOptions.WAL_KEEP_SIZE), share.logRingBytes());
+      return isMember(config) ? keptBytes : 0;
+    }
     int parts = Math.max(4, 2 * share.copies());
     return volume(config).atMost(config.get(DurabilityOptions.WAL_KEEP_SIZE), parts);
   }
@@ -109,6 +124,9 @@ final class Settings {
   /// for all copies.
   static CheckpointOptions checkpoint(Config config, Shares.Share share) {
     CheckpointOptions defaults = CheckpointOptions.defaults();
+    if (DurabilityOptions.isVolatile(config)) {
+      return defaults.withIntervalMs(MS_PER_SECOND); // it only frees memory, and costs nothing
+    }
     return defaults
         .withRedoBytes(volume(config).atMost(defaults.redoBytes(), Math.max(8, 4 * share.copies())))
         .withIntervalMs(config.get(DurabilityOptions.CHECKPOINT_INTERVAL_MS));
@@ -128,9 +146,7 @@ final class Settings {
   ///   what to change
   static IoTransport transport(Config config) throws IOException {
     Transport wanted = config.get(NetworkOptions.TRANSPORT);
-    boolean isMember =
-        config.get(ClusterOptions.CLUSTER_ENABLED) || GroupSettings.of(config) != null;
-    if (wanted == Transport.IO_URING && isMember) {
+    if (wanted == Transport.IO_URING && isMember(config)) {
       IoTransport nextBest = IoTransport.of(Transport.AUTO);
       LOG.warn("transport={} because io_uring is supported only on single nodes", nextBest.name());
       return nextBest;
@@ -141,6 +157,10 @@ final class Settings {
       throw new IOException(
           "transport: " + e.getMessage() + " on this machine: " + e.getCause() + "; use auto", e);
     }
+  }
+
+  private static boolean isMember(Config config) {
+    return config.get(ClusterOptions.CLUSTER_ENABLED) || GroupSettings.of(config) != null;
   }
 
   static SyncPolicy syncPolicy(Config config) {

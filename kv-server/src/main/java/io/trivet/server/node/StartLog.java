@@ -17,6 +17,10 @@ final class StartLog {
   private StartLog() {}
 
   static void tell(Config config, StartReport report) {
+    if (DurabilityOptions.isVolatile(config)) {
+      LOG.info("persistence=none: keys are only in memory, and a restart of all copies loses them");
+      return;
+    }
     LOG.info(
         "recovered keys={} redoSequence={} replayedBytes={} storeMs={} replayMs={} dir={}",
         report.keys(),

@@ -19,8 +19,10 @@ import io.trivet.storage.log.LogFailedException;
 import io.trivet.storage.log.LogListener;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.member.StorageOptions;
+import io.trivet.storage.member.VolatileStorage;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.BooleanSupplier;
@@ -233,9 +235,11 @@ final class StoredData implements NodeData {
   private static Storage recover(
       Config config, StorageOptions options, Clock clock, NodeListener listener)
       throws IOException {
+    Path directory = config.get(DurabilityOptions.DIR);
     try {
-      return Storage.open(
-          config.get(DurabilityOptions.DIR), options, clock, new SplittableRandom(), listener);
+      return DurabilityOptions.isVolatile(config)
+          ? VolatileStorage.open(directory, options, clock, new SplittableRandom(), listener)
+          : Storage.open(directory, options, clock, new SplittableRandom(), listener);
     } catch (DirectoryLockedException e) {
       throw new IOException("dir: " + e.getMessage(), e);
     }

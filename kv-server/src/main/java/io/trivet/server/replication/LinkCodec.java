@@ -69,6 +69,7 @@ import org.jspecify.annotations.Nullable;
 /// | 18 | STATUS | copy version u64, first u64, whole u8, leaving u8, has clone u8, and if 1: clone | |
 /// | 19 | SYNC_WANTED | | |
 /// | 20 | CLONE_WANTED | storage id 16, kind u8 (0 sync, 1 resume, 2 discard), sequence u64 | |
+/// | 21 | HELLO of a member with `persistence none` | as type 1 | |
 ///
 /// Types 15 to 20 are sent only in a session of peer version 3 or later.
 ///

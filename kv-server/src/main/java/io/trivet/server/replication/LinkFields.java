@@ -52,7 +52,7 @@ final class LinkFields {
   /// The number of a message's type. On the wire: never change, never reuse.
   static int type(LinkMessage message) {
     return switch (message) {
-      case Hello _ -> 1;
+      case Hello hello -> hello.isVolatile() ? 21 : 1;
       case Welcome _ -> 2;
       case Refused _ -> 3;
       case Follow _ -> 4;
@@ -122,7 +122,7 @@ final class LinkFields {
   static LinkMessage read(int type, int epoch, long session, FieldInput in)
       throws MalformedMessageException {
     return switch (type) {
-      case 1 -> hello(epoch, session, in);
+      case 1, 21 -> hello(epoch, session, in, type == 21);
       case 2 -> welcome(epoch, session, in);
       case 3 -> refused(epoch, session, in);
       case 4 -> new Follow(epoch, session, in.number64(), in.number32());
@@ -213,15 +213,15 @@ final class LinkFields {
     return new SlotDifference(in.number32(), in.number64(), in.raw64(), in.raw64());
   }
 
-  private static Hello hello(int epoch, long session, FieldInput in)
+  private static Hello hello(int epoch, long session, FieldInput in, boolean isVolatile)
       throws MalformedMessageException {
     noSession(session);
     int version = in.number16();
     String groupId = in.text();
     NodeId node = in.node();
     Member member = new Member(node, new Incarnation(in.uuid(), in.uuid()));
-    return new Hello(
-        epoch, version, groupId, member, new ConfigVersion(in.number32(), in.number64()));
+    ConfigVersion config = new ConfigVersion(in.number32(), in.number64());
+    return new Hello(epoch, version, groupId, member, config, isVolatile);
   }
 
   private static Welcome welcome(int epoch, long session, FieldInput in)

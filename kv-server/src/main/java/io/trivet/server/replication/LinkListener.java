@@ -25,8 +25,10 @@ public interface LinkListener {
     SILENT,
     /// The other end is there and says that it is not the primary of that epoch.
     TURNED_AWAY,
-    /// The other end is there, and says that the group has not begun and that it has no data.
+    /// The other end is there, and says that it has no data.
     WITHOUT_DATA,
+    /// The other end is the primary, and its `persistence` is not this node's.
+    OTHER_PERSISTENCE,
     /// This end closed the connection, because of what came or because the copy could not take it:
     /// says nothing about the primary. Nor does a reset before the next attempt has been made.
     CLOSED

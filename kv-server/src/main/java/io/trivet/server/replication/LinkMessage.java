@@ -32,8 +32,21 @@ sealed interface LinkMessage {
   /// @param groupId the group that both are of
   /// @param member the standby
   /// @param config newest configuration that the standby has seen
-  record Hello(int epoch, int version, String groupId, Member member, ConfigVersion config)
+  /// @param isVolatile whether the standby runs with `persistence none`
+  record Hello(
+      int epoch,
+      int version,
+      String groupId,
+      Member member,
+      ConfigVersion config,
+      boolean isVolatile)
       implements LinkMessage {
+
+    /// Of a standby that keeps its data on disk.
+    Hello(int epoch, int version, String groupId, Member member, ConfigVersion config) {
+      this(epoch, version, groupId, member, config, false);
+    }
+
     @Override
     public long session() {
       return 0;

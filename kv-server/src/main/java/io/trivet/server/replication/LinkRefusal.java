@@ -12,8 +12,10 @@ public enum LinkRefusal {
   OTHER_GROUP(4),
   /// The group has no such data node.
   UNKNOWN_NODE(5),
-  /// Nobody is, for all that it and the one who asks know, and it has no data.
-  WITHOUT_DATA(6);
+  /// It has no data, and either the group has not begun or the one who asks is volatile.
+  WITHOUT_DATA(6),
+  /// One of the two runs with `persistence none`, and the other does not.
+  OTHER_PERSISTENCE(7);
 
   private final int number;
 

@@ -179,7 +179,9 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
     version = wantedVersion;
     Channel channel = link.channel();
     var _ = channel.write(Unpooled.copyInt(LinkCodec.MAGIC));
-    link.send(new Hello(target.epoch(), version, settings.groupId(), copy.self(), copy.config()));
+    String group = settings.groupId();
+    link.send(
+        new Hello(target.epoch(), version, group, copy.self(), copy.config(), copy.isVolatile()));
     var _ = link.loop().schedule(this::welcomeIsDue, settings.helloMs(), TimeUnit.MILLISECONDS);
     link.atNextBeat(this::tick);
   }
@@ -231,6 +233,7 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
             switch (refused.refusal()) {
               case OTHER_GROUP -> Loss.REFUSED; // the node runs, its member of this group does not
               case WITHOUT_DATA -> Loss.WITHOUT_DATA;
+              case OTHER_PERSISTENCE -> Loss.OTHER_PERSISTENCE;
               case NOT_PRIMARY, OTHER_EPOCH, OTHER_VERSION, UNKNOWN_NODE -> Loss.TURNED_AWAY;
             };
         close(loss, refused.toString());

@@ -232,6 +232,13 @@ public final class PrimaryLink {
     if (mine != attempt) {
       return;
     }
+    if (loss == Loss.OTHER_PERSISTENCE && !isRefusalTold) {
+      isRefusalTold = true;
+      LOG.error(
+          "the primary refused replication node={} reason=its persistence differs from this"
+              + " node's: use the same value on all nodes",
+          wanted.node());
+    }
     boolean wasConnected = connection != null;
     connection = null;
     version = settings.versions().newest();

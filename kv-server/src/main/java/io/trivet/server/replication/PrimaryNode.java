@@ -13,6 +13,11 @@ public interface PrimaryNode {
   /// Of the tenure.
   int epoch();
 
+  /// Whether it runs with `persistence none`.
+  default boolean isVolatile() {
+    return false;
+  }
+
   /// Of the log, up to where it is written: [LogFeed]s read no further.
   Lineage lineage();
 

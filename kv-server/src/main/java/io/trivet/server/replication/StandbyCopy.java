@@ -18,6 +18,11 @@ public interface StandbyCopy {
   /// Who this node is now.
   Member self();
 
+  /// Whether it runs with `persistence none`.
+  default boolean isVolatile() {
+    return false;
+  }
+
   /// The newest configuration that it has seen.
   ConfigVersion config();
 

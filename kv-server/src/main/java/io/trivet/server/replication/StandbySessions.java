@@ -85,7 +85,7 @@ public final class StandbySessions {
     return new StandbySession(this, new LinkChannel(channel, settings, clock, codec), decoder);
   }
 
-  /// Has those who ask before the group has begun told whether this node has data.
+  /// Has those who ask before the group begins, or resumes empty, told whether this node has data.
   public void withoutData(BooleanSupplier isSo) {
     isWithoutData = isSo;
   }
@@ -226,11 +226,15 @@ public final class StandbySessions {
       return refused(LinkRefusal.UNKNOWN_NODE);
     }
     if (present == null) {
-      boolean isEmpty = hello.epoch() == 0 && known.epoch == 0 && isWithoutData.getAsBoolean();
+      boolean isProbe = hello.epoch() == 0 && (known.epoch == 0 || hello.isVolatile());
+      boolean isEmpty = isProbe && isWithoutData.getAsBoolean();
       return refused(isEmpty ? LinkRefusal.WITHOUT_DATA : LinkRefusal.NOT_PRIMARY);
     }
     int epoch = present.node().epoch();
     boolean isSame = hello.epoch() == epoch && hello.config().epoch() <= epoch;
+    if (isSame && hello.isVolatile() != present.node().isVolatile()) {
+      return refused(LinkRefusal.OTHER_PERSISTENCE);
+    }
     return isSame ? null : refused(LinkRefusal.OTHER_EPOCH);
   }
 

@@ -540,6 +540,7 @@ public enum ErrorText {
       "ERR a checkpoint cannot be cancelled, because WAL pruning depends on it; clients are served"
           + " meanwhile"),
   SAVE_FAILED("ERR the checkpoint failed: %s"),
+  NO_PERSISTENCE("ERR %s is not available because persistence is none"),
   NO_REDIS_REPLICA(
       "ERR no Redis replica can follow this server: redis-cli --rdb and kv export take a copy"),
   REPLCONF_OPTION("ERR Unrecognized REPLCONF option: %s"),

@@ -221,6 +221,21 @@ final class ConfigLoaderTest {
   }
 
   @Test
+  void refusesWhatCannotWorkWithoutPersistence() {
+    assertThatThrownBy(() -> load("persistence none\narchive-log yes\nbackup-to /backups\n"))
+        .hasMessageContaining("there is no WAL to archive");
+    assertThatThrownBy(() -> load("persistence none\nmax-peer-version 2\n"))
+        .hasMessageContaining("needs peer version 3");
+  }
+
+  @Test
+  void appendonlyNoKeepsPersistenceAndItsWarningNamesTheDirective() throws Exception {
+    Config config = load("appendonly no\n");
+    assertThat(DurabilityOptions.isVolatile(config)).isFalse();
+    assertThat(config.warnings()).singleElement().asString().contains("persistence none");
+  }
+
+  @Test
   void warnsOfAnOpenServerWithoutAPassword() throws Exception {
     assertThat(load("bind *\n").warnings()).isEmpty();
     assertThat(load("bind 127.0.0.1\nprotected-mode no\n").warnings()).isEmpty();

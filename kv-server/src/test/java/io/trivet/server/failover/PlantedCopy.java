@@ -31,6 +31,11 @@ final class PlantedCopy implements StandbyCopy, LinkListener {
   }
 
   @Override
+  public boolean isVolatile() {
+    return copy.isVolatile();
+  }
+
+  @Override
   public Member self() {
     return copy.self();
   }

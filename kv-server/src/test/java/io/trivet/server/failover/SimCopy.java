@@ -211,7 +211,7 @@ final class SimCopy implements SimPart {
     hasLostPower = false;
     isClean = false;
     server = begun;
-    names.remove(is);
+    names.removeIf(name -> name.equals(is) || group.isVolatile());
     names.add(is);
   }
 

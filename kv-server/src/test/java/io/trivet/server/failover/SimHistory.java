@@ -55,6 +55,13 @@ final class SimHistory {
     check(end() == endSequence, "E10: a split at %d, and committed is %d", endSequence, end());
   }
 
+  /// No process has any of the frames.
+  void loseAll() {
+    lost.addAll(committed);
+    committed.clear();
+    lostBehind.accept(0);
+  }
+
   /// The end of the last committed frame.
   long end() {
     return committed.isEmpty() ? 1 : committed.getLast().endSequence;

@@ -3,6 +3,7 @@ package io.trivet.server.failover;
 import io.trivet.storage.checkpoint.CheckpointCopy;
 import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.SimDisk;
+import io.trivet.storage.image.DumpImage;
 import io.trivet.storage.image.ImageFile;
 import io.trivet.storage.image.ImageManifest;
 import io.trivet.storage.image.PinnedImage;
@@ -36,6 +37,9 @@ final class SimImages implements ImageStore {
   /// How often an installed image came with a spool.
   int spools;
 
+  /// How many dumps were installed.
+  int installs;
+
   private final SimCopy copy;
   private final SplittableRandom fate;
   private SimDisk incoming;
@@ -52,6 +56,9 @@ final class SimImages implements ImageStore {
   public PinnedImage make(RandomGenerator random, long maxPinnedBytes) throws IOException {
     requireTransfers();
     SimServer server = Objects.requireNonNull(copy.server());
+    if (copy.group.isVolatile()) {
+      return DumpImage.make(server.storage(), new SimDisk(fate.split()), random, maxPinnedBytes);
+    }
     CheckpointCopy made = copy.store.image(server.storage().log(), server.committed());
     long id = random.nextLong();
     copy.group.imageRows.put(id, copy.store.copy(fate.split()));
@@ -98,6 +105,9 @@ final class SimImages implements ImageStore {
   ImageOutcome install() throws IOException {
     open.clear();
     ImageMark mark = ImageMark.read(incoming);
+    if (copy.group.isVolatile()) {
+      return installDump(mark != null);
+    }
     if (mark == null) {
       return ImageOutcome.NONE;
     }
@@ -113,6 +123,19 @@ final class SimImages implements ImageStore {
     installed = incoming;
     forgetIncoming();
     spools += new SpooledLog(installed).isEmpty() ? 0 : 1;
+    return ImageOutcome.INSTALLED;
+  }
+
+  /// Nothing is left of the former process but the image, which the start loads itself.
+  private ImageOutcome installDump(boolean isComplete) {
+    copy.log = new SimDisk(fate.split());
+    if (!isComplete) {
+      installed = new SimDisk(fate.split());
+      return ImageOutcome.NONE;
+    }
+    installed = incoming;
+    installs++;
+    forgetIncoming();
     return ImageOutcome.INSTALLED;
   }
 

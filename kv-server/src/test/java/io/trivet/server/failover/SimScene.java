@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /// A simulated group under writes whose only faults are those that a test brings about. It prunes
@@ -43,6 +44,11 @@ final class SimScene {
 
   /// Plays a script for each seed. Afterwards all copies must converge.
   static void play(Class<?> test, int copies, Script script) {
+    play(test, copies, _ -> {}, script);
+  }
+
+  /// The same with a group that is set up further before it starts.
+  static void play(Class<?> test, int copies, Consumer<SimulatedGroup> setUp, Script script) {
     seeds(SEEDS)
         .forEach(seed ->
             SimSeeds.run(
@@ -50,6 +56,7 @@ final class SimScene {
                 seed,
                 () -> {
                   SimScene scene = new SimScene(Simulation.ofGroup(seed, SimPlant.NONE, copies));
+                  setUp.accept(scene.group);
                   scene.group.pruneLogs();
                   scene.group.transferImages(Transfers.UNLIMITED);
                   scene.group.quorum.keepPromises(MS);

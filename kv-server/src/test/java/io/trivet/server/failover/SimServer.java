@@ -26,6 +26,7 @@ import io.trivet.server.view.FailoverControl;
 import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.GroupFacts;
 import io.trivet.storage.checkpoint.CheckpointReport;
+import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.SimCrash;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.log.LogFailedException;
@@ -142,10 +143,20 @@ final class SimServer implements StorageListener, AgentScheduler {
   private Storage recover(Random random, ImageOutcome image) throws IOException {
     StorageOptions options = group.storageOptions();
     Runnable forget = copy.images::forgetIncoming;
+    if (group.isVolatile()) {
+      Disk dump = image == ImageOutcome.INSTALLED ? copy.images.installed() : null;
+      return SimStorage.startVolatile(copy.log, dump, options, machine, random, this, forget);
+    }
     return SimStorage.recover(copy.log, copy.store, options, machine, random, this, image, forget);
   }
 
   private MemberFiles openFiles(Random random, ImageOutcome image) throws IOException {
+    if (group.isVolatile()) {
+      MemberFiles files =
+          MemberFiles.startVolatile(copy.promises, random, storage.log(), image, machine.bootId());
+      copy.started(this, files.incarnation());
+      return files;
+    }
     byte[] boot =
         group.plant == SimPlant.CLEAN_STOP_HOLDS_FOR_EVER && copy.promises.list().contains("boot")
             ? copy.promises.bytes("boot")

@@ -155,6 +155,11 @@ final class SimWatch {
     }
   }
 
+  /// All copies have restarted without persistence.
+  void loseAll() {
+    history.loseAll();
+  }
+
   /// What a primary alone had acknowledged is lost.
   private void lostBehind(long sequence) {
     neededSequence = Math.min(neededSequence, sequence);

@@ -68,6 +68,7 @@ final class SimulatedGroup {
   private int images;
   private boolean hasAllTypes;
   private boolean transfersImages;
+  private boolean isVolatile;
   private boolean isDormant;
   private long transferRate;
 
@@ -128,6 +129,18 @@ final class SimulatedGroup {
     quorum.upgraded();
     transfersImages = true;
     transferRate = bytesPerSecond;
+  }
+
+  /// Its members run with `persistence none`, have the smallest ring, and hold all types. Before
+  /// they start.
+  void dropPersistence() {
+    isVolatile = true;
+    options = options.withLog(options.log().withRingBytes(1 << 13));
+    useAllTypes();
+  }
+
+  boolean isVolatile() {
+    return isVolatile;
   }
 
   boolean transfersImages() {

@@ -144,7 +144,7 @@ final class Simulation {
   /// The first start: now and then one machine is late, has data of before, or both.
   private void begin() throws IOException {
     SimMachine machine = machines.any();
-    boolean hasPast = machine.parts.size() == 1 && world.chance(15);
+    boolean hasPast = machine.parts.size() == 1 && !group().isVolatile() && world.chance(15);
     if (hasPast) {
       SimPast.live(groups.getFirst(), machine.copies.getFirst());
     }

@@ -149,6 +149,13 @@ final class LinkFenceTest {
   }
 
   @Test
+  void standbyWithAnotherPersistenceGetsNoSession() throws IOException {
+    ConfigVersion config = new ConfigVersion(EPOCH, 1);
+    assertThat(refusal(new Hello(EPOCH, 1, "main", member("n2"), config, true)))
+        .isEqualTo(LinkRefusal.OTHER_PERSISTENCE);
+  }
+
+  @Test
   void strangersGetNoSession() throws IOException {
     ConfigVersion config = new ConfigVersion(EPOCH, 1);
     assertThat(refusal(new Hello(EPOCH, 1, "main", member("n9"), config)))

@@ -55,7 +55,15 @@ final class LinkMessages {
         new LinkMessage.Status(3, 9, new CopyStatus(17, 64, true, false, null)),
         new LinkMessage.Status(3, 9, new CopyStatus(17, 64, true, false, CLONE)),
         new LinkMessage.CloneWanted(3, 9, CloneRequest.to(CLONE, CloneRequest.Kind.RESUME, 4096)),
-        new LinkMessage.SyncWanted(3, 9));
+        new LinkMessage.SyncWanted(3, 9),
+        new LinkMessage.Hello(
+            3,
+            3,
+            "main",
+            new Member(new NodeId("n-2"), new Incarnation(STORAGE, BOOT)),
+            new ConfigVersion(2, 17),
+            true),
+        new LinkMessage.Refused(3, LinkRefusal.OTHER_PERSISTENCE, null));
   }
 
   private static ByteBuf payload(int count) {

@@ -37,8 +37,8 @@ import org.slf4j.LoggerFactory;
 /// no frame behind the redo sequence knows them. Dropped slots go the same way, but their rows are
 /// deleted in steps between checkpoints ([DroppedRows]).
 ///
-/// Under `persistence none` (3) and (4) are left out: a checkpoint then only frees memory and prunes
-/// the WAL (ADR 0080).
+/// Under `persistence none` (3) and (4) are left out: a checkpoint then only frees memory and
+/// prunes the WAL (ADR 0080).
 ///
 /// Why a fuzzy image is enough: an entry in the store may be newer than the redo sequence, never
 /// older than its last change before it, and replay skips what an entry has already by its version

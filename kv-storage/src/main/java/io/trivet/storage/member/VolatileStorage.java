@@ -119,7 +119,8 @@ public final class VolatileStorage {
     recovery = recovery == null ? recover(wal, null) : recovery;
     recovery.log().pins().maxBytes(pinnedBytes());
     Storage storage =
-        new Storage(options, clock, random, told, directory, outcome, disk, recovery, Runnable::run);
+        new Storage(
+            options, clock, random, told, directory, outcome, disk, recovery, Runnable::run);
     wal.onAllocation(() -> {
       var _ = storage.hurryCheckpoint(); // which prunes the WAL
     });

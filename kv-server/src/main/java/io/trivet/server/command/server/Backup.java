@@ -160,6 +160,7 @@ final class Backup {
   }
 
   private static BackupControl.Step open(Call call, SessionAccess session) {
+    Save.requirePersistence(session.server(), "a backup or an export");
     session.server().backups().begin(session.id());
     return copy -> bulk(copy.open().encode().array());
   }

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// CLUSTER PLAN, APPLY, PROGRESS and JOIN, which Redis does not have: with them `kv cluster` adds
@@ -31,6 +32,8 @@ final class ClusterRequests {
 
   /// Of all arguments of a request; an offer is far shorter.
   private static final int MOST_BYTES = 4 << 10;
+
+  private static final List<String> SPLITS = List.of("RESHARD", "SPLIT");
 
   private ClusterRequests() {}
 
@@ -58,7 +61,11 @@ final class ClusterRequests {
   }
 
   private static @Nullable Reply submit(List<String> words, SessionAccess session, Answer answer) {
-    changes(session).submit(words, session.user().name(), reply -> answer.give(of(reply)));
+    ClusterChanges changes = changes(session);
+    if (words.size() > 1 && SPLITS.contains(words.get(1).toUpperCase(Locale.ROOT))) {
+      Save.requirePersistence(session.server(), "splitting a shard");
+    }
+    changes.submit(words, session.user().name(), reply -> answer.give(of(reply)));
     return null;
   }
 

@@ -1,6 +1,7 @@
 package io.trivet.server.command.server;
 
 import io.trivet.server.config.ConfigAccess;
+import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.script.Catalog;
 import io.trivet.server.script.Scripts;
 import io.trivet.server.view.BackupControl;
@@ -102,7 +103,7 @@ final class InfoMemory {
     text.field("rdb_saves", saves.completed());
     text.zeros("rdb_last_cow_size", "rdb_last_load_keys_expired");
     text.field("rdb_last_load_keys_loaded", storage.recoveredKeys());
-    text.flag("aof_enabled", true);
+    text.flag("aof_enabled", !DurabilityOptions.isVolatile(server.config()));
     text.flag("aof_rewrite_in_progress", savingMs >= 0);
     text.zeros("aof_rewrite_scheduled");
     text.field("aof_last_rewrite_time_sec", lastSeconds);

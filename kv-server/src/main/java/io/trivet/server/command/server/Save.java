@@ -9,10 +9,12 @@ import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Token;
+import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.view.Checkpoints;
+import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.SessionAccess;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -79,12 +81,22 @@ final class Save {
   }
 
   private static @Nullable Reply save(Call call, SessionAccess session, Answer answer) {
+    requirePersistence(session.server(), "SAVE");
     Checkpoints saves = session.checkpoints();
     requireIdle(saves);
     session.whenCommitted(() -> {
       var _ = saves.save().whenComplete((_, failure) -> answer.give(outcome(failure)));
     });
     return null;
+  }
+
+  /// Refuses what needs a WAL or a checkpoint on disk, if `persistence` is `none`.
+  ///
+  /// @param what its name in the error
+  static void requirePersistence(ServerAccess server, String what) {
+    if (DurabilityOptions.isVolatile(server.config())) {
+      throw new CommandError(ErrorText.NO_PERSISTENCE, what);
+    }
   }
 
   /// OK, or an error that tells why the work failed.
@@ -98,6 +110,7 @@ final class Save {
   }
 
   private static @Nullable Reply beginSoon(Call call, SessionAccess session, Answer answer) {
+    requirePersistence(session.server(), "BGSAVE");
     refuseCancel(call, session.checkpoints());
     requireIdle(session.checkpoints());
     session.whenCommitted(() -> answer.give(begun(session.checkpoints(), STARTED)));
@@ -105,6 +118,7 @@ final class Save {
   }
 
   private static Reply begin(Call call, SessionAccess session) {
+    requirePersistence(session.server(), "BGSAVE");
     Checkpoints saves = session.checkpoints();
     refuseCancel(call, saves);
     return saves.isSaving()
@@ -121,6 +135,7 @@ final class Save {
   }
 
   private static Reply rewrite(Call call, SessionAccess session) {
+    requirePersistence(session.server(), "BGREWRITEAOF");
     Checkpoints saves = session.checkpoints();
     return begun(saves, saves.isSaving() ? REWRITE_SCHEDULED : REWRITE_STARTED);
   }

@@ -63,6 +63,9 @@ final class Shutdown {
       throw new CommandError(
           server.stops().isStopping() ? ErrorText.SHUTDOWN_GOES_ON : ErrorText.NO_SHUTDOWN);
     }
+    if (call.get(SAVING) == Saving.SAVE && !call.has(FORCE)) {
+      Save.requirePersistence(server, "SHUTDOWN SAVE");
+    }
     boolean hasTime = server.config().get(ProcessOptions.SHUTDOWN_TIMEOUT) > 0;
     if (call.has(FAILOVER)) {
       requireFailover(server, hasTime);

@@ -114,6 +114,7 @@ final class Sync {
   private static @Nullable Reply sync(Call call, SessionAccess session, Answer answer) {
     Set<SyncWish> wishes = Set.copyOf(session.traits().syncWishes());
     requireFit(session, wishes);
+    Save.requirePersistence(session.server(), "an RDB file");
     ServerAccess server = session.server();
     Download download = session.download();
     Visitor<Snapshot> sender =

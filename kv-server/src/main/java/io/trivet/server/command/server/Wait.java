@@ -79,6 +79,7 @@ final class Wait {
   }
 
   private static @Nullable Reply forDisk(Call call, SessionAccess session, Answer answer) {
+    Save.requirePersistence(session.server(), "WAITAOF");
     StandbyCopies copies = copies(session, ErrorText.WAITAOF_ON_REPLICA);
     SaveControl saves = session.server().saves();
     int wanted = clamped(call.get(AOF_REPLICAS));
@@ -127,6 +128,7 @@ final class Wait {
 
   /// Replies with the number of disks that have the client's writes: here, and elsewhere.
   private static Reply disks(SessionAccess session) {
+    Save.requirePersistence(session.server(), "WAITAOF");
     StandbyCopies copies = copies(session, ErrorText.WAITAOF_ON_REPLICA);
     return disks(session.server().saves(), copies, session.observedSequence());
   }
