@@ -37,6 +37,7 @@ public final class Transaction {
     public static final long ABSENT = -1;
   }
 
+  private final Runnable whenWatchesChange;
   private List<Queued> queued = new ArrayList<>(0);
   private List<Watched> watched = new ArrayList<>(0);
   private @Nullable Runnable endElsewhere;
@@ -53,6 +54,16 @@ public final class Transaction {
   private volatile int watchedCount;
   private int lastSlot = KeySlot.NONE;
   private int observedCount;
+
+  /// A transaction whose watches are not counted.
+  public Transaction() {
+    this(() -> {});
+  }
+
+  /// @param whenWatchesChange runs after each change of [#watchedCount]
+  Transaction(Runnable whenWatchesChange) {
+    this.whenWatchesChange = whenWatchesChange;
+  }
 
   /// MULTI has been given.
   public boolean isOpen() {
@@ -133,6 +144,7 @@ public final class Transaction {
     long bytes = watchedBytes + WATCHED_BYTES + key.key().length();
     watchedBytes = bytes;
     watchedCount = watched.size();
+    whenWatchesChange.run();
   }
 
   /// The shard whose member on this node watches keys; 0 if none does, and without a cluster.
@@ -193,7 +205,10 @@ public final class Transaction {
   public void unwatch() {
     watched = emptied(watched);
     watchedBytes = 0;
-    watchedCount = 0;
+    if (watchedCount > 0) {
+      watchedCount = 0;
+      whenWatchesChange.run();
+    }
     watchedShard = 0;
     isWatchLost = false;
     isWatchRefused = false;

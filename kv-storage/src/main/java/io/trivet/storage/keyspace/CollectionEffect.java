@@ -1,5 +1,7 @@
 package io.trivet.storage.keyspace;
 
+import org.jspecify.annotations.Nullable;
+import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.effect.CorruptEffectException;
 import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.effect.EffectWriter;
@@ -82,7 +84,9 @@ final class CollectionEffect {
     }
   }
 
-  static CollectionValue read(EffectRecord.PutCollection effect, EncodingLimits limits) {
+  /// The collection of an effect, which an entry must adopt. Its pages become native as it grows,
+  /// because it may be larger than the heap.
+  static CollectionValue read(EffectRecord.PutCollection effect, Keyspace keyspace) {
     if (effect.encoding().isPacked()) {
       if (effect.rows().size() != 1) {
         throw new CorruptEffectException(effect.rows().size() + " rows of a packed collection");
@@ -92,14 +96,22 @@ final class CollectionEffect {
     }
     if (effect.encoding() == Encoding.HASHTABLE_EX) {
       RowsDecoder decoder = new RowsDecoder(ValueType.HASH, true);
+      hold(decoder.paged(), keyspace);
       effect.rows().forEach(row -> decoder.add(row.row().array(), row.value().array()));
       return decoder.build();
     }
     CollectionValue value = CollectionValue.create(effect.type());
     for (EffectRecord.Row row : effect.rows()) {
-      add(value, row.row(), row.value(), limits);
+      add(value, row.row(), row.value(), keyspace.limits());
+      hold(value.paged(), keyspace);
     }
     return value;
+  }
+
+  private static void hold(@Nullable PagedForm form, Keyspace keyspace) {
+    if (form != null) {
+      keyspace.nativePages().hold(form);
+    }
   }
 
   private static void add(CollectionValue value, Bytes row, Bytes content, EncodingLimits limits) {

@@ -276,7 +276,7 @@ public final class EffectApplier {
       case EffectRecord.PutString e -> putString(entry, e);
       case EffectRecord.PutCollection e ->
           txn.changes()
-              .putCollection(entry, CollectionEffect.read(e, keyspace.limits()), e.expiresAtMs());
+              .putCollection(entry, CollectionEffect.read(e, keyspace), e.expiresAtMs());
       case EffectRecord.Delete _ -> txn.changes().remove(entry);
       case EffectRecord.SetExpiry e -> txn.changes().expireAt(entry, e.expiresAtMs());
       case EffectRecord.PutRange e ->

@@ -118,7 +118,7 @@ final class EntryChanges {
   /// `to` holds what the existing `from` held, with its expiry, and `from` is gone.
   void move(Entry from, Entry to) {
     if (from.pagedForm() != null) {
-      txn.keyspace().requireRoom(from.contentBytes(), true); // a replay builds it on the heap
+      txn.keyspace().requireRoom(from.contentBytes(), true); // all of it goes into the frame
     }
     ColdPages.requireWhole(txn, from);
     txn.expect(from.contentBytes()); // two effects, of which the second may not fit

@@ -225,6 +225,20 @@ public final class Residence {
     return evict(random, nowMs, samples, Choice.COLLECTIONS, inUseBytes);
   }
 
+  /// Lets a clean entry of one slot go, whether it is in use or not.
+  ///
+  /// @return bytes freed; 0 if none could go
+  public long evictFromSlot(
+      int slot, RandomGenerator random, long nowMs, int samples, boolean onlyCollections) {
+    Choice choice = onlyCollections ? Choice.COLLECTIONS : Choice.EVERYTHING;
+    keyspace.locks().lock(slot);
+    try {
+      return evictFrom(slot, random, nowMs, samples, choice, Long.MAX_VALUE);
+    } finally {
+      keyspace.locks().unlock(slot);
+    }
+  }
+
   /// Forgets that some key is absent.
   ///
   /// @return bytes freed; 0 if nothing is remembered that could be forgotten
@@ -234,6 +248,9 @@ public final class Residence {
 
   private long evict(
       RandomGenerator random, long nowMs, int samples, Choice choice, long inUseBytes) {
+    if (keyspace.isVolatile()) {
+      return 0;
+    }
     long pageBytes = choice == Choice.TOMBSTONES ? 0 : blocks.coolLarge(random);
     if (pageBytes > 0) {
       return pageBytes;
@@ -512,6 +529,7 @@ public final class Residence {
       int stored = RecordDescriptor.isFlagged(record, RecordDescriptor.STORED) ? 1 : 0;
       int live = RecordDescriptor.isTombstone(record) ? 0 : 1;
       table.addLiveKeys(stored - live);
+      table.publishKeys();
       takeOut(table, cell);
     }
   }

@@ -44,6 +44,8 @@ final class SlotTable {
   private int layoutChanges;
   private long nativeBytes;
   private long liveKeys;
+  private long publishedKeys;
+  private boolean hasUnpublishedKeys;
   private int expiringKeys;
   private int timedHashes;
   private long storedKeys;
@@ -55,6 +57,7 @@ final class SlotTable {
   private int durableRound;
   private long lastSequence;
   private long lastForgottenDeletion;
+  private @Nullable DeletionVersions deletions;
 
   SlotTable(int slot, Space space, long hashSeed, StoredKeys stored, long recoveredSequence) {
     this.slot = slot;
@@ -65,7 +68,9 @@ final class SlotTable {
     this.storedKeys = stored.all();
     this.storedExpiring = stored.expiring();
     addLiveKeys(stored.all());
+    publishKeys();
     addColdExpiring(stored.expiring());
+    space.addColdKeys(stored.all());
     allocate(START_CAPACITY);
   }
 
@@ -80,14 +85,17 @@ final class SlotTable {
   /// Counts for another space of the same number from now on: see [DroppedSlots].
   void moveTo(Space twin) {
     countKeys(-1);
+    space.counts().unmark(slot);
     space = twin;
     countKeys(1);
   }
 
   private void countKeys(int sign) {
-    space.addLiveKeys(sign * liveKeys);
+    space.counts().addRunning(slot, sign * liveKeys);
+    space.counts().addPublished(sign * publishedKeys);
     space.addExpiringKeys((long) sign * expiringKeys);
     space.addColdExpiringKeys(sign * coldExpiring);
+    space.addColdKeys(sign * (storedKeys - residentStored));
     space.addTimedHashes((long) sign * timedHashes);
   }
 
@@ -180,9 +188,34 @@ final class SlotTable {
     lastSequence = Math.min(lastSequence, sequence);
   }
 
+  /// Changes the running count; see [KeyCounts]. [#publishKeys] follows under the same lock.
   void addLiveKeys(long keys) {
     liveKeys += keys;
-    space.addLiveKeys(keys);
+    hasUnpublishedKeys = true;
+    space.counts().addRunning(slot, keys);
+  }
+
+  boolean hasUnpublishedKeys() {
+    return hasUnpublishedKeys;
+  }
+
+  /// Adds the changes of this table to the published count of its space.
+  void publishKeys() {
+    space.counts().addPublished(takeUnpublishedKeys());
+  }
+
+  /// The change in the number of keys since the last call, which the caller publishes.
+  long takeUnpublishedKeys() {
+    if (!hasUnpublishedKeys) {
+      return 0;
+    }
+    if (liveKeys == 0) {
+      space.counts().unmark(slot);
+    }
+    long keys = liveKeys - publishedKeys;
+    publishedKeys = liveKeys;
+    hasUnpublishedKeys = false;
+    return keys;
   }
 
   /// Hashes in memory whose fields may expire.
@@ -411,7 +444,7 @@ final class SlotTable {
     Invariant.check(isTombstone == isTombstone(cell), "cell and record differ", slot, cell);
     if (isTombstone) {
       tombstones--;
-      if (!isDirty(cell)) { // else its deletion is being taken back
+      if (!isDirty(cell) && deletions == null) { // a dirty one's deletion is being taken back
         lastForgottenDeletion = Math.max(lastForgottenDeletion, RecordDescriptor.version(record));
       }
     }
@@ -423,6 +456,15 @@ final class SlotTable {
   /// The highest version of a tombstone that was dropped: no key without a record went later.
   long lastForgottenDeletion() {
     return lastForgottenDeletion;
+  }
+
+  /// What stands in for its tombstones; null if it keeps them until a checkpoint.
+  @Nullable DeletionVersions deletions() {
+    return deletions;
+  }
+
+  void deletions(@Nullable DeletionVersions versions) {
+    deletions = versions;
   }
 
   long hashOf(long record) {
@@ -482,7 +524,9 @@ final class SlotTable {
     addNativeBytes(-bytes);
     addDirty(-dirty);
     addLiveKeys(-liveKeys);
+    space.counts().addPublished(-publishedKeys); // the mark stays: no lock is held
     addColdExpiring(-coldExpiring);
+    space.addColdKeys(residentStored - storedKeys);
     addExpiringKeys(-expiringKeys);
     addTimedHashes(-timedHashes);
     expanded.clear();
@@ -510,6 +554,7 @@ final class SlotTable {
   private void countResident(long record, int keys) {
     if (RecordDescriptor.isFlagged(record, RecordDescriptor.STORED)) {
       residentStored += keys;
+      space.addColdKeys(-keys);
     }
     if (RecordDescriptor.isFlagged(record, RecordDescriptor.STORED_EXPIRING)) {
       addColdExpiring(-keys);

@@ -90,7 +90,15 @@ public final class PagedForm {
     return form.value();
   }
 
-  /// The same without any page.
+  /// The bytes of the elements of a collection that is stored in pages.
+  ///
+  /// @throws CorruptValueException if the rows are not those of such a collection
+  public static <X extends Exception> long storedBytes(
+      ValueType type, boolean hasTimes, RowSource<X> rows) throws X {
+    return open(type, hasTimes, rows).pages.contentBytes();
+  }
+
+  /// [#read] without any page.
   static <X extends Exception> PagedForm open(ValueType type, boolean hasTimes, RowSource<X> rows)
       throws X {
     PageSet pages;

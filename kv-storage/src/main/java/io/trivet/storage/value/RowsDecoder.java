@@ -48,6 +48,11 @@ public final class RowsDecoder {
     this.elements = isPaged ? new CollectionBuilder(type, hasTimes, PageLimits.DEFAULT) : null;
   }
 
+  /// The pages that it fills; null for a stream.
+  public @Nullable PagedForm paged() {
+    return elements == null ? null : elements.form();
+  }
+
   /// Takes the next row. The value of a list's or stream's row is taken over, all else is copied.
   ///
   /// @throws CorruptValueException if that is no such row, or comes twice

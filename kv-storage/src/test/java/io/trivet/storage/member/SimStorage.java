@@ -1,5 +1,6 @@
 package io.trivet.storage.member;
 
+import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.replay.Recovery;
@@ -7,12 +8,10 @@ import io.trivet.storage.replay.StartRoom;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.AbstractExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// A whole [Storage] on a simulated disk and a model of the store, without a thread: the caller
 /// makes the steps.
@@ -84,7 +83,36 @@ public final class SimStorage {
             image,
             disk,
             recovery,
-            new OnCaller());
+            Runnable::run);
+    signals.storage(opened);
+    return opened;
+  }
+
+  /// A start under `persistence none`.
+  ///
+  /// @param disk empty
+  /// @param image that has come as a whole; null if none has
+  public static Storage startVolatile(
+      SimDisk disk,
+      @Nullable Disk image,
+      StorageOptions options,
+      Clock clock,
+      RandomGenerator random,
+      StorageListener listener,
+      Runnable forgetIncoming)
+      throws IOException {
+    StorageSignals signals = new StorageSignals(listener);
+    Storage opened =
+        new Storage(
+            options,
+            clock,
+            random,
+            listener,
+            new NoImages(forgetIncoming),
+            image == null ? ImageOutcome.NONE : ImageOutcome.INSTALLED,
+            disk,
+            new VolatileStorage(options, clock, random, signals).recover(disk, image),
+            Runnable::run);
     signals.storage(opened);
     return opened;
   }
@@ -137,36 +165,5 @@ public final class SimStorage {
 
     @Override
     public void close() {}
-  }
-
-  /// Runs what it is given at once.
-  private static final class OnCaller extends AbstractExecutorService {
-    @Override
-    public void execute(Runnable command) {
-      command.run();
-    }
-
-    @Override
-    public void shutdown() {}
-
-    @Override
-    public List<Runnable> shutdownNow() {
-      return List.of();
-    }
-
-    @Override
-    public boolean isShutdown() {
-      return false;
-    }
-
-    @Override
-    public boolean isTerminated() {
-      return true;
-    }
-
-    @Override
-    public boolean awaitTermination(long timeout, TimeUnit unit) {
-      return true;
-    }
   }
 }

@@ -1,6 +1,7 @@
 package io.trivet.server.command.server;
 
 import io.trivet.server.config.ConfigAccess;
+import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.script.Catalog;
 import io.trivet.server.script.Scripts;
 import io.trivet.server.view.BackupControl;
@@ -28,7 +29,7 @@ final class InfoMemory {
     text.bytes("used_memory_rss", resident);
     text.bytes("used_memory_peak", peak);
     text.field("used_memory_peak_perc", percent(used, peak));
-    long clients = Memory.clientBytes(server);
+    long clients = server.clients().bufferBytes();
     text.field("used_memory_overhead", clients + unwritten(storage));
     text.zeros("used_memory_startup");
     text.field("used_memory_dataset", used);
@@ -102,7 +103,7 @@ final class InfoMemory {
     text.field("rdb_saves", saves.completed());
     text.zeros("rdb_last_cow_size", "rdb_last_load_keys_expired");
     text.field("rdb_last_load_keys_loaded", storage.recoveredKeys());
-    text.flag("aof_enabled", true);
+    text.flag("aof_enabled", !DurabilityOptions.isVolatile(server.config()));
     text.flag("aof_rewrite_in_progress", savingMs >= 0);
     text.zeros("aof_rewrite_scheduled");
     text.field("aof_last_rewrite_time_sec", lastSeconds);
@@ -171,6 +172,6 @@ final class InfoMemory {
 
   private static String percent(long part, long whole) {
     double percent = whole == 0 ? 0 : part * 100.0 / whole;
-    return String.format(Locale.ROOT, "%.2f%%", percent);
+    return InfoText.decimal(percent, 2) + "%";
   }
 }
