@@ -148,7 +148,10 @@ final class CopiesTest {
         scene -> {
           VerifyControl control = scene.primary().access().verifications();
           SimCopy slow = scene.standbys().getLast();
-          slow.appliesFromNs = scene.group.world.nowNs() + 1_500 * MS;
+          slow.appliesFromNs = scene.group.world.nowNs() + 1_700 * MS;
+          scene.await( // one that is due already would not wait
+              "the slow standby's last step",
+              () -> scene.group.world.nowNs() > slow.appliesFromNs - 1_500 * MS);
 
           assertThat(control.begin(0, 9)).isEqualTo(VerifyControl.Answer.BEGUN);
           scene.await("the result", () -> control.report().state() != VerifyControl.State.RUNNING);

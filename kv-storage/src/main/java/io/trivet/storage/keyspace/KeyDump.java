@@ -134,7 +134,7 @@ public final class KeyDump implements AutoCloseable {
       }
     }
     found.sort(Comparator.comparingLong(Found::order));
-    Entry entry = new Entry(table, reading.pages());
+    Entry entry = new Entry(table, new HeldPages(reading));
     for (int i = 0; i < found.size(); i++) {
       Found each = found.get(i);
       if (frame.payloadBytes() >= FRAME_BYTES && each.order > found.get(i - 1).order) {
