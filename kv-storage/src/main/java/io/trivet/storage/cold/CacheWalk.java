@@ -1,21 +1,17 @@
 package io.trivet.storage.cold;
 
-import io.trivet.storage.value.PagedForm;
-import io.trivet.storage.value.ValueType;
-import io.trivet.storage.value.CorruptValueException;
-import io.trivet.storage.page.RowSource;
-import java.util.Objects;
-import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.ColdPages;
 import io.trivet.storage.keyspace.EvictionSource;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.memory.MemoryFullException;
+import io.trivet.storage.page.RowSource;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.EntryRow;
@@ -23,9 +19,13 @@ import io.trivet.storage.store.StoreCursor;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.CorruptValueException;
+import io.trivet.storage.value.PagedForm;
+import io.trivet.storage.value.ValueType;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +44,8 @@ public final class CacheWalk {
   /// What a record's header and its cell take, about.
   private static final int ENTRY_BYTES = 48;
 
-  /// A guess for a collection that is not stored in pages: its entry's row has the number of elements, but not their size.
+  /// A guess for a collection that is not stored in pages: its entry's row has the number of
+  /// elements, but not their size.
   private static final int ELEMENT_BYTES = 64;
 
   /// The pages of a collection are named level by level, and others may evict some meanwhile.

@@ -3,10 +3,10 @@ package io.trivet.storage.cold;
 import io.trivet.storage.keyspace.BlockResidence;
 import io.trivet.storage.keyspace.BlockResidence.Lack;
 import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.page.Page;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
-import io.trivet.storage.page.Page;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,12 +1,10 @@
 package io.trivet.storage.cold;
 
-import io.trivet.storage.value.PagedForm;
-import io.trivet.storage.page.RowSource;
-import java.util.Objects;
 import io.trivet.storage.keyspace.ColdEntry;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.LoadedString;
 import io.trivet.storage.keyspace.Residence;
+import io.trivet.storage.page.RowSource;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.EntryRow;
@@ -16,10 +14,12 @@ import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.CorruptValueException;
 import io.trivet.storage.value.Encoding;
+import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.value.RowsDecoder;
 import io.trivet.storage.value.ValueType;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Entries as the store has them.

@@ -1,28 +1,28 @@
 package io.trivet.storage.digest;
 
-import java.util.Objects;
-import io.trivet.storage.keyspace.RecordKind;
-import io.trivet.storage.store.CursorRows;
 import io.trivet.storage.effect.DigestRange;
 import io.trivet.storage.keyspace.DigestSource;
 import io.trivet.storage.keyspace.DigestSource.Rest;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.RecordKind;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
+import io.trivet.storage.store.CursorRows;
 import io.trivet.storage.store.EntryRow;
 import io.trivet.storage.store.StoreCursor;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.CollectionSnapshot;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.CorruptValueException;
-import io.trivet.storage.value.CollectionSnapshot;
 import io.trivet.storage.value.RowsDecoder;
 import io.trivet.storage.value.StateDigest;
 import io.trivet.storage.value.ValueType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -86,7 +86,11 @@ final class SlotDigester implements AutoCloseable {
   ///
   /// @param paged the value, if it is in memory at least in part
   private record InRows(
-      int database, Bytes key, Bytes rowPrefix, EntryRow entry, @Nullable CollectionSnapshot paged) {
+      int database,
+      Bytes key,
+      Bytes rowPrefix,
+      EntryRow entry,
+      @Nullable CollectionSnapshot paged) {
     InRows(Rest rest, int slot, Bytes key, EntryRow entry, @Nullable CollectionSnapshot paged) {
       this(rest.database(), key, rowPrefix(rest.space(), slot, key, entry), entry, paged);
     }
@@ -248,7 +252,9 @@ final class SlotDigester implements AutoCloseable {
           each.paged != null
               ? each.paged
               : CollectionSnapshot.ofStored(type, kind.hasFieldTimes(), rows)) {
-        for (CollectionValue part = parts.nextPart(rows); part != null; part = parts.nextPart(rows)) {
+        for (CollectionValue part = parts.nextPart(rows);
+            part != null;
+            part = parts.nextPart(rows)) {
           hash.add(part);
         }
       }

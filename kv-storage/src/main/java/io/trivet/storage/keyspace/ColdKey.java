@@ -1,7 +1,7 @@
 package io.trivet.storage.keyspace;
 
-import io.trivet.storage.value.Bytes;
 import io.trivet.storage.page.Page;
+import io.trivet.storage.value.Bytes;
 import java.util.List;
 
 /// A key to look for in the checkpoint store.

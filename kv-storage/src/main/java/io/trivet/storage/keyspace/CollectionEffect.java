@@ -1,7 +1,5 @@
 package io.trivet.storage.keyspace;
 
-import org.jspecify.annotations.Nullable;
-import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.effect.CorruptEffectException;
 import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.effect.EffectWriter;
@@ -11,6 +9,7 @@ import io.trivet.storage.value.Encoding;
 import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.ListValue;
+import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.value.RowsDecoder;
 import io.trivet.storage.value.SetValue;
 import io.trivet.storage.value.StreamValue;
@@ -19,6 +18,7 @@ import io.trivet.storage.value.ZSetValue;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// A whole collection as an effect: the packed bytes, or its elements one by one.
 ///

@@ -1,13 +1,13 @@
 package io.trivet.storage.keyspace;
 
-import io.trivet.storage.value.CorruptValueException;
-import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.effect.DigestRange;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
-import io.trivet.storage.value.CollectionValue;
-import io.trivet.storage.value.Encoding;
 import io.trivet.storage.value.CollectionSnapshot;
+import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.CorruptValueException;
+import io.trivet.storage.value.Encoding;
+import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.value.StateDigest;
 import io.trivet.storage.value.ValueType;
 import java.util.ArrayList;
@@ -62,7 +62,11 @@ public final class DigestSource implements AutoCloseable {
   ///
   /// @param paged the collection, if it is in memory at least in part; the receiver closes it
   public record ColdCollection(
-      Bytes key, RecordKind kind, long expiresAtMs, Bytes value, @Nullable CollectionSnapshot paged) {}
+      Bytes key,
+      RecordKind kind,
+      long expiresAtMs,
+      Bytes value,
+      @Nullable CollectionSnapshot paged) {}
 
   /// A range that begins at `fromOrder` and is as large as a digest should be at once. A single
   /// value may be larger.

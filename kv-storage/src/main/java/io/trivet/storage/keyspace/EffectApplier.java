@@ -275,8 +275,7 @@ public final class EffectApplier {
     switch (effect) {
       case EffectRecord.PutString e -> putString(entry, e);
       case EffectRecord.PutCollection e ->
-          txn.changes()
-              .putCollection(entry, CollectionEffect.read(e, keyspace), e.expiresAtMs());
+          txn.changes().putCollection(entry, CollectionEffect.read(e, keyspace), e.expiresAtMs());
       case EffectRecord.Delete _ -> txn.changes().remove(entry);
       case EffectRecord.SetExpiry e -> txn.changes().expireAt(entry, e.expiresAtMs());
       case EffectRecord.PutRange e ->

@@ -1,13 +1,13 @@
 package io.trivet.storage.keyspace;
 
-import io.trivet.storage.value.EncodingLimits;
-import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.Invariant;
 import io.trivet.storage.effect.FrameKey;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.value.HashValue;
+import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.value.ValueType;
 import org.jspecify.annotations.Nullable;
 

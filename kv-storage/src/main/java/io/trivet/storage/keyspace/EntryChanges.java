@@ -1,10 +1,10 @@
 package io.trivet.storage.keyspace;
 
-import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.effect.Replaced;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.value.StreamValue;
 import io.trivet.storage.value.ValueType;
 

@@ -151,12 +151,11 @@ public final class ListEditor {
     if (places.length == 0) {
       return 0;
     }
-    require(
-        needs -> {
-          for (int place : places) {
-            needs.range(place, place + 1L);
-          }
-        });
+    require(needs -> {
+      for (int place : places) {
+        needs.range(place, place + 1L);
+      }
+    });
     if (!txn.isReplay()) {
       recordRemoval(count, element, places);
     }

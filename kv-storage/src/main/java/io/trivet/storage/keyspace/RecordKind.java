@@ -88,7 +88,9 @@ public enum RecordKind {
   /// True for a hash whose fields may expire. The value bytes of its record and of its entry's row
   /// have the earliest of their times, 8 bytes, little-endian, at [#fieldExpiryAt].
   public boolean hasFieldTimes() {
-    return this == HASH_PACKED_TIMED || this == HASH_PACKED_LONG_TIMED || this == HASH_EXPANDED_TIMED;
+    return this == HASH_PACKED_TIMED
+        || this == HASH_PACKED_LONG_TIMED
+        || this == HASH_EXPANDED_TIMED;
   }
 
   /// Where the earliest time stands: first, or behind the number of an expanded hash.

@@ -47,12 +47,11 @@ public final class OrderedLeafRows {
     for (Leaf leaf : leaves(pages)) {
       if (left > 0 && leaf.state == Node.State.CHANGED) {
         byte[] row =
-            encoder.apply(
-                visitor -> {
-                  for (int i = 0; i < leaf.count; i++) {
-                    visitor.accept(new Position(leaf, i).read(cell));
-                  }
-                });
+            encoder.apply(visitor -> {
+              for (int i = 0; i < leaf.count; i++) {
+                visitor.accept(new Position(leaf, i).read(cell));
+              }
+            });
         leaf.round = Integer.MAX_VALUE;
         pages.cache().enter(leaf, Node.State.TAKEN);
         sink.row(leaf.row(), row);
@@ -64,12 +63,11 @@ public final class OrderedLeafRows {
 
   private static List<Leaf> leaves(PageSet pages) {
     List<Leaf> leaves = new ArrayList<>();
-    pages.forEachNode(
-        node -> {
-          if (node instanceof Leaf leaf) {
-            leaves.add(leaf);
-          }
-        });
+    pages.forEachNode(node -> {
+      if (node instanceof Leaf leaf) {
+        leaves.add(leaf);
+      }
+    });
     return leaves;
   }
 }

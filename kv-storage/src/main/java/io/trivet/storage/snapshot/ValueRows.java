@@ -1,15 +1,15 @@
 package io.trivet.storage.snapshot;
 
-import io.trivet.storage.value.CollectionSnapshot;
-import io.trivet.storage.page.RowSource;
-import io.trivet.storage.store.StoreException;
 import io.trivet.storage.keyspace.RecordKind;
 import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.page.RowSource;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.EntryRow;
 import io.trivet.storage.store.StoreCursor;
+import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.CollectionSnapshot;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.CorruptValueException;
 import io.trivet.storage.value.Encoding;

@@ -1,8 +1,8 @@
 package io.trivet.storage.store;
 
-import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.keyspace.RecordKind;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.ValueType;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

@@ -9,8 +9,8 @@ import java.util.Objects;
 ///
 /// Ordered as unsigned bytes, a prefix before its continuations, as Redis orders members. The hash
 /// is seeded anew in each process, so that nobody can prepare keys that collide; therefore nothing
-/// that is logged may depend on it, and what is stored has the seed with it. A simulation that must repeat itself fixes
-/// the seed by the system property `trivet.hashSeed`.
+/// that is logged may depend on it, and what is stored has the seed with it. A simulation that must
+/// repeat itself fixes the seed by the system property `trivet.hashSeed`.
 ///
 /// Threads: immutable; the cached hash is a benign race.
 public final class Bytes implements Comparable<Bytes> {

@@ -1,14 +1,14 @@
 package io.trivet.storage.value;
 
-import org.jspecify.annotations.Nullable;
 import io.trivet.storage.page.RowSink;
+import org.jspecify.annotations.Nullable;
 
 /// A hash, list, set, sorted set or stream, packed or expanded.
 ///
 /// A *packed* value is one array of bytes: the keyspace copies it out of the entry's record, wraps
 /// it here for the length of a command, and writes [#packed] back after a change. A value that
-/// passes its [EncodingLimits] becomes *expanded*: an object that stays, and whose state is also
-/// a set of rows, of which a checkpoint rewrites those that changed. But for a stream, that is a
+/// passes its [EncodingLimits] becomes *expanded*: an object that stays, and whose state is also a
+/// set of rows, of which a checkpoint rewrites those that changed. But for a stream, that is a
 /// [PagedForm]. Any method may then need a cold page, and have it read or throw.
 ///
 /// A value starts with no row stored: all its rows are changed when it is expanded. It never goes
@@ -47,8 +47,8 @@ public sealed interface CollectionValue
   ///   there is an order, not in order
   void verify();
 
-  /// Estimate of the heap in use, in O(1). Once the keyspace has adopted a [PagedForm], its pages are
-  /// counted by their meter instead.
+  /// Estimate of the heap in use, in O(1). Once the keyspace has adopted a [PagedForm], its pages
+  /// are counted by their meter instead.
   long heapBytes();
 
   /// The part of [#heapBytes] that stays in memory as long as the collection is used, in O(1).

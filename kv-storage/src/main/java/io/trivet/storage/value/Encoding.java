@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /// How a value is represented, under the names that OBJECT ENCODING replies with.
 ///
 /// `INT`, `EMBSTR` and `RAW` are strings. `LISTPACK` and `INTSET` are packed: one array of bytes in
-/// the entry's record. `QUICKLIST`, `HASHTABLE`, `SKIPLIST` and `STREAM` are expanded: an
-/// object with pages. The names are Redis's; the structures are ours (a zset named `skiplist` is a counted
+/// the entry's record. `QUICKLIST`, `HASHTABLE`, `SKIPLIST` and `STREAM` are expanded: an object
+/// with pages. The names are Redis's; the structures are ours (a zset named `skiplist` is a counted
 /// B+tree).
 public enum Encoding {
   INT(1, false),

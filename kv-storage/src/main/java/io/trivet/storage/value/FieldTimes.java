@@ -3,8 +3,8 @@ package io.trivet.storage.value;
 import java.util.ArrayList;
 import java.util.List;
 
-/// When the fields of a packed hash expire, for those that do: a sorted set of fields with their times as
-/// scores, so that the earliest are found without a walk over the hash.
+/// When the fields of a packed hash expire, for those that do: a sorted set of fields with their
+/// times as scores, so that the earliest are found without a walk over the hash.
 ///
 /// Times are milliseconds since 1970, far below the 2^53 up to which a score is exact. Fields of
 /// one time are in the order of their bytes, the same on every copy.

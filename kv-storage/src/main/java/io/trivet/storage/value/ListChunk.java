@@ -2,8 +2,8 @@ package io.trivet.storage.value;
 
 import io.trivet.storage.page.PageTree.MatchVisitor;
 
-/// A run of list elements that can be read from both ends: a packed list, or a row of an
-/// expanded one as releases before peer version 3 store it.
+/// A run of list elements that can be read from both ends: a packed list, or a row of an expanded
+/// one as releases before peer version 3 store it.
 ///
 /// ```
 /// element                 back length: bytes of the element,

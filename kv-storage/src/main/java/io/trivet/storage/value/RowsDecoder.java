@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Builds a stream from its rows, or another expanded collection from the rows that it has below peer
-/// version 3 ([PagedForm]).
+/// Builds a stream from its rows, or another expanded collection from the rows that it has below
+/// peer version 3 ([PagedForm]).
 ///
 /// ```
 /// type     row                              value             Persistent: never change.
@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// The rows of a list or stream must come in ascending order, those of the others in any. Of a long
-/// stream only the first blocks are wanted ([#skipsTo]); the others are cold. The value built has no
-/// changed row, except that a list has no stored ones: its pages are not its chunks.
+/// stream only the first blocks are wanted ([#skipsTo]); the others are cold. The value built has
+/// no changed row, except that a list has no stored ones: its pages are not its chunks.
 public final class RowsDecoder {
   /// So much of a stream's blocks comes with its index: a short one is read at one time.
   private static final int FIRST_BLOCKS_BYTES = 64 << 10;

@@ -266,8 +266,7 @@ public final class StreamValue implements CollectionValue {
   }
 
   /// Each row comes behind those that it speaks of, as [#addRow] takes them. Summaries follow from
-  /// their blocks and are left out.
-  /// Shows all rows with their values.
+  /// their blocks and are left out. Shows all rows with their values.
   public void allRows(RowSink visitor) {
     forEachRow(row -> visitor.row(row.array(), valueOf(row)));
   }
