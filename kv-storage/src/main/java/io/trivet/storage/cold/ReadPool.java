@@ -159,10 +159,12 @@ public final class ReadPool implements BulkLoad.Loaders {
   /// Runs a read on this thread and learns from its duration. It should wake no other thread, which
   /// could preempt this one. Returns what the read returns.
   boolean timed(BooleanSupplier read) {
-    long cpuNs = clock.threadCpuNs();
+    boolean hasCpuTime = times.needsCpuTime();
+    long cpuNs = hasCpuTime ? clock.threadCpuNs() : 0;
     long beganNs = clock.monotonicNs();
     boolean result = read.getAsBoolean();
-    times.add(clock.monotonicNs() - beganNs, clock.threadCpuNs() - cpuNs);
+    long elapsedNs = clock.monotonicNs() - beganNs;
+    times.add(elapsedNs, hasCpuTime ? clock.threadCpuNs() - cpuNs : elapsedNs);
     return result;
   }
 

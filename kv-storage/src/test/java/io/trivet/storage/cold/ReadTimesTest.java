@@ -33,6 +33,17 @@ final class ReadTimesTest {
     }
   }
 
+  @Test
+  void processorTimeIsMeasuredOnlyAfterALongRead() {
+    add(100, 20_000, 20_000);
+    assertThat(times.needsCpuTime()).isFalse();
+    add(1, 500_000, 500_000);
+    add(15, 20_000, 20_000);
+    assertThat(times.needsCpuTime()).isTrue();
+    add(1, 20_000, 20_000);
+    assertThat(times.needsCpuTime()).isFalse();
+  }
+
   private void add(int reads, long elapsedNs, long cpuNs) {
     for (int i = 0; i < reads; i++) {
       times.add(elapsedNs, cpuNs);
