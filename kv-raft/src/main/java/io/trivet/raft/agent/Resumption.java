@@ -116,7 +116,7 @@ final class Resumption {
     boolean isEnabled = world.settings().resumes().getAsBoolean();
     Lineage log = replica.lineage();
     ResumeRule.Step step = ResumeRule.next(config, world.self(), log, replica.isWhole(), isEnabled);
-    if (step == Action.RESUME && replica.isVolatile() && log.endSequence() == 0) {
+    if (step == Action.RESUME && replica.isVolatile()) {
       List<NodeId> stale = replica.staleCopies(config);
       return stale.isEmpty() ? step : new ResumeWait(ResumeWait.Reason.STALE_COPY, stale);
     }

@@ -1,10 +1,12 @@
 package io.trivet.server.node;
 
+import io.trivet.raft.PeerVersions;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.commit.LocalCommit;
 import io.trivet.server.commit.ReleasePermit;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
+import io.trivet.server.config.GroupOptions;
 import io.trivet.server.dispatch.ColdLoadQueue;
 import io.trivet.server.dispatch.ColdLoader;
 import io.trivet.server.dispatch.LogRoom;
@@ -99,6 +101,8 @@ final class StoredData implements NodeData {
   /// Serves without a group: all that was recovered is committed, and from now on what this node's
   /// own log holds.
   void beginAlone(Config config) throws IOException {
+    int peerVersion = GroupOptions.peerVersions(config).newest();
+    storage.keyspace().hasOlderPeers(peerVersion < PeerVersions.WITH_RECOVERY);
     storage.beginEpoch(storage.nextEpoch());
     watermark.advance(storage.log().writtenSequence());
     progress(new LocalCommit(watermark, () -> Settings.syncPolicy(config)));

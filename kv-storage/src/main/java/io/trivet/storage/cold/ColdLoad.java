@@ -157,6 +157,9 @@ final class ColdLoad implements ReadPool.Task {
       queuedTurns += count;
     }
     if (!source.pool.submit(this, count)) {
+      synchronized (this) {
+        queuedTurns -= count;
+      }
       fail(closing());
       var _ = settle(0);
     }

@@ -64,8 +64,14 @@ final class StoredEntries {
     }
     byte[] row = rowOf(key);
     byte[] value = store.get(row);
-    boolean isTooLarge = missed.isGuess() && value != null && read(key, value).isInPieces();
-    return isTooLarge ? 0 : install(key, row, value, nowMs);
+    EntryRow entry = value == null ? null : EntryRow.read(value);
+    if (entry != null && (entry.isInPieces() || entry.kind().isExpanded())) {
+      // A key that has been in memory meanwhile may be in the middle of a spilled batch.
+      if ((missed.isGuess() && entry.isInPieces()) || !residence.lacks(key)) {
+        return 0;
+      }
+    }
+    return install(key, row, value, nowMs);
   }
 
   private long loadBlocks(ColdKey key) throws StoreException {
@@ -77,19 +83,24 @@ final class StoredEntries {
   }
 
   /// Rows that somebody else has read and changed meanwhile may look damaged while they are
-  /// written.
+  /// written, and so may those of a flushed database while they are dropped.
   private long install(ColdKey key, byte[] row, byte @Nullable [] value, long nowMs)
       throws StoreException {
     room.beginKey();
     try (ReadRoom.Part part = new ReadRoom.Part(room)) {
       ColdEntry entry = decode(key, row, value, part);
       try (LoadedString _ = entry == null ? null : entry.string()) {
-        ColdKey name = entry == null || part.bytes() == 0 ? key : afterLongRead(key, row, entry);
+        boolean mayBeRenamed =
+            entry != null
+                && value != null
+                && part.bytes() > 0
+                && entry.version() == read(key, value).version();
+        ColdKey name = entry != null && mayBeRenamed ? afterLongRead(key, row, entry) : key;
         residence.install(name, entry, nowMs);
       }
       return part.bytes() + (value == null ? 0 : value.length);
     } catch (CorruptStoreException e) {
-      if (residence.lacks(key)) {
+      if (residence.lacks(key) && Arrays.equals(value, store.get(row))) {
         throw e;
       }
       return 0;
@@ -97,7 +108,7 @@ final class StoredEntries {
   }
 
   /// The name under which an entry in many rows comes into memory. Whatever left memory while they
-  /// were read, they are not old as long as the store has their version.
+  /// were read, they are not old as long as the store has the version that it had before.
   private ColdKey afterLongRead(ColdKey key, byte[] row, ColdEntry entry) throws StoreException {
     ColdKey anew = namedAnew(key);
     if (anew.equals(key)) {

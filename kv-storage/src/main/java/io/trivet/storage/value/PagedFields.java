@@ -129,8 +129,18 @@ final class PagedFields {
 
   /// Notes the cold pages that the removal of so many of the first fields to expire needs.
   void wantFirst(int count) {
-    if (wantTimes(count + 1L)) {
-      first(count).forEach(field -> members.want(field.array()));
+    if (wantTimes(count + 1L) && hasTimes()) {
+      int end = Math.min(count, order().size());
+      order()
+          .walk(
+              0,
+              end,
+              false,
+              end,
+              cell -> {
+                members.want(cell.name());
+                return true;
+              });
     }
   }
 

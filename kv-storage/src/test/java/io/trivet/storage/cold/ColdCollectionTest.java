@@ -166,6 +166,35 @@ class ColdCollectionTest {
   }
 
   @Test
+  void rowsThatAreDroppedDuringAReadAreNoCorruption() throws IOException {
+    try (SimCheckpoint node = cold()) {
+      ReadRoom dropping =
+          new ReadRoom() {
+            @Override
+            public void beginKey() throws StoreException {
+              node.store.dropRange(new byte[] {StoreKey.ENTRY}, new byte[] {StoreKey.ENTRY + 1});
+              node.store.dropRange(new byte[] {StoreKey.ROW}, new byte[] {StoreKey.ROW + 1});
+            }
+
+            @Override
+            public void beginLarge() {}
+
+            @Override
+            public void endLarge() {}
+
+            @Override
+            public void take(long bytes, boolean isCollection) {}
+
+            @Override
+            public void giveBack(long bytes, boolean isCollection) {}
+          };
+      StoredEntries entries = new StoredEntries(node.store, node.residence, dropping);
+      assertThat(entries.loadEntry(named(node), 0)).isLessThan(FIELDS);
+      assertThat(node.recovery.keyspace().heapBytes()).isZero();
+    }
+  }
+
+  @Test
   void aKeyThatIsKeptDoesNotKeepItsSlot() throws IOException {
     try (SimCheckpoint node = cold()) {
       node.coldReader.loadNow(List.of(named(node)));
