@@ -115,17 +115,25 @@ final class HostedMember implements ServingPart {
     health.remove(plan + "serving");
   }
 
-  /// A member that moves in or out never makes its node unready (ADR 0062).
+  /// A member that moves in or out does not make its node unready (ADR 0062), except a leaving copy
+  /// that has not caught up since its start: the next node of a rolling restart may have the only
+  /// other one.
   private String unreadiness() {
     MemberSpec spec = plan.spec().get();
+    MemberRun present = run;
+    String absent = absence;
+    if (spec != null && spec.isLeavingCopy()) {
+      if (present != null && absent.isEmpty()) {
+        return present.unreadiness();
+      }
+      return absent.equals(RECOVERING) ? absent : "";
+    }
     if (spec != null && spec.required() == MemberRole.NONE) {
       return "";
     }
     if (spec != null && spec.required() == MemberRole.COPY && !spec.hasCopy()) {
       return "waiting for the other members to confirm its copy";
     }
-    MemberRun present = run;
-    String absent = absence;
     if (present == null || !absent.isEmpty()) {
       return hasWaited && isJoining()
           ? "waiting for the other members to admit it"

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// @param intent null while the shard can have no roster
 /// @param required the role that the node needs this member in to be ready; `NONE` while it moves
 ///   in or out or changes its role
+/// @param isLeavingCopy whether it has a copy that is being moved out, on which the shard depends
+///   until the replacement is in sync
 public record MemberSpec(
     int shard,
     String groupId,
@@ -37,7 +39,8 @@ public record MemberSpec(
     long copyVersion,
     Map<String, String> settings,
     @Nullable ShardIntent intent,
-    MemberRole required) {
+    MemberRole required,
+    boolean isLeavingCopy) {
 
   /// The member of a node, in the role that its directory records.
   static MemberSpec of(ClusterMap map, MapShard shard, NodeId node, StoredMember stored) {
@@ -67,7 +70,11 @@ public record MemberSpec(
         stored.hasCopy() ? stored.copyVersion() : 0,
         map.settings(),
         map.intent(shard),
-        isSettled ? shard.wantedRole(node) : MemberRole.NONE);
+        isSettled ? shard.wantedRole(node) : MemberRole.NONE,
+        stored.hasCopy()
+            && place != null
+            && place.reported() == MemberRole.COPY
+            && place.wanted() != MemberRole.COPY);
   }
 
   private static GroupMember member(ClusterMap map, NodeId id, int portOffset, boolean hasCopy) {

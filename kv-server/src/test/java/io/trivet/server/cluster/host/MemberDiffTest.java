@@ -71,6 +71,14 @@ final class MemberDiffTest {
   }
 
   @Test
+  void leavingCopyCountsForReadinessWhileItHasItsData() {
+    assertThat(started(MOVING, N2, FOUNDER).isLeavingCopy()).isTrue();
+    assertThat(started(MOVING, N1, FOUNDER).isLeavingCopy()).as("one that stays").isFalse();
+    assertThat(started(MOVING, N2, VOTER).isLeavingCopy()).as("once dropped").isFalse();
+    assertThat(started(MOVING, N4, new StoredMember(5, Data.PRESENT, 5)).isLeavingCopy()).isFalse();
+  }
+
+  @Test
   void intentDeletesNothing() {
     assertThat(started(MOVING, N2, FOUNDER).hasCopy()).isTrue();
     assertThat(running(MOVING, N2, FOUNDER, config(withNewcomer(5), N1))).isEqualTo(REST);
