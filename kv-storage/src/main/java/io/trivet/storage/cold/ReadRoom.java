@@ -81,8 +81,8 @@ public interface ReadRoom {
       if (pending >= BYTES_AT_ONCE) {
         long bytesMore = pending;
         pending = 0;
-        if (!isLarge) { // of the many threads that may be reading, only one holds room and wants
-                        // more
+        // Of the many threads that may be reading, only one holds room and wants more.
+        if (!isLarge) {
           isLarge = true;
           room.beginLarge();
         }
