@@ -210,24 +210,29 @@ final class Attempt {
     ScriptCall scope = new ScriptCall(this, call);
     KeyLocks locks = scratch.keys(call, txn);
     if (spec.has(CommandFlag.USES_LIBRARIES)) {
-      if (mode == Mode.LONG && !txn.isReadOnly()) {
+      if (txn.isReadOnly()) {
+        locks.addSlot(Libraries.SLOT); // a standby's replay changes them without notice
+      } else {
+        txn.lock(Libraries.SLOT);
         scope.pinCatalog();
         letSlotsGo();
-      } else {
-        locks.addSlot(Libraries.SLOT);
       }
     }
     locks.lock(txn);
     locks.requireResident(txn);
     session.executes(spec, txn);
-    return handler.execute(call, scope);
+    Reply reply = handler.execute(call, scope);
+    scope.requireUnchangedCatalog();
+    return reply;
   }
 
-  /// For a long attempt that has only read. Its answer still waits for the commit of that (I21).
+  /// For an attempt that has only read. Its answer still waits for the commit of that (I21).
   private void letSlotsGo() {
     txn.commit();
     txn.unlock();
-    limits.beginLasting();
+    if (mode == Mode.LONG) {
+      limits.beginLasting();
+    }
     txn.keepUndo();
   }
 

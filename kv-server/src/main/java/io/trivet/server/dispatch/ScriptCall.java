@@ -64,10 +64,22 @@ final class ScriptCall implements ScriptScope {
         : scripts.functions().current(libraries(), code -> register(code, RELOAD_MS, true));
   }
 
-  /// Reads the libraries once and for all, so that a long run need not keep others from their slot.
-  /// They stay as they are without it: [#store] waits for the turn. A standby's replay would not.
+  /// Reads the libraries once, so that a call need not hold their slot while it runs (ADR 0085).
+  /// During a long run they cannot change, because [#store] waits for the turn.
   void pinCatalog() {
     pinned = catalog();
+  }
+
+  /// Validates the pinned libraries at the end of a brief call, while it holds all its slots. It
+  /// could otherwise have read data that was written after its function was replaced.
+  ///
+  /// @throws TakeBackException if they have changed
+  void requireUnchangedCatalog() {
+    if (pinned != null
+        && attempt.mode() == Attempt.Mode.BRIEF
+        && pinned != scripts.functions().lastSeen()) {
+      throw TakeBackException.forWorker();
+    }
   }
 
   @Override

@@ -68,7 +68,7 @@ public final class Functions {
     stamp = stored.stamp();
   }
 
-  /// The functions as they were at their last use; for figures.
+  /// The functions as they were at their last use. [#store] replaces them before its commit.
   public Catalog lastSeen() {
     return catalog;
   }

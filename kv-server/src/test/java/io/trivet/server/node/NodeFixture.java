@@ -70,6 +70,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -490,6 +491,21 @@ public final class NodeFixture implements AutoCloseable {
     roomBytes = 0;
     mostRoomBytes = mostBytes;
     onMemoryWait = onWait;
+  }
+
+  /// Runs another transaction in the middle of the next command that asks the keyspace for room,
+  /// such as a SETRANGE of 64 KiB, as a second event loop could.
+  public void duringRoomCheck(Consumer<KeyspaceTxn> work) {
+    keyspace.room((_, _) -> {
+      keyspace.room((bytes, _) -> bytes <= roomBytes);
+      try (KeyspaceTxn txn = keyspace.transaction(log.appender())) {
+        txn.begin(0, clock.wallMs());
+        work.accept(txn);
+        txn.commit();
+        txn.unlock();
+      }
+      return true;
+    });
   }
 
   private MemoryRoom memoryRoom() {
