@@ -9,6 +9,7 @@ import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
+import java.io.IOException;
 
 /// Reads what a Redis's snapshot holds as a node with the default settings would, for tools.
 ///
@@ -16,7 +17,7 @@ import io.trivet.storage.value.CollectionValue;
 public final class SnapshotValues implements AutoCloseable {
 
   /// A node would refuse it; the message says why.
-  public static final class RefusedException extends Exception {
+  public static final class RefusedException extends IOException {
     private static final long serialVersionUID = 1;
 
     private RefusedException(String reason, RuntimeException cause) {
@@ -39,6 +40,15 @@ public final class SnapshotValues implements AutoCloseable {
   public void requireKey(Bytes key) throws RefusedException {
     try {
       LongWords.requireKey(key.length());
+    } catch (CommandError e) {
+      throw new RefusedException(e.sentence(), e);
+    }
+  }
+
+  /// Makes sure that an element, or a field with its value, is not too long.
+  public void requireElement(int bytes) throws RefusedException {
+    try {
+      LongWords.requireElement(bytes);
     } catch (CommandError e) {
       throw new RefusedException(e.sentence(), e);
     }

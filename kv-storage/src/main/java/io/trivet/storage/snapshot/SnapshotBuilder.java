@@ -23,6 +23,7 @@ import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.HashValue;
+import io.trivet.storage.value.ValueType;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -123,6 +124,32 @@ public final class SnapshotBuilder implements AutoCloseable {
     }
     putEntry(database, key, head, kind.isExpanded() ? NOTHING : value.packed());
     note(database, key, expiresAtMs, RecordKind.earlier(expiresAtMs, fieldMs));
+  }
+
+  /// Adds a list, hash, set or sorted set of any size, unless it has no elements. If `filling`
+  /// throws, the key is left out and the builder remains usable.
+  ///
+  /// @throws io.trivet.storage.value.CorruptValueException if a member comes twice
+  public void put(
+      int database, Bytes key, ValueType type, Visitor<CollectionLoader> filling, long expiresAtMs)
+      throws IOException {
+    StoreKey prefix = new StoreKey().rows(database, Slot.of(key.array()), key.array());
+    CollectionValue value = null;
+    try (CollectionLoader loader =
+        new CollectionLoader(store, prefix, type, folder.resolve("runs"), settings.memoryBytes())) {
+      try {
+        filling.visit(loader);
+        value = loader.finish();
+      } finally {
+        if (value == null && loader.discard()) {
+          // Had the key come before, that would have lost its rows.
+          fingerprints.add(KeyHash.of(key.array(), hashSeed) + database);
+        }
+      }
+    }
+    if (value.size() > 0) {
+      put(database, key, value, expiresAtMs);
+    }
   }
 
   /// All libraries of functions, the code by the name; once at most.

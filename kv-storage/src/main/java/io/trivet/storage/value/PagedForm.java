@@ -60,6 +60,11 @@ public final class PagedForm {
     return new PagedForm(type, pages);
   }
 
+  /// An empty hash, set, sorted set or list that is expanded from the start.
+  public static CollectionValue createValue(ValueType type, PageLimits limits) {
+    return create(type, limits).value();
+  }
+
   /// Of the sort keys in the first tree.
   private static int keyBytes(ValueType type) {
     return type == ValueType.LIST ? 0 : Integer.BYTES;
