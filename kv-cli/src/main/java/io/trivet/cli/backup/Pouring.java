@@ -4,6 +4,7 @@ import io.trivet.cli.ingest.Listener;
 import io.trivet.cli.ingest.Shards;
 import io.trivet.cli.ingest.TargetWriter;
 import io.trivet.cli.node.ClientPort;
+import io.trivet.cli.rdb.Parts;
 import io.trivet.cli.rdb.Value;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.server.RdbFormat;
@@ -13,6 +14,8 @@ import io.trivet.storage.snapshot.Snapshot;
 import io.trivet.storage.snapshot.SnapshotKey;
 import io.trivet.storage.snapshot.StoredValue;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.StreamId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -142,12 +145,32 @@ final class Pouring implements Listener {
   }
 
   private static Value value(StoredValue stored) throws IOException {
+    if (stored instanceof StoredValue.Elements elements && isLarge(elements)) {
+      return new Value.Large(
+          elements.type(),
+          elements.firstExpiryMs() != HashValue.NEVER,
+          sink -> elements.parts().forEach(part -> Parts.of(payloadOf(elements, part), sink)));
+    }
     if (!(stored instanceof StoredValue.Text text)) {
       return new Value.Payload(RdbFormat.payload(stored));
     }
     ByteBuffer whole = ByteBuffer.allocate(text.length());
     text.pieces().forEach(whole::put);
     return new Value.Text(Bytes.of(whole.array()));
+  }
+
+  private static boolean isLarge(StoredValue.Elements elements) throws IOException {
+    long[] bytes = {0};
+    elements.parts().forEach(part -> bytes[0] += part.contentBytes());
+    return bytes[0] > Value.Large.THRESHOLD_BYTES;
+  }
+
+  private static Value payloadOf(StoredValue.Elements whole, CollectionValue part)
+      throws IOException {
+    return new Value.Payload(
+        RdbFormat.payload(
+            new StoredValue.Elements(
+                whole.type(), part.size(), whole.firstExpiryMs(), visitor -> visitor.visit(part))));
   }
 
   /// What has expired on either side by then is left out on both.

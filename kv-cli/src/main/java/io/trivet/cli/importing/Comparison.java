@@ -33,6 +33,7 @@ final class Comparison {
   private final Progress progress;
   private final Reconciler reconciler;
   private final KeyBatches batches = new KeyBatches();
+  private final LargeComparison largeComparison;
   private long compared;
 
   Comparison(
@@ -46,6 +47,7 @@ final class Comparison {
     this.suspects = suspects;
     this.progress = progress;
     reconciler = new Reconciler(target, rejects, suspects.keyless(), suspects::mayBeTheTargets);
+    largeComparison = new LargeComparison(suspects, reconciler, batches);
   }
 
   Suspects suspects() {
@@ -60,6 +62,7 @@ final class Comparison {
   void compareAll() throws IOException {
     do {
       reconciler.restart();
+      largeComparison.restart();
       long keys = 0;
       for (Follower follower : followers) {
         follower.catchUp();
@@ -141,23 +144,27 @@ final class Comparison {
 
   /// Returns the bytes of the values.
   private long compareBatch(Follower follower, int database, List<Bytes> keys) throws IOException {
-    SourceNode source = follower.source();
-    List<List<Bytes>> questions = batches.commands(keys);
-    questions.addFirst(SourceNode.OFFSET);
-    questions.addLast(SourceNode.OFFSET);
-    List<RespValue> answers = source.askIn(target.map().toSource(database), questions); // may wait
-    long baseMs = batches.baseMs();
-    follower.advanceTo(source.offset(answers.getFirst()));
-    follower.drain(); // a refusal of what came before is settled by this comparison
-    suspects.clear(database, keys);
-    follower.advanceTo(source.offset(answers.getLast()));
-    follower.drain();
+    int sourceDatabase = target.map().toSource(database);
+    Map<Bytes, ScannedCollection> large =
+        batches.large(commands -> follower.source().attemptIn(sourceDatabase, commands), keys);
+    long bytes =
+        compareDumps(
+            follower, database, keys.stream().filter(key -> !large.containsKey(key)).toList());
+    for (ScannedCollection collection : large.values()) {
+      largeComparison.compare(follower, new Place(database, collection.key()), collection);
+    }
+    return bytes;
+  }
 
+  private long compareDumps(Follower follower, int database, List<Bytes> keys) throws IOException {
+    Follower.Answers answers =
+        follower.ask(database, keys, batches.commands(keys), batches::baseMs);
+    List<RespValue> replies = follower.source().sound(answers.replies());
     Map<Bytes, Reading> settled = new LinkedHashMap<>();
     long bytes = 0;
     for (int i = 0; i < keys.size() && !suspects.isUpset(); i++) {
       Place place = new Place(database, keys.get(i));
-      Reading wanted = Reading.of(answers.get(2 + 2 * i), answers.get(1 + 2 * i), baseMs);
+      Reading wanted = Reading.of(replies.get(2 * i + 1), replies.get(2 * i), answers.baseMs());
       bytes += note(place, wanted);
       if (suspects.isRecent(place)) {
         suspects.doubt(place);

@@ -1,7 +1,9 @@
 package io.trivet.cli.importing;
 
+import io.trivet.cli.rdb.RedisInput;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -147,6 +149,13 @@ record DataFiles(List<Path> files, Path last) {
     long size = Files.size(file);
     String end = new String(sample(file, size - 49, 49), StandardCharsets.ISO_8859_1);
     return end.matches("(?s)\u00ff.{8}[0-9a-f]{40}") ? size - 40 : size;
+  }
+
+  /// Opens a file whose first byte has this position.
+  static RedisInput open(Path file, long position) throws IOException {
+    return new RedisInput(
+        from -> Channels.newInputStream(Files.newByteChannel(file).position(from - position)),
+        position);
   }
 
   private static byte[] sample(Path file, long from, int length) throws IOException {

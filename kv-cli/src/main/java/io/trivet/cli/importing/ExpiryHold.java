@@ -2,8 +2,12 @@ package io.trivet.cli.importing;
 
 import io.trivet.cli.ingest.TargetWriter;
 import io.trivet.cli.ingest.Words;
+import io.trivet.cli.rdb.Part;
+import io.trivet.cli.rdb.Parts;
+import io.trivet.cli.rdb.Value;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.ValueType;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,7 +24,6 @@ final class ExpiryHold {
   private static final long SHIFT_MS = 1L << 45;
 
   static final long HELD_BELOW_MS = 1L << 42;
-  private static final int FIELDS_AT_A_TIME = 1000;
 
   private final boolean isOn;
   private boolean holdsKeys;
@@ -50,6 +53,25 @@ final class ExpiryHold {
   long ofField(long expiresAtMs) {
     holdsFields |= isOn;
     return held(expiresAtMs);
+  }
+
+  /// A collection with the times to give its fields for now.
+  Value.Large ofFields(Value.Large value) {
+    if (!isOn || !value.hasFieldTimes()) {
+      return value;
+    }
+    holdsFields = true; // also if an earlier run has written it, and its parts are not read
+    return new Value.Large(
+        value.type(),
+        true,
+        sink ->
+            Parts.of(
+                value,
+                part ->
+                    sink.take(
+                        part.kind() == Part.Kind.HPEXPIREAT
+                            ? Part.fieldExpiry(part.words().getLast(), held(part.expiresAtMs()))
+                            : part)));
   }
 
   private long held(long timeMs) {
@@ -111,22 +133,13 @@ final class ExpiryHold {
 
   private static void releaseFields(Target target, TargetWriter writer, int database, Bytes key)
       throws IOException {
-    int shard = target.shards().of(key);
-    List<Bytes> all =
-        Words.strings(target.askShard(shard, database, List.of(Words.of("HKEYS", key))).getFirst());
-    for (int from = 0; from < all.size(); from += FIELDS_AT_A_TIME) {
-      List<Bytes> fields = all.subList(from, Math.min(all.size(), from + FIELDS_AT_A_TIME));
-      List<Bytes> question = Words.of("HPEXPIRETIME", key, "FIELDS", fields.size(), fields);
-      List<RespValue> times =
-          Words.items(target.askShard(shard, database, List.of(question)).getFirst());
-      for (int i = 0; i < times.size(); i++) {
-        if (isHeld(times.get(i))) {
-          long timeMs = Words.number(times.get(i)) - SHIFT_MS;
-          writer.command(
-              database, key, Words.of("HPEXPIREAT", key, timeMs, "FIELDS", 1, fields.get(i)));
-        }
-      }
-      writer.pass(database);
-    }
+    new ScannedCollection(target.serverOf(new Place(database, key)), key, ValueType.HASH)
+        .forEach(part -> {
+          if (part.kind() == Part.Kind.HPEXPIREAT && isHeld(part.expiresAtMs())) {
+            Part own = Part.fieldExpiry(part.words().getLast(), part.expiresAtMs() - SHIFT_MS);
+            writer.command(database, key, own.command(key));
+            writer.pass(database);
+          }
+        });
   }
 }

@@ -37,9 +37,9 @@ final class FileRecords {
     long position = 0;
     for (Path file : data.files()) {
       requireKnownBeginning(file);
-      try (InputStream in = Files.newInputStream(file)) {
+      try (RedisInput input = DataFiles.open(file, position)) {
         long end = position + DataFiles.contentBytes(file);
-        isComplete = read(new RedisInput(in, position), end, file.equals(data.last()), reader);
+        isComplete = read(input, end, file.equals(data.last()), reader);
       } catch (DamagedInputException | EOFException e) {
         String base = position == 0 ? "" : " (this file starts at byte %,d)".formatted(position);
         throw new IOException("%s: %s%s. %s".formatted(file, e.getMessage(), base, consequence), e);

@@ -12,9 +12,9 @@ import io.trivet.storage.snapshot.SnapshotSettings;
 import io.trivet.storage.time.SystemClock;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.CorruptValueException;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -71,10 +71,9 @@ final class FolderImport {
             Runtime.getRuntime().maxMemory() / 8,
             new SystemClock(),
             Thread.ofPlatform().daemon().factory());
-    try (InputStream in = Files.newInputStream(file);
+    try (RedisInput input = DataFiles.open(file, 0);
         SnapshotValues values = new SnapshotValues(nowMs);
         SnapshotBuilder builder = new SnapshotBuilder(folder, settings, new SecureRandom())) {
-      RedisInput input = new RedisInput(in, 0);
       if (!SnapshotReader.isNext(input)) {
         throw input.beginsWith("*") || input.beginsWith("#TS:")
             ? hasCommands(file)
@@ -136,14 +135,15 @@ final class FolderImport {
       } else if (expiresAtMs == SnapshotReader.NEVER || expiresAtMs > nowMs) {
         try {
           put(database, key, expiresAtMs, value);
-        } catch (SnapshotValues.RefusedException e) {
+        } catch (SnapshotValues.RefusedException
+            | DamagedInputException
+            | CorruptValueException e) {
           rejects.add(new Place(database, key), String.valueOf(e.getMessage()));
         }
       }
     }
 
-    private void put(int database, Bytes key, long expiresAtMs, Value value)
-        throws IOException, SnapshotValues.RefusedException {
+    private void put(int database, Bytes key, long expiresAtMs, Value value) throws IOException {
       values.requireKey(key);
       switch (value) {
         case Value.Text(Bytes text) -> builder.put(database, key, text, expiresAtMs);
@@ -153,6 +153,13 @@ final class FolderImport {
             builder.put(database, key, collection, expiresAtMs);
           }
         }
+        case Value.Large large ->
+            builder.put(
+                database,
+                key,
+                large.type(),
+                loader -> PartLoader.load(large, loader, values, nowMs),
+                expiresAtMs);
         case Value.Foreign(String what) -> rejects.add(new Place(database, key), what);
       }
     }

@@ -3,14 +3,17 @@ package io.trivet.cli.importing;
 import io.trivet.cli.ingest.Mark;
 import io.trivet.cli.ingest.TargetWriter;
 import io.trivet.cli.rdb.RedisInput;
+import io.trivet.cli.resp.RespValue;
+import io.trivet.storage.value.Bytes;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the target behind one primary of the source. It moves only when it is told to, so that the
@@ -19,6 +22,11 @@ import org.jspecify.annotations.Nullable;
 /// Threads: one, beside that of its link.
 final class Follower implements Closeable {
   private static final long LOOK_MS = 200;
+
+  /// Replies of the source.
+  ///
+  /// @param baseMs what to add to the times in them
+  record Answers(List<RespValue> replies, long baseMs) {}
 
   private final SourceNode source;
   private final int part;
@@ -103,8 +111,8 @@ final class Follower implements Closeable {
     long snapshotBytes = spool.origin().snapshotBytes();
     if (writer().done().position() < snapshotBytes) {
       progress.begin("loading", snapshotBytes, "keys");
-      try (InputStream in = Files.newInputStream(spool.snapshot())) {
-        replay.snapshot(new RedisInput(in, 0), progress);
+      try (RedisInput input = DataFiles.open(spool.snapshot(), 0)) {
+        replay.snapshot(input, progress);
       }
       writer().drain();
       progress.say(
@@ -116,7 +124,7 @@ final class Follower implements Closeable {
     replay.select(done.database());
     writer().at(done.position());
     writer().pass(done.database());
-    commands = new RedisInput(spool.from(done.position()), done.position());
+    commands = new RedisInput(spool::from, done.position());
   }
 
   /// Bytes of commands that have come and are not applied.
@@ -162,6 +170,27 @@ final class Follower implements Closeable {
   void catchUp() throws IOException {
     advanceTo(source.offset());
     drain();
+  }
+
+  /// Asks the source about keys, and brings the target to the offset after the replies. A key that
+  /// was written between the replies [is recent][Suspects#isRecent] then.
+  ///
+  /// @param database in the target's numbering
+  /// @param baseMs is called when the replies have arrived
+  Answers ask(int database, List<Bytes> keys, List<List<Bytes>> commands, LongSupplier baseMs)
+      throws IOException {
+    List<List<Bytes>> questions = new ArrayList<>(commands);
+    questions.addFirst(SourceNode.OFFSET);
+    questions.addLast(SourceNode.OFFSET);
+    List<RespValue> replies = source.attemptIn(target.map().toSource(database), questions);
+    Answers answers = new Answers(replies.subList(1, replies.size() - 1), baseMs.getAsLong());
+    source.sound(List.of(replies.getFirst(), replies.getLast()));
+    advanceTo(source.offset(replies.getFirst()));
+    drain(); // a refusal of what came before is settled by this comparison
+    suspects.clear(database, keys);
+    advanceTo(source.offset(replies.getLast()));
+    drain();
+    return answers;
   }
 
   /// From now on the target is its own: no later run is to go on.

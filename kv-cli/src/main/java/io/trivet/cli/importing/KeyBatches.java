@@ -5,7 +5,9 @@ import io.trivet.cli.resp.RespValue;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /// Reads the keys of a running source with SCAN and DUMP, in batches of about 2 MB.
@@ -17,6 +19,12 @@ final class KeyBatches {
 
   private static final int MOST_KEYS = 1000;
   private static final int BATCH_BYTES = 2 << 20;
+
+  /// A collection with a higher MEMORY USAGE is not dumped. Its DUMP would have to fit in this heap
+  /// several times, and would block the source.
+  private static final long MOST_DUMPED_BYTES =
+      Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
+
   private static final Bytes SCAN_END = Bytes.utf8("0");
   private static final Bytes DUMP = Bytes.utf8("DUMP");
   private static final Bytes EXISTS = Bytes.utf8("EXISTS");
@@ -36,11 +44,33 @@ final class KeyBatches {
   }
 
   private boolean hasExactTimes = true;
+  private boolean hasSizes = true;
   private int batchKeys = 1;
 
-  /// Falls back to PTTL if this node lacks PEXPIRETIME.
+  /// Falls back to PTTL if this node lacks PEXPIRETIME, and to DUMP for all keys if it refuses
+  /// MEMORY USAGE.
   void adaptTo(SourceNode source) throws IOException {
     hasExactTimes &= source.knows(Words.of(PEXPIRETIME, "trivet-import"));
+    hasSizes &= source.knows(Words.of("MEMORY", "USAGE", "trivet-import"));
+  }
+
+  /// The collections among some keys that are too large for DUMP, by their keys.
+  Map<Bytes, ScannedCollection> large(ScannedCollection.Server source, List<Bytes> keys)
+      throws IOException {
+    Map<Bytes, ScannedCollection> large = new LinkedHashMap<>();
+    List<RespValue> sizes =
+        hasSizes
+            ? source.ask(keys.stream().map(key -> Words.of("MEMORY", "USAGE", key)).toList())
+            : List.of();
+    for (int i = 0; i < sizes.size(); i++) {
+      boolean isLarge =
+          sizes.get(i) instanceof RespValue.Int(long bytes) && bytes > MOST_DUMPED_BYTES;
+      ScannedCollection found = isLarge ? ScannedCollection.at(source, keys.get(i)) : null;
+      if (found != null) {
+        large.put(keys.get(i), found);
+      }
+    }
+    return large;
   }
 
   /// Scans a database of the source, and returns false if `page` stopped the scan.
@@ -89,10 +119,15 @@ final class KeyBatches {
   List<List<Bytes>> commands(List<Bytes> keys) {
     List<List<Bytes>> commands = new ArrayList<>();
     for (Bytes key : keys) {
-      commands.add(List.of(hasExactTimes ? PEXPIRETIME : PTTL, key));
+      commands.add(timeCommand(key));
       commands.add(List.of(DUMP, key));
     }
     return commands;
+  }
+
+  /// The command for a key's expiry time.
+  List<Bytes> timeCommand(Bytes key) {
+    return List.of(hasExactTimes ? PEXPIRETIME : PTTL, key);
   }
 
   /// What to add to the times in replies that have just arrived.

@@ -128,7 +128,7 @@ final class Preflight {
     private final Map<Integer, long[]> counts = new TreeMap<>();
 
     private final boolean isWholeSource;
-    private RedisInput input = new RedisInput(InputStream.nullInputStream(), 0);
+    private RedisInput input = new RedisInput(_ -> InputStream.nullInputStream(), 0);
     private long records;
     private int selected;
     private boolean isInTransaction;

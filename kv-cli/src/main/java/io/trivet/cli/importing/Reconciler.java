@@ -65,9 +65,9 @@ final class Reconciler {
 
   /// Writes a key without looking at the target, and without waiting for it.
   void copy(Place place, Reading wanted) throws IOException {
-    Bytes dump = wanted.dump();
-    if (dump != null) {
-      writer.replace(place.database(), place.key(), wanted.expiresAtMs(), Value.ofDump(dump));
+    Value value = wanted.value();
+    if (value != null) {
+      writer.replace(place.database(), place.key(), wanted.expiresAtMs(), value);
     }
   }
 
@@ -78,6 +78,7 @@ final class Reconciler {
 
   /// Compares keys with the target, and returns once those that differed are repaired or rejected.
   ///
+  /// @param source what DUMP has answered
   /// @param slackMs by how much the expiry times may differ
   /// @param includesNotes whether to compare the delivery state and counters of streams, which
   ///   replicated commands do not reproduce exactly
@@ -93,9 +94,9 @@ final class Reconciler {
       Place place = new Place(database, entry.getKey());
       Reading wanted = entry.getValue();
       if (isThere && dumps.get(i) instanceof RespValue.Failure) {
-        settle(place, wanted, hasEqualSize(place, wanted, Words.number(times.get(i)), slackMs));
+        settle(place, wanted, matchesLarge(place, wanted, slackMs));
       } else {
-        Reading found = isThere ? Reading.of(dumps.get(i), times.get(i), 0) : new Reading(null, 0);
+        Reading found = isThere ? Reading.of(dumps.get(i), times.get(i), 0) : Reading.ABSENT;
         boolean isEqual = wanted.matches(found, nowMs, slackMs, includesNotes);
         settle(place, wanted, isEqual);
         if (!isEqual && wanted.nearlyMatches(found, nowMs, slackMs)) {
@@ -104,32 +105,67 @@ final class Reconciler {
       }
       i++;
     }
+    endBatch();
+  }
+
+  /// Compares a key that one side cannot dump. A collection is read in parts; of a string or a
+  /// stream only the length is compared.
+  boolean matchesLarge(Place place, Reading wanted, long slackMs) throws IOException {
+    Value value = wanted.value();
+    if (value == null || place.database() >= target.shards().databases()) {
+      return false;
+    }
+    ScannedCollection found = ScannedCollection.at(target.serverOf(place), place.key());
+    if (found != null) {
+      Reading reading = Reading.of(found.value(), ask("PEXPIRETIME", place), 0);
+      return wanted.matches(reading, System.currentTimeMillis(), slackMs, false);
+    }
+    if (wanted.large() != null) {
+      return false;
+    }
+    oversized.add(place);
+    return hasEqualSize(place, ValueSize.of(value), wanted.expiresAtMs(), slackMs);
+  }
+
+  /// Whether the target's key has this length and expiry time.
+  boolean hasEqualSize(Place place, ValueSize size, long expiresAtMs, long slackMs)
+      throws IOException {
+    return place.database() < target.shards().databases()
+        && Math.abs(Math.max(0, Words.number(ask("PEXPIRETIME", place))) - expiresAtMs) <= slackMs
+        && ask(size.command(), place).equals(new RespValue.Int(size.count()));
+  }
+
+  private RespValue ask(String command, Place place) throws IOException {
+    return target.askEach(place.database(), command, List.of(place.key())).getFirst();
+  }
+
+  /// Notes that only the length of a key was compared, and was equal.
+  void acceptByLength(Place place) {
+    oversized.add(place);
+    forgetReject(place);
+  }
+
+  /// Acts on the comparison of one key, and returns once that is repaired or rejected.
+  void conclude(Place place, Reading wanted, boolean isEqual) throws IOException {
+    settle(place, wanted, isEqual);
+    endBatch();
+  }
+
+  private void endBatch() throws IOException {
     writer.drain();
     repaired += repairing.size();
     repairing.clear();
   }
 
-  /// For a value that is too large for the target to dump.
-  private boolean hasEqualSize(Place place, Reading wanted, long expiresAtMs, long slackMs)
-      throws IOException {
-    oversized.add(place);
-    Bytes dump = wanted.dump();
-    if (dump == null) {
-      return false;
-    }
-    ValueSize size = ValueSize.of(Value.ofDump(dump));
-    return Math.abs(Math.max(0, expiresAtMs) - wanted.expiresAtMs()) <= slackMs
-        && target
-            .askEach(place.database(), size.command(), List.of(place.key()))
-            .getFirst()
-            .equals(new RespValue.Int(size.count()));
-  }
-
-  private void settle(Place place, Reading wanted, boolean isEqual) throws IOException {
+  private void forgetReject(Place place) {
     if (!rejected.isEmpty() && rejected.remove(place) != null) {
       isListCurrent = false;
     }
-    if (isEqual || (wanted.dump() == null && mayBeTheTargets.test(place))) {
+  }
+
+  private void settle(Place place, Reading wanted, boolean isEqual) throws IOException {
+    forgetReject(place);
+    if (isEqual || (wanted.isAbsent() && mayBeTheTargets.test(place))) {
       return;
     }
     repairing.add(place);

@@ -172,7 +172,11 @@ final class Replay {
     boolean expires = expiresAtMs != SnapshotReader.NEVER;
     long heldMs = expires ? hold.ofKey(expiresAtMs) : expiresAtMs;
     if (!(hold.isOn() && value instanceof Value.Payload(Bytes dump) && Value.hasFieldTimes(dump))) {
-      writer.replace(keyDatabase, key, heldMs, value);
+      writer.replace(
+          keyDatabase,
+          key,
+          heldMs,
+          value instanceof Value.Large large ? hold.ofFields(large) : value);
       return;
     }
     writer.command(keyDatabase, key, Words.of("DEL", key)); // RESTORE would drop what is due

@@ -177,8 +177,18 @@ final class ScanCopy implements Closeable {
             wanted, hasTime, batch -> transferBatch(source, database, batch, compares));
   }
 
-  private long transferBatch(SourceNode source, int database, List<Bytes> keys, boolean compares)
+  private long transferBatch(SourceNode source, int database, List<Bytes> all, boolean compares)
       throws IOException {
+    ScannedCollection.Server server =
+        commands -> {
+          List<RespValue> replies = source.attemptIn(target.map().toSource(database), commands);
+          for (ChangeFeed feed : feeds) {
+            feed.poll();
+          }
+          return replies;
+        };
+    Map<Bytes, ScannedCollection> large = batches.large(server, all);
+    List<Bytes> keys = all.stream().filter(key -> !large.containsKey(key)).toList();
     List<RespValue> replies =
         source.attemptIn(target.map().toSource(database), batches.commands(keys));
     long baseMs = batches.baseMs();
@@ -188,8 +198,13 @@ final class ScanCopy implements Closeable {
     for (int i = 0; i < keys.size(); i++) {
       Place place = new Place(database, keys.get(i));
       if (replies.get(2 * i + 1) instanceof RespValue.Failure(String message)) {
-        unreadable.put(place, "the source refuses DUMP: " + message);
-        readings.put(place.key(), new Reading(null, 0)); // an earlier copy would be stale
+        ScannedCollection collection = ScannedCollection.at(server, place.key());
+        if (collection != null) {
+          large.put(place.key(), collection);
+        } else {
+          unreadable.put(place, "the source refuses DUMP: " + message);
+          readings.put(place.key(), Reading.ABSENT); // an earlier copy would be stale
+        }
         continue;
       }
       Reading reading = Reading.of(replies.get(2 * i + 1), replies.get(2 * i), baseMs);
@@ -204,10 +219,29 @@ final class ScanCopy implements Closeable {
       reconciler.reconcile(database, readings, batches.slackMs(), true);
     }
     unreadable.forEach(reconciler::reject);
+    for (ScannedCollection collection : large.values()) {
+      transferLarge(new Place(database, collection.key()), collection, compares);
+    }
     for (ChangeFeed feed : feeds) {
       feed.poll();
     }
     return bytes;
+  }
+
+  /// A write during the scan is reported to the next round, as one after a DUMP is.
+  private void transferLarge(Place place, ScannedCollection collection, boolean compares)
+      throws IOException {
+    RespValue time = collection.server().ask(List.of(batches.timeCommand(place.key()))).getFirst();
+    Reading reading = Reading.of(collection.value(), time, batches.baseMs());
+    if (target.isShared()) {
+      merged.add(place);
+    }
+    if (compares) {
+      reconciler.conclude(
+          place, reading, reconciler.matchesLarge(place, reading, batches.slackMs()));
+    } else {
+      reconciler.copy(place, reading);
+    }
   }
 
   /// Returns the size of the value.

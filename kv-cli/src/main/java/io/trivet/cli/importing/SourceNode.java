@@ -363,7 +363,11 @@ final class SourceNode implements Closeable {
   ///
   /// @throws IOException if one is an error
   List<RespValue> askIn(int database, List<List<Bytes>> commands) throws IOException {
-    List<RespValue> replies = attemptIn(database, commands);
+    return sound(attemptIn(database, commands));
+  }
+
+  /// The replies, unless one is an error.
+  List<RespValue> sound(List<RespValue> replies) throws IOException {
     for (RespValue reply : replies) {
       sound(reply);
     }
@@ -377,7 +381,7 @@ final class SourceNode implements Closeable {
     List<RespValue> replies = askAll(all);
     sound(replies.getFirst());
     for (RespValue reply : replies) {
-      if (reply instanceof RespValue.Failure error && !error.code().matches("ERR|OOM")) {
+      if (reply instanceof RespValue.Failure error && !error.code().matches("ERR|OOM|WRONGTYPE")) {
         sound(reply);
       }
     }

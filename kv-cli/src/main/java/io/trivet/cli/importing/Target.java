@@ -125,6 +125,11 @@ final class Target implements Closeable {
           public void waiting(String reason) {
             progress.waiting("the target: " + reason);
           }
+
+          @Override
+          public void assembling(long parts) {
+            progress.status("loading a large key  %,d parts".formatted(parts));
+          }
         };
     writers.add(new TargetWriter(shards, bookmark, patienceMs, listener));
     return writers.getLast();
@@ -179,6 +184,11 @@ final class Target implements Closeable {
   /// The replies of one shard to commands that leave no change; they may be errors.
   List<RespValue> askShard(int shard, int database, List<List<Bytes>> commands) throws IOException {
     return asker.askAll(shard, database, commands);
+  }
+
+  /// The server that has a key.
+  ScannedCollection.Server serverOf(Place place) {
+    return commands -> askShard(shards.of(place.key()), place.database(), commands);
   }
 
   /// For each key the reply to a command of its name and the key.

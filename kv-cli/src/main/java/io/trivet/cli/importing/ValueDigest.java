@@ -17,6 +17,8 @@ import java.util.List;
 ///
 /// Threads: one.
 final class ValueDigest implements Part.Sink {
+  private static final Bytes NEGATIVE_ZERO = Part.member(Bytes.EMPTY, -0.0).words().getFirst();
+
   private final MessageDigest sha256;
   private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
   private final long dueMs;
@@ -60,14 +62,16 @@ final class ValueDigest implements Part.Sink {
     if (part.equals(Part.DEFAULT_IDEMPOTENCY)) {
       return; // a stream without idempotent IDs may omit these
     }
-    if (part.kind() == Part.Kind.HPEXPIREAT
-        && Long.parseLong(part.words().getFirst().toString()) <= dueMs) {
+    if (part.kind() == Part.Kind.HPEXPIREAT && part.expiresAtMs() <= dueMs) {
       add(last, -1); // its field came just before
       return;
     }
     sha256.update(part.kind().name().getBytes(StandardCharsets.US_ASCII));
     sha256.update(number.putLong(0, part.kind() == Part.Kind.RPUSH ? place++ : 0).array());
-    update(part.words());
+    // Redis drops the sign of zero while a sorted set is small.
+    boolean isNegativeZero =
+        part.kind() == Part.Kind.ZADD && part.words().getFirst().equals(NEGATIVE_ZERO);
+    update((isNegativeZero ? Part.member(part.words().getLast(), 0) : part).words());
     ByteBuffer hash = ByteBuffer.wrap(sha256.digest());
     last = new long[] {hash.getLong(), hash.getLong()};
     add(last, 1);

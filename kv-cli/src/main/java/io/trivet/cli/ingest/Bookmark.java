@@ -3,6 +3,7 @@ package io.trivet.cli.ingest;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,14 @@ public record Bookmark(String source, int part) {
   /// What is watched where there is no bookmark.
   static Bytes standIn(Shards shards, int shard) {
     return Bytes.utf8(PREFIX + shards.tag(shard) + "}:guard");
+  }
+
+  /// The key that marks another key of the shard as incomplete; see [Assembly].
+  static Bytes marker(Shards shards, int shard, Bytes key) {
+    Bytes prefix = Bytes.utf8(PREFIX + shards.tag(shard) + "}:incomplete:");
+    byte[] marker = Arrays.copyOf(prefix.array(), prefix.length() + key.length());
+    System.arraycopy(key.array(), 0, marker, prefix.length(), key.length());
+    return Bytes.of(marker);
   }
 
   Bytes text(Mark mark) {

@@ -65,7 +65,20 @@ final class Connection implements Closeable {
   ///
   /// @throws IOException if they are worth another attempt, unless it is a [TargetException]
   List<RespValue> exchange(int database, List<List<Bytes>> commands) throws IOException {
-    return sound(talk(database, commands));
+    List<RespValue> replies = talk(database, commands);
+    for (int i = 0; i < replies.size(); i++) {
+      if (!isTooLargeToDump(commands.get(i), replies.get(i))) {
+        sound(replies.subList(i, i + 1));
+      }
+    }
+    return replies;
+  }
+
+  /// This `OOM` does not pass, unlike that of a write.
+  private static boolean isTooLargeToDump(List<Bytes> command, RespValue reply) {
+    return reply instanceof RespValue.Failure error
+        && error.code().equals("OOM")
+        && command.getFirst().toString().equals("DUMP");
   }
 
   /// The same for a write that concerns all shards. No transaction can hold that, so no WATCH keeps

@@ -35,6 +35,7 @@ final class Lane implements Closeable {
   private static final int WORD_BYTES = 32;
 
   private final Shards shards;
+  private final int shard;
   private final Bytes guard;
   private final Listener listener;
   private final Patience patience;
@@ -63,6 +64,7 @@ final class Lane implements Closeable {
 
   Lane(Shards shards, int shard, @Nullable Bookmark bookmark, long patienceMs, Listener listener) {
     this.shards = shards;
+    this.shard = shard;
     this.bookmark = bookmark;
     this.guard = bookmark == null ? Bookmark.standIn(shards, shard) : bookmark.key(shards, shard);
     this.listener = listener;
@@ -72,6 +74,11 @@ final class Lane implements Closeable {
 
   Bytes bookmarkKey() {
     return guard;
+  }
+
+  /// The key that marks a key of this shard as incomplete.
+  Bytes markerOf(Bytes key) {
+    return Bookmark.marker(shards, shard, key);
   }
 
   Mark done() {
@@ -94,8 +101,11 @@ final class Lane implements Closeable {
   void restart() throws IOException {
     connection.patiently(() -> {
       done = Mark.START;
-      RespClient open = watching();
-      return TargetWriter.expectSuccess(once(open, List.of(), Mark.START).getFirst());
+      return switch (attempt(List.of(), Mark.START)) {
+        case Transaction.Outcome.TooMuch(var error) -> throw new IOException(error.message());
+        case Transaction.Outcome.Unsure(String reason) -> throw new IOException(reason);
+        case Transaction.Outcome executed -> executed;
+      };
     });
   }
 
@@ -368,25 +378,27 @@ final class Lane implements Closeable {
     return connection.patiently(attempt);
   }
 
-  /// Executes writes of one position once only, unless the bookmark has passed it, and leaves the
-  /// bookmark where it is.
-  ///
-  /// @return the replies, or the error for which none was executed
-  /// @throws IOException if they are worth another attempt, unless it is a [TargetException]
-  List<RespValue> attempt(List<Write> writes) throws IOException {
-    RespClient open = watching();
-    return has(writes.getFirst().position()) ? List.of() : once(open, writes, done);
+  /// [#has] by the target's bookmark, for use within [#patiently].
+  boolean hasNow(long position) throws IOException {
+    var _ = watching();
+    return has(position);
   }
 
-  private List<RespValue> once(RespClient open, List<Write> writes, Mark upTo) throws IOException {
-    return switch (receive(open, begin(open, transaction(writes, upTo)), upTo)) {
-      case Transaction.Outcome.Executed(_, var replies) -> replies;
-      case Transaction.Outcome.Refused(var culprits) ->
-          List.of(new RespValue.Failure(culprits.getFirst().reason()));
-      case Transaction.Outcome.TooMuch(var error) when !Patience.mayPass(error) -> List.of(error);
-      case Transaction.Outcome.TooMuch(var error) -> throw new IOException(error.message());
-      case Transaction.Outcome.Unsure(String reason) -> throw new IOException(reason);
-    };
+  /// The value of a key, for use within [#patiently]. If an earlier transaction changes it later,
+  /// the next [#attempt] is not executed.
+  RespValue read(int database, Bytes key) throws IOException {
+    var _ = watching();
+    return connection.exchange(database, List.of(Words.of("GET", key))).getFirst();
+  }
+
+  /// Sends writes once, within [#patiently], and leaves the bookmark where it is.
+  Transaction.Outcome attempt(List<Write> writes) throws IOException {
+    return attempt(writes, done);
+  }
+
+  private Transaction.Outcome attempt(List<Write> writes, Mark upTo) throws IOException {
+    RespClient open = watching();
+    return receive(open, begin(open, transaction(writes, upTo)), upTo);
   }
 
   @Override

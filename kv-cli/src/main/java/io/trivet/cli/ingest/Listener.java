@@ -12,4 +12,7 @@ public interface Listener {
 
   /// The target takes nothing at the moment; it is asked again.
   default void waiting(String reason) {}
+
+  /// So many parts of a large value have been written.
+  default void assembling(long parts) {}
 }

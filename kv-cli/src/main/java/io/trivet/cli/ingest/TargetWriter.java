@@ -31,7 +31,7 @@ public final class TargetWriter implements Closeable {
   /// Long enough to hide a round trip, short enough not to hold up other clients of the target.
   private static final int BATCH_BYTES = 128 << 10;
 
-  /// A larger value is sent in parts: neither side needs room for all of it at once.
+  /// A larger string is sent in parts: neither side needs room for all of it at once.
   private static final int MOST_WHOLE_BYTES = 16 << 20;
 
   private static final int MOST_PAIR_BYTES = 16 << 10;
@@ -149,7 +149,8 @@ public final class TargetWriter implements Closeable {
       case Value.Payload(Bytes dump)
           when dump.length() <= (Value.isStream(dump) ? shards.mostRequestBytes() : mostBytes) ->
           add(lane, database, key, restore(key, dump, expiresAtMs));
-      case Value.Text _, Value.Payload _ -> assemble(lane, database, key, expiresAtMs, value);
+      case Value.Text _, Value.Payload _, Value.Large _ ->
+          assemble(lane, database, key, expiresAtMs, value);
     }
     passIfUnmarked(database);
   }
@@ -172,19 +173,22 @@ public final class TargetWriter implements Closeable {
         : List.of(RESTORE, key, Bytes.utf8(Long.toString(expiresAtMs)), dump, REPLACE, ABSTTL);
   }
 
-  /// The last step is a write as any other: it is that which moves the bookmark.
+  /// The expiry time is set last, so that the key cannot expire between its parts. That step is a
+  /// write as any other: it moves the bookmark.
   private void assemble(Lane lane, int database, Bytes key, long expiresAtMs, Value value)
       throws IOException {
     lane.catchUp();
-    String refusal = new Assembly(lane, position, database, key).build(value);
+    Assembly assembly = new Assembly(lane, listener, position, database, key);
+    String refusal = assembly.build(value);
     if (refusal != null) {
       listener.rejected(database, key, refusal);
+    }
+    if (refusal != null || assembly.isEmpty()) {
       add(lane, database, key, Words.of("DEL", key));
-    } else if (expiresAtMs == SnapshotReader.NEVER) {
-      add(lane, database, key, Words.of("PERSIST", key));
-    } else {
+    } else if (expiresAtMs != SnapshotReader.NEVER) {
       add(lane, database, key, Words.of("PEXPIREAT", key, expiresAtMs));
     }
+    add(lane, database, key, Words.of("DEL", assembly.marker()));
   }
 
   /// Loads a library of functions into all shards, in place of one with its name.

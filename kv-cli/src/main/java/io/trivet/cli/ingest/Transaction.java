@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Writes as one MULTI ... EXEC, and what became of them.
@@ -24,6 +25,8 @@ final class Transaction {
   /// What the target has answered.
   sealed interface Outcome {
     /// It was executed; these failed in it.
+    ///
+    /// @param replies to the commands that stand for writes
     record Executed(List<Refusal> failed, List<RespValue> replies) implements Outcome {}
 
     /// It was not, because these cannot be.
@@ -116,7 +119,12 @@ final class Transaction {
       throw new TargetException("the target refuses MULTI: " + message);
     }
     if (executed instanceof RespValue.Array(List<RespValue> results)) {
-      return new Outcome.Executed(refusals(results), results);
+      List<RespValue> replies =
+          IntStream.range(0, results.size())
+              .filter(i -> !causes.get(i).isEmpty())
+              .mapToObj(results::get)
+              .toList();
+      return new Outcome.Executed(refusals(results), replies);
     }
     for (RespValue reply : queued) {
       if (reply instanceof RespValue.Failure error && Patience.mayPass(error)) {

@@ -6,7 +6,7 @@ import java.io.IOException;
 public final class DamagedInputException extends IOException {
   private static final long serialVersionUID = 1;
 
-  DamagedInputException(String message) {
+  public DamagedInputException(String message) {
     super(message);
   }
 

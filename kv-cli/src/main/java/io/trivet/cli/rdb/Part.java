@@ -16,6 +16,9 @@ public record Part(Kind kind, List<Bytes> words, List<Bytes> notes) {
   public static final Part DEFAULT_IDEMPOTENCY =
       idempotency(Idempotency.DEFAULT.durationSeconds(), Idempotency.DEFAULT.maxSize());
 
+  private static final Bytes FIELDS = Bytes.utf8("FIELDS");
+  private static final Bytes ONE = Bytes.utf8("1");
+
   /// Which command adds it.
   public enum Kind {
     APPEND,
@@ -46,8 +49,44 @@ public record Part(Kind kind, List<Bytes> words, List<Bytes> notes) {
     void take(Part part) throws IOException;
   }
 
-  static Part of(Kind kind, Bytes... words) {
+  /// Reads the parts of a value, any number of times.
+  @FunctionalInterface
+  public interface Source {
+    void forEach(Sink sink) throws IOException;
+  }
+
+  /// A part without notes.
+  public static Part of(Kind kind, Bytes... words) {
     return new Part(kind, List.of(words), List.of());
+  }
+
+  /// A member of a sorted set.
+  public static Part member(Bytes member, double score) {
+    return of(Kind.ZADD, Bytes.utf8(Double.toString(score).replace("Infinity", "inf")), member);
+  }
+
+  /// Gives a sink a field of a hash, followed by its expiry time unless that is 0.
+  public static void field(Bytes name, Bytes value, long expiresAtMs, Sink sink)
+      throws IOException {
+    sink.take(of(Kind.HSET, name, value));
+    if (expiresAtMs != SnapshotReader.NEVER) {
+      sink.take(fieldExpiry(name, expiresAtMs));
+    }
+  }
+
+  /// The expiry time of a field.
+  public static Part fieldExpiry(Bytes name, long expiresAtMs) {
+    return of(Kind.HPEXPIREAT, Bytes.utf8(Long.toString(expiresAtMs)), FIELDS, ONE, name);
+  }
+
+  /// Parses a score as Redis or [#member] writes it.
+  public static double score(Bytes text) {
+    return Double.parseDouble(text.toString().replace("inf", "Infinity"));
+  }
+
+  /// The time in a [#fieldExpiry].
+  public long expiresAtMs() {
+    return Long.parseLong(words.getFirst().toString());
   }
 
   static Part idempotency(long durationSeconds, long maxSize) {

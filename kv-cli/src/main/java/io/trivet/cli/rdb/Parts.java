@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 public final class Parts {
   private static final int STRING_PART_BYTES = 512 << 10;
   private static final long NO_EXPIRY = 0;
-  private static final Bytes FIELDS = Bytes.utf8("FIELDS");
-  private static final Bytes ONE = Bytes.utf8("1");
 
   private Parts() {}
 
@@ -36,23 +34,29 @@ public final class Parts {
         } while (from < text.length());
       }
       case Value.Payload(Bytes payload) -> {
-        try {
-          collection(new RedisInput(payload.array(), payload.length()), sink);
-        } catch (AssertionError
-            | UncheckedIOException
-            | IndexOutOfBoundsException
-            | IllegalStateException
-            | NumberFormatException
-            | UnsupportedOperationException e) {
-          throw new DamagedInputException("a malformed value", e);
-        }
+        RedisInput input = new RedisInput(payload.array(), payload.length());
+        read(input.read(), input, sink);
       }
+      case Value.Large large -> large.parts().forEach(sink);
       case Value.Foreign _ -> {}
     }
   }
 
-  private static void collection(RedisInput input, Part.Sink sink) throws IOException {
-    int type = input.read();
+  /// The same for the value of this type that comes next.
+  static void read(int type, RedisInput input, Part.Sink sink) throws IOException {
+    try {
+      collection(type, input, sink);
+    } catch (AssertionError
+        | UncheckedIOException
+        | IndexOutOfBoundsException
+        | IllegalStateException
+        | NumberFormatException
+        | UnsupportedOperationException e) {
+      throw new DamagedInputException("a malformed value", e);
+    }
+  }
+
+  private static void collection(int type, RedisInput input, Part.Sink sink) throws IOException {
     if (StreamParts.isStream(type)) {
       new StreamParts(input, type, sink).read();
       return;
@@ -86,7 +90,12 @@ public final class Parts {
       case Constants.RDB_TYPE_HASH_LISTPACK_EX -> {
         var _ = input.skip(Long.BYTES); // the earliest of the times
         for (PackedElements packed = PackedElements.listpack(input.string()); packed.hasNext(); ) {
-          field(packed.next(), packed.next(), Long.parseLong(packed.next().toString()), sink);
+          Part.field(packed.next(), packed.next(), Long.parseLong(packed.next().toString()), sink);
+        }
+      }
+      case ValueCutter.VALKEY_TIMED_HASH -> {
+        for (long fields = input.length(); fields > 0; fields--) {
+          Part.field(input.string(), input.string(), Math.max(0, input.readLong(Long.BYTES)), sink);
         }
       }
       default -> byLibrary(type, input, sink);
@@ -103,73 +112,49 @@ public final class Parts {
   private static void members(PackedElements packed, Part.Sink sink) throws IOException {
     while (packed.hasNext()) {
       Bytes member = packed.next();
-      double score = Double.parseDouble(packed.next().toString().replace("inf", "Infinity"));
-      sink.take(Part.of(Part.Kind.ZADD, score(score), member));
+      sink.take(Part.member(member, Part.score(packed.next())));
     }
   }
 
   private static void fields(PackedElements packed, Part.Sink sink) throws IOException {
     while (packed.hasNext()) {
-      field(packed.next(), packed.next(), NO_EXPIRY, sink);
+      Part.field(packed.next(), packed.next(), NO_EXPIRY, sink);
     }
   }
 
   private static void byLibrary(int type, RedisInput input, Part.Sink sink) throws IOException {
     Part.Kind adding = type == Constants.RDB_TYPE_LIST ? Part.Kind.RPUSH : Part.Kind.SADD;
-    Object elements = visit(type, new ValueIterableRdbValueVisitor(null), input);
+    Object elements = lazyElements(type, input);
     for (Iterator<?> each = (Iterator<?>) Objects.requireNonNull(elements); each.hasNext(); ) {
       switch (each.next()) {
         case byte[] element -> sink.take(Part.of(adding, Bytes.of(element)));
         case ZSetEntry member ->
-            sink.take(
-                Part.of(Part.Kind.ZADD, score(member.getScore()), Bytes.of(member.getElement())));
+            sink.take(Part.member(Bytes.of(member.getElement()), member.getScore()));
         case Map.Entry<?, ?> field -> {
           Object held = field.getValue();
           TTLValue value = held instanceof TTLValue timed ? timed : new TTLValue((byte[]) held);
           long expiresAtMs = Objects.requireNonNullElse(value.getExpires(), NO_EXPIRY);
-          field(Bytes.of((byte[]) field.getKey()), Bytes.of(value.getValue()), expiresAtMs, sink);
+          Part.field(
+              Bytes.of((byte[]) field.getKey()), Bytes.of(value.getValue()), expiresAtMs, sink);
         }
         default -> throw input.damage("an element of an unknown kind");
       }
     }
   }
 
-  /// Redis drops the sign of zero while a sorted set is small.
-  private static Bytes score(double score) {
-    return Bytes.utf8(Double.toString(score + 0.0).replace("Infinity", "inf"));
-  }
-
-  private static void field(Bytes name, Bytes value, long expiresAtMs, Part.Sink sink)
-      throws IOException {
-    sink.take(Part.of(Part.Kind.HSET, name, value));
-    if (expiresAtMs != NO_EXPIRY) {
-      Bytes time = Bytes.utf8(Long.toString(expiresAtMs));
-      sink.take(Part.of(Part.Kind.HPEXPIREAT, time, FIELDS, ONE, name));
-    }
-  }
-
-  /// Has a visitor of the library read a list, set, sorted set or hash.
-  static @Nullable Object visit(int type, RdbValueVisitor visitor, RedisInput input)
-      throws IOException {
+  /// An iterator that reads each element on demand.
+  private static @Nullable Object lazyElements(int type, RedisInput input) throws IOException {
+    RdbValueVisitor visitor = new ValueIterableRdbValueVisitor(null);
     int version = Constants.RDB_VERSION;
     return switch (type) {
       case Constants.RDB_TYPE_LIST -> visitor.applyList(input, version);
-      case Constants.RDB_TYPE_LIST_ZIPLIST -> visitor.applyListZipList(input, version);
-      case Constants.RDB_TYPE_LIST_QUICKLIST -> visitor.applyListQuickList(input, version);
-      case Constants.RDB_TYPE_LIST_QUICKLIST_2 -> visitor.applyListQuickList2(input, version);
       case Constants.RDB_TYPE_SET -> visitor.applySet(input, version);
       case Constants.RDB_TYPE_SET_INTSET -> visitor.applySetIntSet(input, version);
-      case Constants.RDB_TYPE_SET_LISTPACK -> visitor.applySetListPack(input, version);
       case Constants.RDB_TYPE_ZSET -> visitor.applyZSet(input, version);
       case Constants.RDB_TYPE_ZSET_2 -> visitor.applyZSet2(input, version);
-      case Constants.RDB_TYPE_ZSET_ZIPLIST -> visitor.applyZSetZipList(input, version);
-      case Constants.RDB_TYPE_ZSET_LISTPACK -> visitor.applyZSetListPack(input, version);
       case Constants.RDB_TYPE_HASH -> visitor.applyHash(input, version);
       case Constants.RDB_TYPE_HASH_ZIPMAP -> visitor.applyHashZipMap(input, version);
-      case Constants.RDB_TYPE_HASH_ZIPLIST -> visitor.applyHashZipList(input, version);
-      case Constants.RDB_TYPE_HASH_LISTPACK -> visitor.applyHashListPack(input, version);
       case Constants.RDB_TYPE_HASH_METADATA -> visitor.applyHashMetadata(input, version);
-      case Constants.RDB_TYPE_HASH_LISTPACK_EX -> visitor.applyHashListPackEx(input, version);
       default -> throw input.damage("the unknown value type " + type);
     };
   }

@@ -28,6 +28,15 @@ public final class RedisInput extends RedisInputStream {
   private static final int BUFFER_BYTES = 256 << 10;
   private static final int NOT_KEEPING = -1;
 
+  /// Bytes that can be read more than once.
+  @FunctionalInterface
+  public interface Source {
+    /// Opens them at a position.
+    InputStream from(long position) throws IOException;
+  }
+
+  private final Source source;
+
   /// The position of the buffer's first byte.
   private long start;
 
@@ -38,18 +47,34 @@ public final class RedisInput extends RedisInputStream {
   private int keptFrom = NOT_KEEPING;
 
   private long keptStart;
+  private int keptLimit;
   private ByteArrayOutputStream kept = new ByteArrayOutputStream(0);
 
   /// @param position that of the first byte
-  public RedisInput(InputStream source, long position) {
-    super(source, BUFFER_BYTES);
-    start = position;
+  public RedisInput(Source source, long position) throws IOException {
+    this(source, position, BUFFER_BYTES, true);
   }
 
   /// Over `bytes[0, length)`.
-  RedisInput(byte[] bytes, int length) {
-    super(new ByteArrayInputStream(bytes, 0, length), Math.clamp(length, 1, BUFFER_BYTES));
-    isSumming = false;
+  RedisInput(byte[] bytes, int length) throws IOException {
+    this(
+        from -> new ByteArrayInputStream(bytes, (int) from, length - (int) from),
+        0,
+        Math.clamp(length, 1, BUFFER_BYTES),
+        false);
+  }
+
+  private RedisInput(Source source, long position, int bufferBytes, boolean isSumming)
+      throws IOException {
+    super(source.from(position), bufferBytes);
+    this.source = source;
+    this.start = position;
+    this.isSumming = isSumming;
+  }
+
+  /// Another input over the same source, which the caller closes.
+  RedisInput reopen(long position) throws IOException {
+    return new RedisInput(source, position, BUFFER_BYTES, false);
   }
 
   /// That of the next byte.
@@ -120,7 +145,7 @@ public final class RedisInput extends RedisInputStream {
       checksum = Checksum.of(checksum, buf, 0, tail);
     }
     if (keptFrom != NOT_KEEPING) {
-      if (start + tail - keptStart <= MOST_BYTES) {
+      if (start + tail - keptStart <= keptLimit) {
         kept.write(buf, keptFrom, tail - keptFrom);
       }
       keptFrom = 0;
@@ -166,23 +191,40 @@ public final class RedisInput extends RedisInputStream {
     return Bytes.of(Lzf.decode(readBytes(compressedBytes), expandedBytes).first());
   }
 
+  /// Skips a string, and returns about how many bytes it has when it is decompressed.
+  long skipString() throws IOException {
+    BaseRdbParser.Len length = new BaseRdbParser(this).rdbLoadLen();
+    if (!length.encoded) {
+      return skip(length.len);
+    }
+    if (length.len != Constants.RDB_ENC_LZF) {
+      require(length.len < Constants.RDB_ENC_LZF, "a string in an unknown encoding");
+      return skip(1 << length.len);
+    }
+    long compressedBytes = length();
+    long expandedBytes = length();
+    var _ = skip(compressedBytes);
+    return expandedBytes;
+  }
+
   /// The sum of all that was read; from now on none is made.
   long takeChecksum() {
     isSumming = false;
     return Checksum.of(checksum, buf, 0, head);
   }
 
-  /// Keeps what is read from now on.
-  void keep() {
+  /// Keeps what is read from now on, up to a limit.
+  void keep(int limitBytes) {
+    keptLimit = limitBytes;
     keptFrom = head;
     keptStart = position();
   }
 
   /// What was read since [#keep], with so many free bytes before and behind it; null if that is
-  /// more than [#MOST_BYTES].
+  /// above the limit.
   byte @Nullable [] takeKept(int before, int behind) {
     long length = position() - keptStart;
-    byte[] bytes = length > MOST_BYTES ? null : new byte[before + (int) length + behind];
+    byte[] bytes = length > keptLimit ? null : new byte[before + (int) length + behind];
     if (bytes != null) {
       System.arraycopy(buf, keptFrom, bytes, before + kept.size(), head - keptFrom);
     }

@@ -1,7 +1,7 @@
 package io.trivet.cli.rdb;
 
-import com.moilioncircle.redis.replicator.Constants;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.ValueType;
 import java.io.EOFException;
 import java.io.IOException;
 
@@ -19,6 +19,15 @@ public sealed interface Value {
     public static final int FOOTER_BYTES = Short.BYTES + Long.BYTES;
   }
 
+  /// A list, hash, set or sorted set that is not held in memory. [Parts#of] reads it from its
+  /// source each time.
+  ///
+  /// @param hasFieldTimes whether it is, or may be, a hash with fields that expire
+  record Large(ValueType type, boolean hasFieldTimes, Part.Source parts) implements Value {
+    /// A collection with more bytes is large: RESTORE needs room for all of it at once.
+    public static final int THRESHOLD_BYTES = 1 << 20;
+  }
+
   /// Something for which Trivet has no type.
   ///
   /// @param what for the operator
@@ -31,10 +40,7 @@ public sealed interface Value {
 
   /// Whether what DUMP has answered is, or may be, a hash with fields that expire.
   static boolean hasFieldTimes(Bytes dump) {
-    return hasMetadata(dump)
-        || dump.at(0) == Constants.RDB_TYPE_HASH_METADATA
-        || dump.at(0) == Constants.RDB_TYPE_HASH_LISTPACK_EX
-        || dump.at(0) == ValueCutter.VALKEY_TIMED_HASH;
+    return hasMetadata(dump) || ValueCutter.hasFieldTimes(dump.at(0));
   }
 
   /// Whether a [Payload], or what DUMP has answered, is a stream.

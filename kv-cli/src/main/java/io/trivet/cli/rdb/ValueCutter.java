@@ -6,17 +6,19 @@ import com.moilioncircle.redis.replicator.rdb.RdbValueVisitor;
 import com.moilioncircle.redis.replicator.rdb.skip.SkipRdbParser;
 import com.moilioncircle.redis.replicator.rdb.skip.SkipRdbValueVisitor;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.ValueType;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Cuts the next value out of a snapshot. Layouts up to those of Redis 7.4 pass as they are, for
-/// RESTORE reads them; newer ones are rewritten into these unless that would lose something.
+/// RESTORE reads them; newer ones are rewritten into these unless that would lose something. Of a
+/// [Value.Large] only the position is kept.
 final class ValueCutter {
   /// Valkey 9: a count, then field, value and 8 bytes of time, -1 for none.
   static final int VALKEY_TIMED_HASH = 22;
@@ -29,6 +31,19 @@ final class ValueCutter {
 
   /// Types count up from 0, and opcodes down from 255.
   private static final int FIRST_OPCODE = 200;
+
+  /// Collections that are a single string in the file.
+  private static final Set<Integer> PACKED_TYPES =
+      Set.of(
+          Constants.RDB_TYPE_LIST_ZIPLIST,
+          Constants.RDB_TYPE_SET_INTSET,
+          Constants.RDB_TYPE_SET_LISTPACK,
+          Constants.RDB_TYPE_ZSET_ZIPLIST,
+          Constants.RDB_TYPE_ZSET_LISTPACK,
+          Constants.RDB_TYPE_HASH_ZIPMAP,
+          Constants.RDB_TYPE_HASH_ZIPLIST,
+          Constants.RDB_TYPE_HASH_LISTPACK,
+          Constants.RDB_TYPE_HASH_LISTPACK_EX);
 
   private static final int ID_BYTES = 16;
   private static final String MODULE_LETTERS = new String(Constants.MODULE_SET);
@@ -83,14 +98,9 @@ final class ValueCutter {
       return switch (type) {
         case Constants.RDB_TYPE_STRING -> new Value.Text(input.string());
         case Constants.RDB_TYPE_MODULE_2 -> new Value.Foreign("a module's type, " + module());
-        case VALKEY_TIMED_HASH -> timedHash();
         case StreamParts.WITH_PRODUCERS, StreamParts.WITH_RELEASED -> newStream(type);
         case ARRAY -> array();
-        default -> {
-          input.keep();
-          passOver(type);
-          yield seal(type, input.takeKept(1, Value.Payload.FOOTER_BYTES));
-        }
+        default -> StreamParts.isStream(type) ? stream(type) : collection(type);
       };
     } catch (AssertionError | IndexOutOfBoundsException e) {
       throw new DamagedInputException("corrupt data before byte " + input.position(), e);
@@ -108,28 +118,104 @@ final class ValueCutter {
     return name.toString();
   }
 
-  private void passOver(int type) throws IOException {
+  private Value stream(int type) throws IOException {
+    input.keep(RedisInput.MOST_BYTES);
     switch (type) {
       case Constants.RDB_TYPE_STREAM_LISTPACKS -> skipping.applyStreamListPacks(input, 0);
       case Constants.RDB_TYPE_STREAM_LISTPACKS_2 -> skipping.applyStreamListPacks2(input, 0);
-      case Constants.RDB_TYPE_STREAM_LISTPACKS_3 -> skipping.applyStreamListPacks3(input, 0);
-      default -> Parts.visit(type, skipping, input);
+      default -> skipping.applyStreamListPacks3(input, 0);
     }
+    return seal(type, input.takeKept(1, Value.Payload.FOOTER_BYTES));
   }
 
-  private Value timedHash() throws IOException {
+  private Value collection(int type) throws IOException {
+    long start = input.position();
+    input.keep(Value.Large.THRESHOLD_BYTES);
+    long expandedBytes = skipElements(type);
+    byte[] payload = input.takeKept(1, Value.Payload.FOOTER_BYTES);
+    if (payload != null && expandedBytes <= Value.Large.THRESHOLD_BYTES) {
+      return type == VALKEY_TIMED_HASH ? timedHash(payload) : seal(type, payload);
+    }
+    return new Value.Large(
+        typeOf(type),
+        hasFieldTimes(type),
+        sink -> {
+          try (RedisInput again = input.reopen(start)) {
+            Parts.read(type, again, sink);
+          }
+        });
+  }
+
+  private static ValueType typeOf(int type) {
+    return switch (type) {
+      case Constants.RDB_TYPE_LIST,
+          Constants.RDB_TYPE_LIST_ZIPLIST,
+          Constants.RDB_TYPE_LIST_QUICKLIST,
+          Constants.RDB_TYPE_LIST_QUICKLIST_2 ->
+          ValueType.LIST;
+      case Constants.RDB_TYPE_SET, Constants.RDB_TYPE_SET_INTSET, Constants.RDB_TYPE_SET_LISTPACK ->
+          ValueType.SET;
+      case Constants.RDB_TYPE_ZSET,
+          Constants.RDB_TYPE_ZSET_2,
+          Constants.RDB_TYPE_ZSET_ZIPLIST,
+          Constants.RDB_TYPE_ZSET_LISTPACK ->
+          ValueType.ZSET;
+      default -> ValueType.HASH;
+    };
+  }
+
+  /// Whether a value type is a hash with fields that expire.
+  static boolean hasFieldTimes(int type) {
+    return type == Constants.RDB_TYPE_HASH_METADATA
+        || type == Constants.RDB_TYPE_HASH_LISTPACK_EX
+        || type == VALKEY_TIMED_HASH;
+  }
+
+  /// Returns the decompressed size of the strings.
+  private long skipElements(int type) throws IOException {
+    if (type == Constants.RDB_TYPE_HASH_METADATA || type == Constants.RDB_TYPE_HASH_LISTPACK_EX) {
+      var _ = input.skip(Long.BYTES); // the earliest of the times
+    }
+    if (PACKED_TYPES.contains(type)) {
+      return strings(1);
+    }
+    long bytes = 0;
+    for (long left = input.length(); left > 0; left--) {
+      bytes += skipElement(type);
+    }
+    return bytes;
+  }
+
+  private long skipElement(int type) throws IOException {
+    if (type == Constants.RDB_TYPE_LIST_QUICKLIST_2 || type == Constants.RDB_TYPE_HASH_METADATA) {
+      lengths(1); // the kind of node, or the field's time
+    }
+    long bytes = strings(type == Constants.RDB_TYPE_HASH || hasFieldTimes(type) ? 2 : 1);
+    if (type == Constants.RDB_TYPE_ZSET_2 || type == VALKEY_TIMED_HASH) {
+      var _ = input.skip(Long.BYTES);
+    } else if (type == Constants.RDB_TYPE_ZSET) {
+      skip.rdbLoadDoubleValue();
+    }
+    return bytes;
+  }
+
+  /// Rewrites a payload of [#VALKEY_TIMED_HASH].
+  private static Value timedHash(byte[] payload) throws IOException {
+    RedisInput fields = new RedisInput(payload, payload.length);
+    var _ = fields.skip(1);
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     BaseRdbEncoder encoder = new BaseRdbEncoder();
     body.write(0);
     encoder.rdbSaveMillisecondTime(1, body); // the earliest, so that a distance is a time
-    long count = input.length();
+    long count = fields.length();
     encoder.rdbSaveLen(count, body);
     for (; count > 0; count--) {
-      input.keep();
-      strings(2);
-      byte[] pair = input.takeKept(0, 0);
-      body.writeBytes(lengthOf(Math.max(0, input.readLong(Long.BYTES))));
-      body.writeBytes(Objects.requireNonNull(pair));
+      int from = (int) fields.position();
+      fields.skipString();
+      fields.skipString();
+      int to = (int) fields.position();
+      body.writeBytes(lengthOf(Math.max(0, fields.readLong(Long.BYTES))));
+      body.write(payload, from, to - from);
     }
     body.writeBytes(new byte[Value.Payload.FOOTER_BYTES]);
     return seal(Constants.RDB_TYPE_HASH_METADATA, body.toByteArray());
@@ -144,7 +230,7 @@ final class ValueCutter {
     List<Integer> groupEnds = new ArrayList<>();
     boolean isExtended = false;
     long start = input.position() - 1; // the type is the first byte of a payload
-    input.keep();
+    input.keep(RedisInput.MOST_BYTES);
     strings(2 * input.length());
     lengths(8);
     for (long groups = input.length(); groups > 0; groups--) {
@@ -219,10 +305,13 @@ final class ValueCutter {
     return new Value.Foreign("an array");
   }
 
-  private void strings(long count) throws IOException {
+  /// Returns their decompressed size.
+  private long strings(long count) throws IOException {
+    long bytes = 0;
     for (long left = count; left > 0; left--) {
-      skip.rdbGenericLoadStringObject();
+      bytes += input.skipString();
     }
+    return bytes;
   }
 
   private void lengths(long count) throws IOException {

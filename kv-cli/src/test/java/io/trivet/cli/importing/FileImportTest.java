@@ -558,7 +558,7 @@ final class FileImportTest {
       byte[] flipped = whole.clone();
       flipped[at] ^= (byte) (1 << (at % 8));
       for (byte[] bytes : List.of(flipped, Arrays.copyOf(whole, at))) {
-        RedisInput input = new RedisInput(new ByteArrayInputStream(bytes), 0);
+        RedisInput input = new RedisInput(_ -> new ByteArrayInputStream(bytes), 0);
         assertThatThrownBy(() -> SnapshotReader.read(input, sink), "byte %d", at)
             .isInstanceOfAny(DamagedInputException.class, EOFException.class);
       }

@@ -6,6 +6,7 @@ import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.Login;
 import io.trivet.cli.node.Polling;
 import io.trivet.cli.resp.RespClient;
+import io.trivet.cli.resp.RespValue;
 import io.trivet.cli.resp.ServerAddress;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -79,6 +80,44 @@ final class LiveImportTest {
     assertThat(node.contents(0)).isEqualTo(redis.contents(0));
     assertThat(node.say("FCALL f 0")).isEqualTo("4");
     assertThat(folder.resolve("source-0")).doesNotExist();
+  }
+
+  @Test
+  void largeCollectionIsComparedAndRepairedWithoutDump() throws IOException {
+    fillLargeList();
+    Following run = new Following(redis, node, folder);
+    node.say("LSET large 50 wrong");
+    redis.say("SWAPDB 5 6"); // has all keys compared again
+
+    assertThat(run.cutOver().success()).contains("1 differed").doesNotContain("length only");
+    assertThat(node.say("DEBUG DIGEST")).isEqualTo(redis.say("DEBUG DIGEST"));
+    assertThat(redis.say("INFO commandstats")).doesNotContain("cmdstat_dump");
+  }
+
+  @Test
+  void largeCollectionThatKeepsChangingIsCutOver() throws IOException {
+    fillLargeList();
+    CompletableFuture<Void> writes =
+        CompletableFuture.runAsync(() -> {
+          try (RespClient client = redis.connect()) {
+            while (client.call("RPOPLPUSH", "large", "large") instanceof RespValue.Bulk) {
+              CutOver.rest(20);
+            }
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
+
+    assertThat(Run.of(redis.url(), node.port(), folder, "--cut-over").success())
+        .contains("no difference", "length only");
+    writes.join();
+    assertThat(node.say("DEBUG DIGEST")).isEqualTo(redis.say("DEBUG DIGEST"));
+  }
+
+  private void fillLargeList() throws IOException {
+    for (int i = 0; i < 700; i++) {
+      redis.say("RPUSH large " + i + "w".repeat(100_000));
+    }
   }
 
   private long writeUntilRefused() {

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 /// The comparison of keys that are about to expire.
 final class ReadingTest {
   private static final long NOW_MS = 1_000_000;
-  private static final Reading ABSENT = new Reading(null, 0);
-  private static final Reading LOCK = new Reading(Bytes.of(new byte[12]), NOW_MS + 500);
+  private static final Reading ABSENT = Reading.ABSENT;
+  private static final Reading LOCK = new Reading(Bytes.of(new byte[12]), null, NOW_MS + 500);
 
   @Test
   void keyThatExpiresSoonDiffersFromAnAbsentOne() throws IOException {

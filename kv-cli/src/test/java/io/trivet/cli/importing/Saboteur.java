@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Saboteur implements AutoCloseable {
   private final ServerSocket socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final AtomicLong cuts = new AtomicLong();
+  private volatile long replyBytes = Long.MAX_VALUE;
 
   /// @param leastBytes that pass each way, and at most twice as many
   Saboteur(int port, long seed, int leastBytes) throws IOException {
@@ -25,8 +26,8 @@ final class Saboteur implements AutoCloseable {
           boolean cutsReplies = random.nextBoolean();
           Thread.startVirtualThread(
               () -> pass(client, server, cutsReplies ? Long.MAX_VALUE : bytes));
-          Thread.startVirtualThread(
-              () -> pass(server, client, cutsReplies ? bytes / 4 : Long.MAX_VALUE));
+          Thread.startVirtualThread(() ->
+              pass(server, client, Math.min(replyBytes, cutsReplies ? bytes / 4 : Long.MAX_VALUE)));
         }
       } catch (IOException _) {
         // It was closed.
@@ -46,6 +47,11 @@ final class Saboteur implements AutoCloseable {
     } catch (IOException _) {
       // The other direction has cut it.
     }
+  }
+
+  /// Later connections pass at most so many bytes of replies.
+  void cutRepliesAfter(long bytes) {
+    replyBytes = bytes;
   }
 
   int port() {

@@ -148,7 +148,7 @@ final class ShardsTest {
 
     private void serve(Socket client) {
       try (client) {
-        RedisInput input = new RedisInput(client.getInputStream(), 0);
+        RedisInput input = new RedisInput(_ -> client.getInputStream(), 0);
         while (true) {
           String request =
               CommandReader.read(input).stream()
