@@ -391,6 +391,12 @@ public final class Checkpointer {
   /// At once: the next drain may show the same key again, with newer rows.
   private void addPages(CheckpointOptions now) throws StoreException {
     try {
+      for (StoreBatch pages = batch.shadowPages(now.batchBytes());
+          !pages.isEmpty();
+          pages = batch.shadowPages(now.batchBytes())) {
+        store.write(pages);
+        meter.count(pages);
+      }
       while (!batch.addPages(2L * now.batchBytes())) {
         spill();
       }

@@ -13,15 +13,18 @@ import io.trivet.storage.store.StoreBatch;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.value.CollectionValue;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.Queue;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Turns dirty entries into the rows of a batch, and notes the version that must be committed
 /// before the batch may be written (I9).
 ///
 /// All rows of an entry and the count of its slot are in one batch, of which the first rows may be
-/// [io.trivet.storage.store.SpilledBatch] already. Threads: the checkpoint's; its methods as a sink
-/// run under a slot lock.
+/// [io.trivet.storage.store.SpilledBatch] already. Only [#shadowPages] are written ahead of it.
+///
+/// Threads: the checkpoint's; its methods as a sink run under a slot lock.
 final class DirtyBatch implements DirtySink {
 
   private final StoreBatch rows = new StoreBatch();
@@ -32,14 +35,27 @@ final class DirtyBatch implements DirtySink {
   private final StoreBatch expiries = new StoreBatch();
   private final LargeStrings strings = new LargeStrings();
   private final Queue<Pages> pages = new ArrayDeque<>();
+  private final StoreBatch shadowPages = new StoreBatch();
+
+  /// The hash orders of the expanded collections in this batch.
+  private final Set<Long> collections = new HashSet<>();
+
   private final StoreKey key = new StoreKey();
+  private boolean isLastCollectionStored;
   private long pageBytes;
   private long version;
   private long entries;
   private boolean isExtended;
 
   /// Changed pages, and the name of their collection's rows.
-  private record Pages(RowSnapshot snapshot, StoreKey name, int prefixLength) {}
+  ///
+  /// @param isShadow whether the store has the tree that these pages change. Else the batch has it,
+  ///   or deletes these rows, or a crash would leave them without an entry.
+  private record Pages(RowSnapshot snapshot, StoreKey name, int prefixLength, boolean isShadow) {
+    RowSink sinkTo(StoreBatch target) {
+      return (row, value) -> putRow(target, name.row(prefixLength, row), value);
+    }
+  }
 
   StoreBatch rows() {
     return rows;
@@ -80,6 +96,7 @@ final class DirtyBatch implements DirtySink {
     rows.clear();
     expiries.clear();
     counts.clear();
+    collections.clear();
     version = 0;
     entries = 0;
     isExtended = false;
@@ -99,6 +116,8 @@ final class DirtyBatch implements DirtySink {
     EntryRow.writeHeader(rows.array(), at, entryVersion, kind, expiresAtMs);
     Native.copyOut(content.address(), rows.array(), at + EntryRow.HEADER_BYTES, content.length());
     if (collection != null) {
+      isLastCollectionStored =
+          collections.add(place.order()) && collection.hasStoredRows() && !place.hasRows();
       EntryRow.writeElements(rows.array(), at, collection);
       putRows(place, collection, Long.MAX_VALUE);
     }
@@ -132,17 +151,30 @@ final class DirtyBatch implements DirtySink {
   public void putPages(Place place, RowSnapshot snapshot) {
     StoreKey name =
         new StoreKey().rows(place.space(), place.slot(), place.keyAddress(), place.keyLength());
-    pages.add(new Pages(snapshot, name, name.length()));
+    pages.add(new Pages(snapshot, name, name.length(), isLastCollectionStored));
     pageBytes += snapshot.bytes();
   }
 
-  /// Adds pages of large collections to the rows until those have so many bytes; returns whether
+  /// About so many bytes of the pages that no stored row refers to yet; empty if none is left. They
+  /// must be written before the next call, and before [#rows].
+  StoreBatch shadowPages(long bytes) {
+    shadowPages.clear();
+    for (Pages each : pages) {
+      RowSink sink = each.sinkTo(shadowPages);
+      boolean hasMore = each.isShadow;
+      while (hasMore && (shadowPages.isEmpty() || shadowPages.size() < bytes)) {
+        hasMore = each.snapshot.nextPage(sink);
+      }
+    }
+    return shadowPages;
+  }
+
+  /// Adds the rest of large collections to the rows until those have so many bytes; returns whether
   /// none is left.
   boolean addPages(long bytes) {
     while (!pages.isEmpty() && rows.size() < bytes) {
       Pages next = pages.element();
-      if (!next.snapshot.next(
-          (name, value) -> putRow(next.name.row(next.prefixLength, name), value))) {
+      if (!next.snapshot.next(next.sinkTo(rows))) {
         pages.remove();
       }
     }
@@ -228,10 +260,10 @@ final class DirtyBatch implements DirtySink {
     int prefixLength = key.length();
     long withoutKeys = Math.max(1, bytes / (1 + prefixLength / RowSink.ROW_BYTES));
     return collection.takeChangedRows(
-        withoutKeys, (name, value) -> putRow(key.row(prefixLength, name), value));
+        withoutKeys, (name, value) -> putRow(rows, key.row(prefixLength, name), value));
   }
 
-  private void putRow(StoreKey name, byte @Nullable [] value) {
+  private static void putRow(StoreBatch rows, StoreKey name, byte @Nullable [] value) {
     if (value == null) {
       rows.delete(name.array(), name.length());
     } else {

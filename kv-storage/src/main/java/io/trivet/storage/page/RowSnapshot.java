@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// leaves with the trees, which copy one before they next change it, and encodes them without the
 /// lock.
 ///
+/// It uses shadow paging: a changed page goes to the one of its two rows that the stored tree does
+/// not use. So only the header and the deletions must be written atomically.
+///
 /// A leaf's checksum is known only then. It goes into the row of the parent, which comes later, and
 /// into the node: nobody else needs it there before the round is durable.
 ///
@@ -54,6 +57,10 @@ public final class RowSnapshot implements AutoCloseable {
   }
 
   private void add(Node node) {
+    if (node.id != Node.NO_ID) {
+      deleted.add(PageRef.row(node.id));
+      node.id = PageRef.otherRow(node.id);
+    }
     switch (node) {
       case Leaf leaf -> {
         source.taken(leaf, leaf.usedBytes(), round);
@@ -91,12 +98,21 @@ public final class RowSnapshot implements AutoCloseable {
     return bytes;
   }
 
-  /// Shows the next row; returns false if there is none.
+  /// Shows the next page; returns false if there is none. Nothing refers to its row yet.
+  public boolean nextPage(RowSink sink) {
+    Row row = rows.poll();
+    if (row != null) {
+      show(row, sink);
+    }
+    return row != null;
+  }
+
+  /// Shows the next page, else the next deletion, else the header; returns false if none is left.
   public boolean next(RowSink sink) {
-    if (!deleted.isEmpty()) {
-      sink.row(deleted.remove(), null);
-    } else if (!rows.isEmpty()) {
+    if (!rows.isEmpty()) {
       show(rows.remove(), sink);
+    } else if (!deleted.isEmpty()) {
+      sink.row(deleted.remove(), null);
     } else if (header != null) {
       sink.row(Cell.NO_BYTES, withChecksums(header).encode());
       header = null;

@@ -2,6 +2,7 @@ package io.trivet.storage.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.storage.keyspace.CheckpointSource;
 import io.trivet.storage.keyspace.CollectionType;
 import io.trivet.storage.keyspace.HashEditor;
 import io.trivet.storage.keyspace.KeyspaceTxn;
@@ -30,7 +31,7 @@ final class SharedPagesTest {
   private static final int BATCH_BYTES = 8_000;
   private static final int ALL_BYTES = FIELDS * 110;
 
-  private final SimCheckpoint node =
+  private SimCheckpoint node =
       new SimCheckpoint(
           SimCheckpoint.OPTIONS.withLockBytes(BATCH_BYTES).withBatchBytes(BATCH_BYTES));
 
@@ -79,6 +80,58 @@ final class SharedPagesTest {
     node.checkpoint();
 
     assertThat(node.completed.getLast().bytes()).isLessThan(8_000);
+  }
+
+  @Test
+  void rewrittenPagesAreWrittenOnceAndReplaceTheirRows() throws IOException {
+    node.change("hash", fill(0));
+    node.checkpoint();
+    long rows = node.rows(StoreKey.ROW);
+    for (int round = 1; round <= 2; round++) {
+      node.change("hash", fill(round));
+      long[] spilled = {0};
+      node.store.beforeWrite(() -> spilled[0] += node.rows(StoreKey.SPILLED));
+      node.checkpoint();
+
+      assertThat(spilled[0]).isZero();
+      assertThat(node.rows(StoreKey.ROW)).isEqualTo(rows);
+      assertThatTheStoreHas(round);
+    }
+  }
+
+  @Test
+  void aCrashAmongTheRewrittenPagesLeavesTheStoredTreeWhole() throws IOException {
+    node.change("hash", fill(0));
+    node.checkpoint();
+    node.change("hash", fill(1));
+    node.commit();
+    node.checkpointer.hurry();
+    node.checkpointer.step(); // begins
+    node.checkpointer.step(); // drains, and writes the pages
+    assertThat(node.store.pending()).isGreaterThan(10);
+    node = node.restart(node.store.pending() / 2);
+
+    assertThatTheStoreHas(0);
+    node.checkpoint();
+    assertThatTheStoreHas(1);
+  }
+
+  @Test
+  void pagesWaitForTheirBatchIfItHasTheSameCollectionAlready() throws IOException {
+    node.change("hash", fill(0));
+    node.checkpoint();
+    CheckpointSource source = new CheckpointSource(node.recovery.keyspace());
+    DirtyBatch batch = new DirtyBatch();
+    for (int round = 1; round <= 2; round++) {
+      node.change("hash", fill(round));
+      var _ = source.drain(Slot.of(KEY.array()), 0, BATCH_BYTES, batch);
+      node.store.write(batch.shadowPages(Long.MAX_VALUE));
+      assertThat(batch.addPages(Long.MAX_VALUE)).isTrue();
+      assertThatTheStoreHas(0);
+    }
+    node.store.write(batch.rows());
+
+    assertThatTheStoreHas(2);
   }
 
   /// One checkpoint, with something that happens before each part is spilled.
