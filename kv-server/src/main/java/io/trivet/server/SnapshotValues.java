@@ -32,7 +32,7 @@ public final class SnapshotValues implements AutoCloseable {
   public SnapshotValues(long nowMs) {
     Keyspace keyspace = new Keyspace(1, 0);
     keyspace.room((bytes, _) -> bytes < Runtime.getRuntime().maxMemory() / 3);
-    txn = keyspace.replay();
+    txn = KeyspaceTxn.unlogged(keyspace);
     txn.begin(0, nowMs);
   }
 

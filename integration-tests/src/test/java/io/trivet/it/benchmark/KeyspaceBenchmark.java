@@ -52,7 +52,7 @@ public class KeyspaceBenchmark {
   public void fill() throws IOException {
     scratch = new ScratchLog();
     keyspace = new Keyspace(1, 42);
-    txn = keyspace.transaction(scratch.log().appender());
+    txn = new KeyspaceTxn(keyspace, scratch.log().appender());
     random = new SplittableRandom(7);
     names = Native.allocate((long) keys * KEY_BYTES);
     value = Native.allocate(VALUE_BYTES);

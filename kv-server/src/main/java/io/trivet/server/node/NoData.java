@@ -41,7 +41,7 @@ final class NoData implements NodeData, StorageFacts, SaveControl, DebugControl 
   NoData(Config config, AllCheckpoints ofNode, Clock clock, ThreadFactory threads) {
     this.ofNode = ofNode;
     keyspace = new Keyspace(config.get(KeyspaceOptions.DATABASES), 0);
-    workers = new WorkerPool(1, threads, keyspace::replay);
+    workers = new WorkerPool(1, threads, () -> KeyspaceTxn.unlogged(keyspace));
     this.clock = clock;
     startedAtMs = clock.wallMs();
   }
@@ -53,7 +53,7 @@ final class NoData implements NodeData, StorageFacts, SaveControl, DebugControl 
 
   @Override
   public KeyspaceTxn transaction() {
-    return keyspace.replay();
+    return KeyspaceTxn.unlogged(keyspace);
   }
 
   @Override

@@ -69,7 +69,7 @@ public final class CommandFixture implements AutoCloseable {
     keyspace = new Keyspace(DATABASES, 1);
     keyspace.epoch(EPOCH);
     keyspace.limits(limits);
-    txn = keyspace.transaction(appender);
+    txn = new KeyspaceTxn(keyspace, appender);
     mirror = new KeyspaceMirror(log, DATABASES, limits);
   }
 

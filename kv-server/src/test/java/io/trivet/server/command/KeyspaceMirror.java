@@ -25,7 +25,7 @@ final class KeyspaceMirror implements AutoCloseable {
     Keyspace keyspace = new Keyspace(databases, 2);
     keyspace.limits(limits);
     reader = log.reader(log.publishedSequence(), BUFFER_BYTES);
-    txn = keyspace.transaction(log.appender());
+    txn = new KeyspaceTxn(keyspace, log.appender());
     applier = new EffectApplier(txn);
   }
 

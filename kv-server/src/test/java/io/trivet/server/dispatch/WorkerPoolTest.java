@@ -1,6 +1,7 @@
 package io.trivet.server.dispatch;
 
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.KeyspaceTxn;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -11,7 +12,7 @@ final class WorkerPoolTest {
   @Test
   void severalMayWaitAtOnceForWhatWasSubmitted() throws Exception {
     Keyspace keyspace = new Keyspace(1, 0);
-    WorkerPool workers = new WorkerPool(4, Thread::new, keyspace::replay);
+    WorkerPool workers = new WorkerPool(4, Thread::new, () -> KeyspaceTxn.unlogged(keyspace));
     CompletableFuture<?>[] ends =
         IntStream.range(0, 10_000)
             .parallel()

@@ -246,7 +246,7 @@ final class SimWatch {
     Storage storage = server.storage();
     List<Object> found = new ArrayList<>();
     found.add(storage.keyspace().size(database));
-    try (KeyspaceTxn txn = storage.keyspace().replay()) {
+    try (KeyspaceTxn txn = KeyspaceTxn.unlogged(storage.keyspace())) {
       KeyspaceCheck reader = new KeyspaceCheck(txn, storage.coldReader()::loadNow);
       found.add(reader.libraries(server.machine().wallMs()));
       for (int i = 0; i < SimulatedGroup.KEYS; i++) {

@@ -186,7 +186,7 @@ public final class NodeFixture implements AutoCloseable {
     ErrorMetrics errors = new ErrorMetrics();
     ClientPause pause = new ClientPause(clock);
     clients = new ClientRegistry(traffic, monitors, new RespEncoder(), clientMemory, lastClientId);
-    workers = new WorkerPool(1, Thread::new, () -> keyspace.transaction(log.appender()));
+    workers = new WorkerPool(1, Thread::new, () -> new KeyspaceTxn(keyspace, log.appender()));
     AccessControl users = users(commands, sibling);
     access =
         new ServerParts(
@@ -212,7 +212,7 @@ public final class NodeFixture implements AutoCloseable {
             cluster,
             new FakeDebug(clock));
     shared = shared(table, pause, recorder);
-    dispatcher = new Dispatcher(shared, keyspace.transaction(log.appender()));
+    dispatcher = new Dispatcher(shared, new KeyspaceTxn(keyspace, log.appender()));
     keyListeners = new KeyListeners(access.channels(), cluster, loop, watermark, () -> mayWrite);
     keyListeners.attach(keyspace, clients.tracking(), config);
   }
@@ -320,7 +320,7 @@ public final class NodeFixture implements AutoCloseable {
     return new Listener(
         transport,
         loops,
-        () -> new Dispatcher(shared, keyspace.transaction(log.appender())),
+        () -> new Dispatcher(shared, new KeyspaceTxn(keyspace, log.appender())),
         watermark,
         this::writeLog,
         (outbox, client) -> lastAccepted = clients.open(access, outbox, client),
@@ -410,7 +410,7 @@ public final class NodeFixture implements AutoCloseable {
 
   /// Moves the pages of these collections in database 0 to the [#disk].
   public void evictPages(String... keys) {
-    try (KeyspaceTxn txn = keyspace.transaction(log.appender())) {
+    try (KeyspaceTxn txn = new KeyspaceTxn(keyspace, log.appender())) {
       for (String key : keys) {
         disk.pages().evict(txn, 0, Bytes.utf8(key), clock.wallMs());
       }

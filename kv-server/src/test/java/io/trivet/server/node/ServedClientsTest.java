@@ -10,6 +10,7 @@ import io.trivet.server.net.Listener;
 import io.trivet.server.pubsub.PrimaryAnnouncement;
 import io.trivet.server.view.PauseControl;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.KeyspaceTxn;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +29,8 @@ final class ServedClientsTest {
   private final NodeFixture node = new NodeFixture(AllCommands.declared());
   private final Listener listener = node.listener(io, loops);
   private final Keyspace keyspace = new Keyspace(1, 0);
-  private final WorkerPool workers = new WorkerPool(2, Thread::new, keyspace::replay);
+  private final WorkerPool workers =
+      new WorkerPool(2, Thread::new, () -> KeyspaceTxn.unlogged(keyspace));
   private final CountDownLatch end = new CountDownLatch(1);
   private final ServedClients clients =
       new ServedClients(

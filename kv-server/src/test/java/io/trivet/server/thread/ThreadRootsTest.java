@@ -6,6 +6,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.trivet.server.dispatch.WorkerPool;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.KeyspaceTxn;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -24,7 +25,7 @@ class ThreadRootsTest {
   void anErrorOfAWorkerIsHeard() throws InterruptedException {
     Error error = new StackOverflowError();
     Keyspace keyspace = new Keyspace(1, 0);
-    try (WorkerPool workers = new WorkerPool(1, roots, keyspace::replay)) {
+    try (WorkerPool workers = new WorkerPool(1, roots, () -> KeyspaceTxn.unlogged(keyspace))) {
       workers.submit(_ -> {
         throw error;
       });

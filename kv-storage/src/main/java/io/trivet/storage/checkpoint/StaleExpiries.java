@@ -30,8 +30,8 @@ final class StaleExpiries {
   private int steps;
 
   StaleExpiries(CheckpointStore store, Residence residence) {
-    this.due = new ExpiryWalk(store, residence);
-    this.all = new ExpiryWalk(store, residence);
+    this.due = new ExpiryWalk(store, residence::order);
+    this.all = new ExpiryWalk(store, residence::order);
   }
 
   /// Begins the share of a checkpoint.

@@ -3,7 +3,6 @@ package io.trivet.storage.cold;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.keyspace.PagePrefetch;
 import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.store.CheckpointStore;
@@ -17,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /// Loads many cold keys at a time, side by side.
 ///
@@ -70,10 +70,12 @@ public final class BulkLoad {
   }
 
   /// Brings as many pages into memory as it has room for, level by level.
-  public void prefetchPages(PagePrefetch pages) throws IOException {
+  ///
+  /// @param nextLevel names the pages to read next
+  public void prefetchPages(Supplier<Set<ColdKey>> nextLevel) throws IOException {
     Set<ColdKey> before = Set.of();
     for (int level = 0; level < MOST_LEVELS; level++) {
-      Set<ColdKey> missing = pages.missing();
+      Set<ColdKey> missing = nextLevel.get();
       if (missing.isEmpty() || missing.equals(before)) {
         return;
       }

@@ -3,7 +3,6 @@ package io.trivet.storage.cold;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.ColdPages;
-import io.trivet.storage.keyspace.EvictionSource;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.NoRoomException;
@@ -55,7 +54,6 @@ public final class CacheWalk {
   private final CheckpointStore store;
   private final boolean onlyExpiring;
   private final Residence residence;
-  private final EvictionSource source;
   private final StoredEntries intoFreeRoom;
   private final StoredEntries regardlessOfRoom;
   private final Queue<Name> names = new ArrayDeque<>();
@@ -96,7 +94,6 @@ public final class CacheWalk {
     this.store = store;
     this.onlyExpiring = onlyExpiring;
     this.residence = new Residence(keyspace);
-    this.source = new EvictionSource(keyspace);
     this.intoFreeRoom = new StoredEntries(store, residence, new PrefetchRoom(keyspace));
     this.regardlessOfRoom = new StoredEntries(store, residence, ReadRoom.UNBOUNDED);
     this.from = onlyExpiring ? new byte[] {StoreKey.EXPIRY} : null;
@@ -182,7 +179,7 @@ public final class CacheWalk {
   private boolean beginTable() {
     while (spacesOfSlot.isEmpty() && slot < Slot.COUNT) {
       if (++slot < Slot.COUNT) {
-        source.spacesWithColdKeys(slot, spacesOfSlot::add);
+        residence.spacesWithColdKeys(slot, spacesOfSlot::add);
       }
     }
     if (spacesOfSlot.isEmpty()) {

@@ -25,7 +25,7 @@ public final class DigestComparison implements AutoCloseable {
   private @Nullable Taken taken;
 
   public DigestComparison(Keyspace keyspace, CheckpointStore store) {
-    this.txn = keyspace.replay();
+    this.txn = KeyspaceTxn.unlogged(keyspace);
     this.digester = new SlotDigester(keyspace, store);
   }
 

@@ -15,6 +15,12 @@ public sealed interface EffectRecord {
 
   Bytes key();
 
+  /// Whether both effects have the same key. Those of one key usually follow one another, so a long
+  /// key need be looked up only once.
+  static boolean isSameKey(EffectRecord effect, @Nullable EffectRecord former) {
+    return former != null && effect.key().equals(former.key()) && effect.space() == former.space();
+  }
+
   /// The key holds this string, whatever it held before. `expiresAtMs` 0 means never.
   ///
   /// @param replaced what it held before

@@ -2,7 +2,6 @@ package io.trivet.storage.keyspace;
 
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.page.Page;
-import io.trivet.storage.page.PageLimits;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.CorruptValueException;
 import io.trivet.storage.value.PagedForm;
@@ -24,9 +23,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: any; the public methods take the slot's lock themselves.
 public final class BlockResidence {
-
-  /// As much as so many full leaves is let go at a time.
-  private static final int COOLED_LEAVES = 64;
 
   private final Keyspace keyspace;
 
@@ -127,7 +123,7 @@ public final class BlockResidence {
     CollectionValue collection = collection(table, record);
     return collection != null
         && collection.paged() != null
-        && collection.residentBytes() <= cooledBytes(collection);
+        && collection.residentBytes() <= PageShare.cooledBytes(collection);
   }
 
   /// Lets some blocks go of a record that [#canCool]; returns the bytes freed.
@@ -147,19 +143,12 @@ public final class BlockResidence {
       return 0;
     }
     long before = collection.heapBytes();
-    long freed = paging.cool(cooledBytes(collection));
+    long freed = paging.cool(PageShare.cooledBytes(collection));
     keyspace.addHeapBytes(collection.heapBytes() - before);
     if (freed > 0) {
       keyspace.countPageEviction();
     }
     return freed;
-  }
-
-  /// How much of a collection is let go at a time.
-  static long cooledBytes(CollectionValue collection) {
-    PagedForm form = collection.paged();
-    PageLimits limits = form == null ? PageLimits.DEFAULT : form.pages().limits();
-    return (long) COOLED_LEAVES * limits.leafBytes();
   }
 
   private static @Nullable CollectionValue collection(SlotTable table, long record) {

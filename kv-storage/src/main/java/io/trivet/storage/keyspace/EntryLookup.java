@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Each method throws [ColdMissException] if only the checkpoint store can tell.
 ///
 /// Threads: the transaction's, under the lock of the key's slot.
-final class EntryLookup {
+final class EntryLookup implements Keyspace.ReadCounts {
 
   private static final int MOST_READS = 16;
   private static final int NO_KEY = -1;
@@ -28,6 +28,9 @@ final class EntryLookup {
   private long expectedKey;
   private int expectedLength = NO_KEY;
   private @Nullable Runnable pageReadCheck;
+  private boolean raisesMisses;
+  private long hits;
+  private long misses;
 
   EntryLookup(KeyspaceTxn txn, EntrySet entries, KeyArena keys, EntryChanges changes) {
     this.txn = txn;
@@ -170,6 +173,40 @@ final class EntryLookup {
       meet(entry);
     }
     meetUnmetFields(entry);
+  }
+
+  /// [KeyspaceTxn#raiseMisses].
+  void raiseMisses(boolean isTrue) {
+    raisesMisses = isTrue;
+  }
+
+  /// Counts a read as a hit or a miss; returns whether the key exists.
+  boolean count(Entry entry) {
+    if (entry.isLive()) {
+      hits++;
+      return true;
+    }
+    misses++;
+    if (raisesMisses) {
+      txn.events().add(KeyEvent.KEYMISS, entry);
+    }
+    return false;
+  }
+
+  @Override
+  public long hits() {
+    return hits;
+  }
+
+  @Override
+  public long misses() {
+    return misses;
+  }
+
+  @Override
+  public void resetCounts() {
+    hits = 0;
+    misses = 0;
   }
 
   /// A command asks for the same key again and again: that is neither copied nor hashed anew.

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Up to eight keys are compared one by one; more are found through a small hash index. Threads:
 /// one.
-final class EntrySet {
+final class EntrySet implements KeyCounts.Tables {
 
   private static final int LINEAR = 8;
   private static final int KEPT = 1024;
@@ -23,8 +23,14 @@ final class EntrySet {
     this.pages = pages;
   }
 
-  int size() {
+  @Override
+  public int size() {
     return size;
+  }
+
+  @Override
+  public SlotTable table(int i) {
+    return get(i).table();
   }
 
   Entry get(int i) {

@@ -4,7 +4,6 @@ import io.trivet.storage.memory.Native;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.PagedForm;
-import java.util.function.IntConsumer;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -91,16 +90,6 @@ public final class EvictionSource {
       sum += count.applyAsLong(keyspace.databases().space(database));
     }
     return sum;
-  }
-
-  /// Shows the spaces of numbered databases that have cold keys in a slot. It takes no lock, so the
-  /// answer may be out of date.
-  public void spacesWithColdKeys(int slot, IntConsumer visitor) {
-    for (SlotTable table : keyspace.tables(slot)) {
-      if (!table.isComplete() && table.space().database() >= 0) {
-        visitor.accept(table.space().id());
-      }
-    }
   }
 
   /// Memory of flushed databases and dropped slots, which a checkpoint will free. Walks all slots

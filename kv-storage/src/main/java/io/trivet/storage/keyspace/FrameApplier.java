@@ -7,14 +7,12 @@ import io.trivet.storage.effect.Replaced;
 import io.trivet.storage.effect.StringPutReader;
 import io.trivet.storage.memory.Native;
 import java.util.Collection;
-import org.jspecify.annotations.Nullable;
 
 /// Applies logged frames to a keyspace that has everything before them, as a standby does all the
 /// time, beside readers, eviction and checkpoints.
 ///
 /// Memory and store together are exactly what the frame was made for. So a string that is put over
-/// a cold key need not be read from the store, the frame says what it met; and a single one, by far
-/// the most frequent frame, is applied from native memory without garbage.
+/// a cold key need not be read from the store, the frame says what it met.
 ///
 /// Threads: one. Each frame is applied under the locks of its slots.
 public final class FrameApplier implements AutoCloseable {
@@ -24,16 +22,15 @@ public final class FrameApplier implements AutoCloseable {
   private final Keyspace keyspace;
   private final KeyspaceTxn txn;
   private final EffectApplier effects;
-  private final HeldPages heldPages;
+  private final StringPutApplier strings;
   private final StringPutReader put = new StringPutReader();
   private final KeyArena keys = new KeyArena();
-  private @Nullable Entry reused;
 
   public FrameApplier(Keyspace keyspace) {
     this.keyspace = keyspace;
-    this.txn = keyspace.replay();
+    this.txn = KeyspaceTxn.unlogged(keyspace);
     this.effects = EffectApplier.live(txn);
-    this.heldPages = new HeldPages(txn);
+    this.strings = new StringPutApplier(txn, put);
   }
 
   /// Applies one frame.
@@ -44,7 +41,7 @@ public final class FrameApplier implements AutoCloseable {
   /// @throws io.trivet.storage.effect.CorruptEffectException if the payload is none
   public void apply(long sequence, long wallTimeMs, long address, int bytes) {
     if (put.read(address, bytes)) {
-      putString(sequence, wallTimeMs);
+      strings.apply(sequence, wallTimeMs);
     } else {
       effects.apply(sequence, wallTimeMs, decoded(address, bytes));
     }
@@ -74,67 +71,6 @@ public final class FrameApplier implements AutoCloseable {
   public void close() {
     keys.close();
     txn.close();
-  }
-
-  private void putString(long sequence, long wallTimeMs) {
-    int slot = Slot.of(put.keyAddress(), put.keyLength());
-    keyspace.locks().lock(slot);
-    try {
-      SlotTable table = keyspace.table(slot, keyspace.databases().known(put.space()));
-      Entry entry = entry(table);
-      if (entry.record() == 0 && !table.isComplete()) {
-        meetCold(entry, table, wallTimeMs);
-      }
-      if (entry.version() < sequence) {
-        overwrite(entry, sequence, wallTimeMs);
-      }
-    } finally {
-      keyspace.locks().unlock(slot);
-    }
-  }
-
-  /// Where nothing was before, nothing is there now: an absent key needs no stand-in.
-  private void meetCold(Entry entry, SlotTable table, long wallTimeMs) {
-    switch (put.replaced()) {
-      case NOTHING -> {}
-      case STRING, EXPIRING_STRING -> {
-        int access = keyspace.accessClock().fresh(wallTimeMs);
-        ReplacedRecord.insert(
-            table, put.keyAddress(), put.keyLength(), entry.hash(), put.replaced(), access);
-        bind(entry, table);
-      }
-      case ANYTHING -> {
-        int departures = keyspace.departures().of(entry.hash());
-        throw new ColdMissException(
-            new ColdKey(put.space(), table.slot(), entry.key(), departures, false));
-      }
-    }
-  }
-
-  private void overwrite(Entry entry, long sequence, long wallTimeMs) {
-    RecordKind kind = StringEncoding.kindOf(put.encoding());
-    int length = put.valueLength();
-    long target = txn.changes().prepareString(entry, kind, length, put.expiresAtMs());
-    Native.copy(put.valueAddress(), target, length);
-    entry.access(keyspace.accessClock().touched(entry.access(), wallTimeMs, txn.random()));
-    entry.stamp(sequence);
-    entry.release();
-    heldPages.forget();
-  }
-
-  private Entry entry(SlotTable table) {
-    Entry entry = reused;
-    if (entry == null) {
-      entry = new Entry(table, heldPages);
-      reused = entry;
-    }
-    bind(entry, table);
-    return entry;
-  }
-
-  private void bind(Entry entry, SlotTable table) {
-    long hash = KeyHash.of(put.keyAddress(), put.keyLength(), keyspace.hashSeed());
-    entry.bind(table, put.keyAddress(), put.keyLength(), hash);
   }
 
   /// The effects of a frame: of a small one decoded once, of a large one one after another.

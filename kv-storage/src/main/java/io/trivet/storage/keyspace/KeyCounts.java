@@ -35,14 +35,21 @@ final class KeyCounts {
   /// Allocated for the first key: there may be a million databases.
   private volatile @Nullable AtomicLongArray words;
 
-  /// Publishes what a transaction has changed in the tables of its entries, atomically.
-  static void publish(EntrySet entries) {
+  /// The tables that a transaction has used. A table may occur more than once.
+  interface Tables {
+    int size();
+
+    SlotTable table(int index);
+  }
+
+  /// Publishes what a transaction has changed in its tables, atomically.
+  static void publish(Tables tables) {
     Space only = null;
-    for (int i = 0; i < entries.size(); i++) {
-      SlotTable table = entries.get(i).table();
+    for (int i = 0; i < tables.size(); i++) {
+      SlotTable table = tables.table(i);
       if (table.hasUnpublishedKeys()) {
         if (only != null && only != table.space()) {
-          publishSeveral(entries);
+          publishSeveral(tables);
           return;
         }
         only = table.space();
@@ -50,17 +57,17 @@ final class KeyCounts {
     }
     if (only != null) {
       long keys = 0;
-      for (int i = 0; i < entries.size(); i++) {
-        keys += entries.get(i).table().takeUnpublishedKeys();
+      for (int i = 0; i < tables.size(); i++) {
+        keys += tables.table(i).takeUnpublishedKeys();
       }
       only.counts().addPublished(keys);
     }
   }
 
-  private static void publishSeveral(EntrySet entries) {
+  private static void publishSeveral(Tables tables) {
     synchronized (SEVERAL_SPACES) {
-      for (int i = 0; i < entries.size(); i++) {
-        entries.get(i).table().publishKeys();
+      for (int i = 0; i < tables.size(); i++) {
+        tables.table(i).publishKeys();
       }
     }
   }

@@ -1,10 +1,8 @@
 package io.trivet.storage.keyspace;
 
 import io.trivet.storage.effect.EffectWriter;
-import io.trivet.storage.effect.Replaced;
 import io.trivet.storage.frame.FrameWriter;
 import io.trivet.storage.memory.Native;
-import io.trivet.storage.value.ValueType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,7 +30,7 @@ public final class KeyDump implements AutoCloseable {
   private static final int EPOCH = 1;
 
   private final Keyspace keyspace;
-  private final KeyspaceTxn reading;
+  private final EntryEncoder encoder;
   private final FrameWriter frame = new FrameWriter();
   private final EffectWriter effects = new EffectWriter(frame);
 
@@ -45,7 +43,7 @@ public final class KeyDump implements AutoCloseable {
 
   public KeyDump(Keyspace keyspace) {
     this.keyspace = keyspace;
-    this.reading = keyspace.replay();
+    this.encoder = new EntryEncoder(keyspace, effects);
   }
 
   /// The next frame, valid until the next call; null after the last.
@@ -76,7 +74,7 @@ public final class KeyDump implements AutoCloseable {
   @Override
   public void close() {
     frame.close();
-    reading.close();
+    encoder.close();
   }
 
   /// Writes some keys, or moves on; returns their version.
@@ -134,32 +132,13 @@ public final class KeyDump implements AutoCloseable {
       }
     }
     found.sort(Comparator.comparingLong(Found::order));
-    Entry entry = new Entry(table, new HeldPages(reading));
     for (int i = 0; i < found.size(); i++) {
       Found each = found.get(i);
       if (frame.payloadBytes() >= FRAME_BYTES && each.order > found.get(i - 1).order) {
         return each.order;
       }
-      long key = RecordDescriptor.keyAddress(each.record);
-      entry.bind(table, key, RecordDescriptor.keyLength(each.record), each.hash);
-      put(entry);
+      encoder.put(table, each.record, each.hash);
     }
     return toOrder;
-  }
-
-  private void put(Entry entry) {
-    RecordKind kind = entry.kind();
-    ValueType type = kind.type();
-    if (kind.isString()) {
-      effects.putString(
-          entry,
-          Replaced.NOTHING,
-          kind.encodingOrFail(),
-          entry.expiresAtMs(),
-          entry.valueAddress(),
-          entry.valueLength());
-    } else if (type != null) {
-      CollectionEffect.write(effects, entry, entry.value(type), entry.expiresAtMs());
-    }
   }
 }

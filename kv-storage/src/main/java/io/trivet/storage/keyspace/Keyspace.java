@@ -1,6 +1,5 @@
 package io.trivet.storage.keyspace;
 
-import io.trivet.storage.log.LogAppender;
 import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.value.Idempotency;
 import java.util.ArrayList;
@@ -43,7 +42,7 @@ public final class Keyspace {
   private final LongAdder evictedKeys = new LongAdder();
   private final LongAdder pageEvictions = new LongAdder();
   private final LongAdder cooledKeys = new LongAdder();
-  private final List<KeyspaceTxn> transactions = new CopyOnWriteArrayList<>();
+  private final List<ReadCounts> readCounts = new CopyOnWriteArrayList<>();
   private @Nullable DeletionVersions deletions; // set before the keyspace is shared
   private volatile EncodingLimits limits = EncodingLimits.defaults();
   private volatile EncodingLimits olderLimits = limits.with(0, limits.pages());
@@ -65,6 +64,15 @@ public final class Keyspace {
     boolean isFor(long bytes, boolean isCollection);
   }
 
+  /// The reads of one thread, which counts them without synchronization.
+  public interface ReadCounts {
+    long hits();
+
+    long misses();
+
+    void resetCounts();
+  }
+
   /// An empty keyspace of `databaseCount` numbered databases; `hashSeed` belongs to the data
   /// directory.
   public Keyspace(int databaseCount, long hashSeed) {
@@ -80,16 +88,9 @@ public final class Keyspace {
     Arrays.fill(tables, NONE);
   }
 
-  /// A transaction object for one thread, which logs through `appender`.
-  public KeyspaceTxn transaction(LogAppender appender) {
-    KeyspaceTxn txn = new KeyspaceTxn(this, appender);
-    transactions.add(txn);
-    return txn;
-  }
-
-  /// A transaction that applies logged frames and logs nothing itself.
-  public KeyspaceTxn replay() {
-    return new KeyspaceTxn(this, null);
+  /// Includes the reads of a transaction in [#hits] and [#misses].
+  void register(ReadCounts counts) {
+    readCounts.add(counts);
   }
 
   /// From now on no store is behind this keyspace (`persistence none`): entries never leave memory,
@@ -321,8 +322,8 @@ public final class Keyspace {
   /// Reads that found their key, since the start or the last reset.
   public long hits() {
     long sum = 0;
-    for (KeyspaceTxn txn : transactions) {
-      sum += txn.hits();
+    for (ReadCounts counts : readCounts) {
+      sum += counts.hits();
     }
     return sum;
   }
@@ -330,8 +331,8 @@ public final class Keyspace {
   /// Reads that did not find their key, since the start or the last reset.
   public long misses() {
     long sum = 0;
-    for (KeyspaceTxn txn : transactions) {
-      sum += txn.misses();
+    for (ReadCounts counts : readCounts) {
+      sum += counts.misses();
     }
     return sum;
   }
@@ -340,7 +341,7 @@ public final class Keyspace {
     expiredKeys.reset();
     expiredFields.reset();
     evictedKeys.reset();
-    transactions.forEach(KeyspaceTxn::resetCounters);
+    readCounts.forEach(ReadCounts::resetCounts);
   }
 
   SlotLocks locks() {

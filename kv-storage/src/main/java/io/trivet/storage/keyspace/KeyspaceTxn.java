@@ -60,12 +60,11 @@ public final class KeyspaceTxn implements AutoCloseable {
   private @Nullable Entry current;
   private boolean touchesAccessClock = true;
   private boolean isReadOnly;
-  private boolean raisesMisses;
-  private long hits;
-  private long misses;
 
-  /// @param appender null for a transaction that only applies what is logged already
-  KeyspaceTxn(Keyspace keyspace, @Nullable LogAppender appender) {
+  /// A transaction object for one thread.
+  ///
+  /// @param appender null for a transaction that logs nothing
+  public KeyspaceTxn(Keyspace keyspace, @Nullable LogAppender appender) {
     this.keyspace = keyspace;
     this.frame = new FrameDraft(appender);
     this.changes = new EntryChanges(this, frame, keys);
@@ -75,6 +74,14 @@ public final class KeyspaceTxn implements AutoCloseable {
     this.held = new HeldSlots(keyspace.locks());
     this.lookup = new EntryLookup(this, entries, keys, changes);
     this.databases = new DatabaseChanges(this);
+    if (appender != null) {
+      keyspace.register(lookup);
+    }
+  }
+
+  /// A transaction that only reads, or applies what is logged already.
+  public static KeyspaceTxn unlogged(Keyspace keyspace) {
+    return new KeyspaceTxn(keyspace, null);
   }
 
   // Begin, lock, commit
@@ -88,7 +95,7 @@ public final class KeyspaceTxn implements AutoCloseable {
     replayedSequence = 0;
     touchesAccessClock = true;
     isReadOnly = false;
-    raisesMisses = false;
+    lookup.raiseMisses(false);
     reads.begin();
     heap.forget();
   }
@@ -337,7 +344,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   /// From now on a read that does not find its key raises [KeyEvent#KEYMISS], or does not: a key
   /// that is looked at only to be written is not missed.
   public void raiseMisses(boolean isTrue) {
-    raisesMisses = isTrue;
+    lookup.raiseMisses(isTrue);
   }
 
   /// It works for a client that tracks keys, which keeps those that are looked at next, or does
@@ -348,7 +355,7 @@ public final class KeyspaceTxn implements AutoCloseable {
 
   /// What follows is done for other clients.
   public void serveOthers() {
-    raisesMisses = false;
+    lookup.raiseMisses(false);
     heap.serveOthers();
     reads.stopNoting();
     reads.shareAuthorship();
@@ -381,7 +388,7 @@ public final class KeyspaceTxn implements AutoCloseable {
 
   /// Whether a key exists. That is no access: the access clock stays as it is.
   public boolean exists(Bytes key) {
-    return count(lookup.entry(key));
+    return lookup.count(lookup.entry(key));
   }
 
   /// Notes an access to a key; returns whether it exists.
@@ -623,7 +630,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   /// @param slot of the key
   /// @throws WrongTypeException if the key holds no string
   public boolean findString(int slot, long key, int keyLength) {
-    raisesMisses = true;
+    lookup.raiseMisses(true);
     return findString(lookup.entry(slot, key, keyLength));
   }
 
@@ -678,19 +685,6 @@ public final class KeyspaceTxn implements AutoCloseable {
 
   // For the editors
 
-  long hits() {
-    return hits;
-  }
-
-  long misses() {
-    return misses;
-  }
-
-  void resetCounters() {
-    hits = 0;
-    misses = 0;
-  }
-
   /// Changes of single entries.
   ///
   /// @throws ReadOnlyException if the transaction is read-only
@@ -709,11 +703,6 @@ public final class KeyspaceTxn implements AutoCloseable {
 
   boolean isReplay() {
     return replayedSequence != 0;
-  }
-
-  /// True if a replayed frame is news to this entry.
-  boolean isNews(Entry entry) {
-    return entry.version() < replayedSequence;
   }
 
   /// The entry of a key that is about to be changed, which is an access.
@@ -765,23 +754,11 @@ public final class KeyspaceTxn implements AutoCloseable {
   }
 
   private boolean read(Entry entry) {
-    boolean found = count(entry);
+    boolean found = lookup.count(entry);
     if (found) {
       touch(entry);
     }
     return found;
-  }
-
-  private boolean count(Entry entry) {
-    if (entry.isLive()) {
-      hits++;
-      return true;
-    }
-    misses++;
-    if (raisesMisses) {
-      events.add(KeyEvent.KEYMISS, entry);
-    }
-    return false;
   }
 
   private Entry current() {

@@ -1,5 +1,6 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.page.PageLimits;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.PagedForm;
 import java.util.HashMap;
@@ -31,6 +32,9 @@ final class PageShare {
   /// The mean idle time is that of about so many keys.
   private static final int IDLE_KEYS = 16;
 
+  /// As much as so many full leaves is let go at a time.
+  private static final int COOLED_LEAVES = 64;
+
   private final Keyspace keyspace;
 
   /// The memory of the large collections of each slot that has any, when it was last measured.
@@ -58,7 +62,14 @@ final class PageShare {
     PagedForm form = collection.paged();
     return form != null
         && form.isStoredInPages()
-        && collection.residentBytes() > 2 * BlockResidence.cooledBytes(collection);
+        && collection.residentBytes() > 2 * cooledBytes(collection);
+  }
+
+  /// How much of a collection is let go at a time.
+  static long cooledBytes(CollectionValue collection) {
+    PagedForm form = collection.paged();
+    PageLimits limits = form == null ? PageLimits.DEFAULT : form.pages().limits();
+    return (long) COOLED_LEAVES * limits.leafBytes();
   }
 
   /// The sampling has freed so many bytes of a key that was unused for so long.

@@ -73,7 +73,7 @@ public final class ReplayNeeds implements AutoCloseable {
     if (EffectApplier.isOfAllSlots(effect)) {
       return true;
     }
-    if (sequence == formerSequence && EffectApplier.isSameKey(effect, former)) {
+    if (sequence == formerSequence && EffectRecord.isSameKey(effect, former)) {
       return isFormerTaken;
     }
     former = effect;

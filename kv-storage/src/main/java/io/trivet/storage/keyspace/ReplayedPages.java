@@ -36,17 +36,17 @@ final class ReplayedPages {
     }
   }
 
-  private final KeyspaceTxn txn;
+  private final EffectEditor editor;
   private final Map<Entry, Changes> collections = new HashMap<>();
 
-  ReplayedPages(KeyspaceTxn txn) {
-    this.txn = txn;
+  ReplayedPages(EffectEditor editor) {
+    this.editor = editor;
   }
 
   /// Takes the next effect into account, which no earlier one of the frame has replaced the key's
   /// value for.
   void add(Entry entry, EffectRecord effect) {
-    if (!txn.isNews(entry) || !entry.hasColdPages()) {
+    if (!editor.isNews(entry) || !entry.hasColdPages()) {
       return;
     }
     Changes changes =

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -330,6 +331,16 @@ public final class Residence {
       return Arrays.stream(keyspace.tables(slot)).map(table -> table.space().id()).toList();
     } finally {
       keyspace.locks().unlock(slot);
+    }
+  }
+
+  /// Shows the spaces of numbered databases that have cold keys in a slot. It takes no lock, so the
+  /// answer may be out of date.
+  public void spacesWithColdKeys(int slot, IntConsumer visitor) {
+    for (SlotTable table : keyspace.tables(slot)) {
+      if (!table.isComplete() && table.space().database() >= 0) {
+        visitor.accept(table.space().id());
+      }
     }
   }
 

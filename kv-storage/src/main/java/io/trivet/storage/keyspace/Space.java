@@ -33,7 +33,10 @@ final class Space {
   private long assignedSequence;
   private volatile int database = NONE;
   private volatile @Nullable Space hidden;
-  private volatile TtlSample.@Nullable Estimate ttlEstimate;
+  private volatile @Nullable TtlEstimate ttlEstimate;
+
+  /// The mean time to live by a sample of keys, and when that was taken.
+  record TtlEstimate(long averageMs, long atMs) {}
 
   /// @param nativeBytes of all spaces of the keyspace: its records and tables
   /// @param dirtyEntries likewise of all
@@ -98,11 +101,11 @@ final class Space {
   }
 
   /// The last estimate of the mean time to live that was costly enough to keep, or null.
-  TtlSample.@Nullable Estimate ttlEstimate() {
+  @Nullable TtlEstimate ttlEstimate() {
     return ttlEstimate;
   }
 
-  void ttlEstimate(TtlSample.Estimate estimate) {
+  void ttlEstimate(TtlEstimate estimate) {
     ttlEstimate = estimate;
   }
 

@@ -16,9 +16,6 @@ public final class TtlSample {
 
   private static final long REUSE_MS = 1_000;
 
-  /// The result of a sample, and when it was taken.
-  record Estimate(long averageMs, long atMs) {}
-
   private final long nowMs;
   private double sumMs;
   private int keys;
@@ -35,15 +32,15 @@ public final class TtlSample {
     if (space.expiringKeys() <= 0) {
       return 0;
     }
-    Estimate last = space.ttlEstimate();
-    if (last != null && last.atMs <= nowMs && nowMs < last.atMs + REUSE_MS) {
-      return last.averageMs;
+    Space.TtlEstimate last = space.ttlEstimate();
+    if (last != null && last.atMs() <= nowMs && nowMs < last.atMs() + REUSE_MS) {
+      return last.averageMs();
     }
     TtlSample sample = new TtlSample(nowMs);
     sample.gather(keyspace, space);
     long averageMs = sample.keys == 0 ? 0 : (long) (sample.sumMs / sample.keys);
     if (sample.slots + sample.cells > CHEAP_STEPS) {
-      space.ttlEstimate(new Estimate(averageMs, nowMs));
+      space.ttlEstimate(new Space.TtlEstimate(averageMs, nowMs));
     }
     return averageMs;
   }

@@ -488,7 +488,7 @@ public final class Storage implements AutoCloseable {
 
   /// A transaction object for one thread.
   public KeyspaceTxn transaction() {
-    return keyspace().transaction(log().appender());
+    return new KeyspaceTxn(keyspace(), log().appender());
   }
 
   /// Tells that the committed sequence has grown. Cheap: meant for each time.

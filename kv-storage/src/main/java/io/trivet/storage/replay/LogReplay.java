@@ -57,7 +57,7 @@ final class LogReplay implements FrameVisitor, AutoCloseable {
 
   /// @param makeRoom lets go what is not needed any more
   LogReplay(Keyspace keyspace, ReplayNeeds needs, BulkLoad loads, Runnable makeRoom) {
-    this.txn = keyspace.replay();
+    this.txn = KeyspaceTxn.unlogged(keyspace);
     this.applier = new EffectApplier(txn);
     this.needs = needs;
     this.loads = loads;
@@ -166,7 +166,7 @@ final class LogReplay implements FrameVisitor, AutoCloseable {
   private void prefetchPages() throws IOException {
     try (PagePrefetch pages = new PagePrefetch(txn.keyspace())) {
       gathered.forEach(frame -> frame.effects.forEach(effect -> pages.add(frame.sequence, effect)));
-      loads.prefetchPages(pages);
+      loads.prefetchPages(pages::missing);
     }
   }
 

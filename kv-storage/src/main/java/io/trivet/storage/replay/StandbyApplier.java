@@ -225,7 +225,7 @@ public final class StandbyApplier {
     try (PagePrefetch pages = new PagePrefetch(keyspace)) {
       gather(missing, pages, frame, bytes);
       loads.prefetch(missing);
-      loads.prefetchPages(pages);
+      loads.prefetchPages(pages::missing);
     }
   }
 

@@ -1,10 +1,10 @@
 package io.trivet.storage.store;
 
-import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Walks the store's list of expiries in bounded steps, from the earliest up to a time, round and
@@ -16,12 +16,13 @@ public final class ExpiryWalk {
   private static final byte[] START = StoreKey.expiriesFrom(0);
 
   private final CheckpointStore store;
-  private final Residence residence;
+  private final ToLongFunction<Bytes> hashOrder;
   private byte[] next = START;
 
-  public ExpiryWalk(CheckpointStore store, Residence residence) {
+  /// @param hashOrder gives the position of a key among the rows of its slot
+  public ExpiryWalk(CheckpointStore store, ToLongFunction<Bytes> hashOrder) {
     this.store = store;
-    this.residence = residence;
+    this.hashOrder = hashOrder;
   }
 
   /// A row on the list.
@@ -58,7 +59,7 @@ public final class ExpiryWalk {
       throws StoreException {
     List<byte[]> entryRows = new ArrayList<>(rows.size());
     for (StoreKey.Expiry expiry : expiries) {
-      long order = residence.order(expiry.key());
+      long order = hashOrder.applyAsLong(expiry.key());
       entryRows.add(
           new StoreKey().entry(expiry.space(), expiry.slot(), order, expiry.key().array()).copy());
     }

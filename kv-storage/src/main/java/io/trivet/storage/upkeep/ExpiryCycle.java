@@ -78,7 +78,7 @@ public final class ExpiryCycle {
     this.log = log;
     this.source = new ExpirySource(keyspace);
     this.residence = new Residence(keyspace);
-    this.coldWalk = new ExpiryWalk(store, residence);
+    this.coldWalk = new ExpiryWalk(store, residence::order);
     this.reader = reader;
     this.coldFields = new ColdFieldExpiry(txn, log, reader);
   }

@@ -94,7 +94,7 @@ public final class SimCheckpoint implements AutoCloseable {
     coldReader = new ColdReader(recovery.keyspace(), store, clock, 8);
     recovery.keyspace().coldKeys(coldReader);
     residence = new Residence(recovery.keyspace());
-    txn = recovery.keyspace().transaction(log().appender());
+    txn = new KeyspaceTxn(recovery.keyspace(), log().appender());
     checkpointer =
         new Checkpointer(
             recovery.keyspace(),

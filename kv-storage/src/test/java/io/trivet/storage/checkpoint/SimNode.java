@@ -88,7 +88,7 @@ final class SimNode {
             Runnable::run,
             new LogListener() {},
             StartRooms.none());
-    this.reader = recovery.keyspace().replay();
+    this.reader = KeyspaceTxn.unlogged(recovery.keyspace());
     this.residence = new Residence(recovery.keyspace());
     this.coldReader = new ColdReader(recovery.keyspace(), store, clock, 1);
     recovery.keyspace().coldKeys(coldReader);
@@ -112,7 +112,7 @@ final class SimNode {
     KeyspaceModel left = history.now().copy();
     left.expire(nowMs);
     recovery.keyspace().room((_, _) -> true);
-    try (KeyspaceTxn txn = recovery.keyspace().transaction(log().appender())) {
+    try (KeyspaceTxn txn = new KeyspaceTxn(recovery.keyspace(), log().appender())) {
       ExpiryCycle cycle = new ExpiryCycle(recovery.keyspace(), txn, log(), store, coldReader);
       int expired;
       do {
@@ -143,7 +143,7 @@ final class SimNode {
             new PruningListener());
     Workload workload =
         new Workload(random, KEYS, 60).withDueFields().withStringEdits(700).withPagedEdits();
-    try (KeyspaceTxn txn = recovery.keyspace().transaction(log().appender())) {
+    try (KeyspaceTxn txn = new KeyspaceTxn(recovery.keyspace(), log().appender())) {
       for (int i = 0; i < steps; i++) {
         recovery.keyspace().hasOlderPeers(i < steps / 4);
         clock.advanceMs(random.nextInt(5));

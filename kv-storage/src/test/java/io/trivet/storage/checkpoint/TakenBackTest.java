@@ -80,7 +80,7 @@ class TakenBackTest {
       node.commit();
       Bytes key = Bytes.utf8("key");
       Bytes value = Bytes.utf8("value");
-      try (KeyspaceTxn replay = node.recovery.keyspace().replay()) {
+      try (KeyspaceTxn replay = KeyspaceTxn.unlogged(node.recovery.keyspace())) {
         new EffectApplier(replay)
             .apply(
                 node.committed(),

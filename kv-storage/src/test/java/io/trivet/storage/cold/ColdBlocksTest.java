@@ -254,7 +254,7 @@ final class ColdBlocksTest {
               new EffectRecord.Delete(0, KEY),
               new EffectRecord.OfStream(0, KEY, new StreamChange.Append(entry(5), true, 1)),
               new EffectRecord.OfStream(0, KEY, new StreamChange.Remove(id(5))));
-      try (KeyspaceTxn replay = node.recovery.keyspace().replay()) {
+      try (KeyspaceTxn replay = KeyspaceTxn.unlogged(node.recovery.keyspace())) {
         new EffectApplier(replay).apply(node.committed() + 1, effects);
       }
       attempt(txn -> assertThat(view(txn).value().entries().length()).isZero());
@@ -268,7 +268,7 @@ final class ColdBlocksTest {
     node.coldReader.loadNow(List.of(node.residence.coldKey(0, Slot.of(KEY.array()), KEY, false)));
     EffectRecord last =
         new EffectRecord.OfStream(0, KEY, new StreamChange.Append(entry(10), true, 10));
-    try (KeyspaceTxn replay = node.recovery.keyspace().replay()) {
+    try (KeyspaceTxn replay = KeyspaceTxn.unlogged(node.recovery.keyspace())) {
       new EffectApplier(replay).apply(node.committed(), List.of(last));
     }
     attempt(txn -> assertThat(view(txn).value().entries().length()).isEqualTo(10));

@@ -212,7 +212,7 @@ class ColdCollectionTest {
   @Test
   void aMissedKeyIsMissedAgain() throws IOException {
     try (SimCheckpoint node = cold();
-        KeyspaceTxn txn = node.recovery.keyspace().replay()) {
+        KeyspaceTxn txn = KeyspaceTxn.unlogged(node.recovery.keyspace())) {
       txn.begin(0, node.clock.wallMs());
       txn.lock(Slot.of(KEY.array()));
       for (int i = 0; i < 2; i++) {
@@ -234,7 +234,7 @@ class ColdCollectionTest {
 
   /// Changes the key as a command does: loads what is missed, and begins anew.
   private static void change(SimCheckpoint node, Consumer<KeyspaceTxn> work) throws IOException {
-    try (KeyspaceTxn txn = node.recovery.keyspace().transaction(node.log().appender())) {
+    try (KeyspaceTxn txn = new KeyspaceTxn(node.recovery.keyspace(), node.log().appender())) {
       while (true) {
         txn.begin(0, node.clock.wallMs());
         txn.lock(Slot.of(KEY.array()));

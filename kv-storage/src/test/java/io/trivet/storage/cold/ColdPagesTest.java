@@ -223,11 +223,11 @@ final class ColdPagesTest {
     long sequence = node.log().appendedSequence();
 
     try (PagePrefetch prefetch = new PagePrefetch(keyspace());
-        KeyspaceTxn replay = keyspace().replay()) {
+        KeyspaceTxn replay = KeyspaceTxn.unlogged(keyspace())) {
       effects.forEach(effect -> prefetch.add(Long.MAX_VALUE, effect));
       BulkLoad loads = new BulkLoad(keyspace(), node.store, Runnable::run, node.clock);
-      loads.prefetchPages(prefetch);
-      loads.prefetchPages(prefetch); // such trees are deeper than real ones
+      loads.prefetchPages(prefetch::missing);
+      loads.prefetchPages(prefetch::missing); // such trees are deeper than real ones
       assertThat(loads.loadedKeys()).isGreaterThan(100);
       for (EffectRecord effect : effects) {
         new EffectApplier(replay).apply(++sequence, List.of(effect)); // a miss would throw

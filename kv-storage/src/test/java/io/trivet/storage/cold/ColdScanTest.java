@@ -27,7 +27,7 @@ class ColdScanTest {
   @Test
   void aStepReadsAboutAsManyRowsAsItIsAskedFor() throws IOException {
     try (SimCheckpoint node = cold();
-        KeyspaceTxn txn = node.recovery.keyspace().replay()) {
+        KeyspaceTxn txn = KeyspaceTxn.unlogged(node.recovery.keyspace())) {
       txn.begin(0, node.clock.wallMs());
       KeyspaceScan scan = txn.scan();
       Set<Bytes> seen = new HashSet<>();
@@ -50,7 +50,7 @@ class ColdScanTest {
   @Test
   void aRandomKeyCostsAFewRows() throws IOException {
     try (SimCheckpoint node = cold();
-        KeyspaceTxn txn = node.recovery.keyspace().replay()) {
+        KeyspaceTxn txn = KeyspaceTxn.unlogged(node.recovery.keyspace())) {
       txn.begin(0, node.clock.wallMs());
       SplittableRandom random = new SplittableRandom(5);
       Set<Bytes> chosen = new HashSet<>();

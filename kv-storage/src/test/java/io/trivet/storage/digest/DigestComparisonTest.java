@@ -84,7 +84,7 @@ class DigestComparisonTest {
 
   /// Changes the keyspace past the log, as a bug would.
   private static void damage(Keyspace keyspace, EffectRecord effect) {
-    try (KeyspaceTxn txn = keyspace.replay()) {
+    try (KeyspaceTxn txn = KeyspaceTxn.unlogged(keyspace)) {
       new EffectApplier(txn).apply(1L << 40, List.of(effect));
     }
   }

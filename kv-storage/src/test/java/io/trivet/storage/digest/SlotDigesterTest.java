@@ -130,7 +130,7 @@ final class SlotDigesterTest {
       node.evictAll();
       DigestRange whole = new DigestRange(SLOT, FOREIGN_SEED, 0, DigestRange.ORDER_END);
       try (SlotDigester digester = new SlotDigester(node.recovery.keyspace(), node.store);
-          KeyspaceTxn txn = node.recovery.keyspace().replay()) {
+          KeyspaceTxn txn = KeyspaceTxn.unlogged(node.recovery.keyspace())) {
         SlotDigester.Begun begun = begin(digester, txn, whole);
         for (int i = 0; i < KEYS; i += 2) {
           node.remove(name(i));
@@ -173,7 +173,7 @@ final class SlotDigesterTest {
     long order = 0;
     long keys = 0;
     try (SlotDigester digester = new SlotDigester(node.recovery.keyspace(), node.store);
-        KeyspaceTxn txn = node.recovery.keyspace().replay()) {
+        KeyspaceTxn txn = KeyspaceTxn.unlogged(node.recovery.keyspace())) {
       whole = digest(node, new DigestRange(SLOT, FOREIGN_SEED, 0, DigestRange.ORDER_END));
       long sum = 0;
       while (order < DigestRange.ORDER_END) {
@@ -194,7 +194,7 @@ final class SlotDigesterTest {
 
   private static StateDigest digest(SimCheckpoint node, DigestRange range) throws StoreException {
     try (SlotDigester digester = new SlotDigester(node.recovery.keyspace(), node.store);
-        KeyspaceTxn txn = node.recovery.keyspace().replay();
+        KeyspaceTxn txn = KeyspaceTxn.unlogged(node.recovery.keyspace());
         SlotDigester.Begun begun = begin(digester, txn, range)) {
       return begun.finish();
     }

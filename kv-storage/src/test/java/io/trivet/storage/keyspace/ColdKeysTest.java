@@ -35,7 +35,7 @@ final class ColdKeysTest {
     log = EmptyLog.open(options);
     residence.restoreTable(0, SLOT, new StoredKeys(STORED.size(), 0), 0);
     keyspace.coldKeys(ColdKeysTest::visit);
-    txn = keyspace.transaction(log.appender());
+    txn = new KeyspaceTxn(keyspace, log.appender());
     txn.begin(0, 1_000);
     txn.lock(SLOT);
   }

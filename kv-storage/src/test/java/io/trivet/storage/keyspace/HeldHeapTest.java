@@ -39,7 +39,7 @@ class HeldHeapTest {
   void open() throws IOException {
     log = EmptyLog.open(LogOptions.defaults().withRingBytes(4 << 20));
     keyspace.limits(keyspace.limits().with(0, PageLimits.DEFAULT)); // a long value expands a hash
-    txn = keyspace.transaction(log.appender());
+    txn = new KeyspaceTxn(keyspace, log.appender());
   }
 
   @AfterEach
@@ -177,7 +177,7 @@ class HeldHeapTest {
     fillPacked();
     leaveNoRoom();
     List<Boolean> isFirstHeld = new ArrayList<>();
-    try (KeyspaceTxn replay = keyspace.replay()) {
+    try (KeyspaceTxn replay = KeyspaceTxn.unlogged(keyspace)) {
       Iterable<EffectRecord> effects =
           () ->
               IntStream.range(0, KEYS)

@@ -32,8 +32,8 @@ class KeyCountsTest {
   KeyCountsTest() throws IOException {
     node = new SimCheckpoint();
     keyspace = node.recovery.keyspace();
-    reader = keyspace.transaction(node.log().appender());
-    writer = keyspace.transaction(node.log().appender());
+    reader = new KeyspaceTxn(keyspace, node.log().appender());
+    writer = new KeyspaceTxn(keyspace, node.log().appender());
   }
 
   @AfterEach

@@ -59,7 +59,7 @@ final class MemoryCensusTest {
     for (long cursor :
         List.of(
             -1L, Long.MIN_VALUE, (long) Slot.of(Bytes.utf8("key").array()) << 32 | 0xFFFF_FFFFL)) {
-      try (KeyspaceTxn txn = keyspace.replay()) {
+      try (KeyspaceTxn txn = KeyspaceTxn.unlogged(keyspace)) {
         txn.begin(0, NOW_MS);
         assertThat(txn.census().step(cursor)).isZero();
       }
@@ -70,7 +70,7 @@ final class MemoryCensusTest {
     List<MemoryCensus> steps = new ArrayList<>();
     long cursor = 0;
     do {
-      try (KeyspaceTxn txn = keyspace.replay()) {
+      try (KeyspaceTxn txn = KeyspaceTxn.unlogged(keyspace)) {
         txn.begin(0, NOW_MS);
         steps.add(txn.census());
         cursor = steps.getLast().step(cursor);
@@ -82,7 +82,7 @@ final class MemoryCensusTest {
   /// Returns what the key takes.
   private long put(String name, int length, long expiresAtMs) {
     Bytes key = Bytes.utf8(name);
-    try (KeyspaceTxn txn = keyspace.replay()) {
+    try (KeyspaceTxn txn = KeyspaceTxn.unlogged(keyspace)) {
       new EffectApplier(txn)
           .apply(
               ++sequence,

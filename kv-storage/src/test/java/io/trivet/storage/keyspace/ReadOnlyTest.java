@@ -113,7 +113,7 @@ class ReadOnlyTest {
 
   private static @Nullable Object read(
       SimCheckpoint node, Function<KeyspaceTxn, @Nullable Object> question) {
-    try (KeyspaceTxn txn = node.recovery.keyspace().transaction(node.log().appender())) {
+    try (KeyspaceTxn txn = new KeyspaceTxn(node.recovery.keyspace(), node.log().appender())) {
       txn.begin(0, node.clock.wallMs());
       txn.readOnly();
       txn.lock(Slot.of(KEY.array()));

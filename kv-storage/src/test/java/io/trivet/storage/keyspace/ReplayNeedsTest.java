@@ -22,7 +22,7 @@ final class ReplayNeedsTest {
 
   private final Keyspace keyspace = new Keyspace(1, 4711);
   private final Residence residence = new Residence(keyspace);
-  private final EffectApplier applier = new EffectApplier(keyspace.replay());
+  private final EffectApplier applier = new EffectApplier(KeyspaceTxn.unlogged(keyspace));
 
   private static EffectRecord put(Replaced replaced) {
     return new EffectRecord.PutString(0, KEY, replaced, Encoding.RAW, 0, Bytes.utf8("y"));
@@ -59,7 +59,7 @@ final class ReplayNeedsTest {
   void aNewKeyThatIsSetTwiceHidesNoOther() {
     residence.restoreTable(0, SLOT, new StoredKeys(1, 0), 100);
     replay(false, put(Replaced.NOTHING), put(Replaced.STRING));
-    try (KeyspaceTxn txn = keyspace.replay()) {
+    try (KeyspaceTxn txn = KeyspaceTxn.unlogged(keyspace)) {
       txn.begin(0, 1);
       txn.readOnly();
       txn.lock(SLOT);

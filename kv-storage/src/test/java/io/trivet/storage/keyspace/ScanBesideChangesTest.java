@@ -25,7 +25,7 @@ class ScanBesideChangesTest {
   ScanBesideChangesTest() throws IOException {
     node = new SimCheckpoint();
     node.change("k", txn -> txn.putString(KEY, KEY));
-    reader = node.recovery.keyspace().transaction(node.log().appender());
+    reader = new KeyspaceTxn(node.recovery.keyspace(), node.log().appender());
   }
 
   @AfterEach

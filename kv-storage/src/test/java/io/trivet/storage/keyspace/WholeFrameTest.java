@@ -56,7 +56,7 @@ class WholeFrameTest {
               }
             });
     keyspace.epoch(EPOCH);
-    txn = keyspace.transaction(log.appender());
+    txn = new KeyspaceTxn(keyspace, log.appender());
   }
 
   @AfterEach

@@ -273,7 +273,7 @@ class CheckpointDamageTest {
   private int readAll(Path directory) throws IOException {
     int refused = 0;
     try (Storage storage = open(directory, OPTIONS)) {
-      KeyspaceTxn reader = storage.keyspace().replay();
+      KeyspaceTxn reader = KeyspaceTxn.unlogged(storage.keyspace());
       try (reader) {
         KeyspaceCheck check = new KeyspaceCheck(reader, storage.coldReader()::loadNow);
         for (int i = 0; i < KEYS; i++) {

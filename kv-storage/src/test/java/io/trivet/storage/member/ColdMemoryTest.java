@@ -235,7 +235,7 @@ final class ColdMemoryTest {
 
   /// A frame of the primary, which appends to the same log.
   private void feed(Storage storage, Consumer<KeyspaceTxn> work) throws IOException {
-    try (KeyspaceTxn txn = primary.transaction(storage.log().appender())) {
+    try (KeyspaceTxn txn = new KeyspaceTxn(primary, storage.log().appender())) {
       txn.begin(0, clock.wallMs());
       txn.lockAll();
       work.accept(txn);

@@ -112,7 +112,7 @@ final class ComingSpaceTest {
   }
 
   private void change(Consumer<KeyspaceTxn> change) throws IOException {
-    try (KeyspaceTxn txn = primary.transaction(storage.log().appender())) {
+    try (KeyspaceTxn txn = new KeyspaceTxn(primary, storage.log().appender())) {
       txn.begin(0, 1);
       txn.lockAll();
       change.accept(txn);

@@ -525,7 +525,7 @@ class ImageRoundTripTest {
   }
 
   private void check(Storage storage) throws IOException {
-    try (KeyspaceTxn txn = storage.keyspace().replay()) {
+    try (KeyspaceTxn txn = KeyspaceTxn.unlogged(storage.keyspace())) {
       long nowMs = new SystemClock().wallMs();
       new KeyspaceCheck(txn, storage.coldReader()::loadNow).equal(model, nowMs);
     }

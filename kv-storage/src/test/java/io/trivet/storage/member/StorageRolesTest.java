@@ -128,7 +128,7 @@ class StorageRolesTest {
     assertThat(applier.appliedSequence()).isEqualTo(end);
     storage.log().openEpoch(2);
     primary.epoch(2);
-    try (KeyspaceTxn txn = primary.transaction(storage.log().appender())) {
+    try (KeyspaceTxn txn = new KeyspaceTxn(primary, storage.log().appender())) {
       txn.begin(0, 1);
       txn.lock(Slot.of(KEY.array()));
       txn.putString(KEY, KEY, 2); // due since 1970
@@ -157,7 +157,7 @@ class StorageRolesTest {
     storage.log().openEpoch(epoch);
     primary.epoch(epoch);
     Workload workload = new Workload(new SplittableRandom(3), 4000, 400);
-    try (KeyspaceTxn txn = primary.transaction(storage.log().appender())) {
+    try (KeyspaceTxn txn = new KeyspaceTxn(primary, storage.log().appender())) {
       for (int i = 0; i < frames; i++) {
         while (!storage.log().hasRoom(1 << 16)) {
           storage.log().endBatch();

@@ -305,7 +305,7 @@ final class VolatileStorageTest {
   }
 
   private void check(Storage storage) throws IOException {
-    try (KeyspaceTxn reader = storage.keyspace().replay()) {
+    try (KeyspaceTxn reader = KeyspaceTxn.unlogged(storage.keyspace())) {
       new KeyspaceCheck(reader, storage.coldReader()::loadNow).equal(model, clock.wallMs());
     }
   }

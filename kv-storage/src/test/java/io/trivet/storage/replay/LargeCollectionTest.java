@@ -90,7 +90,7 @@ class LargeCollectionTest {
       list.pushLast(Bytes.of(new byte[] {(byte) i}), EncodingLimits.defaults());
     }
     long making = THREADS.getCurrentThreadAllocatedBytes() - before;
-    try (KeyspaceTxn txn = source.transaction(log.appender())) {
+    try (KeyspaceTxn txn = new KeyspaceTxn(source, log.appender())) {
       txn.begin(0, 0);
       txn.lockAll();
       txn.putCollection(KEY, list, KeyspaceTxn.NEVER);
@@ -105,7 +105,7 @@ class LargeCollectionTest {
   private void applyTwice(int elements, long making, FrameVisitor visitor) throws IOException {
     assertThat(allocatedBy(visitor)).as("to make it").isLessThan(2 * making);
     assertThat(allocatedBy(visitor)).as("to pass it over").isLessThan(8L * elements);
-    try (KeyspaceTxn txn = target.replay()) {
+    try (KeyspaceTxn txn = KeyspaceTxn.unlogged(target)) {
       txn.begin(0, 0);
       txn.lockAll();
       assertThat(txn.view(CollectionType.LIST, KEY))

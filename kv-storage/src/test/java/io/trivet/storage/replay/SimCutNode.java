@@ -98,7 +98,7 @@ final class SimCutNode {
     log().openEpoch(epoch);
     keyspace().epoch(epoch);
     LogSyncer syncer = log().newSyncer(clock.monotonicNs());
-    try (KeyspaceTxn txn = keyspace().transaction(log().appender())) {
+    try (KeyspaceTxn txn = new KeyspaceTxn(keyspace(), log().appender())) {
       store.meanwhile(() -> step(txn, syncer));
       for (int i = 0; i < steps; i++) {
         clock.advanceMs(random.nextInt(5));
@@ -168,7 +168,7 @@ final class SimCutNode {
   }
 
   private void check(Recovery node, ColdReader cold) throws IOException {
-    try (KeyspaceTxn reader = node.keyspace().replay()) {
+    try (KeyspaceTxn reader = KeyspaceTxn.unlogged(node.keyspace())) {
       new KeyspaceCheck(reader, cold::loadNow)
           .equal(history.at(node.log().appendedSequence()), clock.wallMs());
     }

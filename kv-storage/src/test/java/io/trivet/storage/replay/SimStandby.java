@@ -105,7 +105,7 @@ public final class SimStandby {
     this.epoch = recovery.nextEpoch();
     this.committed = recovery.storedSequence(); // of the rest a start knows nothing
     keyspace().limits(Workload.SMALL);
-    this.reader = keyspace().replay();
+    this.reader = KeyspaceTxn.unlogged(keyspace());
     this.residence = new Residence(keyspace());
     this.coldReader = new ColdReader(keyspace(), store, clock, 1);
     keyspace().coldKeys(coldReader);
@@ -172,7 +172,7 @@ public final class SimStandby {
     log().openEpoch(epoch);
     primary.keyspace.epoch(epoch++);
     primary.keyspace.limits(Workload.SMALL);
-    try (KeyspaceTxn writer = primary.keyspace.transaction(log().appender());
+    try (KeyspaceTxn writer = new KeyspaceTxn(primary.keyspace, log().appender());
         VerificationStep verification =
             new VerificationStep(primary.keyspace, writer, log(), primary.store, clock)) {
       primaryReader = new ColdReader(primary.keyspace, primary.store, clock, 1);
@@ -188,7 +188,7 @@ public final class SimStandby {
 
   /// Puts the digests of slots, both included, into the log.
   public void digest(int firstSlot, int lastSlot) throws IOException {
-    try (KeyspaceTxn writer = primary.keyspace.transaction(log().appender());
+    try (KeyspaceTxn writer = new KeyspaceTxn(primary.keyspace, log().appender());
         VerificationStep verification =
             new VerificationStep(primary.keyspace, writer, log(), primary.store, clock)) {
       Verification wanted = new Verification(firstSlot, lastSlot);

@@ -71,7 +71,7 @@ final class SimTrimNode implements AutoCloseable {
 
   /// Writes, checkpoints and evicts; commits too, if `isCommitting`.
   void work(int steps, boolean isCommitting) throws IOException {
-    try (KeyspaceTxn txn = keyspace().transaction(log().appender())) {
+    try (KeyspaceTxn txn = new KeyspaceTxn(keyspace(), log().appender())) {
       for (int i = 0; i < steps; i++) {
         clock.advanceMs(random.nextInt(5));
         int choice = random.nextInt(100);
@@ -111,7 +111,7 @@ final class SimTrimNode implements AutoCloseable {
             ? new SlotSpan(before.from() + count, before.to())
             : new SlotSpan(before.from(), before.to() - count);
     long sequence;
-    try (KeyspaceTxn txn = keyspace().transaction(log().appender())) {
+    try (KeyspaceTxn txn = new KeyspaceTxn(keyspace(), log().appender())) {
       txn.begin(0, clock.wallMs());
       txn.lockAll();
       txn.databases().keepSlots(slots, null);
@@ -175,7 +175,7 @@ final class SimTrimNode implements AutoCloseable {
 
   void check() throws IOException {
     assertThat(kept()).isEqualTo(spans.lastEntry().getValue());
-    try (KeyspaceTxn reader = keyspace().replay()) {
+    try (KeyspaceTxn reader = KeyspaceTxn.unlogged(keyspace())) {
       new KeyspaceCheck(reader, cold::loadNow).equal(history.now(), clock.wallMs());
     }
     TableAudit.check(keyspace(), log().appendedSequence());

@@ -45,7 +45,7 @@ final class StartRoomTest {
   }
 
   private static void requireAll(Keyspace keyspace, SimCheckpoint node, List<Bytes> keys) {
-    try (KeyspaceTxn txn = keyspace.transaction(node.log().appender())) {
+    try (KeyspaceTxn txn = new KeyspaceTxn(keyspace, node.log().appender())) {
       txn.begin(0, node.clock.wallMs());
       txn.lockAll();
       try {

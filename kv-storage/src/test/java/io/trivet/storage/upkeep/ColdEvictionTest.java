@@ -260,7 +260,7 @@ class ColdEvictionTest {
   void slotsThatASplitDroppedAndFlushedDatabasesAreLeftAlone() throws IOException {
     write("old", 4 * KEYS);
     cache = cache.restart(ALLKEYS_LRU, LIMIT);
-    try (KeyspaceTxn txn = cache.keyspace.transaction(cache.node.log().appender())) {
+    try (KeyspaceTxn txn = new KeyspaceTxn(cache.keyspace, cache.node.log().appender())) {
       txn.begin(0, cache.node.clock.wallMs());
       txn.lockAll();
       txn.databases().keepSlots(new SlotSpan(Slot.COUNT / 2, Slot.COUNT), null);

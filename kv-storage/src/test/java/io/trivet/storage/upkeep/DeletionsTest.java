@@ -72,7 +72,7 @@ class DeletionsTest {
   @Test
   void isFullWhenNothingMayGoAndNoTombstoneWillBeFreed() throws IOException {
     try (SimCheckpoint node = filled();
-        KeyspaceTxn txn = keyspace(node).transaction(node.log().appender())) {
+        KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender())) {
       long[] redoSequence = {0};
       long maxBytes = Native.allocatedBytes() - KEYS * 3L / 4 * KEY_BYTES;
       Evictor evictor = evictor(node, maxBytes, EvictionPolicy.VOLATILE_RANDOM, 5);
@@ -109,7 +109,7 @@ class DeletionsTest {
       }
       node.commit();
       long toFree = KEYS / 4 * KEY_BYTES;
-      try (KeyspaceTxn txn = keyspace(node).transaction(node.log().appender())) {
+      try (KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender())) {
         long maxBytes = Native.allocatedBytes() - toFree;
         Evictor evictor = evictor(node, maxBytes, EvictionPolicy.ALLKEYS_RANDOM, 5);
         Deletions deletions = new Deletions(keyspace(node), txn, node.log(), evictor, () -> 0);
@@ -135,7 +135,7 @@ class DeletionsTest {
   @Test
   void aLargeCollectionThatIsDeletedCountsAsFreeAtOnce() throws IOException {
     try (SimCheckpoint node = filled();
-        KeyspaceTxn txn = keyspace(node).transaction(node.log().appender())) {
+        KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender())) {
       long maxBytes = keyspace(node).nativeBytes() + 100_000;
       pushMegabytes(node, "list", 2);
       node.clock.advanceMs(60_000);
@@ -191,7 +191,7 @@ class DeletionsTest {
     before.flush(0);
     before.checkpoint();
     try (SimCheckpoint node = before.restart(0);
-        KeyspaceTxn txn = keyspace(node).transaction(node.log().appender())) {
+        KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender())) {
       assertThat(new EvictionSource(keyspace(node)).flushedBytes()).isPositive();
       Evictor evictor = evictor(node, 1, EvictionPolicy.VOLATILE_LRU, 5);
       new Deletions(keyspace(node), txn, node.log(), evictor, node.checkpointer::redoSequence)
@@ -208,7 +208,7 @@ class DeletionsTest {
         node.set(key(i).toString(), "v".repeat(10_000));
       }
       node.checkpoint();
-      try (KeyspaceTxn txn = keyspace(node).transaction(node.log().appender())) {
+      try (KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender())) {
         long maxBytes = keyspace(node).nativeBytes() / 2;
         Evictor evictor =
             evictor(node, keyspace(node)::nativeBytes, maxBytes, EvictionPolicy.VOLATILE_LRU, 5);
@@ -244,7 +244,7 @@ class DeletionsTest {
           HousekeepingOptions.defaults()
               .withMaxMemoryBytes(maxBytes)
               .withPolicy(EvictionPolicy.VOLATILE_LRU));
-      try (KeyspaceTxn txn = keyspace.transaction(node.log().appender())) {
+      try (KeyspaceTxn txn = new KeyspaceTxn(keyspace, node.log().appender())) {
         Deletions deletions = new Deletions(keyspace, txn, node.log(), evictor, () -> 0);
         RandomGenerator random = new SplittableRandom(7);
         turns[0] =
@@ -261,7 +261,7 @@ class DeletionsTest {
     Bytes chosen = Bytes.utf8("b"); // of a lower slot than the other
     Bytes other = Bytes.utf8("a");
     try (SimCheckpoint node = new SimCheckpoint();
-        KeyspaceTxn client = keyspace(node).transaction(node.log().appender())) {
+        KeyspaceTxn client = new KeyspaceTxn(keyspace(node), node.log().appender())) {
       long nowMs = node.clock.wallMs();
       node.change("b", txn -> txn.putString(chosen, chosen, nowMs + 1_000));
       node.change("a", txn -> txn.putString(other, other, nowMs + 2_000));
@@ -313,7 +313,7 @@ class DeletionsTest {
             return 0;
           }
         };
-    try (KeyspaceTxn txn = keyspace(node).transaction(node.log().appender())) {
+    try (KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender())) {
       new Deletions(keyspace(node), txn, node.log(), evictor, () -> 0)
           .step(zeros, node.clock.wallMs());
     }
@@ -322,7 +322,7 @@ class DeletionsTest {
   /// Deletes until memory for `keys` keys is free; then the tombstones have gone too.
   private static Evictor evict(SimCheckpoint node, EvictionPolicy policy, int samples, int keys)
       throws IOException {
-    try (KeyspaceTxn txn = keyspace(node).transaction(node.log().appender())) {
+    try (KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender())) {
       long maxBytes = Native.allocatedBytes() - (long) keys * KEY_BYTES;
       Evictor evictor = evictor(node, maxBytes, policy, samples);
       Deletions deletions = new Deletions(keyspace(node), txn, node.log(), evictor, () -> 0);

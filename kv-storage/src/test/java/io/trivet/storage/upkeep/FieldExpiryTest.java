@@ -121,7 +121,7 @@ class FieldExpiryTest {
   void aLastingTransactionSeesNoDueFieldOfAHashThatItReadsLate(boolean isReadOnly)
       throws IOException {
     try (SimCheckpoint node = filled(1200);
-        KeyspaceTxn txn = keyspace(node).transaction(node.log().appender())) {
+        KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender())) {
       cool(node);
       node.clock.advanceMs(SOON_MS);
       txn.begin(0, node.clock.wallMs());
@@ -274,7 +274,7 @@ class FieldExpiryTest {
   }
 
   private static void expire(SimCheckpoint node) throws IOException {
-    try (KeyspaceTxn txn = keyspace(node).transaction(node.log().appender())) {
+    try (KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender())) {
       ExpiryCycle cycle =
           new ExpiryCycle(keyspace(node), txn, node.log(), node.store, node.coldReader);
       cycle.stepInMemory(node.clock.wallMs());
@@ -291,7 +291,7 @@ class FieldExpiryTest {
 
   /// A transaction that has not met the key before `work` does.
   private static void run(SimCheckpoint node, long nowMs, Consumer<KeyspaceTxn> work) {
-    try (KeyspaceTxn txn = keyspace(node).transaction(node.log().appender())) {
+    try (KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender())) {
       txn.begin(0, nowMs);
       txn.lock(Slot.of(KEY.array()));
       try {

@@ -267,7 +267,7 @@ class HousekeepingTest {
   private static long turns(
       int count, SimCheckpoint node, Evictor evictor, boolean mayWrite, Clock clock)
       throws IOException {
-    try (KeyspaceTxn txn = keyspace(node).transaction(node.log().appender());
+    try (KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender());
         VerificationStep verification =
             new VerificationStep(keyspace(node), txn, node.log(), node.store, node.clock)) {
       ExpiryCycle cycle =

@@ -23,7 +23,7 @@ class MassExpiryTest {
   MassExpiryTest() throws IOException {
     node = new SimCheckpoint();
     keyspace = node.recovery.keyspace();
-    txn = keyspace.transaction(node.log().appender());
+    txn = new KeyspaceTxn(keyspace, node.log().appender());
     cycle = new ExpiryCycle(keyspace, txn, node.log(), node.store, node.coldReader);
     dueMs = node.clock.wallMs() + 10_000;
   }

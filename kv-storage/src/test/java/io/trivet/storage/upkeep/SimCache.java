@@ -58,7 +58,7 @@ final class SimCache implements AutoCloseable {
     keyspace.room(evictor::hasRoom);
     keyspace.raiseEvents(Set.of(KeyEventClass.EVICTED), new Events());
     configure(policy, maxBytes);
-    txn = keyspace.transaction(node.log().appender());
+    txn = new KeyspaceTxn(keyspace, node.log().appender());
     verification = new VerificationStep(keyspace, txn, node.log(), node.store, node.clock);
     housekeeping =
         new Housekeeping(
