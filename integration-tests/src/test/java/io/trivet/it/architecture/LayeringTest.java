@@ -9,6 +9,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -42,8 +43,12 @@ final class LayeringTest {
           "storage.value",
           "storage.effect",
           "storage.log",
-          "storage.keyspace",
+          "storage.key",
           "storage.store",
+          "storage.table",
+          "storage.event",
+          "storage.keyspace",
+          "storage.txn",
           "storage.cold",
           "storage.digest",
           "storage.replay",
@@ -104,6 +109,34 @@ final class LayeringTest {
           "java.util.UUID.randomUUID(",
           "java.util.concurrent.ThreadLocalRandom.current(");
 
+  private static final String TABLE = "io.trivet.storage.table";
+
+  /// The packages that may use slot tables and their records directly.
+  private static final String[] TABLE_USERS = {
+    TABLE,
+    "io.trivet.storage.keyspace",
+    "io.trivet.storage.txn",
+    "io.trivet.storage.cold",
+    "io.trivet.storage.digest",
+    "io.trivet.storage.replay",
+    "io.trivet.storage.checkpoint",
+    "io.trivet.storage.upkeep"
+  };
+
+  /// Methods that change tables or their accounting, although no table is in their signature.
+  private static final Set<String> TABLE_CHANGES =
+      Set.of(
+          "io.trivet.storage.keyspace.Keyspace.addHeapBytes(",
+          "io.trivet.storage.keyspace.Keyspace.flushedSequence(long",
+          "io.trivet.storage.keyspace.Keyspace.freeTables(",
+          "io.trivet.storage.keyspace.DroppedSlots.apply(",
+          "io.trivet.storage.keyspace.NativePages.freeSoon(",
+          "io.trivet.storage.keyspace.NativePages.hold(",
+          "io.trivet.storage.keyspace.PageShare.");
+
+  /// A pure function that is part of the store's format.
+  private static final String CHUNK_BYTES = TABLE + ".StringChunks.chunkBytes(int, long)";
+
   private static final JavaClasses MAIN = SourceTree.mainClasses();
 
   @Test
@@ -114,6 +147,35 @@ final class LayeringTest {
   @Test
   void packagesHaveNoCycles() {
     check(slices().matching("io.trivet.(**)").should().beFreeOfCycles());
+  }
+
+  /// So the server can change an entry only through a transaction.
+  @Test
+  void onlyListedPackagesUseSlotTables() {
+    check(
+        noClasses()
+            .that()
+            .resideOutsideOfPackages(TABLE_USERS)
+            .should()
+            .accessTargetWhere(describe("uses a slot table", LayeringTest::usesATable)));
+  }
+
+  @Test
+  void onlyReplayChangesEntriesWithoutLogging() {
+    check(
+        noClasses()
+            .that()
+            .resideOutsideOfPackages("io.trivet.storage.txn", "io.trivet.storage.replay")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching("io.trivet.storage.txn.(Entry|EffectEditor|StringPutApplier)"));
+    check(
+        noClasses()
+            .that()
+            .resideOutsideOfPackage("io.trivet.storage..")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching("io.trivet.storage.replay.(EffectApplier|FrameApplier)"));
   }
 
   @Test
@@ -271,6 +333,17 @@ final class LayeringTest {
             .doNotHaveFullyQualifiedName("io.trivet.storage.member.Storage")
             .should()
             .accessTargetWhere(describe("makes a thread", LayeringTest::makesAThread)));
+  }
+
+  /// The full name of a target has its owner and its parameter types.
+  private static boolean usesATable(JavaAccess<?> access) {
+    String name = access.getTarget().getFullName();
+    boolean returnsOne =
+        access.getTarget() instanceof CodeUnitAccessTarget method
+            && method.getRawReturnType().getBaseComponentType().getPackageName().equals(TABLE);
+    return returnsOne
+        || (name.contains(TABLE + ".") && !name.equals(CHUNK_BYTES))
+        || TABLE_CHANGES.stream().anyMatch(name::startsWith);
   }
 
   private static boolean makesAThread(JavaAccess<?> access) {

@@ -15,7 +15,7 @@ final class PeerFormatsTest {
   private static final Map<String, Integer> ALTERNATIVES =
       Map.ofEntries(
           Map.entry("storage.effect.EffectType", 25),
-          Map.entry("storage.keyspace.RecordKind", 20),
+          Map.entry("storage.key.RecordKind", 20),
           Map.entry("storage.value.StreamChange", 15),
           Map.entry("storage.value.ValueType", 6),
           Map.entry("raft.Proposal", 15),

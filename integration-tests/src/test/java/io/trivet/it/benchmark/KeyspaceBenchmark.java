@@ -1,9 +1,9 @@
 package io.trivet.it.benchmark;
 
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.txn.KeyspaceTxn;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;

@@ -2,7 +2,7 @@ package io.trivet.cli.backup;
 
 import io.trivet.cli.node.JsonObject;
 import io.trivet.cli.node.JsonOption;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.repository.BackupManifest;
 import io.trivet.storage.repository.RestorePlan;
 import io.trivet.storage.repository.ShardCopy;

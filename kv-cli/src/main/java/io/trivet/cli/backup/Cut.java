@@ -4,7 +4,7 @@ import io.trivet.cli.node.ClientPort;
 import io.trivet.cli.node.SideBySide;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.storage.effect.SlotSpan;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

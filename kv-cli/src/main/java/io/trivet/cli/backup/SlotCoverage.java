@@ -4,7 +4,7 @@ import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MalformedMapException;
 import io.trivet.raft.map.MapText;
 import io.trivet.storage.effect.SlotSpan;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.trivet.cli.group;
 
 import io.trivet.raft.SlotRange;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

@@ -2,7 +2,7 @@ package io.trivet.cli.importing;
 
 import io.trivet.cli.ingest.TargetWriter;
 import io.trivet.cli.ingest.Words;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.BitSet;

@@ -7,7 +7,7 @@ import io.trivet.cli.rdb.Parts;
 import io.trivet.cli.rdb.RedisInput;
 import io.trivet.cli.rdb.SnapshotReader;
 import io.trivet.cli.rdb.Value;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import io.trivet.cli.node.Polling;
 import io.trivet.cli.resp.RespClient;
 import io.trivet.cli.resp.RespValue;
 import io.trivet.cli.resp.ServerAddress;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.io.Closeable;
 import java.io.IOException;

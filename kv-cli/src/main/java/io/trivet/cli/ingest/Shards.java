@@ -16,7 +16,7 @@ import io.trivet.raft.map.MapShard;
 import io.trivet.raft.map.MapText;
 import io.trivet.raft.map.Move;
 import io.trivet.raft.map.Operation;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.trivet.cli.rdb;
 
 import com.moilioncircle.redis.replicator.Constants;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

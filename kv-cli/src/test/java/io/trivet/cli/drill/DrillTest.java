@@ -10,7 +10,7 @@ import io.trivet.cli.node.LoginOptions;
 import io.trivet.cli.resp.ScriptedServer;
 import io.trivet.cli.resp.ServerAddress;
 import io.trivet.raft.SlotRange;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

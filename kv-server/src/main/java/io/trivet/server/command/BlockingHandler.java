@@ -2,7 +2,7 @@ package io.trivet.server.command;
 
 import io.trivet.server.reply.Reply;
 import io.trivet.server.view.SessionAccess;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +38,8 @@ public record BlockingHandler(
     /// another waiter could be served by, and in a later attempt nothing at all.
     ///
     /// @throws io.trivet.server.reply.CommandError if it cannot be done; that is an answer, too,
-    ///   and ends the wait, while a [io.trivet.storage.keyspace.WrongTypeException] in a later
-    ///   attempt means that what is there now is not waited for
+    ///   and ends the wait, while a [io.trivet.storage.txn.WrongTypeException] in a later attempt
+    ///   means that what is there now is not waited for
     @Nullable Reply execute(Call call, KeyspaceTxn txn);
   }
 

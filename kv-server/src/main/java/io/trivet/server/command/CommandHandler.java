@@ -2,7 +2,7 @@ package io.trivet.server.command;
 
 import io.trivet.server.reply.Reply;
 import io.trivet.server.view.SessionAccess;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 
 /// What runs when a command is called. The kinds differ in what they may see, and so in where the
 /// dispatcher runs them.

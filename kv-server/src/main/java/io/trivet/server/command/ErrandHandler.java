@@ -4,7 +4,7 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.view.ServerAccess;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 
 /// A command on keys that takes something of them to another server, in three steps: it reads its
 /// keys, does its [Errand] while it holds no lock, and comes back to its keys (ADR 0022).

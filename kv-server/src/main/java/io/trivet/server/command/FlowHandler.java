@@ -4,7 +4,7 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.view.SessionAccess;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 
 /// Commands that are part of the way of a request itself: the dispatcher knows them.
 public enum FlowHandler implements CommandHandler {

@@ -1,6 +1,6 @@
 package io.trivet.server.command;
 
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.CollectionValue;
 
 /// A collection that a command makes of others. It can become as large as they are, and they can

@@ -2,7 +2,7 @@ package io.trivet.server.command;
 
 import io.trivet.server.reply.Reply;
 import io.trivet.server.view.SessionAccess;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 
 /// A function of a call and the keys it names, run on the event loop under the locks of their
 /// slots.

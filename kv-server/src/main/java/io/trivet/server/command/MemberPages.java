@@ -1,7 +1,7 @@
 package io.trivet.server.command;
 
-import io.trivet.storage.keyspace.ColdPages;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.ColdPages;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.SetValue;

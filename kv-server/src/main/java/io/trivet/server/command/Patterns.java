@@ -3,9 +3,9 @@ package io.trivet.server.command;
 import io.trivet.server.bytes.GlobPattern;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
-import io.trivet.storage.keyspace.KeyVisitor;
-import io.trivet.storage.keyspace.KeyspaceScan;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
+import io.trivet.storage.txn.KeyVisitor;
+import io.trivet.storage.txn.KeyspaceScan;
 import io.trivet.storage.value.Bytes;
 import org.jspecify.annotations.Nullable;
 

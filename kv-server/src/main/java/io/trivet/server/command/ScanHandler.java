@@ -1,8 +1,8 @@
 package io.trivet.server.command;
 
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.KeyspaceScan;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceScan;
+import io.trivet.storage.txn.KeyspaceTxn;
 
 /// A [WholeKeyspaceHandler] that only lists or counts keys. It is tried on the event loop first,
 /// and repeated on a worker if it needs the disk or much time.

@@ -3,7 +3,7 @@ package io.trivet.server.command;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.SessionAccess;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 
 /// A command about the server, the same for every client (CONFIG, INFO, COMMAND).
 @FunctionalInterface

@@ -2,7 +2,7 @@ package io.trivet.server.command;
 
 import io.trivet.server.reply.Reply;
 import io.trivet.server.view.SessionAccess;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 
 /// A command about the client's own session (AUTH, SELECT, SUBSCRIBE, CLIENT).
 @FunctionalInterface

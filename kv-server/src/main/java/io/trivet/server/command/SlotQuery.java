@@ -3,7 +3,7 @@ package io.trivet.server.command;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.trivet.server.config;
 
-import io.trivet.storage.keyspace.KeyEventClass;
+import io.trivet.storage.event.KeyEventClass;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -1,8 +1,8 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
-import io.trivet.storage.keyspace.Residence;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.trivet.server.dispatch;
 
 import io.trivet.server.reply.CommandError;
+import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
-import io.trivet.storage.keyspace.Draws;
 import io.trivet.storage.keyspace.NoRoomException;
-import io.trivet.storage.keyspace.Residence;
+import io.trivet.storage.txn.Draws;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;

@@ -3,7 +3,7 @@ package io.trivet.server.dispatch;
 import io.trivet.server.command.ErrandHandler.Errand;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 import java.util.IdentityHashMap;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;

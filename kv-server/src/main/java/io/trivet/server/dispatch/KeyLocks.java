@@ -2,13 +2,13 @@ package io.trivet.server.dispatch;
 
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.resp.Request;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
-import io.trivet.storage.keyspace.ColdPages;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.Prefetcher;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.txn.ColdPages;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;

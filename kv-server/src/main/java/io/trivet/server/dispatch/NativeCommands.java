@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RespEncoder;
-import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.txn.KeyspaceTxn;
 import java.util.List;
 import java.util.Map;
 

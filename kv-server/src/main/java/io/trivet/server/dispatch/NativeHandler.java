@@ -3,7 +3,7 @@ package io.trivet.server.dispatch;
 import io.netty.buffer.ByteBuf;
 import io.trivet.server.command.InPlaceHandler;
 import io.trivet.server.resp.Request;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 
 /// A hot command that reads its words in place and writes its answer into the connection's buffer,
 /// without garbage. Word 1 is its only key, whose slot the dispatcher has locked.

@@ -1,8 +1,8 @@
 package io.trivet.server.dispatch;
 
 import io.trivet.server.resp.KeysAhead;
+import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.ColdKey;
-import io.trivet.storage.keyspace.Residence;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -6,12 +6,12 @@ import io.trivet.server.command.Permissions;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.session.BlockedCall;
+import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.ColdMissException;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.ReadOnlyException;
-import io.trivet.storage.keyspace.Residence;
-import io.trivet.storage.keyspace.SlotTakenException;
-import io.trivet.storage.keyspace.WrongTypeException;
+import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.ReadOnlyException;
+import io.trivet.storage.txn.SlotTakenException;
+import io.trivet.storage.txn.WrongTypeException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

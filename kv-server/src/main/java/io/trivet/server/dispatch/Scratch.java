@@ -6,7 +6,7 @@ import io.trivet.server.command.KeyPositions;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.KeySlot;
 import io.trivet.server.session.Transaction;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 import org.jspecify.annotations.Nullable;
 
 /// What is needed to look at one command of an [Attempt], and is used again for the next. An event

@@ -20,7 +20,7 @@ import io.trivet.server.script.Scripts;
 import io.trivet.server.session.Entrance;
 import io.trivet.server.session.Session;
 import io.trivet.server.view.ServerAccess;
-import io.trivet.storage.keyspace.Libraries;
+import io.trivet.storage.txn.Libraries;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -6,8 +6,8 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.Session;
 import io.trivet.server.view.ServingState;
-import io.trivet.storage.keyspace.ColdPages;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.ColdPages;
+import io.trivet.storage.txn.KeyspaceTxn;
 import java.util.concurrent.TimeUnit;
 
 /// For how long the scripts of one attempt may run, and how much they may have it keep.

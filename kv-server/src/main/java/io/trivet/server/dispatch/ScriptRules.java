@@ -21,7 +21,7 @@ import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ServingState;
 import io.trivet.server.view.ShardFacts;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -16,9 +16,9 @@ import io.trivet.server.script.ScriptFlag;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.storage.keyspace.ColdMissException;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.Libraries;
-import io.trivet.storage.keyspace.SlotTakenException;
+import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.Libraries;
+import io.trivet.storage.txn.SlotTakenException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 

@@ -3,8 +3,8 @@ package io.trivet.server.dispatch;
 import io.trivet.server.command.CommandTable;
 import io.trivet.server.session.BlockedCalls;
 import io.trivet.server.session.ClientPause;
-import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.time.Clock;
+import io.trivet.storage.txn.KeyspaceTxn;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.resp.Request;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.util.function.IntPredicate;
 

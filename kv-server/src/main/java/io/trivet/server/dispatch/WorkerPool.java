@@ -1,7 +1,7 @@
 package io.trivet.server.dispatch;
 
 import io.trivet.server.thread.RootTask;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BrokenBarrierException;

@@ -12,7 +12,7 @@ import io.trivet.server.session.Route;
 import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

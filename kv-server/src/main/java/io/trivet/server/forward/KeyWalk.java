@@ -16,8 +16,8 @@ import java.util.random.RandomGenerator;
 /// SCAN and RANDOMKEY, which ask one shard after the other, in the order of their first slots.
 ///
 /// A cursor of SCAN begins with the slot at which it goes on, as
-/// [io.trivet.storage.keyspace.KeyspaceScan] makes it: so it names its shard, and 0 is the
-/// beginning of the first one. It stays valid when a shard is split.
+/// [io.trivet.storage.txn.KeyspaceScan] makes it: so it names its shard, and 0 is the beginning of
+/// the first one. It stays valid when a shard is split.
 ///
 /// Threads: the client's event loop.
 final class KeyWalk {

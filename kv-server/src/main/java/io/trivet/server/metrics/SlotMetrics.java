@@ -1,6 +1,6 @@
 package io.trivet.server.metrics;
 
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 

@@ -10,8 +10,8 @@ import io.trivet.server.metrics.Metrics;
 import io.trivet.server.view.DebugControl;
 import io.trivet.server.view.SaveControl;
 import io.trivet.server.view.StorageFacts;
-import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.log.LogFailedException;
+import io.trivet.storage.txn.KeyspaceTxn;
 import java.io.IOException;
 
 /// What a node serves from: [StoredData], or [NoData] on a voter.

@@ -2,13 +2,13 @@ package io.trivet.server.node;
 
 import io.trivet.server.dispatch.WorkerPool;
 import io.trivet.server.view.DebugControl;
+import io.trivet.storage.cold.Residence;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdMissException;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.Residence;
-import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.log.LogFailedException;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.time.Clock;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.trivet.server.pubsub;
 
 import io.trivet.server.config.KeyspaceEvents;
-import io.trivet.storage.keyspace.KeyEventListener;
+import io.trivet.storage.event.KeyEventListener;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.value.Bytes;
 import java.io.ByteArrayOutputStream;

@@ -1,9 +1,9 @@
 package io.trivet.server.rdb;
 
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.StoredKeys;
+import io.trivet.storage.key.StoredKeys;
 import io.trivet.storage.snapshot.Snapshot;
 import io.trivet.storage.snapshot.SnapshotKey;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -4,7 +4,7 @@ import io.trivet.server.command.GrowingResult;
 import io.trivet.server.command.LongWords;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.Idempotency;
 import io.trivet.storage.value.PendingEntry;

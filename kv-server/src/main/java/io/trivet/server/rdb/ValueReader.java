@@ -3,7 +3,7 @@ package io.trivet.server.rdb;
 import io.trivet.server.bytes.Float64Text;
 import io.trivet.server.command.GrowingResult;
 import io.trivet.server.command.LongWords;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.EncodingLimits;

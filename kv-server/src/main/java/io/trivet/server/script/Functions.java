@@ -2,7 +2,7 @@ package io.trivet.server.script;
 
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
-import io.trivet.storage.keyspace.Libraries;
+import io.trivet.storage.txn.Libraries;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.resp.Request;
 import io.trivet.server.view.ClusterFacts;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -16,7 +16,7 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
 import io.trivet.server.view.ServingState;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import org.jspecify.annotations.Nullable;
 
 /// What a node without a cluster answers where its role does not let it serve a command. All of it

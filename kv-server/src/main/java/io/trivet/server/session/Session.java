@@ -28,7 +28,7 @@ import io.trivet.server.view.Download;
 import io.trivet.server.view.ReplyMode;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.SessionAccess;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

@@ -2,8 +2,8 @@ package io.trivet.server.tracking;
 
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
-import io.trivet.storage.keyspace.KeyReader;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.event.KeyReader;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
 import java.util.NavigableSet;

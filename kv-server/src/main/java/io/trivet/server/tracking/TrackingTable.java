@@ -1,8 +1,8 @@
 package io.trivet.server.tracking;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.trivet.storage.keyspace.ChangeListener;
-import io.trivet.storage.keyspace.KeyReader;
+import io.trivet.storage.event.ChangeListener;
+import io.trivet.storage.event.KeyReader;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;

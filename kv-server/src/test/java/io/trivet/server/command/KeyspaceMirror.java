@@ -2,12 +2,12 @@ package io.trivet.server.command;
 
 import io.trivet.storage.effect.EffectDecoder;
 import io.trivet.storage.frame.FrameDescriptor;
-import io.trivet.storage.keyspace.EffectApplier;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogReader;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.replay.EffectApplier;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.EncodingLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;

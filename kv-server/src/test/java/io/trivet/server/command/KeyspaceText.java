@@ -1,7 +1,7 @@
 package io.trivet.server.command;
 
-import io.trivet.storage.keyspace.KeyspaceScan;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceScan;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.BytesVisitor;
 import io.trivet.storage.value.CollectionValue;

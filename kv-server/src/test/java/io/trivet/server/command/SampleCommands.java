@@ -44,7 +44,7 @@ import static io.trivet.server.command.KeyFlag.VARIABLE_FLAGS;
 
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 import java.util.List;
 
 /// Commands of Redis declared for the tests of the framework, one for each shape of syntax. Their

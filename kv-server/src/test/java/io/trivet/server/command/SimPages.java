@@ -1,13 +1,13 @@
 package io.trivet.server.command;
 
-import io.trivet.storage.keyspace.BlockResidence;
+import io.trivet.storage.cold.BlockResidence;
+import io.trivet.storage.cold.Residence;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
-import io.trivet.storage.keyspace.ColdPages;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.Residence;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.txn.ColdPages;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.PagedForm;

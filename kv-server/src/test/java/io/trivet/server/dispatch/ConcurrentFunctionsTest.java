@@ -6,7 +6,7 @@ import io.trivet.server.node.GroupMembers;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;
 import io.trivet.server.script.Catalog;
-import io.trivet.storage.keyspace.Libraries;
+import io.trivet.storage.txn.Libraries;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -1,7 +1,7 @@
 package io.trivet.server.dispatch;
 
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;

@@ -7,7 +7,7 @@ import io.trivet.raft.map.ClusterMap;
 import io.trivet.server.cluster.Tenure;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

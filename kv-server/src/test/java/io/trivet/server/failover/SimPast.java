@@ -1,11 +1,11 @@
 package io.trivet.server.failover;
 
-import io.trivet.storage.keyspace.CollectionType;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.member.SimStorage;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.member.StorageListener;
+import io.trivet.storage.txn.CollectionType;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.Random;

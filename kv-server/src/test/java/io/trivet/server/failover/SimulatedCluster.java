@@ -15,7 +15,7 @@ import io.trivet.server.cluster.Maps;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;

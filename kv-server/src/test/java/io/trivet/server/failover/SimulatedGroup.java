@@ -15,7 +15,7 @@ import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.storage.checkpoint.CheckpointOptions;
 import io.trivet.storage.disk.SimCrash;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.log.SyncPolicy;
 import io.trivet.storage.member.SimStorage.ImageWanted;

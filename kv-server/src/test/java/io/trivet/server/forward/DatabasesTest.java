@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.redis.RedisTalk;
 import io.trivet.server.session.Entrance;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -28,7 +28,7 @@ import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.HexId;
 import io.trivet.server.view.ServingState;
 import io.trivet.server.view.ShardFacts;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.time.SystemClock;

@@ -3,7 +3,7 @@ package io.trivet.server.forward;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.server.redis.RedisTalk;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;

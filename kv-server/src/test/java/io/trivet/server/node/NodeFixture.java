@@ -54,12 +54,12 @@ import io.trivet.server.view.Statistics;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.keyspace.CollectionLimit;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.log.SyncPolicy;
 import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.time.SettableClock;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
 import java.io.IOException;
@@ -498,7 +498,7 @@ public final class NodeFixture implements AutoCloseable {
   public void duringRoomCheck(Consumer<KeyspaceTxn> work) {
     keyspace.room((_, _) -> {
       keyspace.room((bytes, _) -> bytes <= roomBytes);
-      try (KeyspaceTxn txn = keyspace.transaction(log.appender())) {
+      try (KeyspaceTxn txn = new KeyspaceTxn(keyspace, log.appender())) {
         txn.begin(0, clock.wallMs());
         work.accept(txn);
         txn.commit();

@@ -10,7 +10,7 @@ import io.trivet.server.net.Listener;
 import io.trivet.server.pubsub.PrimaryAnnouncement;
 import io.trivet.server.view.PauseControl;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

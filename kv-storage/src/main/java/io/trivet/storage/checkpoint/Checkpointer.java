@@ -1,12 +1,11 @@
 package io.trivet.storage.checkpoint;
 
+import io.trivet.storage.cold.Residence;
 import io.trivet.storage.effect.SlotSpan;
-import io.trivet.storage.keyspace.CheckpointSource;
-import io.trivet.storage.keyspace.DatabaseMap;
+import io.trivet.storage.key.DatabaseMap;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.DroppedSlots;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.keyspace.Residence;
-import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;

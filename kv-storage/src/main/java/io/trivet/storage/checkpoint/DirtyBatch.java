@@ -1,9 +1,7 @@
 package io.trivet.storage.checkpoint;
 
-import io.trivet.storage.keyspace.DirtySink;
-import io.trivet.storage.keyspace.Loan;
-import io.trivet.storage.keyspace.RecordKind;
-import io.trivet.storage.keyspace.StoredKeys;
+import io.trivet.storage.key.RecordKind;
+import io.trivet.storage.key.StoredKeys;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.page.RowSink;
 import io.trivet.storage.page.RowSnapshot;
@@ -11,6 +9,7 @@ import io.trivet.storage.store.EntryRow;
 import io.trivet.storage.store.SlotCount;
 import io.trivet.storage.store.StoreBatch;
 import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.table.Loan;
 import io.trivet.storage.value.CollectionValue;
 import java.util.ArrayDeque;
 import java.util.HashSet;

@@ -1,8 +1,7 @@
 package io.trivet.storage.checkpoint;
 
 import io.trivet.storage.effect.SlotSpan;
-import io.trivet.storage.keyspace.Libraries;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.SlotCount;
@@ -10,6 +9,7 @@ import io.trivet.storage.store.StoreBatch;
 import io.trivet.storage.store.StoreCursor;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.txn.Libraries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.trivet.storage.checkpoint;
 
-import io.trivet.storage.keyspace.Residence;
+import io.trivet.storage.cold.Residence;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.EntryRow;

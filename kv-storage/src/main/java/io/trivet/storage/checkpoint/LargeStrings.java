@@ -1,8 +1,8 @@
 package io.trivet.storage.checkpoint;
 
-import io.trivet.storage.keyspace.Loan;
 import io.trivet.storage.store.StoreBatch;
 import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.table.Loan;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.trivet.storage.checkpoint;
 
-import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.log.GroupLog;
+import io.trivet.storage.txn.KeyspaceTxn;
 import java.io.IOException;
 import java.util.function.LongSupplier;
 

@@ -1,13 +1,10 @@
 package io.trivet.storage.cold;
 
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
-import io.trivet.storage.keyspace.ColdPages;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.NoRoomException;
-import io.trivet.storage.keyspace.Residence;
-import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.page.RowSource;
@@ -17,6 +14,8 @@ import io.trivet.storage.store.EntryRow;
 import io.trivet.storage.store.StoreCursor;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.txn.ColdPages;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CorruptValueException;
 import io.trivet.storage.value.PagedForm;

@@ -1,7 +1,6 @@
 package io.trivet.storage.cold;
 
 import io.trivet.storage.keyspace.ColdKey;
-import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;

@@ -1,7 +1,6 @@
 package io.trivet.storage.cold;
 
-import io.trivet.storage.keyspace.BlockResidence;
-import io.trivet.storage.keyspace.BlockResidence.Lack;
+import io.trivet.storage.cold.BlockResidence.Lack;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.page.Page;
 import io.trivet.storage.store.CheckpointStore;

@@ -1,9 +1,6 @@
 package io.trivet.storage.cold;
 
-import io.trivet.storage.keyspace.ColdEntry;
 import io.trivet.storage.keyspace.ColdKey;
-import io.trivet.storage.keyspace.LoadedString;
-import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.page.RowSource;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
@@ -11,6 +8,7 @@ import io.trivet.storage.store.EntryRow;
 import io.trivet.storage.store.StoreCursor;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.table.LoadedString;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.CorruptValueException;
 import io.trivet.storage.value.Encoding;

@@ -1,10 +1,9 @@
 package io.trivet.storage.digest;
 
+import io.trivet.storage.digest.DigestSource.Rest;
 import io.trivet.storage.effect.DigestRange;
-import io.trivet.storage.keyspace.DigestSource;
-import io.trivet.storage.keyspace.DigestSource.Rest;
+import io.trivet.storage.key.RecordKind;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.keyspace.RecordKind;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.CursorRows;

@@ -1,7 +1,7 @@
 package io.trivet.storage.digest;
 
 import io.trivet.storage.Invariant;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import org.jspecify.annotations.Nullable;
 
 /// A primary's digests of a range of slots, put into the log one after another, so that every copy

@@ -2,11 +2,11 @@ package io.trivet.storage.digest;
 
 import io.trivet.storage.effect.DigestRange;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.time.Clock;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.StateDigest;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

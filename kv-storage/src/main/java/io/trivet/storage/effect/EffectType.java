@@ -8,7 +8,7 @@ package io.trivet.storage.effect;
 ///
 ///  PUT_STRING      encoding u8, with Replaced in bits 6 and 7 | expiry varlong | length varlong | bytes
 ///  PUT_COLLECTION  type u8 | encoding u8 | expiry varlong | rows varlong | (row, value)*
-///                  (CollectionEffect in storage.keyspace says what the rows are)
+///                  (CollectionEffect in storage.txn says what the rows are)
 ///  DELETE
 ///  SET_EXPIRY      expiry varlong
 ///  PUT_RANGE       offset varlong | bytes

@@ -33,24 +33,24 @@ public final class AccessClock {
   }
 
   /// The bits of a new entry.
-  int fresh(long nowMs) {
+  public int fresh(long nowMs) {
     return countsFrequency ? ofFrequency(LFU_START, nowMs) : step(nowMs);
   }
 
   /// The bits of an entry that was last used so long ago: 11 days at most, so that it does not soon
   /// look fresh again.
-  static int ofIdle(long idleMs, long nowMs) {
+  public static int ofIdle(long idleMs, long nowMs) {
     long steps = Math.ceilDiv(Math.min(idleMs, MOST_IDLE_MS), 1L << STEP_SHIFT);
     return (step(nowMs) - (int) steps) & MASK;
   }
 
   /// The bits of an entry with this access counter.
-  static int ofFrequency(int counter, long nowMs) {
+  public static int ofFrequency(int counter, long nowMs) {
     return (minutes(nowMs) << 8) | counter;
   }
 
   /// The bits after an access; the first one of a new entry, whose bits are 0, makes it fresh.
-  int touched(int access, long nowMs, RandomGenerator random) {
+  public int touched(int access, long nowMs, RandomGenerator random) {
     if (!countsFrequency) {
       return step(nowMs);
     }
@@ -68,7 +68,7 @@ public final class AccessClock {
   }
 
   /// Milliseconds since the last access, to 64 ms.
-  long idleMs(int access, long nowMs) {
+  public long idleMs(int access, long nowMs) {
     if (countsFrequency) {
       return ((minutes(nowMs) - (access >>> 8)) & 0xFFFF) * MINUTE_MS;
     }
@@ -76,7 +76,7 @@ public final class AccessClock {
   }
 
   /// The access counter after decay.
-  int frequency(int access, long nowMs) {
+  public int frequency(int access, long nowMs) {
     int decay = decayMinutes;
     int elapsed = (minutes(nowMs) - (access >>> 8)) & 0xFFFF;
     int periods = decay == 0 ? 0 : elapsed / decay;
@@ -84,7 +84,7 @@ public final class AccessClock {
   }
 
   /// Order of eviction: the larger, the sooner it goes.
-  long evictionRank(int access, long nowMs) {
+  public long evictionRank(int access, long nowMs) {
     return countsFrequency ? LFU_MAX - frequency(access, nowMs) : idleMs(access, nowMs);
   }
 

@@ -6,7 +6,7 @@ import java.util.List;
 
 /// A key to look for in the checkpoint store.
 ///
-/// @param departures what [Departures] said before the store is asked: [Residence#install] refuses
+/// @param departures what `Departures` said before the store is asked: `Residence.install` refuses
 ///   what was read if the key may have come and gone since
 /// @param withValue whether a large collection is wanted itself; else only what its entry says of
 ///   it
@@ -28,7 +28,7 @@ public record ColdKey(
   }
 
   /// Pages of a collection.
-  ColdKey(int space, int slot, Bytes key, List<Page> blocks) {
+  public ColdKey(int space, int slot, Bytes key, List<Page> blocks) {
     this(space, slot, key, 0, true, blocks, false);
   }
 

@@ -1,5 +1,6 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.key.RecordKind;
 import io.trivet.storage.value.Bytes;
 
 /// The keys that the checkpoint store has, for walks over a whole database and for lasting

@@ -15,7 +15,7 @@ public final class ColdMissException extends RuntimeException {
   private final boolean beginsStep;
   private final long passingBytes;
 
-  ColdMissException(ColdKey key) {
+  public ColdMissException(ColdKey key) {
     this(List.of(key));
   }
 
@@ -25,7 +25,7 @@ public final class ColdMissException extends RuntimeException {
   }
 
   /// Misses of pages that have so many [#passingBytes].
-  ColdMissException(List<ColdKey> keys, long passingBytes) {
+  public ColdMissException(List<ColdKey> keys, long passingBytes) {
     this(keys, false, passingBytes);
   }
 

@@ -2,7 +2,7 @@ package io.trivet.storage.keyspace;
 
 import io.trivet.storage.value.CollectionValue;
 
-/// How much of the heap a single collection may take before it is full ([CollectionGrowth]).
+/// How much of the heap a single collection may take before it is full (`CollectionGrowth`).
 ///
 /// @param addBytes up to which commands may add to it
 /// @param moveBytes up to which elements may be moved into it; not less than `addBytes`
@@ -14,7 +14,7 @@ public record CollectionLimit(long addBytes, long moveBytes, boolean isPaging) {
       new CollectionLimit(Long.MAX_VALUE, Long.MAX_VALUE, true);
 
   /// The bytes of a collection that count against the limit.
-  long countedBytes(CollectionValue collection) {
+  public long countedBytes(CollectionValue collection) {
     return isPaging ? collection.unpagedBytes() : collection.heapBytes();
   }
 }

@@ -2,6 +2,9 @@ package io.trivet.storage.keyspace;
 
 import io.trivet.storage.Invariant;
 import io.trivet.storage.effect.SlotSpan;
+import io.trivet.storage.key.Slot;
+import io.trivet.storage.table.SlotTable;
+import io.trivet.storage.table.Space;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -17,7 +20,7 @@ import java.util.stream.Stream;
 /// Threads: changes take all slot locks, or are the checkpoint's; queries by any.
 ///
 /// Invariants: each frame keeps a part of what the one before kept. A slot outside [#kept] has no
-/// visible table but that of the [Libraries].
+/// visible table but that of the `Libraries`.
 public final class DroppedSlots {
 
   /// From the frame that ends at `sequence` on, the data covers only `slots`.
@@ -64,7 +67,7 @@ public final class DroppedSlots {
   }
 
   /// Applies a frame; under all slot locks.
-  void apply(Trim trim) {
+  public void apply(Trim trim) {
     Invariant.check(kept.contains(trim.slots), "dropped slots are kept", trim.sequence, 0);
     unsettled = Stream.concat(unsettled.stream(), Stream.of(trim)).toList();
     show(trim.slots);

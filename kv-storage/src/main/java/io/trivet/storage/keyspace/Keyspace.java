@@ -1,5 +1,17 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.event.ChangeListener;
+import io.trivet.storage.event.KeyEventClass;
+import io.trivet.storage.event.KeyEventListener;
+import io.trivet.storage.key.Slot;
+import io.trivet.storage.key.StoredKeys;
+import io.trivet.storage.table.Databases;
+import io.trivet.storage.table.DeletionVersions;
+import io.trivet.storage.table.Departures;
+import io.trivet.storage.table.KeptKeys;
+import io.trivet.storage.table.SlotLocks;
+import io.trivet.storage.table.SlotTable;
+import io.trivet.storage.table.Space;
 import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.value.Idempotency;
 import java.util.ArrayList;
@@ -89,7 +101,7 @@ public final class Keyspace {
   }
 
   /// Includes the reads of a transaction in [#hits] and [#misses].
-  void register(ReadCounts counts) {
+  public void register(ReadCounts counts) {
     readCounts.add(counts);
   }
 
@@ -114,7 +126,7 @@ public final class Keyspace {
     epoch = newEpoch;
   }
 
-  int epoch() {
+  public int epoch() {
     return epoch;
   }
 
@@ -130,12 +142,12 @@ public final class Keyspace {
   }
 
   /// All versions up to here are in the store for good, if it has them.
-  long flushedSequence() {
+  public long flushedSequence() {
     return flushedSequence;
   }
 
   /// The store has been flushed since it got all versions up to there.
-  void flushedSequence(long sequence) {
+  public void flushedSequence(long sequence) {
     flushedSequence = sequence;
   }
 
@@ -159,16 +171,16 @@ public final class Keyspace {
     changeListener = listener;
   }
 
-  @Nullable ChangeListener changeListener() {
+  public @Nullable ChangeListener changeListener() {
     return changeListener;
   }
 
   /// The bits of the classes whose events are raised.
-  int eventClasses() {
+  public int eventClasses() {
     return eventClasses;
   }
 
-  @Nullable KeyEventListener eventListener() {
+  public @Nullable KeyEventListener eventListener() {
     return eventListener;
   }
 
@@ -192,11 +204,11 @@ public final class Keyspace {
     collectionLimit = limit;
   }
 
-  CollectionLimit collectionLimit() {
+  public CollectionLimit collectionLimit() {
     return collectionLimit;
   }
 
-  PageShare pageShare() {
+  public PageShare pageShare() {
     return pageShare;
   }
 
@@ -227,7 +239,7 @@ public final class Keyspace {
   }
 
   /// What a transaction may hold of the heap without room for it.
-  long spareHeapBytes() {
+  public long spareHeapBytes() {
     return spareHeapBytes;
   }
 
@@ -241,7 +253,7 @@ public final class Keyspace {
     return room.isFor(bytes, isCollection);
   }
 
-  ColdKeys coldKeys() {
+  public ColdKeys coldKeys() {
     return coldKeys;
   }
 
@@ -259,7 +271,7 @@ public final class Keyspace {
     return known == null ? Space.NONE : known.database();
   }
 
-  /// Whether there is something to do for [DatabaseChanges#placeNew].
+  /// Whether there is something to do for `DatabaseChanges.placeNew`.
   public boolean hasNewDatabases() {
     return databases.isBlank()
         || !IntStream.range(0, databases.count()).allMatch(databases::isPlaced);
@@ -344,20 +356,20 @@ public final class Keyspace {
     readCounts.forEach(ReadCounts::resetCounts);
   }
 
-  SlotLocks locks() {
+  public SlotLocks locks() {
     return locks;
   }
 
-  Databases databases() {
+  public Databases databases() {
     return databases;
   }
 
-  Departures departures() {
+  public Departures departures() {
     return departures;
   }
 
   /// What commands and frames have had read, until all that they need is in memory.
-  KeptKeys kept() {
+  public KeptKeys kept() {
     return kept;
   }
 
@@ -365,15 +377,15 @@ public final class Keyspace {
     return hashSeed;
   }
 
-  void addHeapBytes(long bytes) {
+  public void addHeapBytes(long bytes) {
     heapBytes.add(bytes);
   }
 
-  void countExpired() {
+  public void countExpired() {
     expiredKeys.increment();
   }
 
-  void countExpiredFields(int fields) {
+  public void countExpiredFields(int fields) {
     expiredFields.add(fields);
   }
 
@@ -382,21 +394,21 @@ public final class Keyspace {
     evictedKeys.add(keys);
   }
 
-  void countPageEviction() {
+  public void countPageEviction() {
     pageEvictions.increment();
   }
 
-  void countCooled() {
+  public void countCooled() {
     cooledKeys.increment();
   }
 
   /// The tables of a slot, one for each space that was used; under the slot's lock.
-  SlotTable[] tables(int slot) {
+  public SlotTable[] tables(int slot) {
     return tables[slot];
   }
 
   /// The table of a slot and space, or null; under the slot's lock.
-  @Nullable SlotTable tableIfAny(int slot, Space space) {
+  public @Nullable SlotTable tableIfAny(int slot, Space space) {
     SlotTable first = firstTables[slot];
     if (first != null && first.space() == space) {
       return first;
@@ -418,12 +430,12 @@ public final class Keyspace {
   /// The table of a slot and space, made on first use; under the slot's lock.
   ///
   /// @throws SlotDroppedException if the slot belongs to another shard
-  SlotTable table(int slot, Space space) {
+  public SlotTable table(int slot, Space space) {
     SlotTable table = tableIfAny(slot, space);
     return table == null ? addTable(slot, space, StoredKeys.NONE, SlotTable.UNKNOWN) : table;
   }
 
-  SlotTable addTable(int slot, Space space, StoredKeys stored, long recoveredSequence) {
+  public SlotTable addTable(int slot, Space space, StoredKeys stored, long recoveredSequence) {
     if (droppedSlots.has(space.id(), slot)) {
       throw new SlotDroppedException(slot);
     }
@@ -448,13 +460,13 @@ public final class Keyspace {
 
   /// Frees a table that was taken out, which takes long if it is large: nobody else sees it, so no
   /// lock is needed.
-  void free(SlotTable table) {
+  public void free(SlotTable table) {
     heapBytes.add(-table.expanded().heapBytes());
     table.free();
   }
 
   /// Frees the tables of some spaces in a slot, and holds its lock only to take them out.
-  void freeTables(int slot, IntPredicate isOf) {
+  public void freeTables(int slot, IntPredicate isOf) {
     List<SlotTable> taken;
     locks.lock(slot);
     try {
@@ -467,7 +479,7 @@ public final class Keyspace {
 
   /// Frees and forgets a space that no database has and the store knows nothing of; under all slot
   /// locks.
-  void forget(Space space) {
+  public void forget(Space space) {
     for (int slot = 0; slot < Slot.COUNT; slot++) {
       takeTables(slot, id -> id == space.id()).forEach(this::free);
     }
@@ -475,13 +487,13 @@ public final class Keyspace {
   }
 
   /// Takes a record out of its table and of memory; under the slot's lock.
-  void drop(SlotTable table, int cell) {
+  public void drop(SlotTable table, int cell) {
     departures.note(table.hashOf(table.record(cell)));
     table.drop(cell);
   }
 
   /// Takes the tables of some spaces out of a slot, for [#free(SlotTable)]; under the slot's lock.
-  List<SlotTable> takeTables(int slot, IntPredicate isOf) {
+  public List<SlotTable> takeTables(int slot, IntPredicate isOf) {
     List<SlotTable> taken = new ArrayList<>(0);
     List<SlotTable> left = new ArrayList<>(0);
     for (SlotTable table : tables[slot]) {

@@ -33,13 +33,13 @@ public final class NativePages implements PageMeter {
   }
 
   /// An entry refers to this collection from now on.
-  void hold(PagedForm form) {
+  public void hold(PagedForm form) {
     form.pages().useNativeMemory(this);
   }
 
   /// Frees a collection that no entry has. A large one is left to [#freeDeferred], or it would keep
   /// the slot locked for long.
-  void freeSoon(PagedForm form) {
+  public void freeSoon(PagedForm form) {
     if (form.pages().nativeBytes() > AT_ONCE_BYTES) {
       deferredBytes.addAndGet(form.pages().meteredBytes());
       deferred.add(form);

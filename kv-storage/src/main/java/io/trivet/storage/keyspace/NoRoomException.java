@@ -31,13 +31,13 @@ public final class NoRoomException extends RuntimeException {
     this.scope = scope;
   }
 
-  /// For what a transaction holds as a whole ([HeldHeap]).
-  static NoRoomException ofTransaction(long bytes) {
+  /// For what a transaction holds as a whole (`HeldHeap`).
+  public static NoRoomException ofTransaction(long bytes) {
     return new NoRoomException(bytes, true, Scope.TRANSACTION);
   }
 
-  /// For what is added to a full collection ([CollectionGrowth]).
-  static NoRoomException ofFullCollection(long bytes) {
+  /// For what is added to a full collection (`CollectionGrowth`).
+  public static NoRoomException ofFullCollection(long bytes) {
     return new NoRoomException(bytes, true, Scope.COLLECTION);
   }
 

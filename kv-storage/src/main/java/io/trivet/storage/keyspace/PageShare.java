@@ -1,6 +1,7 @@
 package io.trivet.storage.keyspace;
 
 import io.trivet.storage.page.PageLimits;
+import io.trivet.storage.table.SlotTable;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.PagedForm;
 import java.util.HashMap;
@@ -20,7 +21,7 @@ import java.util.random.RandomGenerator;
 /// Which pages go is for each collection's clock algorithm.
 ///
 /// Threads: any. Its monitor is taken after a slot's lock.
-final class PageShare {
+public final class PageShare {
   private static final int NO_SLOT = -1;
 
   /// One evicted key costs them at most this part, so that an estimate cannot empty them.
@@ -50,7 +51,7 @@ final class PageShare {
   }
 
   /// A collection has got pages that can be evicted, or soon can; under its slot's lock.
-  void note(SlotTable table, CollectionValue collection) {
+  public void note(SlotTable table, CollectionValue collection) {
     if (isLarge(collection)) {
       table.expanded().markLarge(collection, true);
       measure(table.slot());
@@ -66,14 +67,14 @@ final class PageShare {
   }
 
   /// How much of a collection is let go at a time.
-  static long cooledBytes(CollectionValue collection) {
+  public static long cooledBytes(CollectionValue collection) {
     PagedForm form = collection.paged();
     PageLimits limits = form == null ? PageLimits.DEFAULT : form.pages().limits();
     return (long) COOLED_LEAVES * limits.leafBytes();
   }
 
   /// The sampling has freed so many bytes of a key that was unused for so long.
-  void evicted(long freedBytes, long idleMs, long nowMs) {
+  public void evicted(long freedBytes, long idleMs, long nowMs) {
     if (bytes > 0) {
       addDebt(freedBytes, idleMs, nowMs);
     }
@@ -93,7 +94,8 @@ final class PageShare {
   /// Evicts some pages if there is a debt; returns the bytes freed.
   ///
   /// @param cooling evicts pages of a collection, and returns their bytes
-  long payDebt(RandomGenerator random, ToLongBiFunction<SlotTable, CollectionValue> cooling) {
+  public long payDebt(
+      RandomGenerator random, ToLongBiFunction<SlotTable, CollectionValue> cooling) {
     int slot = debtBytes > 0 ? chooseSlot(random) : NO_SLOT;
     if (slot == NO_SLOT || !keyspace.locks().tryLock(slot)) {
       return 0;

@@ -1,6 +1,11 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.key.KeyHash;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.table.RecordDescriptor;
+import io.trivet.storage.table.SlotLocks;
+import io.trivet.storage.table.SlotTable;
 import io.trivet.storage.value.ElementPrefetcher;
 import java.util.Arrays;
 import java.util.Objects;

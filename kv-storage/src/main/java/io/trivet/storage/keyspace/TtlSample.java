@@ -1,5 +1,9 @@
 package io.trivet.storage.keyspace;
 
+import io.trivet.storage.key.Slot;
+import io.trivet.storage.table.RecordDescriptor;
+import io.trivet.storage.table.SlotTable;
+import io.trivet.storage.table.Space;
 import org.jspecify.annotations.Nullable;
 
 /// Estimates how long the expiring keys of a database have left, from a bounded sample of those in

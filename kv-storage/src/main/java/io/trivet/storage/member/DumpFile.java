@@ -1,5 +1,6 @@
 package io.trivet.storage.member;
 
+import io.trivet.storage.checkpoint.KeyDump;
 import io.trivet.storage.disk.DiskFile;
 import io.trivet.storage.disk.DiskFullException;
 import io.trivet.storage.effect.CorruptEffectException;
@@ -7,9 +8,8 @@ import io.trivet.storage.frame.FrameBuffer;
 import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.frame.FrameFault;
 import io.trivet.storage.frame.FrameTooLargeException;
-import io.trivet.storage.keyspace.FrameApplier;
-import io.trivet.storage.keyspace.KeyDump;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.replay.FrameApplier;
 import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.ManifestStore;
 import java.io.IOException;

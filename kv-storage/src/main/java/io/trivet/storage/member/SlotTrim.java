@@ -4,7 +4,7 @@ import io.trivet.storage.Invariant;
 import io.trivet.storage.effect.ShardSplit;
 import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.keyspace.DroppedSlots;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

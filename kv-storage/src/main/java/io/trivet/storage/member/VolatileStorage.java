@@ -1,10 +1,10 @@
 package io.trivet.storage.member;
 
+import io.trivet.storage.checkpoint.KeyDump;
 import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.DiskFile;
 import io.trivet.storage.disk.MemoryDisk;
 import io.trivet.storage.disk.RealDisk;
-import io.trivet.storage.keyspace.KeyDump;
 import io.trivet.storage.log.LogBeginning;
 import io.trivet.storage.log.LogListener;
 import io.trivet.storage.memory.MemoryShare;

@@ -1,6 +1,6 @@
 package io.trivet.storage.replay;
 
-import io.trivet.storage.keyspace.StoredKeys;
+import io.trivet.storage.key.StoredKeys;
 import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.EntryRow;

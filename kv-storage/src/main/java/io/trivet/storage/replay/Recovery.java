@@ -1,10 +1,9 @@
 package io.trivet.storage.replay;
 
 import io.trivet.storage.cold.BulkLoad;
+import io.trivet.storage.cold.Residence;
 import io.trivet.storage.disk.Disk;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.keyspace.ReplayNeeds;
-import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogListener;
 import io.trivet.storage.log.LogOptions;

@@ -1,8 +1,8 @@
 package io.trivet.storage.replay;
 
 import io.trivet.storage.cold.ReadRoom;
+import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.memory.MemoryShare;
 import io.trivet.storage.time.Clock;
 import java.util.concurrent.atomic.LongAdder;

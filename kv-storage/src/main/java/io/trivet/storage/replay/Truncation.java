@@ -1,14 +1,13 @@
 package io.trivet.storage.replay;
 
 import io.trivet.storage.cold.BulkLoad;
+import io.trivet.storage.cold.Residence;
 import io.trivet.storage.effect.CorruptEffectException;
 import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.effect.EffectSequence;
+import io.trivet.storage.key.Slot;
+import io.trivet.storage.key.StoredKeys;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.keyspace.ReplayNeeds;
-import io.trivet.storage.keyspace.Residence;
-import io.trivet.storage.keyspace.Slot;
-import io.trivet.storage.keyspace.StoredKeys;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.CheckpointStore;

@@ -1,6 +1,6 @@
 package io.trivet.storage.snapshot;
 
-import io.trivet.storage.keyspace.RecordKind;
+import io.trivet.storage.key.RecordKind;
 import io.trivet.storage.page.Page;
 import io.trivet.storage.page.PageSet;
 import io.trivet.storage.page.PageTree;

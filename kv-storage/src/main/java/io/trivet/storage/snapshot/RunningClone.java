@@ -2,10 +2,10 @@ package io.trivet.storage.snapshot;
 
 import io.trivet.storage.Invariant;
 import io.trivet.storage.checkpoint.CheckpointCopy;
+import io.trivet.storage.checkpoint.CheckpointSource;
 import io.trivet.storage.cold.ReaderThreads;
 import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.frame.FrameDescriptor;
-import io.trivet.storage.keyspace.CheckpointSource;
 import io.trivet.storage.log.LogPin;
 import io.trivet.storage.log.LogReader;
 import io.trivet.storage.log.SyncPolicy;

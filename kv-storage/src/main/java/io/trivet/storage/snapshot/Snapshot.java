@@ -1,10 +1,8 @@
 package io.trivet.storage.snapshot;
 
 import io.trivet.storage.effect.SlotSpan;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.Libraries;
-import io.trivet.storage.keyspace.RecordKind;
-import io.trivet.storage.keyspace.StoredKeys;
+import io.trivet.storage.key.RecordKind;
+import io.trivet.storage.key.StoredKeys;
 import io.trivet.storage.member.DataDirectory;
 import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.CheckpointStore;
@@ -14,6 +12,8 @@ import io.trivet.storage.store.RocksHome;
 import io.trivet.storage.store.SlotCount;
 import io.trivet.storage.store.StoreCursor;
 import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.Libraries;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CorruptValueException;
 import io.trivet.storage.value.HashValue;

@@ -1,7 +1,7 @@
 package io.trivet.storage.snapshot;
 
-import io.trivet.storage.keyspace.RecordKind;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.RecordKind;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.page.RowSource;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.EntryRow;

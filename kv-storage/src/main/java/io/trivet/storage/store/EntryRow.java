@@ -1,6 +1,6 @@
 package io.trivet.storage.store;
 
-import io.trivet.storage.keyspace.RecordKind;
+import io.trivet.storage.key.RecordKind;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.ValueType;

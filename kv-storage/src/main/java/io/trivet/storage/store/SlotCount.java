@@ -1,6 +1,6 @@
 package io.trivet.storage.store;
 
-import io.trivet.storage.keyspace.StoredKeys;
+import io.trivet.storage.key.StoredKeys;
 import java.nio.ByteBuffer;
 
 /// What the store has of one slot in one space: the number of live entry rows, so that DBSIZE is

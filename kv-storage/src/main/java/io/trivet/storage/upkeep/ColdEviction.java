@@ -2,15 +2,13 @@ package io.trivet.storage.upkeep;
 
 import io.trivet.storage.cold.CacheWalk;
 import io.trivet.storage.cold.CacheWalk.Stored;
-import io.trivet.storage.keyspace.EvictionPolicy;
-import io.trivet.storage.keyspace.EvictionSource;
-import io.trivet.storage.keyspace.EvictionSource.Victim;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.time.Clock;
+import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.upkeep.EvictionSource.Victim;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

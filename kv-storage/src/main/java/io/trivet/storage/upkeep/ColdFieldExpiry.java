@@ -3,10 +3,10 @@ package io.trivet.storage.upkeep;
 import io.trivet.storage.cold.ColdReader;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
-import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.store.StoreException;
+import io.trivet.storage.txn.KeyspaceTxn;
 import java.util.List;
 
 /// Expires the fields of a hash whose pages must be read first, in bounded steps.

@@ -1,9 +1,7 @@
 package io.trivet.storage.upkeep;
 
 import io.trivet.storage.keyspace.CollectionLimit;
-import io.trivet.storage.keyspace.EvictionPolicy;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.keyspace.LargestCollections;
 import io.trivet.storage.memory.MemoryShare;
 import java.util.LongSummaryStatistics;
 

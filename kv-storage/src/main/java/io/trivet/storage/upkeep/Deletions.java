@@ -1,19 +1,16 @@
 package io.trivet.storage.upkeep;
 
+import io.trivet.storage.cold.Residence;
+import io.trivet.storage.event.KeyEvent;
 import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.keyspace.ColdMissException;
-import io.trivet.storage.keyspace.EvictionPolicy;
-import io.trivet.storage.keyspace.EvictionSource;
-import io.trivet.storage.keyspace.EvictionSource.Victim;
-import io.trivet.storage.keyspace.KeyEvent;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.keyspace.SlotDroppedException;
-import io.trivet.storage.keyspace.UnusedKeys;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.time.Clock;
+import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.upkeep.EvictionSource.Victim;
 import io.trivet.storage.value.Bytes;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;

@@ -1,6 +1,6 @@
 package io.trivet.storage.upkeep;
 
-import io.trivet.storage.keyspace.EvictionSource.Victim;
+import io.trivet.storage.upkeep.EvictionSource.Victim;
 
 /// Limits what a cache deletes of its old data once it has had keys only on disk (ADR 0079).
 ///

@@ -1,9 +1,8 @@
 package io.trivet.storage.upkeep;
 
 import io.trivet.storage.cold.ReadRoom;
-import io.trivet.storage.keyspace.EvictionPolicy;
+import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.memory.MemoryShare;
 import io.trivet.storage.store.StoreException;

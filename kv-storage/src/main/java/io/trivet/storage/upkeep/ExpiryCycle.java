@@ -1,18 +1,17 @@
 package io.trivet.storage.upkeep;
 
 import io.trivet.storage.cold.ColdReader;
+import io.trivet.storage.cold.Residence;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
-import io.trivet.storage.keyspace.ExpirySource;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.Residence;
-import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.ExpiryWalk;
 import io.trivet.storage.store.StoreException;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.trivet.storage.upkeep;
 
 import io.trivet.storage.digest.VerificationStep;
-import io.trivet.storage.keyspace.Defragmenter;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogFailedException;
 import io.trivet.storage.store.CheckpointStore;

@@ -1,7 +1,5 @@
 package io.trivet.storage.upkeep;
 
-import io.trivet.storage.keyspace.EvictionPolicy;
-
 /// How memory is kept below its limit and how expired keys are looked for; may change at any time.
 ///
 /// @param maxMemoryBytes what keys and values may take in memory; 0: no limit

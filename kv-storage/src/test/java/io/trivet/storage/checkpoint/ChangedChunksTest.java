@@ -2,9 +2,7 @@ package io.trivet.storage.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.trivet.storage.keyspace.CheckpointSource;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.EntryRow;
@@ -12,6 +10,7 @@ import io.trivet.storage.store.ModelStore;
 import io.trivet.storage.store.SpilledBatch;
 import io.trivet.storage.store.StoreBatch;
 import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

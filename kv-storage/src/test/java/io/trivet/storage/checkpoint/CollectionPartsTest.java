@@ -2,13 +2,12 @@ package io.trivet.storage.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.trivet.storage.keyspace.CheckpointSource;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdKey;
-import io.trivet.storage.keyspace.CollectionType;
-import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.page.RowSink;
 import io.trivet.storage.store.EntryRow;
 import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.HashValue;
 import java.io.IOException;

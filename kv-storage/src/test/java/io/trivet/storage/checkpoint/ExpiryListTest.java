@@ -2,12 +2,12 @@ package io.trivet.storage.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.store.ModelStore;
 import io.trivet.storage.store.StoreBatch;
 import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.trivet.storage.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.trivet.storage.keyspace.CollectionType;
-import io.trivet.storage.keyspace.ListEditor;
 import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.txn.CollectionType;
+import io.trivet.storage.txn.ListEditor;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;

@@ -2,16 +2,15 @@ package io.trivet.storage.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.trivet.storage.keyspace.CheckpointSource;
-import io.trivet.storage.keyspace.CollectionType;
-import io.trivet.storage.keyspace.HashEditor;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.TableAudit;
 import io.trivet.storage.page.RowSource;
 import io.trivet.storage.store.ModelStore;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.txn.CollectionType;
+import io.trivet.storage.txn.HashEditor;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionSnapshot;
 import io.trivet.storage.value.CollectionValue;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.effect.Replaced;
-import io.trivet.storage.keyspace.EffectApplier;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.replay.EffectApplier;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.Encoding;
 import java.io.IOException;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.storage.checkpoint.SimCheckpoint;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdKey;
-import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.ModelStore;

@@ -3,10 +3,16 @@ package io.trivet.storage.keyspace;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.trivet.storage.cold.Residence;
+import io.trivet.storage.key.KeyHash;
+import io.trivet.storage.key.RecordKind;
+import io.trivet.storage.key.Slot;
+import io.trivet.storage.key.StoredKeys;
 import io.trivet.storage.log.EmptyLog;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.Comparator;

@@ -3,6 +3,7 @@ package io.trivet.storage.keyspace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.checkpoint.SimCheckpoint;
+import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.SplittableRandom;

@@ -3,6 +3,10 @@ package io.trivet.storage.keyspace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.checkpoint.SimCheckpoint;
+import io.trivet.storage.key.KeyHash;
+import io.trivet.storage.key.Slot;
+import io.trivet.storage.table.KeyArena;
+import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

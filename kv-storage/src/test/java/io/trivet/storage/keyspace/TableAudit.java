@@ -2,7 +2,10 @@ package io.trivet.storage.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.table.RecordDescriptor;
+import io.trivet.storage.table.SlotTable;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.PagedForm;
 import java.util.HashMap;

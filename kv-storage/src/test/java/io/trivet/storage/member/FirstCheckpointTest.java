@@ -3,8 +3,8 @@ package io.trivet.storage.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.disk.SimDisk;
-import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.time.SettableClock;
+import io.trivet.storage.txn.KeyspaceTxn;
 import java.io.IOException;
 import java.util.Random;
 import java.util.SplittableRandom;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.frame.CorruptFrameException;
-import io.trivet.storage.keyspace.Slot;
-import io.trivet.storage.keyspace.StoredKeys;
+import io.trivet.storage.key.Slot;
+import io.trivet.storage.key.StoredKeys;
 import io.trivet.storage.log.EpochTable;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.RocksHome;

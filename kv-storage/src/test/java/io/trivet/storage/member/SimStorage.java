@@ -1,8 +1,8 @@
 package io.trivet.storage.member;
 
+import io.trivet.storage.cold.Residence;
 import io.trivet.storage.disk.Disk;
 import io.trivet.storage.disk.SimDisk;
-import io.trivet.storage.keyspace.Residence;
 import io.trivet.storage.replay.Recovery;
 import io.trivet.storage.replay.StartRoom;
 import io.trivet.storage.time.Clock;

@@ -3,13 +3,13 @@ package io.trivet.storage.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.checkpoint.CheckpointOptions;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
-import io.trivet.storage.keyspace.CollectionType;
-import io.trivet.storage.keyspace.HashEditor;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.time.SettableClock;
+import io.trivet.storage.txn.CollectionType;
+import io.trivet.storage.txn.HashEditor;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.disk.SimFault;
-import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.store.StoreFullException;
 import io.trivet.storage.time.SettableClock;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.SplittableRandom;

@@ -2,10 +2,10 @@ package io.trivet.storage.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.storage.cold.PageEviction;
 import io.trivet.storage.disk.SimDisk;
-import io.trivet.storage.keyspace.History;
-import io.trivet.storage.keyspace.PageEviction;
 import io.trivet.storage.store.ModelStore;
+import io.trivet.storage.txn.History;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;

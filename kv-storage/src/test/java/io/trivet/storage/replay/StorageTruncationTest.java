@@ -3,10 +3,10 @@ package io.trivet.storage.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.trivet.storage.cold.PageEviction;
 import io.trivet.storage.disk.SimDisk;
-import io.trivet.storage.keyspace.History;
-import io.trivet.storage.keyspace.PageEviction;
 import io.trivet.storage.store.ModelStore;
+import io.trivet.storage.txn.History;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;

@@ -1,18 +1,17 @@
 package io.trivet.storage.upkeep;
 
-import static io.trivet.storage.keyspace.EvictionPolicy.ALLKEYS_LRU;
-import static io.trivet.storage.keyspace.EvictionPolicy.NOEVICTION;
-import static io.trivet.storage.keyspace.EvictionPolicy.VOLATILE_LRU;
-import static io.trivet.storage.keyspace.EvictionPolicy.VOLATILE_TTL;
+import static io.trivet.storage.upkeep.EvictionPolicy.ALLKEYS_LRU;
+import static io.trivet.storage.upkeep.EvictionPolicy.NOEVICTION;
+import static io.trivet.storage.upkeep.EvictionPolicy.VOLATILE_LRU;
+import static io.trivet.storage.upkeep.EvictionPolicy.VOLATILE_TTL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.effect.SlotSpan;
-import io.trivet.storage.keyspace.CollectionType;
-import io.trivet.storage.keyspace.EvictionPolicy;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.ListEditor;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.txn.CollectionType;
+import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.ListEditor;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.HashMap;

@@ -3,14 +3,12 @@ package io.trivet.storage.upkeep;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.checkpoint.SimCheckpoint;
-import io.trivet.storage.keyspace.CollectionType;
-import io.trivet.storage.keyspace.EvictionPolicy;
-import io.trivet.storage.keyspace.EvictionSource;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.Slot;
 import io.trivet.storage.memory.MemoryBudget;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.txn.CollectionType;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.StreamChange;
 import io.trivet.storage.value.StreamId;

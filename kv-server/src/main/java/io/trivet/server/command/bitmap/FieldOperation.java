@@ -1,7 +1,7 @@
 package io.trivet.server.command.bitmap;
 
-import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import org.jspecify.annotations.Nullable;
 

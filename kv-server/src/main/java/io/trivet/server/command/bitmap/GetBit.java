@@ -12,8 +12,8 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.txn.KeyspaceTxn;
 
 /// GETBIT: one bit of the string at a key.
 public final class GetBit {

@@ -8,7 +8,7 @@ import io.trivet.server.command.AclCategory;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.KeyspaceScan;
+import io.trivet.storage.txn.KeyspaceScan;
 
 /// DBSIZE: the number of keys in the database.
 public final class DbSize {

@@ -11,7 +11,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.rdb.ValueWriter;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 
 /// DUMP: a value in Redis's own serialization, without its expiry.
 final class Dump {

@@ -9,7 +9,7 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.Choice;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 
 /// FLUSHDB and FLUSHALL: empty databases.
 ///

@@ -30,7 +30,7 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.ReplySize;
 import io.trivet.server.resp.Request;
 import io.trivet.server.view.ServerAccess;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -6,7 +6,7 @@ import static io.trivet.server.command.CommandGroup.GENERIC;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.KeyspaceScan;
+import io.trivet.storage.txn.KeyspaceScan;
 
 /// RANDOMKEY: some key of the database.
 public final class RandomKey {

@@ -25,8 +25,8 @@ import io.trivet.server.rdb.ValueReader;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.KeyEvent;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.event.KeyEvent;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
 /// RESTORE, and RESTORE-ASKING as which a cluster's MIGRATE sends it: makes a key of a payload.

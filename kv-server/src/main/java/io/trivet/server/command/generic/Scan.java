@@ -14,7 +14,7 @@ import io.trivet.server.command.Patterns;
 import io.trivet.server.command.ScanOptions;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
-import io.trivet.storage.keyspace.KeyspaceScan;
+import io.trivet.storage.txn.KeyspaceScan;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueType;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.trivet.server.command.generic;
 
-import io.trivet.storage.keyspace.CollectionType;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
+import io.trivet.storage.txn.CollectionType;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.ValueType;

@@ -12,7 +12,7 @@ import io.trivet.server.command.Int64Arg;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 
 /// SWAPDB: exchanges the content of two databases.
 public final class SwapDb {

@@ -13,8 +13,8 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.ParsedArg;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.CollectionType;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.CollectionType;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.ZSetValue;
 
 /// GEODIST: the distance between two places.

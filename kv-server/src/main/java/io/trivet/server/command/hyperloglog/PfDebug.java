@@ -17,7 +17,7 @@ import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 import java.util.stream.IntStream;
 
 /// PFDEBUG: the inside of a sketch, for tests.

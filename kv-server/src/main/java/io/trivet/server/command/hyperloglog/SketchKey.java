@@ -2,7 +2,7 @@ package io.trivet.server.command.hyperloglog;
 
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

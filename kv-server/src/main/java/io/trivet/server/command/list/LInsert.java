@@ -15,10 +15,10 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.RequiredChoice;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.CollectionType;
-import io.trivet.storage.keyspace.KeyEvent;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.ListEditor;
+import io.trivet.storage.event.KeyEvent;
+import io.trivet.storage.txn.CollectionType;
+import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.ListEditor;
 import io.trivet.storage.value.Bytes;
 
 /// LINSERT: adds an element beside another one.

@@ -14,9 +14,9 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.CollectionType;
-import io.trivet.storage.keyspace.KeyEvent;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.event.KeyEvent;
+import io.trivet.storage.txn.CollectionType;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
 /// LREM: removes elements of one value.

@@ -13,10 +13,10 @@ import io.trivet.server.command.IndexRange;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.CollectionType;
-import io.trivet.storage.keyspace.KeyEvent;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.ListEditor;
+import io.trivet.storage.event.KeyEvent;
+import io.trivet.storage.txn.CollectionType;
+import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.ListEditor;
 import io.trivet.storage.value.Bytes;
 
 /// LTRIM: keeps a part of a list and removes the rest.

@@ -1,8 +1,8 @@
 package io.trivet.server.command.list;
 
 import io.trivet.server.reply.ReplySize;
-import io.trivet.storage.keyspace.KeyEvent;
-import io.trivet.storage.keyspace.ListEditor;
+import io.trivet.storage.event.KeyEvent;
+import io.trivet.storage.txn.ListEditor;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -22,7 +22,7 @@ import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.SessionAccess;
 import io.trivet.server.view.ShardFacts;
 import io.trivet.storage.effect.SlotSpan;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.repository.FrameMark;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;

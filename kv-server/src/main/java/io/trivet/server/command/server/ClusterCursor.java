@@ -2,7 +2,7 @@ package io.trivet.server.command.server;
 
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

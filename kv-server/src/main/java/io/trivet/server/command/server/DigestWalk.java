@@ -1,8 +1,8 @@
 package io.trivet.server.command.server;
 
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdMissException;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;

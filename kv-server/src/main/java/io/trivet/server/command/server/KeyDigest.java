@@ -1,9 +1,9 @@
 package io.trivet.server.command.server;
 
 import io.trivet.server.bytes.Float64Text;
-import io.trivet.storage.keyspace.ColdPages;
-import io.trivet.storage.keyspace.CollectionType;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.ColdPages;
+import io.trivet.storage.txn.CollectionType;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.ListValue;

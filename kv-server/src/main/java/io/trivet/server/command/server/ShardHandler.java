@@ -7,7 +7,7 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.SessionAccess;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 
 /// Answers from the keyspace of a cluster's shard; refuses the command outside a cluster.
 record ShardHandler(Body body) implements WholeKeyspaceHandler {

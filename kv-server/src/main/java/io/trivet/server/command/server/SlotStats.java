@@ -18,7 +18,7 @@ import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.ShardFacts;
 import io.trivet.server.view.UsageFacts;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.VerifyControl;
 import io.trivet.server.view.VerifyControl.Report;
 import io.trivet.storage.digest.SlotDifference;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

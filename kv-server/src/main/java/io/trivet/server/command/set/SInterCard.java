@@ -13,7 +13,7 @@ import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 
 /// SINTERCARD: counts the members that several sets have in common.
 public final class SInterCard {

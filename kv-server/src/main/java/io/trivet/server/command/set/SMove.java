@@ -15,10 +15,10 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.CollectionType;
-import io.trivet.storage.keyspace.KeyEvent;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.SetEditor;
+import io.trivet.storage.event.KeyEvent;
+import io.trivet.storage.txn.CollectionType;
+import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.SetEditor;
 import io.trivet.storage.value.Bytes;
 
 /// SMOVE: moves a member from one set to another.

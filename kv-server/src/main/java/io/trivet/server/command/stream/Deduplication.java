@@ -1,7 +1,7 @@
 package io.trivet.server.command.stream;
 
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.StreamEditor;
+import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.StreamEditor;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.Idempotency;
 import io.trivet.storage.value.ProducedEntry;

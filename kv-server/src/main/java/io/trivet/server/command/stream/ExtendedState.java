@@ -2,7 +2,7 @@ package io.trivet.server.command.stream;
 
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 
 /// Guards the stream state that needs peer version 3: released entries and idempotent producers.
 final class ExtendedState {

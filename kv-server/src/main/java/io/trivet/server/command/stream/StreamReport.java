@@ -1,8 +1,8 @@
 package io.trivet.server.command.stream;
 
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.StreamView;
+import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.StreamView;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ConsumerGroup;
 import io.trivet.storage.value.Idempotency;

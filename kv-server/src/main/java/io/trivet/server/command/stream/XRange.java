@@ -18,8 +18,8 @@ import io.trivet.server.command.KeyspaceHandler;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.StreamView;
+import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.StreamView;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.StreamId;
 

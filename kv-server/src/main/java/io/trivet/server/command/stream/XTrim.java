@@ -12,9 +12,9 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.CollectionType;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.StreamEditor;
+import io.trivet.storage.txn.CollectionType;
+import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.StreamEditor;
 import io.trivet.storage.value.Bytes;
 
 /// XTRIM: removes the oldest entries of a stream.

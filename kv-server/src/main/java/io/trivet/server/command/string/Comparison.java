@@ -6,8 +6,8 @@ import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.ParsedArg;
 import io.trivet.server.resp.Request;
-import io.trivet.storage.keyspace.KeyspaceTxn;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
 /// The conditions of SET and DELEX on the string that a key holds.
@@ -21,7 +21,7 @@ final class Comparison {
 
   /// Whether the condition that the call has is met. A missing key differs from every string.
   ///
-  /// @throws io.trivet.storage.keyspace.WrongTypeException if the key holds no string
+  /// @throws io.trivet.storage.txn.WrongTypeException if the key holds no string
   static boolean holds(Call call, Bytes key, KeyspaceTxn txn) {
     if (call.has(IFEQ)) {
       return isEqual(call, IFEQ, key, txn);
@@ -36,7 +36,7 @@ final class Comparison {
 
   /// Whether a key holds the bytes of an argument. Neither is copied to the heap.
   ///
-  /// @throws io.trivet.storage.keyspace.WrongTypeException if the key holds no string
+  /// @throws io.trivet.storage.txn.WrongTypeException if the key holds no string
   static boolean isEqual(Call call, BytesArg expected, Bytes key, KeyspaceTxn txn) {
     Request request = call.request();
     int word = call.word(expected);

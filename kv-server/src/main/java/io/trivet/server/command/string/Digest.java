@@ -17,7 +17,7 @@ import io.trivet.server.command.ParsedArg;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +47,7 @@ final class Digest {
 
   /// Whether a key holds a string with this digest, which may be in either case.
   ///
-  /// @throws io.trivet.storage.keyspace.WrongTypeException if the key holds no string
+  /// @throws io.trivet.storage.txn.WrongTypeException if the key holds no string
   static boolean matches(Bytes digest, Bytes key, KeyspaceTxn txn) {
     return digest.toString().equalsIgnoreCase(of(key, txn));
   }

@@ -11,7 +11,7 @@ import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.Token;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 
 /// The four ways in which string commands say when a key expires. A time of zero or less is
 /// refused.

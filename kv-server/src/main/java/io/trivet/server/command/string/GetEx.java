@@ -12,8 +12,8 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.KeyEvent;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.event.KeyEvent;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
 /// GETEX: gives the string at a key and sets or removes its expiry.

@@ -16,8 +16,8 @@ import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.KeyEvent;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.event.KeyEvent;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 
 /// SETRANGE: overwrites a part of the string at a key.

@@ -1,7 +1,7 @@
 package io.trivet.server.command.zset;
 
-import io.trivet.storage.keyspace.CollectionType;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.CollectionType;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ScoredVisitor;
 import io.trivet.storage.value.SetValue;
@@ -21,7 +21,7 @@ record Operand(@Nullable ZSetValue zset, @Nullable SetValue set, double weight) 
 
   /// What is at a key.
   ///
-  /// @throws io.trivet.storage.keyspace.WrongTypeException if that is neither
+  /// @throws io.trivet.storage.txn.WrongTypeException if that is neither
   static Operand at(Bytes key, double weight, KeyspaceTxn txn) {
     return txn.type(key) == ValueType.SET
         ? new Operand(null, txn.view(CollectionType.SET, key), weight)

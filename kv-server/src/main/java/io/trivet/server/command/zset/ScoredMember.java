@@ -1,9 +1,9 @@
 package io.trivet.server.command.zset;
 
 import io.trivet.server.reply.ReplySize;
-import io.trivet.storage.keyspace.CollectionType;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.ZSetEditor;
+import io.trivet.storage.txn.CollectionType;
+import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.ZSetEditor;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ScoredVisitor;
 import io.trivet.storage.value.ZSetValue;

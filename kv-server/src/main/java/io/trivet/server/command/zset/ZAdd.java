@@ -24,11 +24,11 @@ import io.trivet.server.command.Token;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.ColdPages;
-import io.trivet.storage.keyspace.CollectionType;
-import io.trivet.storage.keyspace.KeyEvent;
-import io.trivet.storage.keyspace.KeyspaceTxn;
-import io.trivet.storage.keyspace.ZSetEditor;
+import io.trivet.storage.event.KeyEvent;
+import io.trivet.storage.txn.ColdPages;
+import io.trivet.storage.txn.CollectionType;
+import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.ZSetEditor;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.PutOutcome;
 

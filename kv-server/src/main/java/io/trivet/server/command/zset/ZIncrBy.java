@@ -17,7 +17,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Float64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.reply.Reply;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.txn.KeyspaceTxn;
 
 /// ZINCRBY: adds to a member's score.
 public final class ZIncrBy {

@@ -1,8 +1,8 @@
 package io.trivet.server.command.zset;
 
 import io.trivet.server.command.MemberPages;
-import io.trivet.storage.keyspace.KeyEvent;
-import io.trivet.storage.keyspace.KeyspaceTxn;
+import io.trivet.storage.event.KeyEvent;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ZSetValue;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.ShardPort;
-import io.trivet.storage.keyspace.Slot;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;

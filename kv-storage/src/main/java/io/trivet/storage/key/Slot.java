@@ -1,0 +1,159 @@
+package io.trivet.storage.key;
+
+import io.trivet.storage.memory.Native;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
+/// The hash slot of a key: CRC-16 of the key, or of its hash tag, modulo 16384 (Redis Cluster
+/// specification, "Hash tags"; CRC-16/XMODEM: polynomial 0x1021, initial value 0).
+public final class Slot {
+
+  /// Persistent: never change. Clients compute it too.
+  public static final int COUNT = 16384;
+
+  private static final long EACH_BYTE = 0x0101010101010101L;
+
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+  /// At `256 * n + b` the sum of the byte b and n zeros behind it.
+  private static final char[] CRC = crcTable();
+
+  private Slot() {}
+
+  /// The slot of the `length` bytes at `address`.
+  public static int of(long address, int length) {
+    if (length < Long.BYTES) {
+      return ofAny(address, length);
+    }
+    int crc = 0;
+    long word = head(Native.getLong(address), length);
+    for (int next = headBytes(length); !hasBrace(word); next += Long.BYTES) {
+      crc = nextEight(crc, word);
+      if (next == length) {
+        return crc & (COUNT - 1);
+      }
+      word = Native.getLong(address + next);
+    }
+    return ofAny(address, length);
+  }
+
+  private static int ofAny(long address, int length) {
+    int open = indexOf('{', address, 0, length);
+    int close = open < 0 ? open : indexOf('}', address, open + 1, length);
+    return close > open + 1
+        ? crc(address + open + 1, close - open - 1) & (COUNT - 1)
+        : crc(address, length) & (COUNT - 1);
+  }
+
+  /// The slot of a key on the heap.
+  public static int of(byte[] key) {
+    return of(key, 0, key.length);
+  }
+
+  /// The slot of the key in the bytes `[from, to)`.
+  public static int of(byte[] bytes, int from, int to) {
+    if (to - from < Long.BYTES) {
+      return ofAny(bytes, from, to);
+    }
+    int crc = 0;
+    long word = head((long) LONGS.get(bytes, from), to - from);
+    for (int next = from + headBytes(to - from); !hasBrace(word); next += Long.BYTES) {
+      crc = nextEight(crc, word);
+      if (next == to) {
+        return crc & (COUNT - 1);
+      }
+      word = (long) LONGS.get(bytes, next);
+    }
+    return ofAny(bytes, from, to);
+  }
+
+  private static int ofAny(byte[] bytes, int from, int to) {
+    int open = indexOf('{', bytes, from, to);
+    int close = open < 0 ? open : indexOf('}', bytes, open + 1, to);
+    return (close > open + 1 ? crc(bytes, open + 1, close) : crc(bytes, from, to)) & (COUNT - 1);
+  }
+
+  /// Whether these bytes hold a hash tag, so that all keys that begin with them share their slot.
+  public static boolean hasTag(byte[] prefix) {
+    int open = indexOf('{', prefix, 0, prefix.length);
+    return open >= 0 && indexOf('}', prefix, open + 1, prefix.length) > open + 1;
+  }
+
+  private static int crc(long address, int length) {
+    int crc = 0;
+    for (int i = 0; i < length; i++) {
+      crc = next(crc, Native.getByte(address + i));
+    }
+    return crc;
+  }
+
+  private static int crc(byte[] key, int from, int to) {
+    int crc = 0;
+    for (int i = from; i < to; i++) {
+      crc = next(crc, key[i]);
+    }
+    return crc;
+  }
+
+  private static int next(int crc, byte b) {
+    return ((crc << 8) & 0xFFFF) ^ CRC[((crc >>> 8) ^ b) & 0xFF];
+  }
+
+  /// So many bytes go first, 1 to 8, that the rest are whole words.
+  private static int headBytes(int length) {
+    return (length - 1) % Long.BYTES + 1;
+  }
+
+  /// Those bytes of the first word, behind zeros, which leave a sum of zero as it is.
+  private static long head(long firstWord, int length) {
+    return firstWord << (Byte.SIZE * (Long.BYTES - headBytes(length)));
+  }
+
+  /// Slicing by eight: no look-up waits for the one before it.
+  private static int nextEight(int crc, long word) {
+    long bytes = word ^ Character.reverseBytes((char) crc);
+    int sum = 0;
+    for (int i = 0; i < Long.BYTES; i++) {
+      sum ^= CRC[256 * (7 - i) + ((int) (bytes >>> (8 * i)) & 0xFF)];
+    }
+    return sum;
+  }
+
+  /// Braces become zeros, and only a zero gets its top bit from taking one away.
+  private static boolean hasBrace(long word) {
+    long bytes = word ^ ('{' * EACH_BYTE);
+    return ((bytes - EACH_BYTE) & ~bytes & (EACH_BYTE << 7)) != 0;
+  }
+
+  private static int indexOf(char wanted, long address, int from, int to) {
+    for (int i = from; i < to; i++) {
+      if (Native.getByte(address + i) == wanted) {
+        return i;
+      }
+    }
+    return -1;
+  }
+
+  private static int indexOf(char wanted, byte[] key, int from, int to) {
+    for (int i = from; i < to; i++) {
+      if (key[i] == wanted) {
+        return i;
+      }
+    }
+    return -1;
+  }
+
+  private static char[] crcTable() {
+    char[] table = new char[256 * Long.BYTES];
+    for (int i = 0; i < table.length; i++) {
+      int crc = i < 256 ? i << 8 : table[i - 256];
+      for (int bit = 0; bit < 8; bit++) {
+        crc = (crc & 0x8000) != 0 ? (crc << 1) ^ 0x1021 : crc << 1;
+      }
+      table[i] = (char) crc;
+    }
+    return table;
+  }
+}

@@ -1,0 +1,208 @@
+package io.trivet.storage.replay;
+
+import io.trivet.storage.effect.EffectRecord;
+import io.trivet.storage.effect.Replaced;
+import io.trivet.storage.effect.StringPutReader;
+import io.trivet.storage.key.Slot;
+import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.txn.EffectEditor;
+import io.trivet.storage.txn.Entry;
+import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.value.IndexedBlock;
+import io.trivet.storage.value.StreamChange;
+import io.trivet.storage.value.ValueType;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Applies logged frames to a keyspace: at recovery, and on a standby.
+///
+/// An effect changes an entry only if the frame is newer than the entry's version, and it never
+/// fails on an older state: applying a suffix of the log to any fuzzy image that contains
+/// everything before it gives the state of the log's end (I11). Threads: one.
+public final class EffectApplier {
+
+  private final KeyspaceTxn txn;
+  private final EffectEditor editor;
+  private final boolean isLive;
+  private final ReplayedPages pages;
+  private final Set<ColdKey> missing = new HashSet<>();
+
+  /// Applies through `txn`, which nobody else uses, over any image.
+  public EffectApplier(KeyspaceTxn txn) {
+    this(txn, false);
+  }
+
+  private EffectApplier(KeyspaceTxn txn, boolean isLive) {
+    this.txn = txn;
+    this.editor = new EffectEditor(txn, isLive);
+    this.isLive = isLive;
+    this.pages = new ReplayedPages(editor);
+  }
+
+  /// Applies through `txn`, which nobody else uses, over memory and store that together are exactly
+  /// what each frame was made for.
+  static EffectApplier live(KeyspaceTxn txn) {
+    return new EffectApplier(txn, true);
+  }
+
+  /// True if an effect can be applied without a look at what its key holds.
+  static boolean saysWhatItMet(EffectRecord effect) {
+    return switch (effect) {
+      case EffectRecord.AssignSpace _, EffectRecord.KeepSlots _, EffectRecord.OfNothing _ -> true;
+      case EffectRecord.PutString put -> put.replaced() != Replaced.ANYTHING;
+      default -> false;
+    };
+  }
+
+  /// True if an effect changes a part of what its key holds.
+  static boolean needsValue(EffectRecord effect) {
+    return switch (effect) {
+      case EffectRecord.AssignSpace _,
+          EffectRecord.KeepSlots _,
+          EffectRecord.OfNothing _,
+          EffectRecord.PutString _,
+          EffectRecord.PutCollection _,
+          EffectRecord.Delete _,
+          EffectRecord.SetExpiry _ ->
+          false;
+      default -> true;
+    };
+  }
+
+  /// True if an effect has no key, and is applied under all slot locks.
+  static boolean isOfAllSlots(EffectRecord effect) {
+    return effect instanceof EffectRecord.AssignSpace || effect instanceof EffectRecord.KeepSlots;
+  }
+
+  private static boolean replacesValue(EffectRecord effect) {
+    return effect instanceof EffectRecord.Delete
+        || effect instanceof EffectRecord.PutString
+        || effect instanceof EffectRecord.PutCollection;
+  }
+
+  /// [#apply(long, long, Iterable)] without an access to the keys.
+  public void apply(long sequence, Iterable<EffectRecord> effects) {
+    apply(sequence, 0, effects);
+  }
+
+  /// Applies the effects of one frame; the slots of its keys are locked by this call, all of them
+  /// if it changes which space a database has.
+  ///
+  /// @param accessedAtMs when the keys count as used, milliseconds since 1970; 0: not at all
+  /// @throws ColdMissException if an entry must be loaded first; nothing was applied then
+  void apply(long sequence, long accessedAtMs, Iterable<EffectRecord> effects) {
+    editor.begin(sequence, accessedAtMs);
+    lock(effects);
+    try {
+      requireResident(effects);
+      effects.forEach(editor::apply);
+      txn.commit();
+    } finally {
+      end();
+    }
+  }
+
+  /// [#apply(long, Iterable)] of a frame that puts one string, from the memory where it lies. The
+  /// key is in memory, or what stands for it.
+  public void apply(long sequence, StringPutReader put) {
+    editor.begin(sequence, 0);
+    txn.lock(Slot.of(put.keyAddress(), put.keyLength()));
+    try {
+      editor.apply(put);
+      txn.commit();
+    } finally {
+      end();
+    }
+  }
+
+  /// If the frame was not applied whole, no entry may count as changed by it.
+  private void end() {
+    editor.end();
+    pages.clear();
+    txn.unlock();
+  }
+
+  /// Whether whoever has what `former` needs of its key has what `effect` needs too.
+  static boolean isMet(EffectRecord effect, @Nullable EffectRecord former) {
+    return former != null
+        && EffectRecord.isSameKey(effect, former)
+        && (needsValue(former) || !needsValue(effect));
+  }
+
+  private void lock(Iterable<EffectRecord> effects) {
+    int[] slots = new int[1];
+    int count = 0;
+    EffectRecord last = null;
+    for (EffectRecord effect : effects) {
+      if (isOfAllSlots(effect)) {
+        txn.lockAll();
+        return;
+      }
+      if (!EffectRecord.isSameKey(effect, last)) {
+        slots = count == slots.length ? Arrays.copyOf(slots, 2 * count) : slots;
+        slots[count++] = Slot.of(effect.key().array());
+        last = effect;
+      }
+    }
+    if (count == 1) {
+      txn.lock(slots[0]);
+    } else {
+      txn.lock(slots, count);
+    }
+  }
+
+  /// @throws ColdMissException with all that is missing: the frame is decoded again for each miss
+  private void requireResident(Iterable<EffectRecord> effects) {
+    missing.clear();
+    Set<IndexedBlock> thinned = new HashSet<>();
+    Set<Entry> replaced = new HashSet<>(); // later effects do not meet the collections of these
+    EffectRecord met = null;
+    Entry entry = null; // of `met`, unless it is missing
+    for (EffectRecord effect : effects) {
+      boolean needsNothing =
+          isLive
+              ? saysWhatItMet(effect)
+              : isOfAllSlots(effect) || effect instanceof EffectRecord.OfNothing;
+      if (!needsNothing && !isMet(effect, met)) {
+        try {
+          entry = editor.find(effect);
+          if (needsValue(effect) && editor.isNews(entry) && !replaced.contains(entry)) {
+            editor.requireValue(entry);
+          }
+        } catch (ColdMissException e) {
+          missing.addAll(e.keys());
+          entry = null;
+        }
+        met = effect;
+      }
+      if (needsNothing || entry == null || replaced.contains(entry)) {
+        continue;
+      }
+      if (effect instanceof EffectRecord.OfStream ofStream) {
+        requireBlocks(entry, ofStream.change(), thinned);
+      } else if (replacesValue(effect) && entry.kind().isExpanded()) {
+        replaced.add(entry);
+      } else {
+        pages.add(entry, effect);
+      }
+    }
+    pages.addMissing(missing);
+    if (!missing.isEmpty()) {
+      throw new ColdMissException(List.copyOf(missing));
+    }
+  }
+
+  private void requireBlocks(Entry entry, StreamChange change, Set<IndexedBlock> thinned) {
+    if (entry.kind().type() == ValueType.STREAM && editor.isNews(entry)) {
+      try {
+        editor.stream(entry).require(needs -> needs.changeAmongOthers(change, thinned));
+      } catch (ColdMissException e) {
+        missing.addAll(e.keys());
+      }
+    }
+  }
+}

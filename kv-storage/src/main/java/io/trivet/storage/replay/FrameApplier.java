@@ -1,0 +1,114 @@
+package io.trivet.storage.replay;
+
+import io.trivet.storage.effect.EffectDecoder;
+import io.trivet.storage.effect.EffectRecord;
+import io.trivet.storage.effect.EffectSequence;
+import io.trivet.storage.effect.Replaced;
+import io.trivet.storage.effect.StringPutReader;
+import io.trivet.storage.key.KeyHash;
+import io.trivet.storage.key.Slot;
+import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.memory.Native;
+import io.trivet.storage.table.KeyArena;
+import io.trivet.storage.table.SlotTable;
+import io.trivet.storage.table.Space;
+import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.StringPutApplier;
+import java.util.Collection;
+
+/// Applies logged frames to a keyspace that has everything before them, as a standby does all the
+/// time, beside readers, eviction and checkpoints.
+///
+/// Memory and store together are exactly what the frame was made for. So a string that is put over
+/// a cold key need not be read from the store, the frame says what it met.
+///
+/// Threads: one. Each frame is applied under the locks of its slots.
+public final class FrameApplier implements AutoCloseable {
+
+  private static final int MOST_DECODED_BYTES = 1 << 20;
+
+  private final Keyspace keyspace;
+  private final KeyspaceTxn txn;
+  private final EffectApplier effects;
+  private final StringPutApplier strings;
+  private final StringPutReader put = new StringPutReader();
+  private final KeyArena keys = new KeyArena();
+
+  public FrameApplier(Keyspace keyspace) {
+    this.keyspace = keyspace;
+    this.txn = KeyspaceTxn.unlogged(keyspace);
+    this.effects = EffectApplier.live(txn);
+    this.strings = new StringPutApplier(txn, put);
+  }
+
+  /// Applies one frame.
+  ///
+  /// @param wallTimeMs of the frame: when its keys count as used
+  /// @param address native memory of its payload
+  /// @throws io.trivet.storage.keyspace.ColdMissException if an entry must be loaded first; nothing
+  ///   was applied then
+  /// @throws io.trivet.storage.effect.CorruptEffectException if the payload is none
+  public void apply(long sequence, long wallTimeMs, long address, int bytes) {
+    if (put.read(address, bytes)) {
+      strings.apply(sequence, wallTimeMs);
+    } else {
+      effects.apply(sequence, wallTimeMs, decoded(address, bytes));
+    }
+  }
+
+  /// Adds the keys to `missing` that must be loaded before a frame can be applied, as far as that
+  /// can be told while frames before it are not applied yet.
+  ///
+  /// @param pages gets the effects of a small frame
+  public void gather(long address, int bytes, Collection<ColdKey> missing, PagePrefetch pages) {
+    if (put.read(address, bytes) && put.replaced() != Replaced.ANYTHING) {
+      return;
+    }
+    EffectRecord former = null;
+    for (EffectRecord effect : new EffectSequence(address, bytes)) {
+      if (bytes <= MOST_DECODED_BYTES) {
+        pages.add(Long.MAX_VALUE, effect);
+      }
+      if (!EffectApplier.saysWhatItMet(effect) && !EffectApplier.isMet(effect, former)) {
+        gather(effect, missing);
+        former = effect;
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    keys.close();
+    txn.close();
+  }
+
+  /// The effects of a frame: of a small one decoded once, of a large one one after another.
+  private static Iterable<EffectRecord> decoded(long address, int bytes) {
+    return bytes > MOST_DECODED_BYTES
+        ? new EffectSequence(address, bytes)
+        : EffectDecoder.decode(Native.view(address, bytes));
+  }
+
+  private void gather(EffectRecord effect, Collection<ColdKey> missing) {
+    int slot = Slot.of(effect.key().array());
+    keyspace.locks().lock(slot);
+    try {
+      Space space = keyspace.databases().knownOrNull(effect.space());
+      SlotTable table = space == null ? null : keyspace.tableIfAny(slot, space);
+      if (table != null) {
+        int length = effect.key().length();
+        long key = keys.copy(effect.key().array());
+        long hash = KeyHash.of(key, length, keyspace.hashSeed());
+        boolean withValue = EffectApplier.needsValue(effect);
+        if (table.lacks(key, length, hash, withValue)) {
+          int departures = keyspace.departures().of(hash);
+          missing.add(new ColdKey(effect.space(), slot, effect.key(), departures, withValue));
+        }
+      }
+    } finally {
+      keyspace.locks().unlock(slot);
+      keys.reset();
+    }
+  }
+}

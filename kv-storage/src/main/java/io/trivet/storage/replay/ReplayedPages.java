@@ -1,0 +1,119 @@
+package io.trivet.storage.replay;
+
+import io.trivet.storage.effect.EffectRecord;
+import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.page.Page;
+import io.trivet.storage.txn.EffectEditor;
+import io.trivet.storage.txn.Entry;
+import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.HashValue;
+import io.trivet.storage.value.ListNeeds;
+import io.trivet.storage.value.ListValue;
+import io.trivet.storage.value.SetValue;
+import io.trivet.storage.value.ZSetValue;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Collects the cold pages that the effects of one frame need, before any is applied.
+///
+/// An element that is found by its name needs the same pages whatever the earlier effects do: they
+/// only split pages that are in memory. Indexes of a list follow the earlier effects by
+/// [ListNeeds]. The fields that expire first are, after some effects, among as many more.
+///
+/// Threads: the replay's, under the locks of the frame's slots.
+final class ReplayedPages {
+  /// What the effects so far do to one collection.
+  private static final class Changes {
+    final CollectionValue value;
+    final @Nullable ListNeeds list;
+    long fields;
+    boolean expiresFields;
+
+    Changes(CollectionValue value) {
+      this.value = value;
+      this.list = value instanceof ListValue elements ? new ListNeeds(elements) : null;
+    }
+  }
+
+  private final EffectEditor editor;
+  private final Map<Entry, Changes> collections = new HashMap<>();
+
+  ReplayedPages(EffectEditor editor) {
+    this.editor = editor;
+  }
+
+  /// Takes the next effect into account, which no earlier one of the frame has replaced the key's
+  /// value for.
+  void add(Entry entry, EffectRecord effect) {
+    if (!editor.isNews(entry) || !entry.hasColdPages()) {
+      return;
+    }
+    Changes changes =
+        collections.computeIfAbsent(
+            entry, _ -> new Changes(entry.value(Objects.requireNonNull(entry.kind().type()))));
+    if (changes.list != null) {
+      add(changes.list, effect);
+    } else if (effect instanceof EffectRecord.HashExpire expire) {
+      changes.fields += expire.count();
+      changes.expiresFields = true;
+    } else if (EffectApplier.needsValue(effect)) {
+      changes.fields++;
+      wantByName(changes.value, effect);
+    }
+  }
+
+  /// Notes the cold pages of the element that an effect names, if it names one.
+  static void wantByName(CollectionValue value, EffectRecord effect) {
+    switch (effect) {
+      case EffectRecord.HashPut e when value instanceof HashValue hash -> hash.want(e.field());
+      case EffectRecord.HashRemove e when value instanceof HashValue hash -> hash.want(e.field());
+      case EffectRecord.HashSetExpiry e when value instanceof HashValue hash ->
+          hash.want(e.field(), e.expiresAtMs());
+      case EffectRecord.SetAdd e when value instanceof SetValue set -> set.want(e.member());
+      case EffectRecord.SetRemove e when value instanceof SetValue set -> set.want(e.member());
+      case EffectRecord.ZSetPut e when value instanceof ZSetValue zset ->
+          zset.want(e.member(), e.score());
+      case EffectRecord.ZSetRemove e when value instanceof ZSetValue zset -> zset.want(e.member());
+      default -> {}
+    }
+  }
+
+  /// Notes the cold pages of a list that an effect needs after the earlier ones.
+  static void add(ListNeeds needs, EffectRecord effect) {
+    switch (effect) {
+      case EffectRecord.ListPush e -> needs.push(e.first());
+      case EffectRecord.ListPop e -> needs.pop(e.first(), e.count());
+      case EffectRecord.ListSet e -> needs.range(e.index(), e.index() + 1);
+      case EffectRecord.ListTrim e -> needs.trim(e.from(), e.to());
+      case EffectRecord.ListInsert e -> needs.insert(e.index());
+      case EffectRecord.ListRemoveAt e -> needs.remove(e.index(), e.index() + 1);
+      case EffectRecord.ListRemove _ -> needs.whole();
+      default -> {}
+    }
+  }
+
+  /// Names what must be read.
+  void addMissing(Collection<ColdKey> missing) {
+    collections.forEach((entry, changes) -> {
+      int fields = (int) Math.min(changes.fields, Integer.MAX_VALUE - 1);
+      if (changes.value instanceof HashValue hash && changes.expiresFields) {
+        hash.wantFirstToExpire(fields);
+      } else if (changes.value instanceof HashValue hash && fields > 1) {
+        hash.wantFirstTimes(fields + 1);
+      }
+      List<Page> cold = Objects.requireNonNull(changes.value.paged()).pages().takeWanted();
+      if (!cold.isEmpty()) {
+        missing.add(new ColdKey(entry.space(), entry.table().slot(), entry.key(), cold));
+      }
+    });
+  }
+
+  /// The frame has ended.
+  void clear() {
+    collections.clear();
+  }
+}

@@ -1,0 +1,111 @@
+package io.trivet.storage.table;
+
+import io.trivet.storage.Invariant;
+import io.trivet.storage.key.Slot;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/// One lock for each slot.
+///
+/// A slot is held for well under a microsecond, by a digest for well under a millisecond, and
+/// without input or output, so a thread that finds it taken spins first, then sleeps in growing
+/// steps (the holder may have lost its processor, or have a long transaction). Not reentrant.
+/// Several slots are locked in ascending order only.
+///
+/// The exception is the one *lasting* transaction, which may hold slots for as long as a script
+/// runs. Nobody waits for one of those while holding another, so it takes them in any order.
+///
+/// Threads: any. Invariants: a slot is released by the thread that locked it.
+public final class SlotLocks {
+
+  private static final VarHandle LOCKED = MethodHandles.arrayElementVarHandle(int[].class);
+  private static final int SPINS = 200;
+  private static final long SLEEP_NS = 20_000;
+  private static final long LONG_SLEEP_NS = 500_000;
+
+  private static final int FREE = 0;
+  private static final int HELD = 1;
+  private static final int LASTING = 2;
+
+  /// The thread of the lasting transaction has locked it once more, to bring a key in.
+  private static final int ENTERED = 3;
+
+  private final int[] locked = new int[Slot.COUNT];
+  private volatile @Nullable Thread lastingThread;
+
+  public void lock(int slot) {
+    while (!lockUnlessLasting(slot)) {
+      if (Thread.currentThread().equals(lastingThread)) {
+        LOCKED.setRelease(locked, slot, ENTERED);
+        return;
+      }
+      LockSupport.parkNanos(LONG_SLEEP_NS);
+    }
+  }
+
+  /// Returns false, without the lock, if the lasting transaction has it.
+  public boolean lockUnlessLasting(int slot) {
+    return tryLock(slot) || lockSlowly(slot);
+  }
+
+  public boolean tryLock(int slot) {
+    return state(slot) == FREE && LOCKED.compareAndSet(locked, slot, FREE, HELD);
+  }
+
+  /// Reads the lock, for `Prefetcher`.
+  public int touch(int slot) {
+    return locked[slot];
+  }
+
+  /// Locks a slot for the lasting transaction, which does not have it yet.
+  public void lockLasting(int slot) {
+    lock(slot);
+    LOCKED.setVolatile(locked, slot, LASTING);
+  }
+
+  /// Names the thread of the lasting transaction before its first lock, and null after its last.
+  public void lastingThread(@Nullable Thread thread) {
+    Thread before = lastingThread;
+    if (thread != null && before != null) {
+      Invariant.check(false, "two threads are lasting", before.threadId(), thread.threadId());
+    }
+    lastingThread = thread;
+  }
+
+  public void unlock(int slot) {
+    LOCKED.setRelease(locked, slot, state(slot) == ENTERED ? LASTING : FREE);
+  }
+
+  /// For a keyspace that serves nobody, so that no transaction is lasting.
+  public void lockAll() {
+    for (int slot = 0; slot < Slot.COUNT; slot++) {
+      lock(slot);
+    }
+  }
+
+  public void unlockAll() {
+    for (int slot = 0; slot < Slot.COUNT; slot++) {
+      unlock(slot);
+    }
+  }
+
+  private boolean lockSlowly(int slot) {
+    for (int round = 0; state(slot) < LASTING; round++) {
+      if (round < SPINS) {
+        Thread.onSpinWait();
+      } else {
+        LockSupport.parkNanos(Math.min(SLEEP_NS * (round - SPINS + 1), LONG_SLEEP_NS));
+      }
+      if (tryLock(slot)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private int state(int slot) {
+    return (int) LOCKED.getOpaque(locked, slot);
+  }
+}

@@ -1,0 +1,356 @@
+package io.trivet.storage.txn;
+
+import io.trivet.storage.effect.Replaced;
+import io.trivet.storage.event.KeyEvent;
+import io.trivet.storage.key.KeyHash;
+import io.trivet.storage.key.Slot;
+import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.memory.Native;
+import io.trivet.storage.table.KeyArena;
+import io.trivet.storage.table.RecordDescriptor;
+import io.trivet.storage.table.ReplacedRecord;
+import io.trivet.storage.table.SlotTable;
+import io.trivet.storage.table.Space;
+import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the entry of a key for a transaction. The first look notes the version that the answer
+/// depends on (I21), and deletes a key or the fields whose time has passed (I30).
+///
+/// Each method throws [ColdMissException] if only the checkpoint store can tell.
+///
+/// Threads: the transaction's, under the lock of the key's slot.
+final class EntryLookup implements Keyspace.ReadCounts {
+
+  private static final int MOST_READS = 16;
+  private static final int NO_KEY = -1;
+
+  private final KeyspaceTxn txn;
+  private final Keyspace keyspace;
+  private final EntrySet entries;
+  private final KeyArena keys;
+  private final EntryChanges changes;
+  private int mostDueFields = Integer.MAX_VALUE;
+  private int expectedSlot;
+  private long expectedKey;
+  private int expectedLength = NO_KEY;
+  private @Nullable Runnable pageReadCheck;
+  private boolean raisesMisses;
+  private long hits;
+  private long misses;
+
+  EntryLookup(KeyspaceTxn txn, EntrySet entries, KeyArena keys, EntryChanges changes) {
+    this.txn = txn;
+    this.keyspace = txn.keyspace();
+    this.entries = entries;
+    this.keys = keys;
+    this.changes = changes;
+  }
+
+  /// A key that will be asked for lies in native memory too, until [#forget].
+  void expect(int slot, long key, int keyLength) {
+    expectedSlot = slot;
+    expectedKey = key;
+    expectedLength = keyLength;
+  }
+
+  void forget() {
+    expectedLength = NO_KEY;
+    pageReadCheck = null;
+  }
+
+  /// Sets what [#checkPageRead] runs, until [#forget].
+  void pageReadCheck(Runnable check) {
+    pageReadCheck = check;
+  }
+
+  /// The transaction is about to read pages itself.
+  void checkPageRead() {
+    if (pageReadCheck != null) {
+      pageReadCheck.run();
+    }
+  }
+
+  /// The entry of a key in the database of the transaction.
+  Entry entry(Bytes key) {
+    return entry(txn.database(), key);
+  }
+
+  /// The entry of a key in a numbered database.
+  Entry entry(int databaseNumber, Bytes key) {
+    return entry(keyspace.databases().space(databaseNumber), key, false);
+  }
+
+  /// The entry of a key whose bytes are native, and valid until the commit.
+  Entry entry(int slot, long key, int keyLength) {
+    return entry(keyspace.databases().space(txn.database()), slot, key, keyLength);
+  }
+
+  /// The entry of a key that the transaction has met, as it is: an editor may be at work on it.
+  @Nullable Entry met(Bytes key) {
+    long address = keys.copy(key.array());
+    Space space = keyspace.databases().space(txn.database());
+    SlotTable table = keyspace.table(Slot.of(key.array()), space);
+    long hash = KeyHash.of(address, key.length(), keyspace.hashSeed());
+    Entry entry = entries.find(table, address, key.length(), hash);
+    keys.giveBack(address, key.length());
+    return entry;
+  }
+
+  /// The entry of a key whose value is about to be used.
+  Entry whole(Bytes key) {
+    Entry entry = entry(keyspace.databases().space(txn.database()), key, true);
+    requireValue(entry);
+    if (entry.hasColdPages() && !txn.heap().servesOthers()) {
+      txn.keepUndo(); // it may miss one after its first change
+    }
+    return entry;
+  }
+
+  /// [#whole] for many keys; the miss names all for which the store must be asked.
+  void requireWhole(List<Bytes> needed) {
+    List<ColdKey> missing = new ArrayList<>();
+    for (Bytes key : needed) {
+      try {
+        whole(key);
+      } catch (ColdMissException e) {
+        missing.addAll(e.keys());
+      }
+    }
+    if (!missing.isEmpty()) {
+      throw new ColdMissException(missing);
+    }
+  }
+
+  /// [#whole] of a key whose collection is loaded next.
+  Entry used(Bytes key) {
+    Entry entry = whole(key);
+    txn.heap().uses(entry);
+    return entry;
+  }
+
+  /// The entry of a key in a space, which need not belong to a database any more.
+  Entry entryInSpace(int space, Bytes key) {
+    return entry(keyspace.databases().known(space), key, false);
+  }
+
+  /// The entry of a key in the space of the libraries.
+  Entry entryOfLibraries(Bytes key) {
+    return entry(keyspace.databases().libraries(), key, false);
+  }
+
+  /// [#entryInSpace] of a key that a logged frame puts a string over. Where only the store could
+  /// tell what the key holds, the frame does.
+  Entry entryPutOver(int spaceId, Bytes key, Replaced replaced) {
+    Space space = keyspace.databases().known(spaceId);
+    long address = keys.copy(key.array());
+    int slot = Slot.of(address, key.length());
+    SlotTable table = keyspace.table(slot, space);
+    if (replaced != Replaced.ANYTHING && !table.isComplete()) {
+      long hash = KeyHash.of(address, key.length(), keyspace.hashSeed());
+      if (table.find(address, key.length(), hash) == SlotTable.ABSENT) {
+        int access = keyspace.accessClock().fresh(txn.nowMs());
+        ReplacedRecord.insert(table, address, key.length(), hash, replaced, access);
+      }
+    }
+    return owning(entry(space, slot, address, key.length()), address);
+  }
+
+  /// [KeyspaceTxn#expireSome].
+  boolean expireSome(Bytes key, int mostFields) {
+    mostDueFields = mostFields;
+    try {
+      Entry entry = entry(key);
+      meetUnmetFields(entry);
+      return entry.isLive() && RecordDescriptor.isDue(entry.record(), txn.nowMs());
+    } finally {
+      mostDueFields = Integer.MAX_VALUE;
+    }
+  }
+
+  /// Makes sure that a collection is in memory if the key holds one. If a hash comes in only now,
+  /// this is the first look at its fields.
+  ///
+  /// @throws ColdMissException if it must be read from the checkpoint store
+  void requireValue(Entry entry) {
+    if (entry.isValueCold()) {
+      for (int reads = 0; entry.isValueCold(); reads++) {
+        read(entry, true, reads);
+      }
+      meet(entry);
+    }
+    meetUnmetFields(entry);
+  }
+
+  /// [KeyspaceTxn#raiseMisses].
+  void raiseMisses(boolean isTrue) {
+    raisesMisses = isTrue;
+  }
+
+  /// Counts a read as a hit or a miss; returns whether the key exists.
+  boolean count(Entry entry) {
+    if (entry.isLive()) {
+      hits++;
+      return true;
+    }
+    misses++;
+    if (raisesMisses) {
+      txn.events().add(KeyEvent.KEYMISS, entry);
+    }
+    return false;
+  }
+
+  @Override
+  public long hits() {
+    return hits;
+  }
+
+  @Override
+  public long misses() {
+    return misses;
+  }
+
+  @Override
+  public void resetCounts() {
+    hits = 0;
+    misses = 0;
+  }
+
+  /// A command asks for the same key again and again: that is neither copied nor hashed anew.
+  ///
+  /// @param withValue what to ask the store for, if it must be asked
+  private Entry entry(Space space, Bytes key, boolean withValue) {
+    Entry same = entries.recent(key.array());
+    if (same != null && same.table().space() == space) {
+      return noted(again(same, withValue));
+    }
+    long hash = KeyHash.of(key.array(), keyspace.hashSeed());
+    if (key.length() == expectedLength && Native.equal(key.array(), expectedKey)) {
+      return noted(find(space, expectedSlot, expectedKey, expectedLength, hash, withValue));
+    }
+    long address = keys.copy(key.array());
+    int slot = Slot.of(key.array());
+    return owning(noted(find(space, slot, address, key.length(), hash, withValue)), address);
+  }
+
+  /// An entry that was met before has its key already, so the new copy of that goes.
+  private Entry owning(Entry entry, long keyCopy) {
+    if (entry.keyAddress() != keyCopy) {
+      keys.giveBack(keyCopy, entry.keyLength());
+    }
+    return entry;
+  }
+
+  private Entry entry(Space space, int slot, long key, int keyLength) {
+    long hash = KeyHash.of(key, keyLength, keyspace.hashSeed());
+    return noted(find(space, slot, key, keyLength, hash, false));
+  }
+
+  private Entry noted(Entry entry) {
+    txn.reads().met(entry);
+    txn.heap().met(entry);
+    return entry;
+  }
+
+  private Entry find(Space space, int slot, long key, int keyLength, long hash, boolean withValue) {
+    SlotTable table = keyspace.table(slot, space);
+    Entry entry = entries.find(table, key, keyLength, hash);
+    if (entry != null) {
+      return again(entry, withValue);
+    }
+    txn.heap().addsEntry();
+    entry = entries.add(table, key, keyLength, hash);
+    txn.observe(space.assignedSequence());
+    for (int reads = 0; entry.record() == 0 && !table.isComplete(); reads++) {
+      entry.missed();
+      read(entry, withValue, reads);
+      entry.bind(table, key, keyLength, hash);
+    }
+    if (entry.record() == 0) {
+      txn.observe(entry.droppedVersion());
+      return entry;
+    }
+    txn.observe(entry.version());
+    if (entry.isLive() && !txn.isReplay()) {
+      meet(entry);
+    }
+    return entry;
+  }
+
+  private Entry again(Entry entry, boolean withValue) {
+    if (entry.isMissed()) {
+      throw miss(entry, withValue);
+    }
+    changes.settle(entry);
+    return entry;
+  }
+
+  /// Has a key read from the store, which only a lasting transaction can wait for.
+  ///
+  /// @param readsBefore that did not bring it in, because entries left memory meanwhile
+  private void read(Entry entry, boolean withValue, int readsBefore) {
+    ColdMissException miss = miss(entry, withValue);
+    if (!txn.isLasting()
+        || readsBefore == MOST_READS
+        || !keyspace.coldKeys().loadHeld(miss.keys().getFirst())) {
+      throw miss;
+    }
+  }
+
+  private ColdMissException miss(Entry entry, boolean withValue) {
+    int departures = keyspace.departures().of(entry.hash());
+    int slot = entry.table().slot();
+    return new ColdMissException(
+        new ColdKey(entry.space(), slot, entry.key(), departures, withValue));
+  }
+
+  private void meet(Entry entry) {
+    if (!RecordDescriptor.isDue(entry.record(), txn.nowMs())) {
+      entry.announced(true);
+      return;
+    }
+    long expiresAtMs = entry.expiresAtMs();
+    if (expiresAtMs == KeyspaceTxn.NEVER || expiresAtMs > txn.nowMs()) {
+      entry.announced(true);
+      meetFields(entry);
+    } else if (txn.isReadOnly()) {
+      entry.hide();
+    } else {
+      changes.expire(entry);
+      keyspace.countExpired();
+      txn.reads().shareAuthorship();
+      txn.events().add(KeyEvent.EXPIRED, entry);
+    }
+  }
+
+  /// Fields that may be only in the store stay until somebody uses the hash: nobody sees them
+  /// before.
+  private void meetFields(Entry entry) {
+    if (entry.hasColdPages()) {
+      entry.hasUnmetFields(true);
+    } else if (!entry.isValueCold()) {
+      dropDueFields(entry);
+    }
+  }
+
+  private void meetUnmetFields(Entry entry) {
+    if (entry.hasUnmetFields()) {
+      dropDueFields(entry);
+      entry.hasUnmetFields(false);
+    }
+  }
+
+  private void dropDueFields(Entry entry) {
+    if (txn.isReadOnly()) {
+      entry.hideDueFields(txn.nowMs());
+    } else {
+      changes.expireFields(entry, mostDueFields);
+      txn.reads().shareAuthorship();
+      txn.events().raise(KeyEvent.HEXPIRED, entry);
+    }
+  }
+}

@@ -1,0 +1,786 @@
+package io.trivet.storage.txn;
+
+import io.trivet.storage.effect.DigestRange;
+import io.trivet.storage.effect.EffectWriter;
+import io.trivet.storage.event.ChangeListener;
+import io.trivet.storage.event.KeyEvent;
+import io.trivet.storage.event.KeyReader;
+import io.trivet.storage.frame.FrameTooLargeException;
+import io.trivet.storage.key.Slot;
+import io.trivet.storage.keyspace.AccessClock;
+import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.NoRoomException;
+import io.trivet.storage.log.LogAppender;
+import io.trivet.storage.table.KeyArena;
+import io.trivet.storage.table.RecordDescriptor;
+import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.Encoding;
+import io.trivet.storage.value.StateDigest;
+import io.trivet.storage.value.ValueType;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/// Locked access to the keyspace that records what it changes.
+///
+/// Use: [#begin], lock the slots, work on keys, [#commit], [#unlock]. Everything between begin and
+/// commit becomes one frame of the log, atomic on every copy (I15). Reads note the highest version
+/// they met: the reply may leave when that sequence is committed ([#observedSequence], I21).
+///
+/// Keys whose expiry has passed are absent; meeting one records its deletion, so the answer waits
+/// until that is committed (I30). So it is with the fields of a hash. A key that may be on disk
+/// only raises [ColdMissException] before anything is changed, if the caller asked
+/// [#requireResident] for all keys first.
+///
+/// The methods that take an address work on native bytes without garbage, for the hottest commands;
+/// those bytes must stay valid until the commit.
+///
+/// Threads: one, the owner's. Invariants: a key is touched only while its slot is locked.
+public final class KeyspaceTxn implements AutoCloseable {
+
+  /// No expiry.
+  public static final long NEVER = RecordDescriptor.NO_EXPIRY;
+
+  /// What a transaction has observed that met no version: the data as it was before the first
+  /// frame. Below every frame's sequence, and other than 0, which has observed nothing of the data.
+  public static final long INITIAL_STATE = 1;
+
+  private final Keyspace keyspace;
+  private final FrameDraft frame;
+  private final UndoLog undoLog;
+  private final RaisedEvents events;
+  private final TrackedReads reads = new TrackedReads();
+  private final HeldSlots held;
+  private final EntryChanges changes;
+  private final HeldHeap heap;
+  private final DatabaseChanges databases;
+  private final HeldPages pages = new HeldPages(this);
+  private final EntrySet entries = new EntrySet(pages);
+  private final KeyArena keys = new KeyArena();
+  private final EntryLookup lookup;
+  private final SplittableRandom random = new SplittableRandom();
+  private final Draws draws = new Draws(random.nextLong());
+  private int database;
+  private long nowMs;
+  private long observedSequence;
+  private long replayedSequence;
+  private @Nullable Entry current;
+  private boolean touchesAccessClock = true;
+  private boolean isReadOnly;
+
+  /// A transaction object for one thread.
+  ///
+  /// @param appender null for a transaction that logs nothing
+  public KeyspaceTxn(Keyspace keyspace, @Nullable LogAppender appender) {
+    this.keyspace = keyspace;
+    this.frame = new FrameDraft(appender);
+    this.changes = new EntryChanges(this, frame, keys);
+    this.heap = new HeldHeap(this, entries, frame, changes);
+    this.undoLog = new UndoLog(entries, frame, heap);
+    this.events = new RaisedEvents(keyspace, undoLog);
+    this.held = new HeldSlots(keyspace.locks());
+    this.lookup = new EntryLookup(this, entries, keys, changes);
+    this.databases = new DatabaseChanges(this);
+    if (appender != null) {
+      keyspace.register(lookup);
+    }
+  }
+
+  /// A transaction that only reads, or applies what is logged already.
+  public static KeyspaceTxn unlogged(Keyspace keyspace) {
+    return new KeyspaceTxn(keyspace, null);
+  }
+
+  // Begin, lock, commit
+
+  /// Starts a transaction in a numbered database. `nowMs` is the primary's clock, milliseconds
+  /// since 1970: deadlines are judged by it, and it goes into the frame.
+  public void begin(int databaseNumber, long clockMs) {
+    database = databaseNumber;
+    nowMs = clockMs;
+    observedSequence = INITIAL_STATE;
+    replayedSequence = 0;
+    touchesAccessClock = true;
+    isReadOnly = false;
+    lookup.raiseMisses(false);
+    reads.begin();
+    heap.forget();
+  }
+
+  /// Starts the application of a logged frame: its effects change only entries of older versions
+  /// and are not logged again, and nothing expires by this node's clock.
+  ///
+  /// @param accessedAtMs when the keys count as used; 0: not at all
+  void beginReplay(long sequence, long accessedAtMs) {
+    begin(0, accessedAtMs);
+    replayedSequence = sequence;
+    touchesAccessClock = accessedAtMs != 0;
+  }
+
+  /// Changes nothing from now until the commit: on a standby, and for reads that must leave no
+  /// trace. A key whose expiry has passed is absent, as it would be if its deletion were logged,
+  /// but nothing is deleted or logged, which is for the primary alone (I30).
+  public void readOnly() {
+    isReadOnly = true;
+  }
+
+  public boolean isReadOnly() {
+    return isReadOnly;
+  }
+
+  /// Works in another database from now on (SELECT inside a transaction, MOVE, COPY DB).
+  public void useDatabase(int databaseNumber) {
+    database = databaseNumber;
+  }
+
+  public int database() {
+    return database;
+  }
+
+  /// The number of the space that the database has; under any slot lock.
+  public int space() {
+    return keyspace.databases().space(database).id();
+  }
+
+  public long nowMs() {
+    return nowMs;
+  }
+
+  /// Randomness for commands that choose: what was chosen is logged, never the choice.
+  public Draws random() {
+    return draws;
+  }
+
+  public Keyspace keyspace() {
+    return keyspace;
+  }
+
+  /// From now on it never waits for a [#lasting] transaction: locking throws [SlotTakenException]
+  /// then. For the transactions of event loops.
+  public void impatient() {
+    held.impatient();
+  }
+
+  /// From now, when it holds nothing, until [#unlock] it may hold slots for long, gets them in any
+  /// order by [#tryLock] and [#lockAll], and reads cold keys itself as far as memory has room for
+  /// them at once. Never on an event loop, and one transaction of a keyspace at a time.
+  public void lasting() {
+    held.lasting();
+  }
+
+  public void lock(int slot) {
+    held.lock(slot);
+  }
+
+  /// Locks the slot of a key whose bytes stay at `key` until the commit: they are not copied.
+  public void lockKey(long key, int keyLength) {
+    int slot = Slot.of(key, keyLength);
+    held.lock(slot);
+    lookup.expect(slot, key, keyLength);
+  }
+
+  /// Locks the first `count` of `slots`, in any order, each possibly several times.
+  public void lock(int[] slots, int count) {
+    held.lock(slots, count);
+  }
+
+  public void lockAll() {
+    held.lockAll();
+  }
+
+  /// Takes one more slot if it is free at once, or if the transaction is [#lasting].
+  public boolean tryLock(int slot) {
+    return held.tryLock(slot);
+  }
+
+  public boolean holds(int slot) {
+    return held.holds(slot);
+  }
+
+  public boolean holdsAll() {
+    return held.holdsAll();
+  }
+
+  /// Accesses from now on leave the LRU and LFU clocks as they are (CLIENT NO-TOUCH, OBJECT).
+  public void keepAccessClock() {
+    touchesAccessClock = false;
+  }
+
+  /// Ends the transaction: appends the frame, if there were effects, and gives the changed entries
+  /// its sequence. Slots stay locked. Returns the sequence, or 0 if nothing was changed.
+  ///
+  /// Where an exception ended the work, [#breakOff] comes first. A commit that throws has failed
+  /// the log, and holds no lock any more.
+  public long commit() {
+    try {
+      return append();
+    } catch (RuntimeException | Error e) {
+      frame.fail(e);
+      forget();
+      held.unlock();
+      throw e;
+    }
+  }
+
+  private long append() {
+    changes.finish(entries);
+    long appended = frame.append(keyspace.epoch(), nowMs);
+    long sequence = isReplay() ? replayedSequence : appended;
+    ChangeListener listener = keyspace.changeListener();
+    if (listener != null) {
+      reads.tell(listener, entries, databases.isFlushed(), Math.max(observedSequence, sequence));
+    }
+    entries.stamp(sequence);
+    databases.stamp(sequence);
+    observedSequence = Math.max(observedSequence, sequence);
+    events.tell(observedSequence);
+    forget();
+    return sequence;
+  }
+
+  /// Ends the transaction without a trace of what it met.
+  void forget() {
+    databases.forget();
+    undoLog.forget();
+    heap.forget();
+    events.forget();
+    entries.clear();
+    pages.forget();
+    keys.reset();
+    lookup.forget();
+  }
+
+  /// An exception has broken off what this transaction was for; its commit follows as always.
+  ///
+  /// A lack of room or a cold page takes back all that an undo was kept for. If half of the changes
+  /// remain, the log fails, which ends the process: it cannot tell of them (I15, I19).
+  public void breakOff(Throwable cause) {
+    boolean lacksRoom = cause instanceof FrameTooLargeException || cause instanceof NoRoomException;
+    if (lacksRoom || (cause instanceof ColdMissException && frame.ownBytes() > 0)) {
+      takeBack();
+    } else if (cause instanceof ColdMissException) {
+      events.forgetMisses();
+    }
+    if (frame.ownBytes() > 0) {
+      frame.fail(cause);
+      forget();
+    }
+  }
+
+  /// Takes back all that was changed since [#keepUndo]; the commit follows as always.
+  public void takeBack() {
+    if (undoLog.isKept()) {
+      replayedSequence = Long.MAX_VALUE; // so that nothing of it is recorded
+      undoLog.undo(changes);
+      replayedSequence = 0;
+    }
+    events.forgetMisses();
+  }
+
+  /// What it holds of the heap.
+  public HeldHeap heap() {
+    return heap;
+  }
+
+  /// How many different keys it has met since begin.
+  public int keyCount() {
+    return entries.size();
+  }
+
+  /// So many bytes of a request or of stored data may go into the frame: if they are many for one,
+  /// an undo is kept.
+  public void expect(long bytes) {
+    if (frame.mayBeTooSmallFor(bytes)) {
+      keepUndo();
+    }
+  }
+
+  /// True if what was put into keys could be put into others too, by a request of so many bytes.
+  public boolean hasRoomToMove(long requestBytes) {
+    return frame.canRepeat(requestBytes);
+  }
+
+  /// From now on changes can be taken back, should the frame become too large.
+  public void keepUndo() {
+    if (!undoLog.isKept() && !isReadOnly && !isReplay()) {
+      undoLog.keep(changes);
+    }
+  }
+
+  public void unlock() {
+    held.unlock();
+  }
+
+  /// The highest version that was read or written: what was answered holds once it is committed.
+  public long observedSequence() {
+    return observedSequence;
+  }
+
+  /// Notes that the answer depends on this sequence.
+  public void observe(long sequence) {
+    observedSequence = Math.max(observedSequence, sequence);
+  }
+
+  /// Shows the keys that were changed since begin, with their numbered databases.
+  public void changedKeys(ChangedKeyVisitor visitor) {
+    entries.showChanged(visitor);
+  }
+
+  /// Bytes of the effects that the transaction was made for: the deletion of a key whose time has
+  /// passed is none.
+  public int changedBytes() {
+    return frame.ownBytes();
+  }
+
+  /// Whether something was changed since begin.
+  public boolean hasEffects() {
+    return frame.hasEffects();
+  }
+
+  /// Raises the keyspace event of a change that has just been made to a key of this database.
+  ///
+  /// The `new` of a key that the change has made comes by itself, and so does the `del` of one that
+  /// it has emptied. For a key that neither was there nor is, nothing is raised.
+  public void raise(KeyEvent event, Bytes key) {
+    Entry entry = events.areWanted() ? lookup.met(key) : null;
+    if (entry != null) {
+      events.raise(event, entry);
+    }
+  }
+
+  /// From now on a read that does not find its key raises [KeyEvent#KEYMISS], or does not: a key
+  /// that is looked at only to be written is not missed.
+  public void raiseMisses(boolean isTrue) {
+    lookup.raiseMisses(isTrue);
+  }
+
+  /// It works for a client that tracks keys, which keeps those that are looked at next, or does
+  /// not.
+  public void readFor(KeyReader client, boolean isKept) {
+    reads.readFor(client, isKept);
+  }
+
+  /// What follows is done for other clients.
+  public void serveOthers() {
+    lookup.raiseMisses(false);
+    heap.serveOthers();
+    reads.stopNoting();
+    reads.shareAuthorship();
+  }
+
+  // Keys
+
+  /// Makes sure that the key is in memory, with its value, or known to be absent.
+  ///
+  /// @throws ColdMissException if the checkpoint store must be asked
+  public void requireResident(Bytes key) {
+    lookup.whole(key);
+  }
+
+  /// Makes sure that everything about the key is known but the elements of a large collection.
+  /// Enough to tell whether it exists, its type and when it expires, to change that, to delete it
+  /// and to put another value in its place.
+  ///
+  /// @throws ColdMissException if the checkpoint store must be asked
+  public void requireKnown(Bytes key) {
+    lookup.entry(key);
+  }
+
+  /// [#requireResident(Bytes)] for many keys.
+  ///
+  /// @throws ColdMissException with all keys for which the checkpoint store must be asked
+  public void requireResident(List<Bytes> needed) {
+    lookup.requireWhole(needed);
+  }
+
+  /// Whether a key exists. That is no access: the access clock stays as it is.
+  public boolean exists(Bytes key) {
+    return lookup.count(lookup.entry(key));
+  }
+
+  /// Notes an access to a key; returns whether it exists.
+  public boolean touch(Bytes key) {
+    return read(lookup.entry(key));
+  }
+
+  /// The type of a key, or null if it is absent.
+  public @Nullable ValueType type(Bytes key) {
+    Entry entry = lookup.entry(key);
+    return entry.isLive() ? entry.kind().type() : null;
+  }
+
+  /// The encoding of a key, or null if it is absent.
+  public @Nullable Encoding encoding(Bytes key) {
+    Entry entry = lookup.entry(key);
+    return entry.isLive() ? entry.kind().encoding() : null;
+  }
+
+  /// The version of a key for WATCH: differs if the key was changed in between. An absent key has
+  /// the version of its deletion, or of a later one in its slot; a hash that has just lost fields
+  /// which were due has one above all others.
+  public long version(Bytes key) {
+    Entry entry = lookup.entry(key);
+    if (!entry.isLive()) {
+      return entry.deletedVersion();
+    }
+    return entry.isChanged() ? Long.MAX_VALUE : entry.version();
+  }
+
+  /// When the key expires, milliseconds since 1970, or [#NEVER].
+  public long expiresAtMs(Bytes key) {
+    return lookup.entry(key).expiresAtMs();
+  }
+
+  /// Sets the expiry of an existing key; [#NEVER] removes it. A time that has passed deletes the
+  /// key.
+  public void expireAt(Bytes key, long expiresAtMs) {
+    requireWritable();
+    Entry entry = lookup.entry(key);
+    if (expiresAtMs != NEVER && expiresAtMs <= nowMs && !isReplay()) {
+      changes.delete(entry);
+      return;
+    }
+    changes.expireAt(entry, expiresAtMs);
+  }
+
+  /// Meets a key as every first look does, but of a hash removes only so many of the fields that
+  /// are due; returns whether more are. Nothing else may be asked of the key until the commit.
+  public boolean expireSome(Bytes key, int mostFields) {
+    return lookup.expireSome(key, mostFields);
+  }
+
+  /// Deletes a key; returns whether it was there.
+  public boolean remove(Bytes key) {
+    return changes().remove(lookup.entry(key));
+  }
+
+  /// Milliseconds since the last access, to 64 ms.
+  public long idleMs(Bytes key) {
+    return keyspace.accessClock().idleMs(lookup.entry(key).access(), nowMs);
+  }
+
+  /// The access counter of LFU.
+  public int frequency(Bytes key) {
+    return keyspace.accessClock().frequency(lookup.entry(key).access(), nowMs);
+  }
+
+  /// An existing key counts as unused for so long, unless frequencies are counted.
+  public void idleMs(Bytes key, long idleMs) {
+    if (!keyspace.accessClock().countsFrequency()) {
+      lookup.entry(key).access(AccessClock.ofIdle(idleMs, nowMs));
+    }
+  }
+
+  /// An existing key has this access counter, 0 to 255, if frequencies are counted.
+  public void frequency(Bytes key, int counter) {
+    if (keyspace.accessClock().countsFrequency()) {
+      lookup.entry(key).access(AccessClock.ofFrequency(counter, nowMs));
+    }
+  }
+
+  /// Bytes of memory that an existing key takes.
+  public long memoryBytes(Bytes key) {
+    return lookup.whole(key).memoryBytes();
+  }
+
+  // Strings
+
+  /// The string at a key, or null if the key is absent.
+  ///
+  /// @throws WrongTypeException if the key holds something else
+  public @Nullable Bytes string(Bytes key) {
+    Entry entry = lookup.entry(key);
+    if (!read(entry)) {
+      return null;
+    }
+    entry.requireString();
+    return entry.valueBytes(0, entry.valueLength());
+  }
+
+  /// The length of the string at a key; 0 if the key is absent.
+  public int stringLength(Bytes key) {
+    Entry entry = lookup.entry(key);
+    if (!read(entry)) {
+      return 0;
+    }
+    entry.requireString();
+    return entry.valueLength();
+  }
+
+  /// The bytes `[from, to)` of the string at an existing key.
+  public Bytes stringRange(Bytes key, int from, int to) {
+    Entry entry = lookup.entry(key);
+    entry.requireString();
+    return entry.valueBytes(from, to);
+  }
+
+  /// The key holds this string from now on, whatever it held, until `expiresAtMs` or for ever.
+  public void putString(Bytes key, Bytes value, long expiresAtMs) {
+    changes().putString(lookup.entry(key), value, expiresAtMs);
+  }
+
+  /// The key holds this string from now on and for ever.
+  public void putString(Bytes key, Bytes value) {
+    putString(key, value, NEVER);
+  }
+
+  /// The key holds this string from now on; its expiry stays.
+  public void putStringKeepingExpiry(Bytes key, Bytes value) {
+    Entry entry = lookup.entry(key);
+    changes().putString(entry, value, entry.expiresAtMs());
+  }
+
+  /// Writes bytes into the string at a key from `offset` on; it grows by zeros as far as needed and
+  /// is made if the key is absent.
+  ///
+  /// @throws WrongTypeException if the key holds something else
+  public void putRange(Bytes key, int offset, Bytes value) {
+    changes().putRange(lookup.entry(key), offset, value);
+  }
+
+  // Collections
+
+  /// The collection at a key, or null if the key is absent. It must not be changed.
+  ///
+  /// @throws WrongTypeException if the key holds something else
+  public <V extends CollectionValue> @Nullable V view(CollectionType<V, ?> type, Bytes key) {
+    Entry entry = lookup.used(key);
+    return read(entry) ? type.valueOf(entry) : null;
+  }
+
+  /// The collection at a key, of any type, or null if the key is absent or holds a string. It must
+  /// not be changed.
+  public @Nullable CollectionValue collection(Bytes key) {
+    Entry entry = lookup.used(key);
+    ValueType type = entry.kind().type();
+    return type == null || type == ValueType.STRING ? null : entry.value(type);
+  }
+
+  /// What changes the collection at a key. An absent key is an empty one; an emptied one is
+  /// deleted.
+  ///
+  /// @throws WrongTypeException if the key holds something else
+  public <E> E edit(CollectionType<?, E> type, Bytes key) {
+    return type.editorOf(this, edited(key));
+  }
+
+  /// The key holds this collection from now on, whatever it held. The caller gives the value away.
+  /// An empty collection deletes the key.
+  public void putCollection(Bytes key, CollectionValue value, long expiresAtMs) {
+    changes().putResult(lookup.entry(key), value, expiresAtMs);
+  }
+
+  /// `target` in a numbered database holds what the existing `source` holds, with its expiry.
+  public void copy(Bytes source, int targetDatabase, Bytes target) {
+    changes().copy(lookup.whole(source), lookup.entry(targetDatabase, target));
+  }
+
+  /// `target` in a numbered database holds what the existing `source` held, with its expiry, and
+  /// `source` is gone. They must not be the same key.
+  public void move(Bytes source, int targetDatabase, Bytes target) {
+    changes().move(lookup.whole(source), lookup.entry(targetDatabase, target));
+  }
+
+  // Whole databases
+
+  /// A walk over the keys of the database, those in the checkpoint store included. It reads the
+  /// disk and takes the locks that this transaction does not hold.
+  public KeyspaceScan scan() {
+    changes.writeBack(entries);
+    return new KeyspaceScan(this, keyspace.coldKeys());
+  }
+
+  /// Counts what the keys of the database take in memory.
+  public MemoryCensus census() {
+    changes.writeBack(entries);
+    return new MemoryCensus(this);
+  }
+
+  /// Notes that the answer depends on everything appended so far (DBSIZE, KEYS).
+  public void observeAll() {
+    observe(frame.appendedSequence());
+  }
+
+  /// Changes of whole databases, under all slot locks.
+  public DatabaseChanges databases() {
+    changes.writeBack(entries);
+    return databases;
+  }
+
+  /// The function libraries, under the lock of [Libraries#SLOT].
+  public Libraries libraries() {
+    return new Libraries(this);
+  }
+
+  // Digests, which change nothing
+
+  /// Marks the place at which a digest is taken; the range's slot stays locked from the digest to
+  /// the commit.
+  public void digestMark(DigestRange range) {
+    requireWritable();
+    effects().digestMark(range);
+  }
+
+  /// Tells the digest of what a mark named.
+  ///
+  /// @param markSequence what the mark's commit returned
+  public void digestSum(long markSequence, StateDigest digest) {
+    requireWritable();
+    effects().digestSum(markSequence, digest.keys(), digest.sum());
+  }
+
+  // Native access for the hottest commands
+
+  /// The record of a key's value bytes: read [#valueAddress] and [#valueLength] next. False if the
+  /// key is absent.
+  ///
+  /// @param slot of the key
+  /// @throws WrongTypeException if the key holds no string
+  public boolean findString(int slot, long key, int keyLength) {
+    lookup.raiseMisses(true);
+    return findString(lookup.entry(slot, key, keyLength));
+  }
+
+  /// [#findString] with a key on the heap.
+  ///
+  /// @throws WrongTypeException if the key holds no string
+  public boolean findString(Bytes key) {
+    return findString(lookup.entry(key));
+  }
+
+  private boolean findString(Entry entry) {
+    if (current != entry) { // storing a reference costs the collector's fence
+      current = entry;
+    }
+    if (!read(entry)) {
+      return false;
+    }
+    entry.requireString();
+    return true;
+  }
+
+  /// Where the string that [#findString] found lies; valid until the next change or unlock.
+  public long valueAddress() {
+    return current().valueAddress();
+  }
+
+  public int valueLength() {
+    return current().valueLength();
+  }
+
+  /// When the key that [#findString] found expires.
+  public long foundExpiresAtMs() {
+    return current().expiresAtMs();
+  }
+
+  /// The key holds this string from now on and for ever; raises [KeyEvent#SET].
+  ///
+  /// @param slot of the key
+  public void putString(int slot, long key, int keyLength, long value, int valueLength) {
+    Entry entry = lookup.entry(slot, key, keyLength);
+    changes().putString(entry, value, valueLength, NEVER);
+    if (events.areWanted()) {
+      events.raise(KeyEvent.SET, entry);
+    }
+  }
+
+  @Override
+  public void close() {
+    keys.close();
+    frame.close();
+  }
+
+  // For the editors
+
+  /// Changes of single entries.
+  ///
+  /// @throws ReadOnlyException if the transaction is read-only
+  EntryChanges changes() {
+    requireWritable();
+    return changes;
+  }
+
+  EntryLookup lookup() {
+    return lookup;
+  }
+
+  boolean isLasting() {
+    return held.isLasting();
+  }
+
+  boolean isReplay() {
+    return replayedSequence != 0;
+  }
+
+  /// The entry of a key that is about to be changed, which is an access.
+  private Entry edited(Bytes key) {
+    requireWritable();
+    Entry entry = lookup.used(key);
+    if (entry.isLive()) {
+      heap.growth().edit(entry);
+      touch(entry);
+      expect(entry.contentBytes());
+    }
+    if (undoLog.isKept()) {
+      changes.keepEdited(entry);
+    }
+    return entry;
+  }
+
+  /// The effects of this transaction; starts its frame.
+  ///
+  /// @throws NoRoomException if its undo, or else what it holds, has become too large
+  EffectWriter effects() {
+    if (undoLog.isKept()) {
+      heap.requireRoom(0);
+    }
+    return frame.effects();
+  }
+
+  TrackedReads reads() {
+    return reads;
+  }
+
+  RaisedEvents events() {
+    return events;
+  }
+
+  UndoLog undoLog() {
+    return undoLog;
+  }
+
+  /// Notes an access to an entry.
+  void touch(Entry entry) {
+    if (touchesAccessClock) {
+      int access = entry.access();
+      int touched = keyspace.accessClock().touched(access, nowMs, random);
+      if (touched != access) { // a read of a hot key leaves its cache line shared
+        entry.access(touched);
+      }
+    }
+  }
+
+  private boolean read(Entry entry) {
+    boolean found = lookup.count(entry);
+    if (found) {
+      touch(entry);
+    }
+    return found;
+  }
+
+  private Entry current() {
+    return Objects.requireNonNull(current, "no string was found before");
+  }
+
+  /// Makes sure that changes may follow.
+  ///
+  /// @throws ReadOnlyException if the transaction is read-only
+  public void requireWritable() {
+    if (isReadOnly) {
+      throw new ReadOnlyException();
+    }
+  }
+}

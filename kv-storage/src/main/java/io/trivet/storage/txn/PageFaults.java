@@ -1,0 +1,78 @@
+package io.trivet.storage.txn;
+
+import io.trivet.storage.Invariant;
+import io.trivet.storage.page.Page;
+import io.trivet.storage.page.PageReader;
+import io.trivet.storage.page.PageSet;
+import io.trivet.storage.value.CollectionValue;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+
+/// Gets the cold pages of one collection for one transaction, by [ColdPages#read].
+///
+/// A lasting transaction may walk over more than memory holds, and nobody else can evict from its
+/// slots. So unless memory is ample it evicts the leaves that it has read, but for the latest, and
+/// without any room all other clean pages too. That ends at its first change of the collection: an
+/// undo may need any page that it uses from then on.
+///
+/// Threads: the transaction's.
+final class PageFaults implements PageReader {
+  private static final int LEAST_KEPT_PAGES = 8;
+  private static final int MOST_KEPT_LEAVES = 64;
+
+  /// More leaves stay while memory has room for so many times their bytes.
+  private static final int AMPLE_RATIO = 4;
+
+  private final KeyspaceTxn txn;
+  private final Entry entry;
+  private final CollectionValue value;
+  private final Queue<Page> kept = new ArrayDeque<>(0);
+  private long keptBytes;
+
+  PageFaults(KeyspaceTxn txn, Entry entry, CollectionValue value) {
+    this.txn = txn;
+    this.entry = entry;
+    this.value = value;
+  }
+
+  @Override
+  public void read(List<Page> pages, boolean isContinued) {
+    Invariant.check(!txn.isReplay(), "a replay or an undo meets a cold page", entry.space(), 0);
+    if (txn.isLasting() && !isContinued && !entry.isChanged() && !entry.hasPendingValue()) {
+      evictOldest();
+      evictIfFull(pages);
+    }
+    ColdPages.read(txn, entry, value, pages);
+    for (Page page : pages) {
+      kept.add(page);
+      keptBytes += page.bytes();
+    }
+  }
+
+  private void evictOldest() {
+    PageSet pages = Objects.requireNonNull(value.paged()).pages();
+    long mostBytes = (long) MOST_KEPT_LEAVES * pages.limits().leafBytes();
+    while (kept.size() > LEAST_KEPT_PAGES
+        && keptBytes > mostBytes
+        && !txn.keyspace().hasRoom(AMPLE_RATIO * keptBytes, true)) {
+      keptBytes -= kept.element().bytes();
+      pages.evictLeaf(kept.remove());
+    }
+  }
+
+  /// This frees the branches of a long walk, and what was in memory before it.
+  private void evictIfFull(List<Page> needed) {
+    if (txn.keyspace().hasRoom(0, true)) {
+      return;
+    }
+    PageSet pages = Objects.requireNonNull(value.paged()).pages();
+    long bytes = needed.stream().mapToLong(Page::bytes).sum();
+    needed.forEach(Page::pin);
+    kept.forEach(Page::pin);
+    var _ = pages.evict(bytes, entry.table().durableRound());
+    kept.forEach(Page::unpin);
+    needed.forEach(Page::unpin);
+  }
+}

@@ -1,0 +1,249 @@
+package io.trivet.storage.upkeep;
+
+import io.trivet.storage.key.Slot;
+import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.memory.Native;
+import io.trivet.storage.table.RecordDescriptor;
+import io.trivet.storage.table.SlotTable;
+import io.trivet.storage.table.Space;
+import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.PagedForm;
+import java.util.function.ToLongFunction;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// Finds keys in memory that a cache would miss least, so that a transaction can delete them.
+///
+/// A sample is gathered from a random slot on, over several slots where one has too few keys, so
+/// that keys are compared whatever their number a slot.
+///
+/// Threads: any; takes the slots' locks itself, one at a time.
+public final class EvictionSource {
+
+  /// Cells of one table that are looked at for a sample.
+  private static final int CELLS_AT_ONCE = 256;
+
+  /// So many wait for memory together.
+  private static final int RECORDS_AT_ONCE = 16;
+
+  private final Keyspace keyspace;
+
+  public EvictionSource(Keyspace keyspace) {
+    this.keyspace = keyspace;
+  }
+
+  /// A key to delete.
+  ///
+  /// @param version that the key had when it was chosen, as is `expiresAtMs`
+  /// @param bytes the size of the key with its value, about
+  public record Victim(
+      int database, int slot, Bytes key, long version, long expiresAtMs, long bytes) {
+
+    /// Memory that the deletion needs until the store knows of it.
+    public long tombstoneBytes() {
+      return Native.blockBytes(RecordDescriptor.allocationBytes(key.length(), 0, false));
+    }
+  }
+
+  /// The best of a sample, or null if the policy allows no key in memory to go.
+  ///
+  /// @param onlyCollections whether it must be a large collection
+  public @Nullable Victim next(
+      EvictionPolicy policy,
+      int samples,
+      RandomGenerator random,
+      long nowMs,
+      boolean onlyCollections) {
+    Sample sample = new Sample(policy, samples, random, nowMs, onlyCollections);
+    int first = random.nextInt(Slot.COUNT);
+    for (int i = 0; i < Slot.COUNT && !sample.isComplete(); i++) {
+      int slot = (first + i) & Slot.COUNT - 1;
+      if (keyspace.tables(slot).length > 0 && keyspace.locks().tryLock(slot)) {
+        try {
+          for (SlotTable table : keyspace.tables(slot)) {
+            sample.add(table);
+          }
+        } finally {
+          keyspace.locks().unlock(slot);
+        }
+      }
+    }
+    return sample.best;
+  }
+
+  /// The keys of all numbered databases, in memory or not.
+  public long keys() {
+    return sum(Space::liveKeys);
+  }
+
+  /// Those of them that are only on disk.
+  public long coldKeys() {
+    return sum(Space::coldKeys);
+  }
+
+  /// Those on disk only that a policy may delete. Frames of the first release can make the count of
+  /// those with an expiry too high.
+  public long coldKeys(EvictionPolicy policy) {
+    long all = policy.deletes() ? coldKeys() : 0;
+    return all > 0 && policy.sparesLasting() ? Math.min(all, sum(Space::coldExpiringKeys)) : all;
+  }
+
+  private long sum(ToLongFunction<Space> count) {
+    long sum = 0;
+    for (int database = 0; database < keyspace.databaseCount(); database++) {
+      sum += count.applyAsLong(keyspace.databases().space(database));
+    }
+    return sum;
+  }
+
+  /// Memory of flushed databases and dropped slots, which a checkpoint will free. Walks all slots
+  /// if there is any.
+  public long flushedBytes() {
+    if (!keyspace.databases().hasFlushedKeys()) {
+      return 0;
+    }
+    long bytes = 0;
+    for (int slot = 0; slot < Slot.COUNT; slot++) {
+      keyspace.locks().lock(slot);
+      try {
+        for (SlotTable table : keyspace.tables(slot)) {
+          bytes += table.space().database() == Space.NONE ? table.memoryBytes() : 0;
+        }
+      } finally {
+        keyspace.locks().unlock(slot);
+      }
+    }
+    return bytes;
+  }
+
+  /// Whether a live record may be deleted.
+  static boolean mayGo(
+      Keyspace keyspace,
+      SlotTable table,
+      long record,
+      EvictionPolicy policy,
+      boolean onlyCollections) {
+    return policy.mayDelete(RecordDescriptor.expires(record))
+        && (!onlyCollections
+            || (RecordDescriptor.isExpanded(record) && freesHeap(keyspace, value(table, record))));
+  }
+
+  /// Pages are mostly native: to delete them for streams that fill the heap would gain little. Some
+  /// collection always has the average share of heap, and half of that is enough.
+  private static boolean freesHeap(Keyspace keyspace, CollectionValue value) {
+    PagedForm form = value.paged();
+    double nativeBytes = form == null ? 0 : (double) form.pages().nativeBytes();
+    double heapBytes = value.residentBytes() - nativeBytes;
+    return 2 * heapBytes * keyspace.nativeBytes() >= nativeBytes * keyspace.heapBytes();
+  }
+
+  private static CollectionValue value(SlotTable table, long record) {
+    return table.expanded().get(Native.getInt(RecordDescriptor.valueAddress(record)));
+  }
+
+  /// The key of a live record; under its slot's lock.
+  static Victim victim(SlotTable table, int database, long record) {
+    byte[] key = new byte[RecordDescriptor.keyLength(record)];
+    Native.copyOut(RecordDescriptor.keyAddress(record), key, 0, key.length);
+    return new Victim(
+        database,
+        table.slot(),
+        Bytes.of(key),
+        RecordDescriptor.version(record),
+        RecordDescriptor.expiresAtMs(record),
+        bytes(table, record));
+  }
+
+  private static long bytes(SlotTable table, long record) {
+    long bytes = Native.blockBytes(RecordDescriptor.allocationBytes(record));
+    if (!RecordDescriptor.isExpanded(record)) {
+      return bytes;
+    }
+    CollectionValue value = value(table, record);
+    return bytes + Math.max(value.residentBytes(), value.contentBytes());
+  }
+
+  /// The keys compared so far, of which the best is kept.
+  private final class Sample {
+    private final EvictionPolicy policy;
+    private final int size;
+    private final RandomGenerator random;
+    private final long nowMs;
+    private final boolean onlyCollections;
+    private final long[] records = new long[RECORDS_AT_ONCE];
+
+    /// Of what was read, so that the compiler cannot leave the reads out.
+    @SuppressWarnings("UnusedVariable")
+    private int touched;
+
+    private int seen;
+    private long bestRank;
+    private @Nullable Victim best;
+
+    Sample(
+        EvictionPolicy policy,
+        int size,
+        RandomGenerator random,
+        long nowMs,
+        boolean onlyCollections) {
+      this.policy = policy;
+      this.size = policy.order() == EvictionPolicy.Order.NONE ? 1 : size;
+      this.random = random;
+      this.nowMs = nowMs;
+      this.onlyCollections = onlyCollections;
+    }
+
+    boolean isComplete() {
+      return seen >= size;
+    }
+
+    /// Compares keys of a table, whose slot is locked.
+    void add(SlotTable table) {
+      boolean hasNone =
+          (policy.sparesLasting() ? table.expiringKeys() == 0 : table.used() == 0)
+              || (onlyCollections && table.expanded().isEmpty());
+      int database = hasNone ? -1 : table.space().database();
+      if (database < 0) {
+        return;
+      }
+      int first = random.nextInt(table.cellCount());
+      int cells = onlyCollections ? table.cellCount() : Math.min(CELLS_AT_ONCE, table.cellCount());
+      long better = 0;
+      for (int i = 0; i < cells && !isComplete(); ) {
+        int count = 0;
+        for (; i < cells && count < Math.min(records.length, size - seen); i++) {
+          int cell = (first + i) % table.cellCount();
+          records[count] = table.isTombstone(cell) ? 0 : table.record(cell);
+          count += Long.signum(records[count]);
+        }
+        touched = RecordDescriptor.touchHeaders(records, count);
+        for (int r = 0; r < count; r++) {
+          if (mayGo(keyspace, table, records[r], policy, onlyCollections) && isBest(records[r])) {
+            better = records[r];
+          }
+        }
+      }
+      if (better != 0) {
+        best = victim(table, database, better);
+      }
+    }
+
+    private boolean isBest(long record) {
+      long rank = rank(record);
+      if (seen++ > 0 && rank <= bestRank) {
+        return false;
+      }
+      bestRank = rank;
+      return true;
+    }
+
+    private long rank(long record) {
+      return switch (policy.order()) {
+        case ACCESS -> keyspace.accessClock().evictionRank(RecordDescriptor.access(record), nowMs);
+        case EXPIRY -> -RecordDescriptor.expiresAtMs(record);
+        case NONE -> 0;
+      };
+    }
+  }
+}
