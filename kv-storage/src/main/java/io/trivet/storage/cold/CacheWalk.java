@@ -7,13 +7,13 @@ import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.memory.MemoryFullException;
-import io.trivet.storage.page.RowSource;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.EntryRow;
 import io.trivet.storage.store.StoreCursor;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.store.StoredRows;
 import io.trivet.storage.txn.ColdPages;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
@@ -257,9 +257,7 @@ public final class CacheWalk {
   /// The memory that a stored value needs.
   private long estimatedBytes(Name name, EntryRow entry) throws StoreException {
     if (entry.isInPages()) {
-      StoreKey row = new StoreKey().rows(name.space, name.slot, name.key.array());
-      int prefixLength = row.length();
-      RowSource<StoreException> rows = page -> store.get(row.row(prefixLength, page).copy());
+      StoredRows rows = new StoredRows(store, name.space, name.slot, name.key);
       ValueType type = Objects.requireNonNull(entry.kind().type());
       try {
         return PagedForm.storedBytes(type, entry.kind().hasFieldTimes(), rows);

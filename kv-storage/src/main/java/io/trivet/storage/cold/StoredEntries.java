@@ -8,6 +8,7 @@ import io.trivet.storage.store.EntryRow;
 import io.trivet.storage.store.StoreCursor;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.store.StoredRows;
 import io.trivet.storage.table.LoadedString;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.CorruptValueException;
@@ -150,11 +151,10 @@ final class StoredEntries {
   /// Reads the top of a collection's pages. They are those of the entry unless the key has been in
   /// memory meanwhile, and then the result is not installed.
   private ColdEntry inPages(ColdKey key, EntryRow entry, ReadRoom.Part part) throws StoreException {
-    StoreKey row = new StoreKey().rows(key.space(), key.slot(), key.key().array());
-    int prefixLength = row.length();
+    StoredRows stored = new StoredRows(store, key.space(), key.slot(), key.key());
     RowSource<StoreException> rows =
         name -> {
-          byte[] value = store.get(row.row(prefixLength, name).copy());
+          byte[] value = stored.read(name);
           part.add(value == null ? 0 : value.length);
           return value;
         };

@@ -2,12 +2,11 @@ package io.trivet.storage.snapshot;
 
 import io.trivet.storage.key.RecordKind;
 import io.trivet.storage.key.Slot;
-import io.trivet.storage.page.RowSource;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.EntryRow;
 import io.trivet.storage.store.StoreCursor;
-import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.store.StoredRows;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionSnapshot;
 import io.trivet.storage.value.CollectionValue;
@@ -107,9 +106,7 @@ final class ValueRows {
 
   private void pagedParts(Visitor<CollectionValue> visitor) throws IOException {
     long elements = 0;
-    StoreKey row = new StoreKey().rows(space, slot(), key.array());
-    int prefixLength = row.length();
-    RowSource<StoreException> rows = name -> store.get(row.row(prefixLength, name).copy());
+    StoredRows rows = new StoredRows(store, space, slot(), key);
     try (CollectionSnapshot parts =
         CollectionSnapshot.ofStored(type, entry.kind().hasFieldTimes(), rows)) {
       for (CollectionValue part = parts.nextPart(rows); part != null; part = parts.nextPart(rows)) {
