@@ -3,6 +3,7 @@ package io.trivet.storage.cold;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.trivet.storage.time.Clock;
 import io.trivet.storage.time.SettableClock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -79,6 +80,38 @@ final class ReadPoolTest {
     queueReads(50);
     ended.acquire(50);
     assertThat(mostRunning).hasValue(1);
+  }
+
+  @Test
+  void fastReadsDoNotAskTheCpuClock() {
+    AtomicInteger asked = new AtomicInteger();
+    Clock counting =
+        new Clock() {
+          @Override
+          public long wallMs() {
+            return clock.wallMs();
+          }
+
+          @Override
+          public long monotonicNs() {
+            return clock.monotonicNs();
+          }
+
+          @Override
+          public long threadCpuNs() {
+            return asked.incrementAndGet();
+          }
+        };
+    try (ReadPool timing = new ReadPool("test-timed", counting)) {
+      timing.timed(() -> true);
+      timing.timed(() -> {
+        clock.advanceMs(1);
+        return true;
+      });
+      assertThat(asked).hasValue(0);
+      timing.timed(() -> true);
+      assertThat(asked).as("after a long read").hasValue(2);
+    }
   }
 
   /// Has 100 reads queued, of which `most` have begun, two at a time.
