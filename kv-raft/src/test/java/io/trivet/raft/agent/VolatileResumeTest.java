@@ -1,0 +1,71 @@
+package io.trivet.raft.agent;
+
+import static io.trivet.raft.Configs.A;
+import static io.trivet.raft.Configs.B;
+import static io.trivet.raft.Configs.member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.raft.CommitPolicy;
+import io.trivet.raft.GroupConfig;
+import io.trivet.raft.LogPosition;
+import io.trivet.raft.NodeId;
+import io.trivet.raft.Proposal;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/// Without persistence, standby b has restarted and received some frames; then primary a has
+/// restarted empty. A third copy outside the in-sync set may have much more data (ADR 0080).
+final class VolatileResumeTest {
+  private static final int TICK_MS = 100;
+
+  private final StillClock clock = new StillClock();
+  private final DecidingQuorum quorum = new DecidingQuorum();
+  private List<NodeId> staleCopies = List.of(new NodeId("c"));
+
+  @Test
+  void partlyRefilledCopyResumesOnlyWhenTheOthersAreEmpty() {
+    AgentSettings settings =
+        new AgentSettings(
+            List.of(A, B), CommitPolicy.DEFAULT, AgentTimes.DEFAULT, () -> true, () -> true);
+    new GroupAgent(
+            settings,
+            member(B, 1, 2),
+            quorum,
+            new Copy(),
+            new BareListener(),
+            clock,
+            new Random(1),
+            _ -> false)
+        .start();
+    quorum.propose(
+        new Proposal.Report(quorum.config.at(), member(A), new LogPosition(0, 0), true), _ -> {});
+
+    pass(10_000);
+    assertThat(quorum.config.resume().reports()).hasSize(2);
+    assertThat(quorum.nominations).isEmpty();
+
+    staleCopies = List.of();
+    pass(2_000);
+    assertThat(quorum.nominations).hasSize(1);
+  }
+
+  private void pass(int ms) {
+    for (int passedMs = 0; passedMs < ms; passedMs += TICK_MS) {
+      clock.nowNs += AgentTimes.ns(TICK_MS);
+      clock.later.remove().run();
+    }
+  }
+
+  private final class Copy extends IdleReplica {
+    @Override
+    public boolean isVolatile() {
+      return true;
+    }
+
+    @Override
+    public List<NodeId> staleCopies(GroupConfig config) {
+      return staleCopies;
+    }
+  }
+}
