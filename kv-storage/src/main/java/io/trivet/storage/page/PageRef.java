@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param bytes of a leaf's cells in memory, or of a branch's row
 /// @param checksum CRC-32C of its row, so that a stale row is never taken for it (I35)
 record PageRef(long id, int count, int bytes, int checksum) {
-  private static final long SECOND_ROW = 1L << 48;
+  /// The sign, because [OrderedLeafRows] uses all positive ids.
+  private static final long SECOND_ROW = Long.MIN_VALUE;
 
   /// The name of the row with this id. A page's two rows are neighbors.
   static byte[] row(long id) {
