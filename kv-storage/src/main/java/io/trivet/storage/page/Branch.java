@@ -108,13 +108,22 @@ final class Branch extends Node {
 
   /// The child below which a cell belongs.
   int childFor(long key, byte[] name) {
-    int low = 1;
+    long[] separators = keys;
+    int child = 0;
+    for (int rest = width; rest > 1; rest -= rest >>> 1) {
+      int middle = child + (rest >>> 1);
+      child = separators[middle] < key ? middle : child; // a conditional move, never mispredicted
+    }
+    return child + 1 < width && separators[child + 1] == key ? tiedChild(child, key, name) : child;
+  }
+
+  /// The same if the separator behind a child has this very key.
+  private int tiedChild(int child, long key, byte[] name) {
+    int low = child + 1;
     int high = width;
     while (low < high) {
       int middle = (low + high) >>> 1;
-      long separator = keys[middle];
-      if (separator < key
-          || (separator == key && Arrays.compareUnsigned(names[middle], name) <= 0)) {
+      if (keys[middle] == key && Arrays.compareUnsigned(names[middle], name) <= 0) {
         low = middle + 1;
       } else {
         high = middle;
@@ -277,7 +286,10 @@ final class Branch extends Node {
     for (int child = to; child < to + length; child++) {
       Node node = target.children[child];
       if (node != null) {
-        target.adopt(child, node);
+        node.index = child;
+        if (!target.equals(source)) {
+          node.parent = target;
+        }
       }
     }
   }

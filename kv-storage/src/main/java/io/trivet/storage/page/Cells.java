@@ -31,8 +31,11 @@ final class Cells {
   /// An eighth of a block is spare, so that a growing leaf is seldom copied.
   private static final int SPARE_SHIFT = 3;
 
-  /// How far from its estimated place a hash is searched first.
+  /// How far from its estimated place a key is searched first.
   private static final int WINDOW = 24;
+
+  /// Half a cache line of slots, which is about the error of an estimate.
+  private static final int TOUCHED_SLOTS = 5;
 
   /// A shorter hole is not listed.
   private static final int HOLE_BYTES = 4;
@@ -208,8 +211,15 @@ final class Cells {
     return ~low;
   }
 
+  /// Reads the slots around an estimate, without a branch that depends on them.
+  int touchSlots(int estimate) {
+    int last = Math.max(0, count - 1);
+    return offset(Math.clamp(estimate - TOUCHED_SLOTS, 0, last))
+        + offset(Math.clamp(estimate + TOUCHED_SLOTS, 0, last));
+  }
+
   /// Reads the first byte of the body that is the first with this key, or behind it.
-  int touch(long key, int estimate) {
+  int touchBody(long key, int estimate) {
     int index = estimate < 0 ? -1 : firstNear(key, estimate);
     return index >= 0 && index < count ? PageBytes.getByte(array, address, offset(index)) : 0;
   }

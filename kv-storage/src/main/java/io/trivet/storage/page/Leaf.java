@@ -46,27 +46,21 @@ public final class Leaf extends Node {
     return cells().search(key, name, estimate(key));
   }
 
-  /// Reads the memory that a search for this key will need; the result only keeps the reads alive.
-  public int touch(long key) {
-    return cells().touch(key, estimate(key));
-  }
-
-  /// About where a key is among evenly spread keys of 4 bytes, which hashes are; else -1.
-  private int estimate(long key) {
+  /// About where a key is if the keys are spread evenly between the separators, as hashes always
+  /// are and scores mostly; -1 if the separators do not tell.
+  int estimate(long key) {
     Branch above = parent;
-    if (tree.keyBytes() != Integer.BYTES) {
-      return -1;
-    }
+    boolean isHashed = tree.keyBytes() == Integer.BYTES;
     if (above == null) {
-      return (int) ((key * count) >>> Integer.SIZE);
+      return isHashed ? (int) ((key * count) >>> Integer.SIZE) : -1;
     }
     boolean isLast = index == above.width() - 1;
-    if ((index == 0 || isLast) && above.parent != null) {
+    if ((index == 0 || isLast) && (!isHashed || above.parent != null)) {
       return -1;
     }
     long low = index == 0 ? 0 : above.key(index);
-    long high = isLast ? 1L << Integer.SIZE : above.key(index + 1);
-    return (int) ((float) (key - low) * count / (high - low + 1));
+    long span = (isLast ? 1L << Integer.SIZE : above.key(index + 1)) - low;
+    return span <= 0 ? -1 : (int) ((float) (key - low) * count / span);
   }
 
   /// The number of cells before it.

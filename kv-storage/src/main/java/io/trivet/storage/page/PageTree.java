@@ -212,13 +212,20 @@ public final class PageTree {
 
   // Naming the pages that will be needed
 
-  /// The leaf for this key and name if it is in memory, or null; nothing is noted.
-  public @Nullable Leaf peek(long key, byte[] name) {
+  /// The leaf for this key and name if it has a node, or null. The leaf itself is not read, and may
+  /// be cold.
+  @Nullable Node peek(long key, byte[] name) {
     Node node = root;
     while (node instanceof Branch branch) {
-      node = branch.resident(branch.childFor(key, name));
+      if (branch.isCold()) {
+        return null;
+      }
+      node = branch.nodeIfAny(branch.childFor(key, name));
+      if (branch.height() == 1) {
+        break;
+      }
     }
-    return (Leaf) node;
+    return node;
   }
 
   /// Notes the first cold page that [#find] would meet; returns whether there is none.

@@ -71,7 +71,7 @@ final class TreeGrowth {
   /// The new leaf at the end of a long tree will fill up too, and is spared the copies of growing.
   private static int roomFor(Leaf neighbour, int bytes) {
     int limit = neighbour.tree.memory().limits().leafBytes();
-    return bytes < limit / 8 && neighbour.tree.bytes() > 8L * limit && neighbour.count > 1
+    return bytes < limit / 2 && neighbour.tree.bytes() > 8L * limit && neighbour.count > 1
         ? limit
         : Math.min(bytes, limit);
   }
