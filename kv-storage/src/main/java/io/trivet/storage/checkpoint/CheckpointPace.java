@@ -5,7 +5,8 @@ package io.trivet.storage.checkpoint;
 /// Less log means a shorter start. Where every frame changes another key, a checkpoint in the
 /// middle costs nothing: what it writes the next one need not. Where the same keys change over and
 /// over, it writes them twice. The last checkpoint tells which it is, by the bytes that it wrote
-/// for those of the log that it covered.
+/// for those of the log that it covered, and by the entries that it wrote for their changes. Bytes
+/// alone miss small changes of large values, such as EXPIRE of a hash or ZINCRBY.
 ///
 /// Threads: the checkpoint's.
 final class CheckpointPace {
@@ -14,11 +15,15 @@ final class CheckpointPace {
 
   private double writtenShare = 1;
 
-  /// A checkpoint that covered so much of the log is complete.
-  void completed(long logBytes, long writtenBytes) {
+  /// A checkpoint that covered so much of the log, and so many changes of entries, is complete.
+  void completed(long logBytes, long writtenBytes, long changes, long writtenEntries) {
     if (logBytes > 0) {
-      writtenShare = Math.min(1, (double) writtenBytes / logBytes);
+      writtenShare = Math.min(share(writtenBytes, logBytes), share(writtenEntries, changes));
     }
+  }
+
+  private static double share(long part, long all) {
+    return part >= all ? 1 : (double) part / all;
   }
 
   /// Bytes of log at which the next is due: a sixteenth of `most` up to all of it. By the square,

@@ -51,6 +51,7 @@ public final class CheckpointSource {
   private final Keyspace keyspace;
   private final DirtyCells ahead = new DirtyCells();
   private @Nullable OpenEntry open;
+  private long changes;
   private long shownParts;
   private long mostParts; // of the open entry, by the largest size that it has had
 
@@ -93,6 +94,13 @@ public final class CheckpointSource {
     } finally {
       keyspace.locks().unlock(slot);
     }
+  }
+
+  /// How often the entries that were drained since the last call had been changed.
+  public long takeChanges() {
+    long taken = changes;
+    changes = 0;
+    return taken;
   }
 
   /// True if the last drain ended in the middle of an entry: what it showed must be written
@@ -200,6 +208,7 @@ public final class CheckpointSource {
     /// Returns the hash order to go on at, or [#DONE].
     long run(long fromOrder) {
       table.beingCheckpointed(true);
+      changes += table.takeChanges();
       boolean isFromStart = fromOrder == 0 && open == null;
       int cell = table.bucketOfOrder(fromOrder);
       if (open != null && !endOpenEntry(open)) {

@@ -514,7 +514,8 @@ public final class Checkpointer {
     flush();
     source.flushedUpTo(nextRedo);
     CheckpointReport report = meter.report(nextRedo);
-    pace.completed(nextRedo - redoSequence(), report.bytes());
+    pace.completed(
+        nextRedo - redoSequence(), report.bytes(), source.takeChanges(), report.entries());
     manifest = next;
     lastReport = report;
     listener.completed(report);

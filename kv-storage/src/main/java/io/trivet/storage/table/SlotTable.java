@@ -42,6 +42,7 @@ public final class SlotTable {
   private int countedCells;
   private int used;
   private int dirty;
+  private long changes;
   private int tombstones;
   private int layoutChanges;
   private long nativeBytes;
@@ -367,7 +368,15 @@ public final class SlotTable {
     return (word(cell) & Cell.TOMBSTONE) != 0;
   }
 
+  /// How often entries were marked as dirty since the last call, also those that were already.
+  public long takeChanges() {
+    long taken = changes;
+    changes = 0;
+    return taken;
+  }
+
   public void markDirty(int cell) {
+    changes++;
     long word = word(cell);
     if (word > 0) {
       word(cell, word | Cell.DIRTY);
