@@ -88,6 +88,7 @@ final class Settings {
         .withRocks(rocks)
         .withColdReadThreads(coldReaders(config, threads))
         .withMaxMemoryBytes(config.get(MemoryOptions.MAXMEMORY))
+        .withStageThreads(threads.stageThreads())
         .withMemory(memory)
         .withEncodingLimits(encodingLimits(config));
   }

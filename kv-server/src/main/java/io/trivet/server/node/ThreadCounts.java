@@ -32,6 +32,11 @@ record ThreadCounts(int processors, long heapBytes, int copies) {
     return Math.clamp(Math.max(processors / 2, Math.min(4 * copies, processors)), 2, 32);
   }
 
+  /// Threads that share a backlog of a standby's applier, or of eviction and expiry (ADR 0084).
+  int stageThreads() {
+    return Math.clamp(processors / 4 / copies, 1, 8);
+  }
+
   /// Threads for keyspace-wide commands and long scripts.
   int workers() {
     return Math.clamp(processors / 4 / copies, 2, 8);

@@ -28,4 +28,10 @@ final class ThreadCountsTest {
     assertThat(counts.rocksJobs()).isEqualTo(jobs);
     assertThat(counts.workers()).isEqualTo(workers);
   }
+
+  @ParameterizedTest
+  @CsvSource({"2, 1, 1", "7, 1, 1", "8, 1, 2", "16, 2, 2", "16, 8, 1", "64, 2, 8", "256, 1, 8"})
+  void stagesStaySerialOnSmallMachines(int processors, int copies, int threads) {
+    assertThat(new ThreadCounts(processors, 1 << 30, copies).stageThreads()).isEqualTo(threads);
+  }
 }

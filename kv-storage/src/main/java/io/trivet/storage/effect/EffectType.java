@@ -96,8 +96,12 @@ public enum EffectType {
     return first == KEEP_SLOTS.code;
   }
 
+  static boolean isCode(int code) {
+    return code >= 1 && code <= BY_CODE.length;
+  }
+
   static EffectType of(int code) {
-    if (code < 1 || code > BY_CODE.length) {
+    if (!isCode(code)) {
       throw new CorruptEffectException("unknown effect type " + code);
     }
     return BY_CODE[code - 1];

@@ -32,6 +32,7 @@ import io.trivet.storage.store.RocksHome;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreFigures;
 import io.trivet.storage.store.StoreFullException;
+import io.trivet.storage.thread.Partitions;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.upkeep.Defragmenter;
@@ -43,6 +44,7 @@ import io.trivet.storage.upkeep.Housekeeping;
 import io.trivet.storage.upkeep.HousekeepingOptions;
 import io.trivet.storage.upkeep.HousekeepingThread;
 import io.trivet.storage.upkeep.StandbyRoom;
+import io.trivet.storage.upkeep.UpkeepThreads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
@@ -91,7 +93,7 @@ public final class Storage implements AutoCloseable {
   private volatile @Nullable CheckpointThread checkpointThread;
   private volatile @Nullable HousekeepingThread housekeepingThread;
   private volatile @Nullable Housekeeping housekeeping;
-  private @Nullable KeyspaceTxn housekeepingTxn;
+  private @Nullable UpkeepThreads upkeepThreads;
   private volatile @Nullable VerificationStep verification;
   private volatile boolean isLogAnew;
   private boolean isClosed;
@@ -449,18 +451,19 @@ public final class Storage implements AutoCloseable {
             clock,
             checkpointListener());
     CheckpointThread checkpoints = new CheckpointThread(made);
-    KeyspaceTxn txn = transaction();
-    housekeepingTxn = txn;
+    UpkeepThreads shared = UpkeepThreads.of(partitions("housekeeping-"), this::transaction);
+    upkeepThreads = shared;
+    evictor.partitions(shared.partitions());
     VerificationStep digests =
-        new VerificationStep(keyspace(), txn, log(), recovery.store(), clock);
+        new VerificationStep(keyspace(), shared.txn(), log(), recovery.store(), clock);
     verification = digests;
     ColdReader expiryReader = new ColdReader(keyspace(), recovery.store(), clock, 1);
     Housekeeping turn =
         new Housekeeping(
             evictor,
-            new Deletions(keyspace(), txn, log(), evictor, made::redoSequence),
+            new Deletions(keyspace(), shared, log(), evictor, made::redoSequence),
             recovery.store(),
-            new ExpiryCycle(keyspace(), txn, log(), recovery.store(), expiryReader),
+            new ExpiryCycle(keyspace(), shared, log(), recovery.store(), expiryReader),
             digests,
             new Defragmenter(keyspace()),
             diskReserve,
@@ -680,16 +683,19 @@ public final class Storage implements AutoCloseable {
         GroupLog _ = log()) {
       coldReader.close();
       standby.close();
-      KeyspaceTxn txn = housekeepingTxn;
-      if (txn != null) {
-        txn.close();
-      }
+      closeUpkeepThreads();
       VerificationStep digests = verification;
       if (digests != null) {
         digests.close();
       }
     }
     freeKeyspace();
+  }
+
+  private void closeUpkeepThreads() {
+    if (upkeepThreads != null) {
+      upkeepThreads.close();
+    }
   }
 
   /// With what a checkpoint had of it that will not be written any more.
@@ -705,10 +711,7 @@ public final class Storage implements AutoCloseable {
   synchronized void abandon() throws IOException {
     isClosed = true;
     standby.close();
-    KeyspaceTxn txn = housekeepingTxn;
-    if (txn != null) {
-      txn.close();
-    }
+    closeUpkeepThreads();
     log().abandon();
     freeKeyspace();
   }
@@ -772,6 +775,11 @@ public final class Storage implements AutoCloseable {
         listener.storageFailed(cause);
       }
     };
+  }
+
+  private Partitions partitions(String name) {
+    ThreadFactory threads = Thread.ofPlatform().daemon().name(name, 1).factory();
+    return Partitions.onThreads(options.stageThreads(), threads);
   }
 
   private static ReadPool loaders(String name, StorageOptions options, Clock clock) {

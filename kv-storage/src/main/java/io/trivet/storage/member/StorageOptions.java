@@ -14,6 +14,7 @@ import io.trivet.storage.value.EncodingLimits;
 /// @param checkpoint when checkpoints are made
 /// @param rocks memory and files of the store
 /// @param coldReadThreads threads that read cold keys
+/// @param stageThreads threads that share a backlog of the applier, or of the housekeeping
 /// @param maxQueuedKeys cold keys that may wait to be read
 /// @param maxMemoryBytes what keys and values may take in memory; 0: no limit
 /// @param memory what the machine allows them to take
@@ -25,6 +26,7 @@ public record StorageOptions(
     CheckpointOptions checkpoint,
     RocksOptions rocks,
     ReaderThreads coldReadThreads,
+    int stageThreads,
     int maxQueuedKeys,
     long maxMemoryBytes,
     MemoryBudget memory,
@@ -33,12 +35,14 @@ public record StorageOptions(
 
   public StorageOptions {
     require(databases > 0, "databases", databases);
+    require(stageThreads > 0, "stageThreads", stageThreads);
     require(maxQueuedKeys > 0, "maxQueuedKeys", maxQueuedKeys);
     require(maxMemoryBytes >= 0, "maxMemoryBytes", maxMemoryBytes);
     require(tickMs > 0, "tickMs", tickMs);
   }
 
-  /// 16 databases, 2 to 64 threads for cold reads, 16,384 keys waiting, no limit of memory, 100 ms.
+  /// 16 databases, 2 to 64 threads for cold reads and one for each stage, 16,384 keys waiting, no
+  /// limit of memory, 100 ms.
   public static StorageOptions defaults() {
     return new StorageOptions(
         16,
@@ -46,6 +50,7 @@ public record StorageOptions(
         CheckpointOptions.defaults(),
         RocksOptions.defaults(),
         new ReaderThreads(2, 64),
+        1,
         1 << 14,
         0,
         MemoryBudget.unlimited(),
@@ -60,6 +65,7 @@ public record StorageOptions(
         checkpoint,
         rocks,
         coldReadThreads,
+        stageThreads,
         maxQueuedKeys,
         maxMemoryBytes,
         memory,
@@ -74,6 +80,7 @@ public record StorageOptions(
         checkpoint,
         rocks,
         coldReadThreads,
+        stageThreads,
         maxQueuedKeys,
         maxMemoryBytes,
         memory,
@@ -88,6 +95,7 @@ public record StorageOptions(
         options,
         rocks,
         coldReadThreads,
+        stageThreads,
         maxQueuedKeys,
         maxMemoryBytes,
         memory,
@@ -102,6 +110,7 @@ public record StorageOptions(
         checkpoint,
         options,
         coldReadThreads,
+        stageThreads,
         maxQueuedKeys,
         maxMemoryBytes,
         memory,
@@ -115,6 +124,22 @@ public record StorageOptions(
         log,
         checkpoint,
         rocks,
+        threads,
+        stageThreads,
+        maxQueuedKeys,
+        maxMemoryBytes,
+        memory,
+        tickMs,
+        encodingLimits);
+  }
+
+  public StorageOptions withStageThreads(int threads) {
+    return new StorageOptions(
+        databases,
+        log,
+        checkpoint,
+        rocks,
+        coldReadThreads,
         threads,
         maxQueuedKeys,
         maxMemoryBytes,
@@ -130,6 +155,7 @@ public record StorageOptions(
         checkpoint,
         rocks,
         coldReadThreads,
+        stageThreads,
         maxQueuedKeys,
         bytes,
         memory,
@@ -144,6 +170,7 @@ public record StorageOptions(
         checkpoint,
         rocks,
         coldReadThreads,
+        stageThreads,
         maxQueuedKeys,
         maxMemoryBytes,
         budget,
@@ -158,6 +185,7 @@ public record StorageOptions(
         checkpoint,
         rocks,
         coldReadThreads,
+        stageThreads,
         maxQueuedKeys,
         maxMemoryBytes,
         memory,
@@ -172,6 +200,7 @@ public record StorageOptions(
         checkpoint,
         rocks,
         coldReadThreads,
+        stageThreads,
         maxQueuedKeys,
         maxMemoryBytes,
         memory,

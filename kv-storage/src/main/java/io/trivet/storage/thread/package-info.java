@@ -1,6 +1,7 @@
-/// What the system's scheduler is told of threads. The package knows nothing of their work.
+/// How work is spread over threads, and what the system's scheduler is told of them. The package
+/// knows nothing of their work.
 ///
-/// Main type: [Background].
+/// Main types: [Partitions], [Background].
 @NullMarked
 package io.trivet.storage.thread;
 

@@ -1,17 +1,17 @@
 package io.trivet.storage.upkeep;
 
 import io.trivet.storage.cold.Residence;
-import io.trivet.storage.event.KeyEvent;
-import io.trivet.storage.frame.FrameDescriptor;
-import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.store.CheckpointStore;
+import io.trivet.storage.thread.Partitions;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.upkeep.EvictionSource.Victim;
-import io.trivet.storage.value.Bytes;
+import io.trivet.storage.upkeep.KeyDeleter.Deleted;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 public final class Deletions {
 
   private static final int KEYS_AT_ONCE = 1_000;
-  private static final int FRAME_BYTES = 64 << 10;
 
   /// If so many keys in a row cannot move to disk, a checkpoint must write them first.
   private static final int MOST_FAILED_UNLOADS = 64;
@@ -47,6 +46,8 @@ public final class Deletions {
 
   private final Keyspace keyspace;
   private final KeyspaceTxn txn;
+  private final Partitions partitions;
+  private final List<KeyDeleter> deleters;
   private final GroupLog log;
   private final Evictor evictor;
   private final LongSupplier redoSequence;
@@ -75,15 +76,28 @@ public final class Deletions {
     STUCK
   }
 
-  /// @param redoSequence up to where the last checkpoint covers the log
+  /// On one thread.
   public Deletions(
       Keyspace keyspace,
       KeyspaceTxn txn,
       GroupLog log,
       Evictor evictor,
       LongSupplier redoSequence) {
+    this(keyspace, UpkeepThreads.single(txn), log, evictor, redoSequence);
+  }
+
+  /// @param redoSequence up to where the last checkpoint covers the log
+  public Deletions(
+      Keyspace keyspace,
+      UpkeepThreads threads,
+      GroupLog log,
+      Evictor evictor,
+      LongSupplier redoSequence) {
     this.keyspace = keyspace;
-    this.txn = txn;
+    this.txn = threads.txn();
+    this.partitions = threads.partitions();
+    this.deleters =
+        threads.txns().stream().map(each -> new KeyDeleter(each, log, evictor)).toList();
     this.log = log;
     this.evictor = evictor;
     this.redoSequence = redoSequence;
@@ -93,7 +107,7 @@ public final class Deletions {
     this.unusedCollections = new UnusedKeys(keyspace, true);
   }
 
-  /// Deletes keys until memory is below the limit, a thousand at most.
+  /// Deletes keys until memory is below the limit, about a thousand for each thread at most.
   ///
   /// @return true if another step at once would delete more
   boolean step(RandomGenerator random, long nowMs) {
@@ -156,51 +170,65 @@ public final class Deletions {
       evictor.checkpointSoon();
       return false;
     }
-    return log.hasRoom(FRAME_BYTES);
+    return log.hasRoom(KeyDeleter.FRAME_BYTES);
   }
 
   /// Deletes a key that is in memory, unless it or the policy has changed since the choice.
   boolean delete(Victim victim, long nowMs) {
-    Bytes key = victim.key();
-    txn.begin(victim.database(), nowMs);
-    txn.keepAccessClock();
-    txn.lock(victim.slot());
-    boolean isDeleted = false;
-    try {
-      isDeleted =
-          txn.version(key) == victim.version()
-              && evictor.policy().mayDelete(txn.expiresAtMs(key) != KeyspaceTxn.NEVER)
-              && txn.remove(key);
-      if (isDeleted) {
-        keyspace.countEvicted(1);
-        txn.raise(KeyEvent.EVICTED, key);
-        allowance.ignoreFrame(FrameDescriptor.HEADER_BYTES + txn.changedBytes());
-      }
-      return isDeleted;
-    } catch (ColdMissException | SlotDroppedException e) {
-      return false; // it is gone by other means
-    } finally {
-      long sequence = txn.commit();
-      txn.unlock();
-      if (isDeleted && !keyspace.isVolatile()) {
-        tombstones.add(sequence, victim.tombstoneBytes());
-      }
+    Deleted deleted = deleters.getFirst().delete(victim, nowMs);
+    if (deleted != null) {
+      count(deleted);
+    }
+    return deleted != null;
+  }
+
+  private void count(Deleted deleted) {
+    allowance.ignoreFrame(deleted.frameBytes());
+    if (!keyspace.isVolatile()) {
+      tombstones.add(deleted.sequence(), deleted.victim().tombstoneBytes());
     }
   }
 
   private Outcome evict(RandomGenerator random, long nowMs, long flushedBytes) {
     doCollectionsStay = false;
     hasUnloaded = false;
+    if (evictInParallel(random, nowMs, flushedBytes)) {
+      return Outcome.EVICTED;
+    }
     int delayed = 0;
     for (int i = 0; i < KEYS_AT_ONCE; i++) {
       Outcome outcome =
-          log.hasRoom(FRAME_BYTES) ? evictOne(random, nowMs, flushedBytes) : Outcome.DONE;
+          log.hasRoom(KeyDeleter.FRAME_BYTES)
+              ? evictOne(random, nowMs, flushedBytes)
+              : Outcome.DONE;
       delayed = outcome == Outcome.DELAYED ? delayed + 1 : 0;
       if (outcome == Outcome.DONE || outcome == Outcome.STUCK || delayed == MOST_FAILED_UNLOADS) {
         return outcome;
       }
     }
     return Outcome.EVICTED;
+  }
+
+  /// Divides a large excess among the threads, if plain sampling is all that it needs.
+  ///
+  /// @return true if a thread has deleted as many keys as it may in a step
+  private boolean evictInParallel(RandomGenerator random, long nowMs, long flushedBytes) {
+    long bytes = allowance.permittedOf(-(freeBytes() + flushedBytes));
+    List<EvictionShare> shares = EvictionShare.divide(bytes, partitions, random);
+    boolean doUnusedGoFirst =
+        evictor.policy() != EvictionPolicy.VOLATILE_TTL && !unusedKeys.isEmpty();
+    if (shares.isEmpty() || doUnusedGoFirst || evictor.hasManyCollections()) {
+      return false;
+    }
+    List<List<Deleted>> results = new ArrayList<>(Collections.nCopies(shares.size(), List.of()));
+    partitions.run(i -> results.set(i, deleters.get(i).delete(shares.get(i), KEYS_AT_ONCE, nowMs)));
+    for (List<Deleted> result : results) {
+      for (Deleted deleted : result) {
+        count(deleted);
+        allowance.deletedFromMemory(deleted.victim());
+      }
+    }
+    return results.stream().anyMatch(result -> result.size() == KEYS_AT_ONCE);
   }
 
   private Outcome evictOne(RandomGenerator random, long nowMs, long flushedBytes) {

@@ -72,6 +72,11 @@ final class EvictionAllowance {
     return !isLimiting || victim.version() > startSequence || victim.bytes() <= memoryBytes;
   }
 
+  /// How many of so many bytes may be deleted, whatever their keys are.
+  long permittedOf(long bytes) {
+    return isLimiting ? Math.min(bytes, memoryBytes) : bytes;
+  }
+
   /// A key was deleted to free memory.
   void deletedFromMemory(Victim victim) {
     if (isLimiting) {

@@ -6,6 +6,9 @@ import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.memory.MemoryShare;
 import io.trivet.storage.store.StoreException;
+import io.trivet.storage.thread.Partitions;
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Lock;
@@ -86,6 +89,7 @@ public final class Evictor implements ReadRoom {
 
   private final Lock largeReads = new ReentrantLock();
 
+  private volatile Partitions partitions = Partitions.ONE;
   private volatile long maxBytes;
   private volatile EvictionPolicy policy = EvictionPolicy.NOEVICTION;
   private volatile int samples = HousekeepingOptions.defaults().samples();
@@ -129,6 +133,11 @@ public final class Evictor implements ReadRoom {
     policy = options.policy();
     samples = options.samples();
     maxBytes(options.maxMemoryBytes());
+  }
+
+  /// Sets the threads that share a large excess; there is one until this is called.
+  public void partitions(Partitions shared) {
+    partitions = shared;
   }
 
   /// Changes what the operator allows; 0 is no limit.
@@ -348,7 +357,7 @@ public final class Evictor implements ReadRoom {
     long stuckMs = nowMs - hopeMs;
     boolean isStuck = keyspace.isVolatile() ? !keyspace.hasFlushedKeys() : stuckMs >= PATIENCE_MS;
     settle(isStuck, wait -> !wait.isPatient() || stuckMs >= READ_PATIENCE_MS);
-    return count == ENTRIES_AT_ONCE;
+    return count >= ENTRIES_AT_ONCE;
   }
 
   /// Tells those who wait how it is now.
@@ -412,7 +421,7 @@ public final class Evictor implements ReadRoom {
 
   /// Returns how many entries went. Other entries go even if no large collection can.
   private int letGo(RandomGenerator random, long nowMs) {
-    int count = 0;
+    int count = letGoInParallel(random, nowMs);
     boolean doCollectionsStay = false;
     while (count < ENTRIES_AT_ONCE) {
       boolean onlyCollections = !doCollectionsStay && hasManyCollections();
@@ -429,6 +438,30 @@ public final class Evictor implements ReadRoom {
       }
       doCollectionsStay = true;
       collectionsStay(nowMs);
+    }
+    return count;
+  }
+
+  /// Returns how many entries went; none unless the excess is worth several threads.
+  private int letGoInParallel(RandomGenerator random, long nowMs) {
+    List<EvictionShare> shares = EvictionShare.divide(excessBytes(), partitions, random);
+    if (shares.isEmpty() || hasManyCollections()) {
+      return 0;
+    }
+    int[] counts = new int[shares.size()];
+    partitions.run(i -> counts[i] = letGo(shares.get(i), nowMs));
+    return Arrays.stream(counts).sum();
+  }
+
+  private int letGo(EvictionShare share, long nowMs) {
+    long inUseBytes = inUseBytes();
+    int count = 0;
+    for (long rest = share.bytes(); rest > 0 && count < ENTRIES_AT_ONCE; count++) {
+      long freed = residence.evictUnused(share.random(), nowMs, samples, inUseBytes);
+      if (freed == 0) {
+        break;
+      }
+      rest -= freed;
     }
     return count;
   }

@@ -2,18 +2,16 @@ package io.trivet.storage.upkeep;
 
 import io.trivet.storage.cold.ColdReader;
 import io.trivet.storage.cold.Residence;
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdKey;
-import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.ExpiryWalk;
 import io.trivet.storage.store.StoreException;
+import io.trivet.storage.thread.Partitions;
 import io.trivet.storage.txn.KeyspaceTxn;
-import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /// Expires keys and fields that nobody asks for, in memory and in the store, in bounded steps.
@@ -24,40 +22,22 @@ import java.util.List;
 /// Threads: the housekeeping's.
 public final class ExpiryCycle {
 
-  private static final int CELLS_AT_ONCE = 512;
   private static final int CELLS_A_STEP = 20_000;
   private static final int COLD_KEYS_AT_ONCE = 256;
-  private static final int FRAME_BYTES = 64 << 10;
 
-  /// What a walk of a smaller slot counts against the budget of a step, for taking its lock.
-  private static final int LEAST_CELLS_A_WALK = 16;
+  /// A sweep that expires so many keys in a step has a backlog.
+  private static final int MANY_KEYS = 1_000;
 
   /// Between two looks into a store where nothing is due.
   private static final long STORE_REST_MS = 1_000;
-
-  /// Fields of a hash that go under one lock, and how often that is done in a step.
-  private static final int FIELDS_AT_ONCE = 500;
-
-  private static final int ROUNDS_A_HASH = 200;
-
-  /// Keys of one slot that expire under one lock and in one frame, and the bytes of their names.
-  private static final int KEYS_A_FRAME = 32;
-
-  private static final int KEY_BYTES_A_FRAME = FRAME_BYTES / 4;
 
   /// A step in the store goes on while it finds keys, until they are so many that the housekeeping
   /// takes its next turn at once.
   private static final int COLD_KEYS_A_STEP = 1_000;
 
-  /// How much has gone of what is due of a key.
-  private enum Outcome {
-    NONE,
-    SOME,
-    ALL
-  }
-
   private final Keyspace keyspace;
-  private final KeyspaceTxn txn;
+  private final Partitions partitions;
+  private final List<ExpirySweep> sweeps = new ArrayList<>();
   private final GroupLog log;
   private final ExpirySource source;
   private final Residence residence;
@@ -66,20 +46,32 @@ public final class ExpiryCycle {
   private final ColdFieldExpiry coldFields;
   private volatile int effort = 1;
   private long restSinceMs;
-  private int slot;
-  private long position;
+  private boolean hasBacklog;
+
+  /// On one thread.
+  public ExpiryCycle(
+      Keyspace keyspace, KeyspaceTxn txn, GroupLog log, CheckpointStore store, ColdReader reader) {
+    this(keyspace, UpkeepThreads.single(txn), log, store, reader);
+  }
 
   /// @param reader that never waits for memory: nobody else makes room
   public ExpiryCycle(
-      Keyspace keyspace, KeyspaceTxn txn, GroupLog log, CheckpointStore store, ColdReader reader) {
+      Keyspace keyspace,
+      UpkeepThreads threads,
+      GroupLog log,
+      CheckpointStore store,
+      ColdReader reader) {
     this.keyspace = keyspace;
-    this.txn = txn;
+    this.partitions = threads.partitions();
+    for (KeyspaceTxn txn : threads.txns()) {
+      sweeps.add(new ExpirySweep(keyspace, txn, log, sweeps.size(), partitions.count()));
+    }
     this.log = log;
     this.source = new ExpirySource(keyspace);
     this.residence = new Residence(keyspace);
     this.coldWalk = new ExpiryWalk(store, residence::order);
     this.reader = reader;
-    this.coldFields = new ColdFieldExpiry(txn, log, reader);
+    this.coldFields = new ColdFieldExpiry(threads.txn(), log, reader);
   }
 
   /// Changes how much a step searches: so many times the least.
@@ -92,37 +84,23 @@ public final class ExpiryCycle {
     return source.hasExpiringKeys();
   }
 
-  /// Looks at some keys in memory and expires those whose time has passed; returns how many.
+  /// Looks at some keys in memory and expires those whose time has passed; returns how many. The
+  /// sweeps share the budget of a step, unless they have a backlog: then each has a thread and the
+  /// whole budget.
   public int stepInMemory(long nowMs) {
     if (!hasExpiringKeys()) {
+      hasBacklog = false;
       return 0;
     }
-    int expired = 0;
-    int cells = 0;
-    int most = CELLS_A_STEP * effort;
-    for (int slots = 0; slots < Slot.COUNT && cells < most; slots++) {
-      long slotCells = source.cellsToWalk(slot);
-      if (slotCells == 0) {
-        nextSlot();
-        continue;
-      }
-      List<ColdKey> due = new ArrayList<>();
-      List<ColdKey> hashes = new ArrayList<>();
-      int here = slot;
-      position =
-          source.walk(
-              here,
-              position,
-              CELLS_AT_ONCE,
-              nowMs,
-              (space, key, hasFieldTimes) ->
-                  (hasFieldTimes ? hashes : due).add(new ColdKey(space, here, key, 0, false)));
-      cells += Math.clamp(slotCells, LEAST_CELLS_A_WALK, CELLS_AT_ONCE);
-      if (position == ExpirySource.DONE) {
-        nextSlot();
-      }
-      expired += expireInFrames(due, nowMs) + expire(hashes, nowMs);
+    int cells = CELLS_A_STEP * effort;
+    int[] counts = new int[sweeps.size()];
+    if (hasBacklog) {
+      partitions.run(i -> counts[i] = sweeps.get(i).step(cells, nowMs));
+    } else {
+      Arrays.setAll(counts, i -> sweeps.get(i).step(cells / counts.length, nowMs));
     }
+    int expired = Arrays.stream(counts).sum();
+    hasBacklog = expired >= MANY_KEYS * (hasBacklog ? counts.length : 1);
     return expired;
   }
 
@@ -159,10 +137,10 @@ public final class ExpiryCycle {
     int expired = 0;
     coldFields.beginStep(effort);
     for (ColdKey key : due) { // one by one: large strings must not all be in memory
-      if (!log.hasRoom(FRAME_BYTES)) {
+      if (!log.hasRoom(ExpirySweep.FRAME_BYTES)) {
         return expired;
       }
-      expired += load(key) ? expire(List.of(key), nowMs) : 0;
+      expired += load(key) ? sweeps.getFirst().expire(List.of(key), nowMs) : 0;
       expired += key.withValue() ? coldFields.expire(key, nowMs) : 0;
     }
     return expired;
@@ -175,94 +153,5 @@ public final class ExpiryCycle {
     }
     reader.loadNow(List.of(key));
     return true;
-  }
-
-  /// Expires keys of one slot and space, several in a frame.
-  private int expireInFrames(List<ColdKey> due, long nowMs) {
-    int expired = 0;
-    int from = 0;
-    while (from < due.size() && log.hasRoom(FRAME_BYTES)) {
-      int to = endOfFrame(due, from);
-      expired += expireTogether(due.subList(from, to), nowMs);
-      from = to;
-    }
-    return expired;
-  }
-
-  private static int endOfFrame(List<ColdKey> due, int from) {
-    int last = Math.min(due.size(), from + KEYS_A_FRAME);
-    int to = from;
-    long bytes = 0;
-    while (to < last && bytes < KEY_BYTES_A_FRAME) {
-      bytes += due.get(to++).key().length();
-    }
-    return to;
-  }
-
-  private int expireTogether(List<ColdKey> keys, long nowMs) {
-    int database = keyspace.databaseOf(keys.getFirst().space());
-    if (database < 0) {
-      return 0;
-    }
-    txn.begin(database, nowMs);
-    txn.keepAccessClock();
-    txn.lock(keys.getFirst().slot());
-    try {
-      int met = 0;
-      for (ColdKey key : keys) {
-        met += meet(key.key()) ? 1 : 0;
-      }
-      return txn.commit() == 0 ? 0 : met;
-    } finally {
-      txn.unlock();
-    }
-  }
-
-  /// Returns false if the key was dropped meanwhile, or evicted: then the store lists it.
-  private boolean meet(Bytes key) {
-    try {
-      var _ = txn.expireSome(key, FIELDS_AT_ONCE);
-      return true;
-    } catch (ColdMissException | SlotDroppedException _) {
-      return false;
-    }
-  }
-
-  private int expire(List<ColdKey> due, long nowMs) {
-    int expired = 0;
-    for (ColdKey key : due) {
-      int database = keyspace.databaseOf(key.space());
-      Outcome outcome = database >= 0 ? Outcome.SOME : Outcome.NONE;
-      for (int i = 0;
-          outcome == Outcome.SOME && i < ROUNDS_A_HASH && log.hasRoom(FRAME_BYTES);
-          i++) {
-        outcome = expire(database, key.slot(), key.key(), nowMs);
-        expired += outcome == Outcome.NONE ? 0 : 1;
-      }
-    }
-    return expired;
-  }
-
-  private Outcome expire(int database, int keySlot, Bytes key, long nowMs) {
-    txn.begin(database, nowMs);
-    txn.keepAccessClock();
-    txn.lock(keySlot);
-    try {
-      boolean hasMore = txn.expireSome(key, FIELDS_AT_ONCE);
-      if (txn.commit() == 0) {
-        return Outcome.NONE;
-      }
-      return hasMore ? Outcome.SOME : Outcome.ALL;
-    } catch (ColdMissException | SlotDroppedException e) {
-      txn.commit();
-      return Outcome.NONE; // dropped meanwhile, or evicted at least in part: the store lists it
-    } finally {
-      txn.unlock();
-    }
-  }
-
-  private void nextSlot() {
-    slot = (slot + 1) % Slot.COUNT;
-    position = 0;
   }
 }

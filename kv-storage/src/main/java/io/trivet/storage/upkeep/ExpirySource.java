@@ -88,7 +88,7 @@ final class ExpirySource {
 
   private static void show(SlotTable table, int from, int to, long nowMs, Visitor visitor) {
     for (int cell = from; cell < to; cell++) {
-      long record = table.record(cell);
+      long record = table.isTombstone(cell) ? 0 : table.record(cell);
       if (record != 0 && RecordDescriptor.isDue(record, nowMs)) {
         byte[] key = new byte[RecordDescriptor.keyLength(record)];
         Native.copyOut(RecordDescriptor.keyAddress(record), key, 0, key.length);

@@ -23,9 +23,9 @@ final class Tombstones {
     return bytes;
   }
 
-  /// Counts the tombstone of the deletion whose frame ends at `sequence`.
+  /// Counts the tombstone of the deletion whose frame ends at `sequence`, in any order.
   void add(long sequence, long tombstoneBytes) {
-    lastSequence = sequence;
+    lastSequence = openBytes == 0 ? sequence : Math.max(lastSequence, sequence);
     openBytes += tombstoneBytes;
     bytes += tombstoneBytes;
   }

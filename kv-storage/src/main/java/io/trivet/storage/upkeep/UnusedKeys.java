@@ -47,6 +47,11 @@ final class UnusedKeys {
     staysMarked |= keySlot == slot;
   }
 
+  /// Whether there is certainly no such key.
+  boolean isEmpty() {
+    return slots.isEmpty();
+  }
+
   /// The next such key that the policy may delete; null if a short search finds none.
   @Nullable Victim next(EvictionPolicy policy, long nowMs) {
     if (nowMs < usedAtMs || nowMs - usedAtMs > LONGEST_MS) {

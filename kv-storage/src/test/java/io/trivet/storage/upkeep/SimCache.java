@@ -8,9 +8,11 @@ import io.trivet.storage.event.KeyEventListener;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.TableAudit;
 import io.trivet.storage.memory.MemoryBudget;
+import io.trivet.storage.thread.Partitions;
 import io.trivet.storage.txn.KeyspaceTxn;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -22,7 +24,7 @@ final class SimCache implements AutoCloseable {
   final Keyspace keyspace;
 
   /// The keys of the `evicted` events of this run.
-  final List<String> evicted = new ArrayList<>();
+  final List<String> evicted = Collections.synchronizedList(new ArrayList<>());
 
   boolean isPrimary = true;
   int checkpoints;
@@ -31,17 +33,23 @@ final class SimCache implements AutoCloseable {
   long otherBytes;
 
   private final Evictor evictor;
-  private final KeyspaceTxn txn;
+  private final UpkeepThreads threads;
   private final VerificationStep verification;
   private final Housekeeping housekeeping;
   private HousekeepingOptions options = HousekeepingOptions.defaults();
   private boolean wantsCheckpoint;
 
   SimCache(EvictionPolicy policy, long maxBytes) throws IOException {
-    this(new SimCheckpoint(), policy, maxBytes);
+    this(policy, maxBytes, Partitions.ONE);
   }
 
-  private SimCache(SimCheckpoint node, EvictionPolicy policy, long maxBytes) {
+  /// @param partitions stay open
+  SimCache(EvictionPolicy policy, long maxBytes, Partitions partitions) throws IOException {
+    this(new SimCheckpoint(), policy, maxBytes, partitions);
+  }
+
+  private SimCache(
+      SimCheckpoint node, EvictionPolicy policy, long maxBytes, Partitions partitions) {
     this.node = node;
     keyspace = node.recovery.keyspace();
     evictor =
@@ -55,14 +63,16 @@ final class SimCache implements AutoCloseable {
     keyspace.room(evictor::hasRoom);
     keyspace.raiseEvents(Set.of(KeyEventClass.EVICTED), new Events());
     configure(policy, maxBytes);
-    txn = new KeyspaceTxn(keyspace, node.log().appender());
-    verification = new VerificationStep(keyspace, txn, node.log(), node.store, node.clock);
+    threads = UpkeepThreads.of(partitions, () -> new KeyspaceTxn(keyspace, node.log().appender()));
+    evictor.partitions(partitions);
+    verification =
+        new VerificationStep(keyspace, threads.txn(), node.log(), node.store, node.clock);
     housekeeping =
         new Housekeeping(
             evictor,
-            new Deletions(keyspace, txn, node.log(), evictor, node.checkpointer::redoSequence),
+            new Deletions(keyspace, threads, node.log(), evictor, node.checkpointer::redoSequence),
             node.store,
-            new ExpiryCycle(keyspace, txn, node.log(), node.store, node.coldReader),
+            new ExpiryCycle(keyspace, threads, node.log(), node.store, node.coldReader),
             verification,
             new Defragmenter(keyspace),
             new DiskReserve(new SimDisk(new SplittableRandom(1)), 0, node.clock, (_, _) -> {}),
@@ -82,8 +92,13 @@ final class SimCache implements AutoCloseable {
   /// Stops cleanly; in the next run, which has had its first turn, all keys were on disk.
   SimCache restart(EvictionPolicy policy, long maxBytes) throws IOException {
     node.checkpoint();
+    return crash(policy, maxBytes);
+  }
+
+  /// [#restart] without a last checkpoint.
+  SimCache crash(EvictionPolicy policy, long maxBytes) throws IOException {
     endRun();
-    SimCache next = new SimCache(node.restart(0), policy, maxBytes);
+    SimCache next = new SimCache(node.restart(0), policy, maxBytes, threads.partitions());
     next.turn(1);
     return next;
   }
@@ -133,7 +148,7 @@ final class SimCache implements AutoCloseable {
 
   private void endRun() {
     verification.close();
-    txn.close();
+    threads.txns().forEach(KeyspaceTxn::close);
     TableAudit.check(keyspace);
   }
 
