@@ -146,7 +146,8 @@ public final class Storage implements AutoCloseable {
     recovery.keyspace().coldKeys(coldReader);
     recovery.keyspace().room(evictor::hasRoom);
     this.standbyRoom = new StandbyRoom(evictor);
-    this.standby = new Standby(recovery, standbyRoom, clock, loaders, this::committed);
+    this.standby =
+        new Standby(recovery, standbyRoom, clock, loaders, partitions("apply-"), this::committed);
   }
 
   /// Opens the data in a directory, made if need be, and replays the log. Nothing may be changed

@@ -1,5 +1,6 @@
 package io.trivet.storage.replay;
 
+import io.trivet.storage.effect.CorruptEffectException;
 import io.trivet.storage.effect.EffectDecoder;
 import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.effect.EffectSequence;
@@ -11,10 +12,14 @@ import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.table.KeyArena;
+import io.trivet.storage.table.RecordDescriptor;
 import io.trivet.storage.table.SlotTable;
 import io.trivet.storage.table.Space;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.txn.StringPutApplier;
+import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.StreamValue;
 import java.util.Collection;
 
 /// Applies logged frames to a keyspace that has everything before them, as a standby does all the
@@ -36,8 +41,13 @@ public final class FrameApplier implements AutoCloseable {
   private final KeyArena keys = new KeyArena();
 
   public FrameApplier(Keyspace keyspace) {
-    this.keyspace = keyspace;
-    this.txn = KeyspaceTxn.unlogged(keyspace);
+    this(KeyspaceTxn.unlogged(keyspace));
+  }
+
+  /// Applies through a transaction that logs nothing, and closes it.
+  FrameApplier(KeyspaceTxn txn) {
+    this.keyspace = txn.keyspace();
+    this.txn = txn;
     this.effects = EffectApplier.live(txn);
     this.strings = new StringPutApplier(txn, put);
   }
@@ -48,13 +58,63 @@ public final class FrameApplier implements AutoCloseable {
   /// @param address native memory of its payload
   /// @throws io.trivet.storage.keyspace.ColdMissException if an entry must be loaded first; nothing
   ///   was applied then
-  /// @throws io.trivet.storage.effect.CorruptEffectException if the payload is none
+  /// @throws CorruptEffectException if the payload is none
   public void apply(long sequence, long wallTimeMs, long address, int bytes) {
     if (put.read(address, bytes)) {
       strings.apply(sequence, wallTimeMs);
     } else {
       effects.apply(sequence, wallTimeMs, decoded(address, bytes));
     }
+  }
+
+  /// Whether a frame uses only one slot and certainly needs nothing from the store. That stays true
+  /// through other such frames, as long as the slot stays locked, which it is now.
+  boolean needsOnly(int slot, long address, int bytes) {
+    if (put.read(address, bytes) && put.replaced() != Replaced.ANYTHING) {
+      return keyspace.databases().knownOrNull(put.space()) != null;
+    }
+    try {
+      for (EffectRecord effect : decoded(address, bytes)) {
+        if (!needsOnly(slot, effect)) {
+          return false;
+        }
+      }
+      return true;
+    } catch (CorruptEffectException _) {
+      return false; // reported when it is applied
+    }
+  }
+
+  /// A new space is noted by one thread only.
+  private boolean needsOnly(int slot, EffectRecord effect) {
+    Space space = keyspace.databases().knownOrNull(effect.space());
+    if (space == null
+        || EffectApplier.isOfAllSlots(effect)
+        || effect instanceof EffectRecord.OfNothing
+        || Slot.of(effect.key().array()) != slot) {
+      return false;
+    }
+    SlotTable table = keyspace.tableIfAny(slot, space);
+    return table == null || EffectApplier.saysWhatItMet(effect) || isInMemory(table, effect.key());
+  }
+
+  private boolean isInMemory(SlotTable table, Bytes key) {
+    long address = keys.copy(key.array());
+    int cell =
+        table.find(address, key.length(), KeyHash.of(address, key.length(), keyspace.hashSeed()));
+    keys.reset();
+    if (cell == SlotTable.ABSENT) {
+      return table.isComplete();
+    }
+    long record = table.record(cell);
+    if (!RecordDescriptor.isExpanded(record)) {
+      return !RecordDescriptor.isFlagged(record, RecordDescriptor.VALUE_COLD);
+    }
+    CollectionValue value =
+        table.expanded().get(Native.getInt(RecordDescriptor.valueAddress(record)));
+    return value instanceof StreamValue stream
+        ? !stream.entries().cooling().hasColdBlocks()
+        : !value.hasColdPages();
   }
 
   /// Adds the keys to `missing` that must be loaded before a frame can be applied, as far as that

@@ -8,6 +8,7 @@ import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.StoreException;
+import io.trivet.storage.thread.Partitions;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
 import java.util.Set;
@@ -37,6 +38,7 @@ public final class Standby {
   private final BulkLoad loads;
   private final Clock clock;
   private final BulkLoad.Loaders loaders;
+  private final Partitions threads;
   private final long wholeSequence;
   private final Runnable onProgress;
   private volatile long appliedAtRest;
@@ -45,16 +47,19 @@ public final class Standby {
 
   /// @param room for what the applier reads
   /// @param loaders load cold keys side by side; closed with this
+  /// @param threads share a backlog of frames; closed with this
   public Standby(
       Recovery recovery,
       ReadRoom room,
       Clock clock,
       BulkLoad.Loaders loaders,
+      Partitions threads,
       Runnable onProgress) {
     this.keyspace = recovery.keyspace();
     this.store = recovery.store();
     this.log = recovery.log();
     this.loaders = loaders;
+    this.threads = threads;
     this.loads = new BulkLoad(keyspace, store, room, loaders, clock);
     this.clock = clock;
     this.wholeSequence = Math.max(recovery.storedSequence(), log.consistentFromSequence());
@@ -98,7 +103,7 @@ public final class Standby {
               loads,
               from,
               wholeSequence,
-              StandbyApplier.STEP_BYTES,
+              StandbyApplier.Options.defaults(threads),
               onProgress);
       applier = current;
     }
@@ -192,6 +197,7 @@ public final class Standby {
     if (current != null) {
       current.close();
     }
+    threads.close();
     loaders.close();
   }
 }

@@ -14,6 +14,7 @@ import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogReader;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.store.CheckpointStore;
+import io.trivet.storage.thread.Partitions;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// needs of all the rest are gathered and loaded side by side: one at a time would wait for the
 /// disk once a frame. An entry that is evicted before its frame comes is loaded again, alone.
 ///
+/// On a large machine, several threads share a backlog ([ParallelApplier]).
+///
 /// Digests that the primary put into the log are compared with this copy's own
 /// ([DigestComparison]).
 ///
@@ -36,8 +39,15 @@ import org.jspecify.annotations.Nullable;
 /// Threads: [#step] by one at a time; the rest by any.
 public final class StandbyApplier {
 
-  /// What a step applies: so many bytes of frames, or a single larger one.
-  static final int STEP_BYTES = 256 << 10;
+  /// How frames are divided among steps and threads.
+  ///
+  /// @param stepBytes a step applies so many bytes of frames, or a single larger one
+  /// @param parallelFrames fewer are applied sooner than other threads are woken
+  record Options(int stepBytes, Partitions threads, int parallelFrames) {
+    static Options defaults(Partitions threads) {
+      return new Options(256 << 10, threads, 128);
+    }
+  }
 
   private final Keyspace keyspace;
   private final GroupLog log;
@@ -45,8 +55,10 @@ public final class StandbyApplier {
   private final DigestComparison digests;
   private final Runnable onProgress;
   private final long wholeSequence;
-  private final int stepBytes;
+  private final Options options;
+  private final FramePrefetcher prefetcher;
   private FrameApplier applier;
+  private @Nullable ParallelApplier parallel;
   private LogReader reader;
   private @Nullable LogReplay replay;
   private boolean hasGathered;
@@ -58,7 +70,6 @@ public final class StandbyApplier {
   /// @param store that holds what is not in memory
   /// @param fromSequence what the keyspace has applied
   /// @param wholeSequence the highest version in the store when the process began
-  /// @param stepBytes bytes of frames that a step applies
   /// @param onProgress is told that the applied sequence grew
   StandbyApplier(
       Keyspace keyspace,
@@ -67,17 +78,19 @@ public final class StandbyApplier {
       BulkLoad loads,
       long fromSequence,
       long wholeSequence,
-      int stepBytes,
+      Options options,
       Runnable onProgress) {
     this.keyspace = keyspace;
     this.log = log;
     this.loads = loads;
     this.digests = new DigestComparison(keyspace, store);
     this.wholeSequence = wholeSequence;
-    this.stepBytes = stepBytes;
+    this.options = options;
+    this.prefetcher = new FramePrefetcher(keyspace);
     this.onProgress = onProgress;
     this.applier = new FrameApplier(keyspace);
-    this.reader = log.reader(fromSequence, stepBytes);
+    this.parallel = newParallel();
+    this.reader = log.reader(fromSequence, options.stepBytes());
     this.position = fromSequence;
     this.appliedSequence = fromSequence;
     if (fromSequence < wholeSequence) {
@@ -101,7 +114,7 @@ public final class StandbyApplier {
       publish();
       unseenBytes += bytes;
     }
-    if (unseenBytes >= stepBytes) {
+    if (unseenBytes >= options.stepBytes()) {
       unseenBytes = 0;
       loads.awaitRoom();
     }
@@ -130,8 +143,9 @@ public final class StandbyApplier {
     Invariant.check(isWhole(), "an image that is not whole is cut", sequence, wholeSequence);
     endUse();
     applier = new FrameApplier(keyspace);
+    parallel = newParallel();
     digests.forget();
-    reader = log.reader(sequence, stepBytes);
+    reader = log.reader(sequence, options.stepBytes());
     position = sequence;
     publish();
   }
@@ -142,15 +156,31 @@ public final class StandbyApplier {
     endUse();
   }
 
+  private @Nullable ParallelApplier newParallel() {
+    return options.threads().count() == 1
+        ? null
+        : new ParallelApplier(keyspace, options.threads(), options.parallelFrames());
+  }
+
   private void endUse() throws IOException {
     applier.close();
+    if (parallel != null) {
+      parallel.close();
+    }
     endReplay();
     reader.close();
   }
 
   private void applyBatch(long address, int bytes) throws IOException {
-    for (int at = 0; at < bytes; ) {
+    for (int at = 0, fetched = 0; at < bytes; ) {
+      at += applyInParallel(address + at, bytes - at);
+      if (at == bytes) {
+        break;
+      }
       long frame = address + at;
+      if (at >= fetched && replay == null) {
+        fetched = at + prefetcher.fetch(frame, bytes - at);
+      }
       Invariant.check(
           FrameDescriptor.start(frame) == position,
           "a frame elsewhere",
@@ -164,6 +194,13 @@ public final class StandbyApplier {
     if (image != null) {
       image.finish();
     }
+  }
+
+  /// Returns the bytes of the frames that it has applied, which may be none.
+  private int applyInParallel(long frames, int bytes) {
+    int applied = parallel == null || replay != null ? 0 : parallel.apply(position, frames, bytes);
+    position += applied;
+    return applied;
   }
 
   /// @param bytes from here to the end of the batch

@@ -14,6 +14,7 @@ import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.log.LogAppender;
 import io.trivet.storage.table.KeyArena;
 import io.trivet.storage.table.RecordDescriptor;
+import io.trivet.storage.table.SlotLocks;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.Encoding;
@@ -75,13 +76,17 @@ public final class KeyspaceTxn implements AutoCloseable {
   ///
   /// @param appender null for a transaction that logs nothing
   public KeyspaceTxn(Keyspace keyspace, @Nullable LogAppender appender) {
+    this(keyspace, appender, keyspace.locks());
+  }
+
+  private KeyspaceTxn(Keyspace keyspace, @Nullable LogAppender appender, SlotLocks locks) {
     this.keyspace = keyspace;
     this.frame = new FrameDraft(appender);
     this.changes = new EntryChanges(this, frame, keys);
     this.heap = new HeldHeap(this, entries, frame, changes);
     this.undoLog = new UndoLog(entries, frame, heap);
     this.events = new RaisedEvents(keyspace, undoLog);
-    this.held = new HeldSlots(keyspace.locks());
+    this.held = new HeldSlots(locks);
     this.lookup = new EntryLookup(this, entries, keys, changes);
     this.databases = new DatabaseChanges(this);
     if (appender != null) {
@@ -92,6 +97,11 @@ public final class KeyspaceTxn implements AutoCloseable {
   /// A transaction that only reads, or applies what is logged already.
   public static KeyspaceTxn unlogged(Keyspace keyspace) {
     return new KeyspaceTxn(keyspace, null);
+  }
+
+  /// [#unlogged] for slots that another thread holds on its behalf: its own locks exclude nobody.
+  public static KeyspaceTxn withoutLocks(Keyspace keyspace) {
+    return new KeyspaceTxn(keyspace, null, new SlotLocks());
   }
 
   // Begin, lock, commit

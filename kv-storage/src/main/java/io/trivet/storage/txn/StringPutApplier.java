@@ -41,7 +41,7 @@ public final class StringPutApplier {
   /// @throws ColdMissException if the entry must be loaded first; nothing was applied then
   public void apply(long sequence, long wallTimeMs) {
     int slot = Slot.of(put.keyAddress(), put.keyLength());
-    keyspace.locks().lock(slot);
+    txn.lock(slot);
     try {
       SlotTable table = keyspace.table(slot, keyspace.databases().known(put.space()));
       Entry entry = entry(table);
@@ -52,7 +52,7 @@ public final class StringPutApplier {
         overwrite(entry, sequence, wallTimeMs);
       }
     } finally {
-      keyspace.locks().unlock(slot);
+      txn.unlock();
     }
   }
 

@@ -24,6 +24,7 @@ import io.trivet.storage.log.LogReader;
 import io.trivet.storage.log.LogReceiver;
 import io.trivet.storage.log.LogSyncer;
 import io.trivet.storage.store.ModelStore;
+import io.trivet.storage.thread.Partitions;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.txn.History;
 import io.trivet.storage.txn.KeyspaceCheck;
@@ -113,7 +114,14 @@ public final class SimStandby {
     this.loads = new BulkLoad(keyspace(), store, this::run, clock);
     this.applier =
         new StandbyApplier(
-            keyspace(), log(), store, loads, from, recovery.storedSequence(), STEP_BYTES, () -> {});
+            keyspace(),
+            log(),
+            store,
+            loads,
+            from,
+            recovery.storedSequence(),
+            options(seed),
+            () -> {});
     this.syncer = log().newSyncer(clock.monotonicNs());
     this.checkpointer =
         new Checkpointer(
@@ -126,6 +134,13 @@ public final class SimStandby {
             clock,
             new PruningListener());
     this.checkpointSteps = new CheckpointSteps(checkpointer, random);
+  }
+
+  /// In every other life, even two frames are divided among eight partitions. Those run one after
+  /// another, which changes the order of frames as threads would, and in the same way each time.
+  private static StandbyApplier.Options options(long seed) {
+    Partitions threads = seed % 2 == 0 ? Partitions.ONE : new Partitions(8, Runnable::run);
+    return new StandbyApplier.Options(STEP_BYTES, threads, 2);
   }
 
   public Keyspace keyspace() {
