@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from client import Client
-from harness import MB, Failure, bench, call, info, table, timed, wait_until
+from harness import MB, WAIT_SECONDS, Failure, bench, call, info, table, timed, wait_until
 
 FUNCTION = "#!lua name=stages\nredis.register_function('count', function(keys) return redis.call('INCR', keys[1]) end)"
 COLLECTIONS = 16
@@ -52,7 +52,7 @@ class Group:
     """A primary, its standby and a voter."""
 
     def __init__(self, section):
-        _, base = section.local("group")
+        _, base = section.local("group", "--timeout", WAIT_SECONDS)
         ports = sorted((base, base + 1), key=lambda port: info(port, "role") != "master")
         self.ports = dict(zip(("primary", "standby"), ports))
         self.pids = {member: info(port, "process_id") for member, port in self.ports.items()}

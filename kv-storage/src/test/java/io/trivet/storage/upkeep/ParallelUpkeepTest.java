@@ -81,11 +81,17 @@ class ParallelUpkeepTest {
   @Test
   void deletesNoOldKeyWithoutWrites() throws IOException {
     fill(KEYS, VALUE_BYTES, _ -> KeyspaceTxn.NEVER);
-    cache = cache.restart(ALLKEYS_LRU, cache.usedBytes() - MIB);
+    cache = cache.restart(ALLKEYS_LRU, cache.usedBytes() + MIB / 4);
     cache.idle();
-    cache.otherBytes = MIB;
-    cache.idle();
+    for (int i = 0; i < KEYS; i++) {
+      cache.node.get(key(i)); // keys that were loaded and not used are evicted by one thread
+    }
+    for (int i = 1; i <= 3; i++) {
+      cache.otherBytes = i * MIB * 3 / 4;
+      cache.idle();
+    }
 
+    assertThat(cache.coldKeys()).isGreaterThan(KEYS / 2);
     assertThat(cache.size()).isEqualTo(KEYS);
   }
 
