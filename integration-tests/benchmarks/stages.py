@@ -4,6 +4,7 @@ It reads each thread's CPU time, so a machine with few cores can tell what limit
 """
 import collections
 import contextlib
+import sys
 from pathlib import Path
 from typing import NamedTuple
 
@@ -114,5 +115,6 @@ def stages(section, arguments):
         slowest = max(costs, key=costs.get)
         loops = sum(of_stage(used, "primary", "loop-"))
         rows.append([LOADS[name].title, *(f"{ns / 1000:.2f}" for ns in (loops, *costs.values())), f"{1e6 / costs[slowest]:,.0f},000 ({slowest})"])
+        print(*rows[-1], sep=" | ", file=sys.stderr)
     method = "Microseconds of CPU per operation on a primary and its standby, and the operations per second at which the busiest stage is saturated:"
     return table(method, ["Load", "All event loops", *STAGES, "Ceiling"], rows)
