@@ -61,7 +61,7 @@ public final class CheckpointSource {
 
   /// Which database has which space now.
   public DatabaseMap databases() {
-    keyspace.locks().lock(0);
+    keyspace.locks().lockOrBorrow(0);
     try {
       return keyspace.databases().map();
     } finally {
@@ -77,7 +77,7 @@ public final class CheckpointSource {
     if (keyspace.tables(slot).length == 0) {
       return DONE;
     }
-    keyspace.locks().lock(slot);
+    keyspace.locks().lockOrBorrow(slot);
     try {
       SlotTable[] tables = keyspace.tables(slot);
       long order = position & ORDER_MASK;
@@ -114,7 +114,7 @@ public final class CheckpointSource {
   public void stored(int slot) {
     long position = 0;
     while (position != DONE) {
-      keyspace.locks().lock(slot);
+      keyspace.locks().lockOrBorrow(slot);
       try {
         position = stored(keyspace.tables(slot), position);
       } finally {
@@ -125,7 +125,7 @@ public final class CheckpointSource {
 
   /// The store keeps the rows of a slot that were [#stored], whatever happens.
   public void flushed(int slot) {
-    keyspace.locks().lock(slot);
+    keyspace.locks().lockOrBorrow(slot);
     try {
       for (SlotTable table : keyspace.tables(slot)) {
         table.unflushed(false);
@@ -155,7 +155,7 @@ public final class CheckpointSource {
 
   /// Ends a loan: the string has been written, or will not be.
   public void giveBack(Loan loan) {
-    keyspace.locks().lock(loan.slot());
+    keyspace.locks().lockOrBorrow(loan.slot());
     try {
       loan.end();
     } finally {
@@ -164,9 +164,10 @@ public final class CheckpointSource {
   }
 
   /// Frees the tombstones of some cells; returns the hash order to go on at, or [#DONE]. Dropping
-  /// moves cells and may shrink the table: what this walk misses so is freed by the next one.
+  /// moves cells and may shrink the table: what this walk misses so is freed by the next one. So
+  /// are those of a borrowed slot, which its transaction may have looked up.
   private long freeCleanTombstones(SlotTable table, long fromOrder) {
-    if (table.tombstones() == 0) {
+    if (table.tombstones() == 0 || keyspace.locks().isBorrowed(table.slot())) {
       return DONE;
     }
     int first = table.bucketOfOrder(fromOrder);

@@ -91,7 +91,9 @@ public final class BlockResidence {
   }
 
   private void withCollection(ColdKey key, BiConsumer<CollectionValue, Paging> action) {
-    keyspace.locks().lock(key.slot());
+    if (!keyspace.locks().lockOrSkip(key.slot())) {
+      return; // who still wants the blocks misses them again
+    }
     try (KeyArena keys = new KeyArena()) {
       Space space = keyspace.databases().knownOrNull(key.space());
       SlotTable table = space == null ? null : keyspace.tableIfAny(key.slot(), space);

@@ -95,11 +95,13 @@ public final class Residence {
   ///
   /// @param withValue whether a large collection is wanted itself
   public ColdKey coldKey(int space, int slot, Bytes key, boolean withValue) {
-    keyspace.locks().lock(slot);
+    boolean isLocked = keyspace.locks().lockOrSkip(slot); // nothing leaves a skipped slot meanwhile
     try {
       return new ColdKey(space, slot, key, keyspace.departures().of(hash(key)), withValue);
     } finally {
-      keyspace.locks().unlock(slot);
+      if (isLocked) {
+        keyspace.locks().unlock(slot);
+      }
     }
   }
 
@@ -131,10 +133,12 @@ public final class Residence {
   /// Whether [#install] would still bring in what is read of a key. If not, somebody else has
   /// brought it in, and its rows may just be being written: they are no state then.
   public boolean lacks(ColdKey key) {
+    if (!keyspace.locks().lockOrSkip(key.slot())) {
+      return false;
+    }
     int length = key.key().length();
     long block = Math.max(1, length);
     long address = Native.allocate(block);
-    keyspace.locks().lock(key.slot());
     try {
       Native.copyIn(key.key().array(), 0, length, address);
       long hash = KeyHash.of(address, length, keyspace.hashSeed());
@@ -155,12 +159,14 @@ public final class Residence {
   /// Brings a key into memory: the entry that the store has, or the knowledge that it has none.
   /// Does nothing if memory knows the key by now, if its space is forgotten, or if an entry left
   /// memory since the key was named, so that what was read may be old: who still wants it misses it
-  /// again.
+  /// again. Nor does a reading thread wait for the lasting transaction.
   public void install(ColdKey key, @Nullable ColdEntry entry, long nowMs) {
+    if (!keyspace.locks().lockOrSkip(key.slot())) {
+      return;
+    }
     int length = key.key().length();
     long block = Math.max(1, length);
     long address = Native.allocate(block);
-    keyspace.locks().lock(key.slot());
     try {
       Native.copyIn(key.key().array(), 0, length, address);
       long hash = KeyHash.of(address, length, keyspace.hashSeed());

@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Takes digests of ranges of keys, those that are in the store only included.
@@ -122,6 +123,12 @@ final class SlotDigester implements AutoCloseable {
     ///
     /// @throws StoreException if something cannot be read, or is damaged
     StateDigest finish() throws StoreException {
+      return Objects.requireNonNull(finish(() -> true));
+    }
+
+    /// The same, but asks `goesOn` between the parts of a large collection, and returns null if
+    /// that says no.
+    @Nullable StateDigest finish(BooleanSupplier goesOn) throws StoreException {
       StoreCursor rows = cursor;
       if (rows != null) {
         try {
@@ -141,7 +148,9 @@ final class SlotDigester implements AutoCloseable {
             if (each.entry.isInPieces()) {
               addString(each, rows);
             } else if (each.paged != null || each.entry.isInPages()) {
-              addPaged(each, rows);
+              if (!addPaged(each, rows, goesOn)) {
+                return null;
+              }
             } else {
               addExpanded(each, rows);
             }
@@ -242,7 +251,8 @@ final class SlotDigester implements AutoCloseable {
       digest.addCollection(each.database, each.key.array(), each.entry.expiresAtMs(), value);
     }
 
-    private void addPaged(InRows each, StoreCursor cursor) throws StoreException {
+    private boolean addPaged(InRows each, StoreCursor cursor, BooleanSupplier goesOn)
+        throws StoreException {
       RecordKind kind = each.entry.kind();
       ValueType type = Objects.requireNonNull(kind.type());
       CursorRows rows = new CursorRows(cursor, each.rowPrefix.array());
@@ -255,12 +265,16 @@ final class SlotDigester implements AutoCloseable {
             part != null;
             part = parts.nextPart(rows)) {
           hash.add(part);
+          if (!goesOn.getAsBoolean()) {
+            return false;
+          }
         }
       }
       if (each.paged == null) {
         requireElements(each, hash.size());
       }
       digest.addCollection(each.database, each.key.array(), each.entry.expiresAtMs(), type, hash);
+      return true;
     }
 
     private void requireElements(InRows each, int found) throws StoreException {

@@ -10,6 +10,7 @@ import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.StateDigest;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the steps of a [Verification]: takes digests of a few ranges, each at a mark in the log,
@@ -54,7 +55,10 @@ public final class VerificationStep implements AutoCloseable {
   }
 
   /// Digests some ranges, if there is something to do.
-  public void step(long nowMs) {
+  ///
+  /// @param goesOn is asked between the parts of a large collection, and may use the transaction.
+  ///   If it says no, a later step begins that range again
+  public void step(long nowMs, BooleanSupplier goesOn) {
     Verification current = current();
     if (current == null) {
       return;
@@ -64,7 +68,9 @@ public final class VerificationStep implements AutoCloseable {
         && log.hasRoom(FRAME_BYTES)
         && clock.monotonicNs() - startNs < STEP_NS) {
       try {
-        digest(current, nowMs);
+        if (!digest(current, nowMs, goesOn)) {
+          return;
+        }
       } catch (StoreException e) {
         current.fail(String.valueOf(e.getMessage()));
       }
@@ -81,12 +87,16 @@ public final class VerificationStep implements AutoCloseable {
     return wanted.peek();
   }
 
-  private void digest(Verification current, long nowMs) throws StoreException {
+  /// Returns false if the range has to wait.
+  private boolean digest(Verification current, long nowMs, BooleanSupplier goesOn)
+      throws StoreException {
     DigestRange range;
     SlotDigester.Begun begun;
     long mark;
     txn.begin(0, nowMs);
-    txn.lock(current.slot());
+    if (!txn.lockUnlessLasting(current.slot())) {
+      return false;
+    }
     try {
       range = digester.range(current.slot(), current.fromOrder());
       begun = digester.begin(range);
@@ -97,7 +107,10 @@ public final class VerificationStep implements AutoCloseable {
     }
     StateDigest digest;
     try (begun) {
-      digest = begun.finish();
+      digest = begun.finish(() -> current.isActive() && goesOn.getAsBoolean());
+    }
+    if (digest == null) {
+      return false;
     }
     txn.begin(0, nowMs);
     txn.digestSum(mark, digest);
@@ -105,5 +118,6 @@ public final class VerificationStep implements AutoCloseable {
     txn.unlock();
     endSequence = end;
     current.digested(range.toOrder(), range.toOrder() == DigestRange.ORDER_END, digest.keys(), end);
+    return true;
   }
 }

@@ -85,7 +85,9 @@ public final class DroppedSlots {
   /// @return the last frame that was ever settled; the log must not be cut below it
   public Trim settle(long stableSequence) {
     Trim before = settled;
-    keyspace.locks().lock(0); // a committed frame may still be in the middle of its application
+    keyspace
+        .locks()
+        .lockOrBorrow(0); // a committed frame may still be in the middle of its application
     try {
       while (isUnsettledAt(stableSequence)) {
         settled = unsettled.getFirst();

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,7 @@ public final class Keyspace {
   private volatile @Nullable ChangeListener changeListener;
   private volatile @Nullable KeyEventListener eventListener;
   private volatile Room room = (bytes, isCollection) -> true;
+  private volatile LongSupplier excessBytes = () -> 0;
   private volatile CollectionLimit collectionLimit = CollectionLimit.NONE;
   private volatile boolean hasOlderPeers;
   private volatile Idempotency idempotencyDefaults = Idempotency.DEFAULT;
@@ -246,6 +248,16 @@ public final class Keyspace {
   /// Changes that; for tests.
   public void spareHeapBytes(long bytes) {
     spareHeapBytes = bytes;
+  }
+
+  /// Sets who answers [#excessBytes()].
+  public void excessBytes(LongSupplier asked) {
+    excessBytes = asked;
+  }
+
+  /// How many bytes eviction wants to free now; 0 if none.
+  public long excessBytes() {
+    return Math.max(0, excessBytes.getAsLong());
   }
 
   /// Whether there is room for so many bytes more.
@@ -468,7 +480,7 @@ public final class Keyspace {
   /// Frees the tables of some spaces in a slot, and holds its lock only to take them out.
   public void freeTables(int slot, IntPredicate isOf) {
     List<SlotTable> taken;
-    locks.lock(slot);
+    locks.lockOrBorrow(slot);
     try {
       taken = takeTables(slot, isOf);
     } finally {

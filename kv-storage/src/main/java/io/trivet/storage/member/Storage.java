@@ -145,6 +145,7 @@ public final class Storage implements AutoCloseable {
             listener::coldRead);
     recovery.keyspace().coldKeys(coldReader);
     recovery.keyspace().room(evictor::hasRoom);
+    recovery.keyspace().excessBytes(evictor::excessBytes);
     this.standbyRoom = new StandbyRoom(evictor);
     this.standby =
         new Standby(recovery, standbyRoom, clock, loaders, partitions("apply-"), this::committed);

@@ -5,6 +5,7 @@ import io.trivet.storage.key.Slot;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// One lock for each slot.
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The exception is the one *lasting* transaction, which may hold slots for as long as a script
 /// runs. Nobody waits for one of those while holding another, so it takes them in any order.
+/// Background threads should not wait for it, because writes to all keys depend on them: they skip
+/// its slots ([#lockOrSkip]), or borrow one while it pauses ([#lockOrBorrow]).
 ///
 /// Threads: any. Invariants: a slot is released by the thread that locked it.
 public final class SlotLocks {
@@ -32,17 +35,60 @@ public final class SlotLocks {
   /// The thread of the lasting transaction has locked it once more, to bring a key in.
   private static final int ENTERED = 3;
 
+  /// Another thread has it while the lasting transaction pauses in [#lend].
+  private static final int BORROWED = 4;
+
   private final int[] locked = new int[Slot.COUNT];
   private volatile @Nullable Thread lastingThread;
 
+  /// Held by the lasting transaction unless it pauses, and by a borrower. Fair, so that [#lend]
+  /// lets all who wait go first.
+  private final ReentrantLock turn = new ReentrantLock(true);
+
   public void lock(int slot) {
-    while (!lockUnlessLasting(slot)) {
-      if (Thread.currentThread().equals(lastingThread)) {
-        LOCKED.setRelease(locked, slot, ENTERED);
-        return;
-      }
+    while (!lockOrSkip(slot)) {
       LockSupport.parkNanos(LONG_SLEEP_NS);
     }
+  }
+
+  /// Returns false, without the lock, if a lasting transaction on another thread has it.
+  public boolean lockOrSkip(int slot) {
+    if (lockUnlessLasting(slot)) {
+      return true;
+    }
+    boolean isOwn = Thread.currentThread().equals(lastingThread);
+    if (isOwn) {
+      LOCKED.setRelease(locked, slot, ENTERED);
+    }
+    return isOwn;
+  }
+
+  /// Locks a slot, or borrows it from the lasting transaction at its next [#lend]. A borrower may
+  /// not change, move or free what that transaction can have looked up.
+  public void lockOrBorrow(int slot) {
+    while (!lockOrSkip(slot)) {
+      turn.lock();
+      if (LOCKED.compareAndSet(locked, slot, LASTING, BORROWED)) {
+        return;
+      }
+      turn.unlock();
+    }
+  }
+
+  /// Whether the caller, who has the slot, has borrowed it.
+  public boolean isBorrowed(int slot) {
+    return state(slot) == BORROWED;
+  }
+
+  /// Whether a thread waits for [#lend].
+  public boolean hasBorrowers() {
+    return turn.hasQueuedThreads();
+  }
+
+  /// Pauses the lasting transaction, which calls this, until the waiting borrowers are done.
+  public void lend() {
+    turn.unlock();
+    turn.lock();
   }
 
   /// Returns false, without the lock, if the lasting transaction has it.
@@ -72,10 +118,19 @@ public final class SlotLocks {
       Invariant.check(false, "two threads are lasting", before.threadId(), thread.threadId());
     }
     lastingThread = thread;
+    if (thread == null) {
+      turn.unlock();
+    } else {
+      turn.lock();
+    }
   }
 
   public void unlock(int slot) {
-    LOCKED.setRelease(locked, slot, state(slot) == ENTERED ? LASTING : FREE);
+    int state = state(slot);
+    LOCKED.setRelease(locked, slot, state > LASTING ? LASTING : FREE);
+    if (state == BORROWED) {
+      turn.unlock();
+    }
   }
 
   /// For a keyspace that serves nobody, so that no transaction is lasting.

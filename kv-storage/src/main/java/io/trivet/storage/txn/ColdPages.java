@@ -99,6 +99,7 @@ public final class ColdPages {
     ColdKey missed = new ColdKey(entry.space(), entry.table().slot(), entry.key(), pages);
     if (txn.isLasting()) {
       txn.lookup().checkPageRead();
+      txn.lookup().lendSlots();
       long before = value.heapBytes();
       try {
         if (txn.keyspace().coldKeys().loadHeld(missed)) {

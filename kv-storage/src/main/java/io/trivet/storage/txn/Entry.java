@@ -241,6 +241,17 @@ public final class Entry implements FrameKey {
     return valueChanged;
   }
 
+  /// Whether a checkpoint would find only committed data, and would merge no leaves under a walk.
+  boolean mayBeCheckpointed() {
+    PagedForm form = pagedForm();
+    return !changed && !valueChanged && (form == null || !form.pages().needsRepair());
+  }
+
+  /// The heap of the loaded collection, which a checkpoint may change; 0 if there is none.
+  long loadedHeapBytes() {
+    return value == null ? 0 : value.heapBytes();
+  }
+
   /// True if the collection that waits to be written back has lost its last element.
   boolean isEmptied() {
     return valueChanged && value != null && value.size() == 0;

@@ -75,6 +75,25 @@ final class EntryLookup implements Keyspace.ReadCounts {
     }
   }
 
+  /// Lets a waiting checkpoint into the slots of the lasting transaction, which is about to read
+  /// pages, unless it has changed something.
+  void lendSlots() {
+    if (!keyspace.locks().hasBorrowers() || txn.changedBytes() > 0) {
+      return;
+    }
+    long[] heapBytes = new long[entries.size()];
+    for (int i = 0; i < heapBytes.length; i++) {
+      if (!entries.get(i).mayBeCheckpointed()) {
+        return;
+      }
+      heapBytes[i] = entries.get(i).loadedHeapBytes();
+    }
+    keyspace.locks().lend();
+    for (int i = 0; i < heapBytes.length; i++) {
+      entries.get(i).counted(entries.get(i).loadedHeapBytes() - heapBytes[i]);
+    }
+  }
+
   /// The entry of a key in the database of the transaction.
   Entry entry(Bytes key) {
     return entry(txn.database(), key);

@@ -49,6 +49,14 @@ final class HeldSlots {
     count = 1;
   }
 
+  /// Returns false, without the lock, if the lasting transaction has the slot.
+  boolean lockUnlessLasting(int slot) {
+    boolean isTaken = take(slot);
+    slots[0] = slot;
+    count = isTaken ? 1 : 0;
+    return isTaken;
+  }
+
   /// Locks the first `wanted` of `unordered`, each once, in ascending order.
   void lock(int[] unordered, int wanted) {
     if (wanted == 1) {

@@ -185,6 +185,11 @@ public final class KeyspaceTxn implements AutoCloseable {
     held.lock(slot);
   }
 
+  /// Returns false, without the lock, if the [#lasting] transaction has the slot.
+  public boolean lockUnlessLasting(int slot) {
+    return held.lockUnlessLasting(slot);
+  }
+
   /// Locks the slot of a key whose bytes stay at `key` until the commit: they are not copied.
   public void lockKey(long key, int keyLength) {
     int slot = Slot.of(key, keyLength);

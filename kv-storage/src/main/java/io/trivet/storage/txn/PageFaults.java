@@ -14,8 +14,8 @@ import java.util.Queue;
 ///
 /// A lasting transaction may walk over more than memory holds, and nobody else can evict from its
 /// slots. So unless memory is ample it evicts the leaves that it has read, but for the latest, and
-/// without any room all other clean pages too. That ends at its first change of the collection: an
-/// undo may need any page that it uses from then on.
+/// above the limit all other clean pages too, so that other keys can be written. That ends at its
+/// first change of the collection: an undo may need any page that it uses from then on.
 ///
 /// Threads: the transaction's.
 final class PageFaults implements PageReader {
@@ -56,7 +56,8 @@ final class PageFaults implements PageReader {
     long mostBytes = (long) MOST_KEPT_LEAVES * pages.limits().leafBytes();
     while (kept.size() > LEAST_KEPT_PAGES
         && keptBytes > mostBytes
-        && !txn.keyspace().hasRoom(AMPLE_RATIO * keptBytes, true)) {
+        && (txn.keyspace().excessBytes() > 0
+            || !txn.keyspace().hasRoom(AMPLE_RATIO * keptBytes, true))) {
       keptBytes -= kept.element().bytes();
       pages.evictLeaf(kept.remove());
     }
@@ -64,11 +65,12 @@ final class PageFaults implements PageReader {
 
   /// This frees the branches of a long walk, and what was in memory before it.
   private void evictIfFull(List<Page> needed) {
-    if (txn.keyspace().hasRoom(0, true)) {
+    long excessBytes = txn.keyspace().excessBytes();
+    if (excessBytes == 0 && txn.keyspace().hasRoom(0, true)) {
       return;
     }
     PageSet pages = Objects.requireNonNull(value.paged()).pages();
-    long bytes = needed.stream().mapToLong(Page::bytes).sum();
+    long bytes = excessBytes + needed.stream().mapToLong(Page::bytes).sum();
     needed.forEach(Page::pin);
     kept.forEach(Page::pin);
     var _ = pages.evict(bytes, entry.table().durableRound());

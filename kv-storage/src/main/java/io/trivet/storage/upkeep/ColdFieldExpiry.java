@@ -60,7 +60,9 @@ final class ColdFieldExpiry {
       }
       txn.begin(database, nowMs);
       txn.keepAccessClock();
-      txn.lock(key.slot());
+      if (!txn.lockUnlessLasting(key.slot())) {
+        return false;
+      }
       List<ColdKey> missed;
       try {
         var _ = txn.expireSome(key.key(), FIELDS_A_FRAME);

@@ -175,7 +175,7 @@ public final class Evictor implements ReadRoom {
 
   /// How much more there is in memory than allowed, or than lets the next one in who waits;
   /// negative or 0 if there is not.
-  long excessBytes() {
+  public long excessBytes() {
     long limit = limitBytes();
     long used = presentBytes() - keyspace.nativePages().deferredBytes();
     MemoryWaits.Wait next = waits.first();

@@ -17,7 +17,8 @@ import java.util.List;
 /// Expires keys and fields that nobody asks for, in memory and in the store, in bounded steps.
 ///
 /// A key is expired by meeting it in a transaction: that logs its deletion. So this is for the node
-/// that may write, the primary (I30).
+/// that may write, the primary (I30). The slots of a long script or walk are left for a later
+/// round.
 ///
 /// Threads: the housekeeping's.
 public final class ExpiryCycle {

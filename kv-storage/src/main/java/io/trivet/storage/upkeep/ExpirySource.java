@@ -55,12 +55,14 @@ final class ExpirySource {
     return cells;
   }
 
-  /// Looks at about `cells` cells of a slot.
+  /// Looks at about `cells` cells of a slot, unless the lasting transaction has it.
   ///
   /// @param position 0, or what the call before returned
   /// @return where to go on, or [#DONE]
   long walk(int slot, long position, int cells, long nowMs, Visitor visitor) {
-    keyspace.locks().lock(slot);
+    if (!keyspace.locks().lockOrSkip(slot)) {
+      return DONE;
+    }
     try {
       SlotTable[] tables = keyspace.tables(slot);
       long order = position & ORDER_MASK;

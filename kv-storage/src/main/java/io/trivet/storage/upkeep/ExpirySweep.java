@@ -120,7 +120,9 @@ final class ExpirySweep {
     }
     txn.begin(database, nowMs);
     txn.keepAccessClock();
-    txn.lock(keys.getFirst().slot());
+    if (!txn.lockUnlessLasting(keys.getFirst().slot())) {
+      return 0;
+    }
     try {
       int met = 0;
       for (ColdKey key : keys) {
@@ -161,7 +163,9 @@ final class ExpirySweep {
   private Outcome expire(int database, int keySlot, Bytes key, long nowMs) {
     txn.begin(database, nowMs);
     txn.keepAccessClock();
-    txn.lock(keySlot);
+    if (!txn.lockUnlessLasting(keySlot)) {
+      return Outcome.NONE;
+    }
     try {
       boolean hasMore = txn.expireSome(key, FIELDS_AT_ONCE);
       if (txn.commit() == 0) {

@@ -48,6 +48,7 @@ public final class Housekeeping {
   private final RandomGenerator random;
   private final BooleanSupplier mayWrite;
   private long nextLookNs;
+  private long nextEvictionNs;
   private long restNs;
 
   /// @param spareDisk hears how many bytes are free beyond the reserve
@@ -78,6 +79,7 @@ public final class Housekeeping {
     this.random = random;
     this.mayWrite = mayWrite;
     this.nextLookNs = clock.monotonicNs();
+    this.nextEvictionNs = nextLookNs;
   }
 
   /// Does some of what is to do.
@@ -104,9 +106,22 @@ public final class Housekeeping {
       return hasMore;
     }
     int expired = expiry.stepInMemory(nowMs) + expireInStore(nowMs);
-    verification.step(nowMs);
+    verification.step(nowMs, this::evictDuringDigest);
     log.endBatch();
     return hasMore || expired >= MANY;
+  }
+
+  /// The digest of one collection can take minutes, for which writes would wait for memory. Returns
+  /// whether it may go on.
+  private boolean evictDuringDigest() {
+    if (!mayWrite.getAsBoolean()) {
+      return false;
+    }
+    if ((evictor.isAwaited() || evictor.isAbove()) && clock.monotonicNs() - nextEvictionNs >= 0) {
+      var _ = evict(evictor.policy().deletes(), clock.wallMs());
+      nextEvictionNs = clock.monotonicNs() + restNs;
+    }
+    return true;
   }
 
   /// Keys that leave memory give the machine nothing back until their slabs are empty. So when it

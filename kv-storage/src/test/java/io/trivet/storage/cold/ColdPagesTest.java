@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.storage.checkpoint.CheckpointOptions;
 import io.trivet.storage.checkpoint.SimCheckpoint;
+import io.trivet.storage.digest.Verification;
+import io.trivet.storage.digest.VerificationStep;
 import io.trivet.storage.effect.EffectRecord;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.CollectionLimit;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.NoRoomException;
@@ -17,6 +20,7 @@ import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.EntryRow;
 import io.trivet.storage.store.StoreKey;
+import io.trivet.storage.table.SlotLocks;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.KeyspaceCheck;
 import io.trivet.storage.txn.KeyspaceModel;
@@ -30,6 +34,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -190,6 +195,51 @@ final class ColdPagesTest {
             },
             true);
     assertThat(misses).isZero();
+  }
+
+  @Test
+  void theDigestOfALargeCollectionPausesBetweenItsPartsAndCanBeAborted() throws IOException {
+    fillAndRestart(1_000, 1_000);
+    int slot = Slot.of(KEY.array());
+    Verification verification = new Verification(slot, slot);
+    int[] pauses = {0};
+    try (VerificationStep step =
+        new VerificationStep(keyspace(), node.txn(), node.log(), node.store, node.clock)) {
+      step.begin(verification);
+      step.step(0, () -> false);
+      assertThat(verification.isActive()).isTrue();
+      assertThat(verification.keys()).isZero();
+      step.step(0, () -> ++pauses[0] > 0);
+    }
+    assertThat(verification.isDone()).isTrue();
+    assertThat(verification.keys()).isOne();
+    assertThat(pauses[0]).isGreaterThan(10);
+  }
+
+  @Test
+  void aTransactionWithChangesLendsNoSlotToACheckpoint() throws IOException {
+    fillAndRestart(1_000, 1_000);
+    keyspace().room((_, _) -> true);
+    CompletableFuture<Void> borrowed = new CompletableFuture<>();
+    SlotLocks locks = keyspace().locks();
+    int slot = Slot.of(KEY.array());
+    Consumer<KeyspaceTxn> walk =
+        txn -> {
+          txn.putString(OTHER, OTHER);
+          Thread.ofPlatform()
+              .start(() -> {
+                locks.lockOrBorrow(slot);
+                borrowed.complete(null);
+                locks.unlock(slot);
+              });
+          while (!locks.hasBorrowers()) {
+            Thread.yield();
+          }
+          assertThat(txn.view(CollectionType.LIST, KEY).indexOf(KEY)).isNegative();
+          assertThat(borrowed).isNotDone();
+        };
+    node.attempt(KEY, OTHER, walk, true);
+    borrowed.join();
   }
 
   @Test

@@ -209,7 +209,7 @@ public final class SimStandby {
       Verification wanted = new Verification(firstSlot, lastSlot);
       verification.begin(wanted);
       while (!wanted.isDone()) {
-        verification.step(clock.wallMs());
+        verification.step(clock.wallMs(), () -> true);
         log().flush();
       }
     }
@@ -352,7 +352,7 @@ public final class SimStandby {
     int slot = Slot.of(someKey().array());
     Verification one = new Verification(slot, slot);
     verification.begin(one);
-    verification.step(clock.wallMs());
+    verification.step(clock.wallMs(), () -> true);
     digests += one.isDone() ? 1 : 0;
   }
 
