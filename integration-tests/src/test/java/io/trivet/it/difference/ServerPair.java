@@ -49,13 +49,25 @@ final class ServerPair implements AutoCloseable {
   /// After a difference, reviewed or not, the database is emptied and the stream covers nothing.
   @Nullable Difference resume(int database, List<Step> steps, String protocol, Coverage coverage)
       throws IOException {
+    return resume(database, steps, protocol, coverage, List.of(database));
+  }
+
+  /// The same, but compares only the replies, and so reads nothing else.
+  @Nullable Difference compareReplies(int database, List<Step> steps, String protocol)
+      throws IOException {
+    return resume(database, steps, protocol, new Coverage(), List.of());
+  }
+
+  private @Nullable Difference resume(
+      int database, List<Step> steps, String protocol, Coverage coverage, List<Integer> compared)
+      throws IOException {
     List<String> select = List.of("SELECT", "" + database);
     Coverage own = new Coverage();
     Transcript transcript = new Transcript(reference, own);
     begin(protocol, select);
     // Earlier streams have probably called HSETEX.
     Set<String> encoded = withSameEncoding(List.of(List.of("HSETEX")));
-    Difference difference = compare(requests(steps), transcript, List.of(database), encoded);
+    Difference difference = compare(requests(steps), transcript, compared, encoded);
     if (difference == null && !transcript.isOver()) {
       coverage.addAll(own);
     } else {

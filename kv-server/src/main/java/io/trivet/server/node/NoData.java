@@ -191,6 +191,11 @@ final class NoData implements NodeData, StorageFacts, SaveControl, DebugControl 
   }
 
   @Override
+  public long coldPageReads() {
+    return 0;
+  }
+
+  @Override
   public long coldReads() {
     return 0;
   }

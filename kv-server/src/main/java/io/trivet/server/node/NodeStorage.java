@@ -96,6 +96,11 @@ final class NodeStorage implements StorageFacts {
   }
 
   @Override
+  public long coldPageReads() {
+    return storage.keyspace().pageReads();
+  }
+
+  @Override
   public long coldReads() {
     return storage.coldReader().loadedKeys();
   }

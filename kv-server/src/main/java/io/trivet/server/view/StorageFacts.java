@@ -49,6 +49,9 @@ public interface StorageFacts {
   /// Keys looked for on disk.
   long coldReads();
 
+  /// Pages of collections and blocks of streams that were read on demand.
+  long coldPageReads();
+
   /// Entries that changed since they were last written by a checkpoint.
   long dirtyEntries();
 

@@ -82,6 +82,11 @@ record FakeStorage(Keyspace keyspace, GroupLog log, CommitWatermark watermark, A
   }
 
   @Override
+  public long coldPageReads() {
+    return 0;
+  }
+
+  @Override
   public long coldReads() {
     return 0;
   }

@@ -81,12 +81,13 @@ public final class BlockResidence {
         });
   }
 
-  private static void install(Paging cooling, Page block, byte @Nullable [] value) {
+  private void install(Paging cooling, Page block, byte @Nullable [] value) {
     if (cooling.lacks(block)) {
       if (value == null) {
         throw new CorruptValueException("a page of a collection has no row");
       }
       cooling.warm(block, value);
+      keyspace.countPageRead();
     }
   }
 

@@ -54,6 +54,7 @@ public final class Keyspace {
   private final LongAdder expiredFields = new LongAdder();
   private final LongAdder evictedKeys = new LongAdder();
   private final LongAdder pageEvictions = new LongAdder();
+  private final LongAdder pageReads = new LongAdder();
   private final LongAdder cooledKeys = new LongAdder();
   private final List<ReadCounts> readCounts = new CopyOnWriteArrayList<>();
   private @Nullable DeletionVersions deletions; // set before the keyspace is shared
@@ -338,6 +339,11 @@ public final class Keyspace {
     return cooledKeys.sum();
   }
 
+  /// Pages of collections and blocks of streams that were read on demand.
+  public long pageReads() {
+    return pageReads.sum();
+  }
+
   /// How often pages of a collection have left memory.
   public long pageEvictions() {
     return pageEvictions.sum();
@@ -404,6 +410,10 @@ public final class Keyspace {
   /// Counts keys that were deleted for memory.
   public void countEvicted(long keys) {
     evictedKeys.add(keys);
+  }
+
+  public void countPageRead() {
+    pageReads.increment();
   }
 
   public void countPageEviction() {

@@ -26,6 +26,10 @@ import java.util.random.RandomGenerator;
 /// asks two copies in turn ends too. JavaScript's numbers hold 53 bits.
 final class PagedMembers implements SetForm {
   private static final int SEQUENTIAL_SAMPLE_RATIO = 8;
+
+  /// The pages of so many picks of a sample must fit in memory together.
+  private static final int RANKS_AT_ONCE = 256;
+
   private static final int CURSOR_BITS = 53;
   private static final int BEGUN_AT = 48;
   private static final int ORDER_AT = 32;
@@ -186,7 +190,7 @@ final class PagedMembers implements SetForm {
     Set<Integer> tried = new HashSet<>();
     Cell cell = new Cell();
     for (int left = picks; left > 0; ) {
-      for (int rank : newRanks(random, left, tried)) {
+      for (int rank : newRanks(random, Math.min(left, RANKS_AT_ONCE), tried)) {
         if (isCandidate.test(tree.at(rank, 1).read(cell))) {
           visitor.accept(cell);
           left--;

@@ -10,6 +10,7 @@ import io.trivet.storage.store.ModelStore;
 import io.trivet.storage.txn.History;
 import java.io.IOException;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -25,6 +26,8 @@ class CheckpointCrashTest {
 
   /// A third of the store's calls read pages.
   private static final int STORE_STRIDE = Integer.getInteger("trivet.crashStride", 59);
+
+  private static final int STARVED_STRIDE = Integer.getInteger("trivet.starvedStride", 1511);
 
   /// What happens to the machine.
   private enum Fate {
@@ -84,6 +87,31 @@ class CheckpointCrashTest {
     }
   }
 
+  /// As with a `maxmemory` so small that nearly every access reads the store.
+  @Test
+  void aCrashLosesNothingWhenNothingStaysInMemory() throws IOException {
+    for (long seed = 1; seed <= SEEDS; seed++) {
+      Fixture whole = Fixture.starved(seed);
+      whole.live();
+      assertThat(whole.coldShare).as("share of steps that read the store").isGreaterThan(0.8);
+      assertThat(whole.pageReads).as("pages read").isGreaterThan(100);
+
+      for (long call = seed; call < whole.store.calls(); call += STARVED_STRIDE) {
+        Fixture life = Fixture.starved(seed);
+        ModelStore.Fault fault =
+            ModelStore.Fault.values()[(int) call % ModelStore.Fault.values().length];
+        life.store.failAt(call, fault);
+        life.liveAndSurvive("%s at call %d of the store".formatted(fault, call));
+      }
+      for (long call = seed; call < whole.disk.calls(); call += STARVED_STRIDE) {
+        Fixture life = Fixture.starved(seed);
+        SimFault fault = SimFault.values()[(int) call % SimFault.values().length];
+        life.disk.failAt(call, fault);
+        life.liveAndSurvive("%s at call %d of the disk".formatted(fault, call));
+      }
+    }
+  }
+
   /// With a stride above 1, each policy and seed takes other calls.
   private static long first(SyncPolicy policy, long seed) {
     return (seed + 5L * policy.ordinal()) % STRIDE;
@@ -96,7 +124,10 @@ class CheckpointCrashTest {
     private final SimDisk disk;
     private final ModelStore store;
     private final History history = new History(SimNode.DATABASES);
+    private boolean isStarved;
     private boolean hasMetLargeValues;
+    private double coldShare;
+    private long pageReads;
     private int checkpoints;
     private int loadedKeys;
     private int refused;
@@ -107,6 +138,13 @@ class CheckpointCrashTest {
       this.seed = seed;
       this.disk = new SimDisk(new SplittableRandom(seed));
       this.store = new ModelStore(new SplittableRandom(seed + 1));
+    }
+
+    static Fixture starved(long seed) {
+      SyncPolicy[] policies = SyncPolicy.values();
+      Fixture fixture = new Fixture(policies[(int) seed % policies.length], seed);
+      fixture.isStarved = true;
+      return fixture;
     }
 
     /// One life, which may be cut short.
@@ -182,6 +220,9 @@ class CheckpointCrashTest {
       try {
         node = new SimNode(onDisk, inStore, policy, expected, nodeSeed);
         node.check(promised);
+        if (isStarved) {
+          node.starve();
+        }
         node.live(steps);
       } catch (SimCrash e) {
         return node == null ? before : node.promise();
@@ -195,6 +236,8 @@ class CheckpointCrashTest {
           checkpoints += node.checkpoints();
           loadedKeys += node.loadedKeys();
           refused += node.refused();
+          coldShare = node.coldShare();
+          pageReads += node.pageReads();
           node.abandon();
         }
       }

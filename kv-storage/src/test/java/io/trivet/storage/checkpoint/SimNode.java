@@ -64,7 +64,10 @@ final class SimNode {
   private final Residence residence;
   private final ColdReader coldReader;
   private final PageEviction pages = new PageEviction();
+  private boolean isStarved;
   private boolean hasStringInChunks;
+  private int frames;
+  private int coldFrames;
   private int checkpoints;
   private int loadedKeys;
   private int refused;
@@ -127,6 +130,12 @@ final class SimNode {
     new KeyspaceCheck(reader, this::load).equal(left, nowMs);
   }
 
+  /// From now on it is as with the smallest `maxmemory`: before each frame the changes are
+  /// checkpointed, and all that can leave memory does.
+  void starve() {
+    isStarved = true;
+  }
+
   /// Works for so many steps.
   void live(int steps) throws IOException {
     recovery.keyspace().limits(Workload.SMALL);
@@ -142,7 +151,11 @@ final class SimNode {
             clock,
             new PruningListener());
     Workload workload =
-        new Workload(random, KEYS, 60).withDueFields().withStringEdits(700).withPagedEdits();
+        new Workload(random, KEYS, 60)
+            .withDueFields()
+            .withStringEdits(700)
+            .withPagedEdits()
+            .mostlyPaged(isStarved);
     try (KeyspaceTxn txn = new KeyspaceTxn(recovery.keyspace(), log().appender())) {
       for (int i = 0; i < steps; i++) {
         recovery.keyspace().hasOlderPeers(i < steps / 4);
@@ -181,6 +194,16 @@ final class SimNode {
     return loadedKeys;
   }
 
+  /// The share of the workload's steps in this life that had to read the store.
+  double coldShare() {
+    return (double) coldFrames / Math.max(1, frames);
+  }
+
+  /// Pages read on demand in this life.
+  long pageReads() {
+    return recovery.keyspace().pageReads();
+  }
+
   /// Gives the memory back and leaves disk and store as they are.
   void abandon() {
     reader.close();
@@ -199,7 +222,13 @@ final class SimNode {
     int choice = random.nextInt(100);
     if (choice < 45) {
       if (log().hasRoom(4096)) {
+        if (isStarved) {
+          emptyMemory(syncer, checkpointer);
+        }
+        int loadedBefore = loadedKeys;
         history.appended(workload.step(txn, history.now(), this::load, clock.wallMs()));
+        frames++;
+        coldFrames += loadedKeys > loadedBefore ? 1 : 0;
       }
     } else if (choice < 55) {
       log().endBatch();
@@ -213,6 +242,15 @@ final class SimNode {
       residence.evictSome(random, clock.wallMs());
       pages.evict(recovery.keyspace());
     }
+  }
+
+  private void emptyMemory(LogSyncer syncer, Checkpointer checkpointer) throws IOException {
+    log().flush();
+    syncer.step(clock.monotonicNs());
+    checkpointer.makeRoom();
+    while (checkpointer.step() == Checkpointer.Step.WORKED) {}
+    pages.evict(recovery.keyspace());
+    while (residence.evictSome(random, clock.wallMs()) > 0) {}
   }
 
   /// After a checkpoint the list of expiries has each expiring entry at its time, and nothing else.

@@ -243,6 +243,30 @@ final class ColdPagesTest {
   }
 
   @Test
+  void aSampleNeedsOnlySomeOfItsPagesAtOnce() throws IOException {
+    keyspace().limits(Workload.SMALL);
+    for (int batch = 0; batch < 12; batch++) {
+      IntStream numbers = IntStream.range(1000 * batch, 1000 * batch + 1000);
+      List<Bytes> members = numbers.mapToObj(i -> element(i, 30)).toList();
+      attempt(txn -> members.forEach(txn.edit(CollectionType.SET, KEY)::add));
+    }
+    node.checkpoint();
+    restart(0);
+    keyspace().room((_, _) -> true);
+    long before = keyspace().pageReads();
+    List<Long> reads = new ArrayList<>();
+    node.attempt(
+        KEY,
+        KEY,
+        txn ->
+            txn.view(CollectionType.SET, KEY)
+                .sample(random, 1400, (_, _, _) -> reads.add(keyspace().pageReads() - before)),
+        true);
+    assertThat(reads).hasSize(1400);
+    assertThat(reads.getFirst()).isLessThan(reads.getLast() / 2);
+  }
+
+  @Test
   void noNativePageOutlivesItsKeyspace() throws IOException {
     node.close();
     long before = Native.allocatedBytes();

@@ -60,6 +60,7 @@ public final class Workload {
   private boolean leavesDueFields;
   private @Nullable StringEdits stringEdits;
   private @Nullable PagedEdits pagedEdits;
+  private boolean isMostlyPaged;
   private int refused;
 
   public Workload(RandomGenerator random, int keys, int maxValueBytes) {
@@ -87,6 +88,12 @@ public final class Workload {
     return this;
   }
 
+  /// Makes most frames those of [#withPagedEdits], or not.
+  public Workload mostlyPaged(boolean isTrue) {
+    isMostlyPaged = isTrue;
+    return this;
+  }
+
   /// Adds frames that change a few large collections, which are deep trees under [#SMALL].
   public Workload withPagedEdits() {
     pagedEdits = new PagedEdits(new SplittableRandom(random.nextLong()), 36);
@@ -105,7 +112,7 @@ public final class Workload {
     if (stringEdits != null && stringEdits.isNext()) {
       return stringEdits.step(txn, model, loader, nowMs);
     }
-    if (pagedEdits != null && pagedEdits.isNext()) {
+    if (pagedEdits != null && (pagedEdits.isNext() || (isMostlyPaged && random.nextInt(4) > 0))) {
       return pagedEdits.step(txn, model, loader, nowMs);
     }
     if (libraryRandom.nextInt(25) == 0) {

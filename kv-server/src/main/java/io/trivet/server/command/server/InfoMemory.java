@@ -125,6 +125,7 @@ final class InfoMemory {
     text.field("trivet_checkpoint_redo_sequence", storage.redoSequence());
     text.field("trivet_checkpoint_dirty_entries", storage.dirtyEntries());
     text.field("trivet_cold_reads", storage.coldReads());
+    text.field("trivet_cold_page_reads", storage.coldPageReads());
     text.field("trivet_disk_free_bytes", storage.diskFreeBytes());
     text.field("trivet_disk_size_bytes", storage.diskSizeBytes());
     corruption(text, session);
