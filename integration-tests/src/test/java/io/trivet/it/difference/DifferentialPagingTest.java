@@ -123,8 +123,7 @@ final class DifferentialPagingTest {
         before = after;
       }
     }
-    System.out.println("XXX " + accesses + " " + coldAccesses + " " + counter(before, PAGE_READS));
-    assertThat(coldAccesses).as("of %d reads", accesses).isGreaterThan(accesses / 2);
+    assertThat(coldAccesses).as("of %d reads", accesses).isGreaterThan(accesses * 2 / 3);
     for (int i = 0; i < FEW_DATABASES; i++) {
       note(servers.resume(i, List.of(), protocol(i), new Coverage()));
     }

@@ -263,7 +263,7 @@ class ParallelStagesTest {
       for (int tag = 0; tag < TAGS; tag++) {
         int slot = Slot.of(key(tag, "").array());
         digests.begin(new Verification(slot, slot));
-        digests.step(1);
+        digests.step(1, () -> true);
       }
     }
     while (applier.step()) {}
