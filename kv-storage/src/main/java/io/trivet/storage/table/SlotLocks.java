@@ -65,6 +65,7 @@ public final class SlotLocks {
 
   /// Locks a slot, or borrows it from the lasting transaction at its next [#lend]. A borrower may
   /// not change, move or free what that transaction can have looked up.
+  @SuppressWarnings("LockNotBeforeTry") // a borrower keeps the turn until it unlocks the slot
   public void lockOrBorrow(int slot) {
     while (!lockOrSkip(slot)) {
       turn.lock();
