@@ -168,8 +168,7 @@ public final class KeyspaceTxn implements AutoCloseable {
     return keyspace;
   }
 
-  /// From now on it never waits for a [#lasting] transaction: locking throws [SlotTakenException]
-  /// then. For the transactions of event loops.
+  /// For event loops: locking throws [SlotTakenException] instead of waiting for a [#lasting] one.
   public void impatient() {
     held.impatient();
   }
