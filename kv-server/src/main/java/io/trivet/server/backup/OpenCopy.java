@@ -67,10 +67,10 @@ final class OpenCopy implements BackupControl.Copy, AutoCloseable {
   public long digest(int firstSlot, int lastSlot) throws IOException {
     requireUsable();
     Verification work = digests(firstSlot, lastSlot);
-    long before = storage.digestedSequence(); // it may wait behind a long VERIFY
+    long before = storage.digestProgress(); // it may wait behind a long VERIFY
     primacy.await(epoch, DIGEST_STANDSTILL_MS, () -> isAbandoned || !work.isActive());
     requireUsable();
-    if (storage.digestedSequence() != before && work.isActive()) {
+    if (storage.digestProgress() != before && work.isActive()) {
       return STILL_WAITING;
     }
     dropDigests();

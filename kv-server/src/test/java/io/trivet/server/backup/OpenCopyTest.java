@@ -49,7 +49,7 @@ final class OpenCopyTest {
   /// Whenever it finds new digests, they have taken 40 seconds.
   private static final class SlowDigests implements Clock {
     private final Storage storage;
-    private long seenSequence;
+    private long seenProgress;
     private long nowNs;
 
     SlowDigests(Storage storage) {
@@ -63,9 +63,9 @@ final class OpenCopyTest {
 
     @Override
     public long monotonicNs() {
-      long sequence = storage.digestedSequence();
-      if (sequence != seenSequence) {
-        seenSequence = sequence;
+      long progress = storage.digestProgress();
+      if (progress != seenProgress) {
+        seenProgress = progress;
         nowNs += TimeUnit.SECONDS.toNanos(40);
       }
       return nowNs;

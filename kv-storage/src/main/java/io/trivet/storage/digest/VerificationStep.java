@@ -10,13 +10,14 @@ import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.StateDigest;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the steps of a [Verification]: takes digests of a few ranges, each at a mark in the log,
 /// and puts them into the log.
 ///
-/// Threads: the housekeeping's; [#begin] and [#endSequence] any.
+/// Threads: the housekeeping's; [#begin] and [#progress] any.
 public final class VerificationStep implements AutoCloseable {
 
   /// How long a step takes, if no single range takes longer.
@@ -29,7 +30,7 @@ public final class VerificationStep implements AutoCloseable {
   private final Clock clock;
   private final SlotDigester digester;
   private final Queue<Verification> wanted = new ConcurrentLinkedQueue<>();
-  private volatile long endSequence;
+  private final AtomicLong progress = new AtomicLong();
 
   public VerificationStep(
       Keyspace keyspace, KeyspaceTxn txn, GroupLog log, CheckpointStore store, Clock clock) {
@@ -49,9 +50,9 @@ public final class VerificationStep implements AutoCloseable {
     return current() != null;
   }
 
-  /// The end of the last digest's frame, of whichever verification; 0 before the first.
-  public long endSequence() {
-    return endSequence;
+  /// Grows with each range and each part of a large collection, of whichever verification.
+  public long progress() {
+    return progress.get();
   }
 
   /// Digests some ranges, if there is something to do.
@@ -107,7 +108,11 @@ public final class VerificationStep implements AutoCloseable {
     }
     StateDigest digest;
     try (begun) {
-      digest = begun.finish(() -> current.isActive() && goesOn.getAsBoolean());
+      digest =
+          begun.finish(() -> {
+            progress.incrementAndGet();
+            return current.isActive() && goesOn.getAsBoolean();
+          });
     }
     if (digest == null) {
       return false;
@@ -116,7 +121,7 @@ public final class VerificationStep implements AutoCloseable {
     txn.digestSum(mark, digest);
     long end = txn.commit();
     txn.unlock();
-    endSequence = end;
+    progress.incrementAndGet();
     current.digested(range.toOrder(), range.toOrder() == DigestRange.ORDER_END, digest.keys(), end);
     return true;
   }

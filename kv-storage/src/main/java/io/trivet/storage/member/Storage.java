@@ -594,11 +594,10 @@ public final class Storage implements AutoCloseable {
     return wanted;
   }
 
-  /// The end of the last digest in the log. It moves while any [#verify] does, also one that others
-  /// wait behind.
-  public long digestedSequence() {
+  /// Grows while any [#verify] works, also one that others wait behind.
+  public long digestProgress() {
     VerificationStep steps = verification;
-    return steps == null ? 0 : steps.endSequence();
+    return steps == null ? 0 : steps.progress();
   }
 
   /// Changes how memory is kept below its limit, and how expired keys are looked for.

@@ -209,6 +209,7 @@ final class ColdPagesTest {
       step.step(0, () -> false);
       assertThat(verification.isActive()).isTrue();
       assertThat(verification.keys()).isZero();
+      assertThat(step.progress()).as("a backup waits while this grows").isPositive();
       step.step(0, () -> ++pauses[0] > 0);
     }
     assertThat(verification.isDone()).isTrue();
