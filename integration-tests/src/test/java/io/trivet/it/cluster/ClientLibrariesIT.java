@@ -3,8 +3,8 @@ package io.trivet.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.it.group.Patience;
-import io.trivet.it.process.FreePort;
 import io.trivet.it.wire.Wire;
+import io.trivet.raft.peer.FreePort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

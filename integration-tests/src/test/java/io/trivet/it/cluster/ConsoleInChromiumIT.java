@@ -2,8 +2,8 @@ package io.trivet.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.trivet.it.process.FreePort;
 import io.trivet.it.process.KvCommand;
+import io.trivet.raft.peer.FreePort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.trivet.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.trivet.it.process.FreePort;
 import io.trivet.it.process.NodeProcess;
+import io.trivet.raft.peer.FreePort;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;

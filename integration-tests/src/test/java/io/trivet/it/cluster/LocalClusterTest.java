@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.it.group.Patience;
 import io.trivet.it.process.Folder;
-import io.trivet.it.process.FreePort;
 import io.trivet.it.process.KvCommand;
 import io.trivet.it.process.RedisProcess;
+import io.trivet.raft.peer.FreePort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.cli.cluster.Cluster;
 import io.trivet.it.group.Patience;
-import io.trivet.it.process.FreePort;
 import io.trivet.it.process.KvCall;
 import io.trivet.it.process.KvCommand;
 import io.trivet.it.process.NodeProcess;
 import io.trivet.it.process.ServerProcess;
 import io.trivet.it.wire.Wire;
+import io.trivet.raft.peer.FreePort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.it.difference.UnrulyClients;
 import io.trivet.it.group.Patience;
-import io.trivet.it.process.FreePort;
 import io.trivet.it.process.NodeProcess;
 import io.trivet.it.wire.Wire;
+import io.trivet.raft.peer.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

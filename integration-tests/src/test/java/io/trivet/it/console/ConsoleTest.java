@@ -3,11 +3,11 @@ package io.trivet.it.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.it.group.Patience;
-import io.trivet.it.process.FreePort;
 import io.trivet.it.process.NodeProcess;
 import io.trivet.it.wire.Wire;
 import io.trivet.it.wire.WireReply;
 import io.trivet.raft.jraft.TestAuthority;
+import io.trivet.raft.peer.FreePort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,9 +1,9 @@
 package io.trivet.it.corruption;
 
-import io.trivet.it.process.FreePort;
 import io.trivet.it.process.NodeProcess;
 import io.trivet.it.process.ServerProcess;
 import io.trivet.it.wire.Wire;
+import io.trivet.raft.peer.FreePort;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -3,10 +3,10 @@ package io.trivet.it.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.cli.doctor.Doctor;
-import io.trivet.it.process.FreePort;
 import io.trivet.it.process.KvCall;
 import io.trivet.it.process.KvCommand;
 import io.trivet.raft.jraft.TestAuthority;
+import io.trivet.raft.peer.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package io.trivet.it.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.trivet.it.process.FreePort;
 import io.trivet.it.process.NodeProcess;
 import io.trivet.it.process.ServerProcess;
 import io.trivet.raft.jraft.TestAuthority;
+import io.trivet.raft.peer.FreePort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.it.group.Patience;
 import io.trivet.it.nemesis.Command;
-import io.trivet.it.process.FreePort;
+import io.trivet.raft.peer.FreePort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -2,7 +2,7 @@ package io.trivet.it.monitoring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.trivet.it.process.FreePort;
+import io.trivet.raft.peer.FreePort;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.trivet.it.cluster.KvCluster;
 import io.trivet.it.group.Patience;
 import io.trivet.it.nemesis.Command;
-import io.trivet.it.process.FreePort;
+import io.trivet.raft.peer.FreePort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.trivet.it.nemesis;
 
-import io.trivet.it.process.FreePort;
+import io.trivet.raft.peer.FreePort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;

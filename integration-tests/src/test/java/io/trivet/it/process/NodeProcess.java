@@ -2,6 +2,7 @@ package io.trivet.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.raft.peer.FreePort;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

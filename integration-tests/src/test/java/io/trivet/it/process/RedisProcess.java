@@ -1,5 +1,6 @@
 package io.trivet.it.process;
 
+import io.trivet.raft.peer.FreePort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

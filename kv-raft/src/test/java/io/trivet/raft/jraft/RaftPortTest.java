@@ -13,6 +13,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.trivet.raft.peer.FreePort;
 import io.trivet.raft.peer.PeerPort;
 import io.trivet.raft.peer.PeerProtocol;
 import io.trivet.raft.peer.PeerTransport;
@@ -48,7 +49,7 @@ class RaftPortTest {
   @BeforeEach
   void start() throws IOException {
     client.init(new PeerNodeOptions(transport, 500, 100));
-    endpoint = new Endpoint("127.0.0.1", freePort());
+    endpoint = new Endpoint("127.0.0.1", FreePort.any());
     raft = new RaftPort(transport, endpoint.getIp(), endpoint.getPort());
     server = newServer();
   }
@@ -91,10 +92,7 @@ class RaftPortTest {
 
   @Test
   void pingWhereNobodyListensFailsFast() throws IOException {
-    Endpoint nobody;
-    try (ServerSocket closed = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      nobody = new Endpoint("127.0.0.1", closed.getLocalPort());
-    }
+    Endpoint nobody = new Endpoint("127.0.0.1", FreePort.any());
     for (int i = 0; i < 5; i++) {
       long startNs = System.nanoTime();
       assertThatThrownBy(() -> client.invokeSync(nobody, PING, 5_000))
@@ -164,7 +162,7 @@ class RaftPortTest {
               taken.add(channel);
             });
     InetAddress loopback = InetAddress.getLoopbackAddress();
-    int port = freePort();
+    int port = FreePort.any();
     List<PeerProtocol> protocols = List.of(raft.protocol(), echo);
     try (PeerPort _ = PeerPort.open(transport, new InetSocketAddress(loopback, port), protocols);
         Socket socket = new Socket(loopback, port)) {
@@ -217,11 +215,5 @@ class RaftPortTest {
         transport,
         new InetSocketAddress(endpoint.getIp(), endpoint.getPort()),
         List.of(raft.protocol()));
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-      return socket.getLocalPort();
-    }
   }
 }

@@ -1,9 +1,8 @@
 package io.trivet.raft.jraft;
 
+import io.trivet.raft.peer.FreePort;
 import io.trivet.raft.peer.PeerPulse.State;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// A group of two data nodes and a voter in one JVM, on free ports of the loopback address.
 final class ThreePeers implements AutoCloseable {
@@ -178,17 +178,7 @@ final class ThreePeers implements AutoCloseable {
         GROUP, self, group, directory(index), electionTimeoutMs, answerTimeoutMs);
   }
 
-  static List<Integer> freePorts(int count) throws IOException {
-    List<ServerSocket> sockets = new ArrayList<>();
-    List<Integer> ports = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
-      sockets.add(socket);
-      ports.add(socket.getLocalPort());
-    }
-    for (ServerSocket socket : sockets) {
-      socket.close();
-    }
-    return ports;
+  static List<Integer> freePorts(int count) {
+    return Stream.generate(FreePort::any).limit(count).toList();
   }
 }

@@ -8,8 +8,6 @@ import io.trivet.raft.NodeId;
 import io.trivet.raft.peer.GuardedPeer.Disk;
 import io.trivet.raft.peer.KnownPeers.Stage;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -90,13 +88,8 @@ final class MovingPeersTest {
   /// Node nK is added at address K; n1 and n2 have met.
   @BeforeEach
   void meet() throws Exception {
-    List<ServerSocket> sockets = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
-      sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-      addresses.add(new NodeAddress("127.0.0.1", sockets.getLast().getLocalPort()));
-    }
-    for (ServerSocket socket : sockets) {
-      socket.close();
+      addresses.add(new NodeAddress("127.0.0.1", FreePort.any()));
     }
     for (int i = 1; i <= 3; i++) {
       first.put(new NodeId("n" + i), addresses.get(i));

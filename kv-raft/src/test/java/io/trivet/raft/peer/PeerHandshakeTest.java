@@ -48,16 +48,11 @@ final class PeerHandshakeTest {
   private NodeAddress elsewhere;
 
   @BeforeEach
-  void findPorts() throws IOException {
-    try (ServerSocket a = listen(0);
-        ServerSocket b = listen(0);
-        ServerSocket c = listen(0);
-        ServerSocket d = listen(0)) {
-      members.put(new NodeId("n1"), address(a));
-      members.put(new NodeId("n2"), address(b));
-      members.put(new NodeId("n3"), address(c));
-      elsewhere = address(d);
+  void findPorts() {
+    for (String id : List.of("n1", "n2", "n3")) {
+      members.put(new NodeId(id), new NodeAddress("127.0.0.1", FreePort.any()));
     }
+    elsewhere = new NodeAddress("127.0.0.1", FreePort.any());
   }
 
   @AfterEach

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +27,7 @@ final class PeerPortTest {
   /// The others may know the node by any of its addresses.
   @Test
   void severalAddressesAreServed() throws IOException {
-    int port = freePort();
+    int port = FreePort.any();
     try (PeerTransport transport = new PeerTransport(null);
         PeerPort peers =
             PeerPort.open(transport, new InetSocketAddress("127.0.0.1", port), List.of(HELLO))) {
@@ -43,7 +42,8 @@ final class PeerPortTest {
 
   /// How many of so many connections are taken.
   private static int connections(int parties, int wanted) throws IOException {
-    InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort());
+    InetSocketAddress address =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePort.any());
     List<Socket> sockets = new ArrayList<>();
     int taken = 0;
     try (PeerTransport transport = new PeerTransport(null);
@@ -66,12 +66,6 @@ final class PeerPortTest {
       return socket.getInputStream().read() == '!';
     } catch (IOException closed) {
       return false;
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 }

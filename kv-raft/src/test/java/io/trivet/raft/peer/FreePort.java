@@ -1,4 +1,4 @@
-package io.trivet.it.process;
+package io.trivet.raft.peer;
 
 import java.io.IOException;
 import java.net.InetAddress;
