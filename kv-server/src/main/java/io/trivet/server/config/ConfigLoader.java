@@ -87,6 +87,13 @@ public final class ConfigLoader {
           "requirepass overrides the different password in requirepass-file: remove one of the two"
               + " directives");
     }
+    Set<Option<?>> given = new HashSet<>(inFile);
+    given.addAll(onCommandLine);
+    Option<Boolean> appendonly = DurabilityOptions.APPENDONLY;
+    if (DurabilityOptions.isAlwaysOff(appendonly, values) && !given.contains(appendonly)) {
+      values = values.with(appendonly, false);
+      unwritten = unwritten.with(appendonly, false);
+    }
     Options.all().forEach(this::check);
     FileNames.check(values, places, problems, warnings::add);
     ConfigRelations.check(values, places, problems);
@@ -94,8 +101,6 @@ public final class ConfigLoader {
     filesWithSecrets.forEach(this::warnIfOthersRead);
     warnings.addAll(ConfigRelations.warnings(values));
     warnings.addAll(ClusterOptions.warnings(values));
-    Set<Option<?>> given = new HashSet<>(inFile);
-    given.addAll(onCommandLine);
     warnings.addAll(Options.missed(given, withoutEffect, values));
     return new Config(values, unwritten, file, warnings, userPlaces);
   }

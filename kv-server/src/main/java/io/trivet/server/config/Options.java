@@ -75,7 +75,9 @@ public final class Options {
     Map<String, List<String>> names = new LinkedHashMap<>();
     Set<String> harmless = new TreeSet<>(idle);
     for (Option<?> option : ALL) {
-      if (set.contains(option) && option.isMissed(values)) {
+      if (set.contains(option)
+          && option.isMissed(values)
+          && !DurabilityOptions.isAlwaysOff(option, values)) {
         names.computeIfAbsent(option.meaning(), _ -> new ArrayList<>()).add(option.name());
         harmless.remove(option.name());
       }

@@ -229,6 +229,19 @@ final class ConfigLoaderTest {
   }
 
   @Test
+  void appendonlyYesIsNeitherShownNorAcceptedWithoutPersistence() throws Exception {
+    assertThatThrownBy(() -> load("persistence none\nappendonly yes\n"))
+        .hasMessageContaining("persistence is none");
+    Config config = load("persistence none\n");
+    List<Setting> enable = List.of(new Setting("appendonly", "yes"));
+    assertThatThrownBy(() -> config.set(enable, ConfigAccess.LOCAL))
+        .hasMessageContaining("persistence is none");
+    assertThat(config.show(List.of("appendonly"), ConfigAccess.LOCAL))
+        .containsEntry("appendonly", "no");
+    assertThat(load("persistence none\nappendonly no\n").warnings()).allMatch(Options::isHarmless);
+  }
+
+  @Test
   void appendonlyNoKeepsPersistenceAndItsWarningNamesTheDirective() throws Exception {
     Config config = load("appendonly no\n");
     assertThat(DurabilityOptions.isVolatile(config)).isFalse();
