@@ -14,6 +14,9 @@ final class NodeChecks {
   private static final double SLOW_SYNC_SECONDS = 0.1;
   private static final double RECENT_CHECKPOINT_SECONDS = 60;
 
+  /// The server reserves at most this part of its volume, whatever `disk-reserve-size` says.
+  private static final double LARGEST_RESERVE_SHARE = 1.0 / 8;
+
   /// Of fewer syncs the slowest few are those of the start.
   private static final int TELLING_SYNCS = 100;
 
@@ -43,7 +46,9 @@ final class NodeChecks {
 
   private void space() {
     double free = metrics.least("trivet_disk_free_bytes");
-    double reserve = number(node.setting("disk-reserve-size"));
+    double configured = number(node.setting("disk-reserve-size"));
+    double largest = metrics.least("trivet_disk_size_bytes") * LARGEST_RESERVE_SHARE;
+    double reserve = largest < configured ? largest : configured; // the size may be unknown (NaN)
     double tables = metrics.sum("trivet_rocksdb_files_bytes");
     if (node.field("aof_last_write_status").equals("err")) {
       problem(

@@ -180,6 +180,15 @@ final class CheckupTest {
   }
 
   @Test
+  void reserveIsAtMostAnEighthOfTheVolumeAsOnTheServer() {
+    metrics += "\ntrivet_disk_size_bytes{shard=\"1\"} 2400";
+    change("metric", "trivet_disk_free_bytes{shard=\"1\"}", "600");
+    expectSilence();
+    change("metric", "trivet_disk_free_bytes{shard=\"1\"}", "299");
+    expectOnly("PROBLEM  disk: n1 has 299 B free");
+  }
+
+  @Test
   void votersOfTheMapInOneZoneAreAWarning() {
     cluster.keeperZone("a");
     expectOnly("warning  placement: zone a has a majority of the map's voters (n1, n2, n3)");
