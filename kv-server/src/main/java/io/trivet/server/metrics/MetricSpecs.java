@@ -59,6 +59,9 @@ public final class MetricSpecs {
       counter("trivet_keyspace_cooled_keys_total", "Keys that left memory and stay on disk.");
   public static final MetricSpec COLD_READS =
       counter("trivet_keyspace_cold_reads_total", "Keys looked up on disk.");
+  public static final MetricSpec COLD_PAGE_READS =
+      counter(
+          "trivet_keyspace_cold_page_reads_total", "Pages of large collections read from disk.");
   public static final MetricSpec COLD_READ_DURATION =
       histogram(
           "trivet_keyspace_cold_read_duration_seconds",
@@ -154,7 +157,7 @@ public final class MetricSpecs {
   public static final MetricSpec MEMORY_COLLECTIONS =
       gauge(
           "trivet_memory_collections_bytes",
-          "Memory of large collections on the JVM's heap, estimated.");
+          "Estimated heap memory of streams and of the indexes of large collections.");
   public static final MetricSpec MEMORY_LIMIT =
       gauge(
           "trivet_memory_limit_bytes",
@@ -442,6 +445,7 @@ public final class MetricSpecs {
                 EVICTED,
                 COOLED,
                 COLD_READS,
+                COLD_PAGE_READS,
                 COLD_READ_DURATION)),
         new Section(
             "Log",

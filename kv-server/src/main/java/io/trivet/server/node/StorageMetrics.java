@@ -59,6 +59,7 @@ final class StorageMetrics {
     metrics.bind(MetricSpecs.EVICTED, keyspace::evictedKeys);
     metrics.bind(MetricSpecs.COOLED, keyspace::cooledKeys);
     metrics.bind(MetricSpecs.COLD_READS, storage.coldReader()::loadedKeys);
+    metrics.bind(MetricSpecs.COLD_PAGE_READS, keyspace::pageReads);
   }
 
   private void bindLog(Config config, Shares.Share share, LogRoom logRoom) {

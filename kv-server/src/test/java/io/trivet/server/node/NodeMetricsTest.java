@@ -78,6 +78,20 @@ final class NodeMetricsTest {
   }
 
   @Test
+  void pagesReadFromDiskAreCounted() throws IOException {
+    try (RunningServer node = RunningServer.start(folder, "enable-debug-command yes");
+        RedisTalk client = node.talk()) {
+      for (int i = 0; i < 100; i++) {
+        client.ask("HSET", "hash", "field" + i, "v".repeat(2000));
+      }
+      assertThat(sample(node, "trivet_keyspace_cold_page_reads_total")).isZero();
+      assertThat(client.ask("DEBUG", "RELOAD")).isEqualTo("OK");
+      client.ask("HGETALL", "hash");
+      assertThat(sample(node, "trivet_keyspace_cold_page_reads_total")).isPositive();
+    }
+  }
+
+  @Test
   void onlyAStartOverALogThatWasNotClosedIsUnclean() throws IOException {
     try (RunningServer fresh = RunningServer.start(folder)) {
       assertThat(sample(fresh, "trivet_log_unclean_start")).isZero();
