@@ -433,20 +433,7 @@ public final class MetricSpecs {
 
   private static List<Section> sectionsOfData() {
     return List.of(
-        new Section(
-            "Keyspace",
-            Scope.DATA,
-            List.of(
-                KEYS,
-                EXPIRING_KEYS,
-                HITS,
-                MISSES,
-                EXPIRED,
-                EVICTED,
-                COOLED,
-                COLD_READS,
-                COLD_PAGE_READS,
-                COLD_READ_DURATION)),
+        sectionOfKeyspace(),
         new Section(
             "Log",
             Scope.DATA,
@@ -501,6 +488,23 @@ public final class MetricSpecs {
                 ROCKSDB_PENDING,
                 ROCKSDB_COMPACTIONS,
                 ROCKSDB_STOPPED)));
+  }
+
+  private static Section sectionOfKeyspace() {
+    return new Section(
+        "Keyspace",
+        Scope.DATA,
+        List.of(
+            KEYS,
+            EXPIRING_KEYS,
+            HITS,
+            MISSES,
+            EXPIRED,
+            EVICTED,
+            COOLED,
+            COLD_READS,
+            COLD_PAGE_READS,
+            COLD_READ_DURATION));
   }
 
   private static Section sectionOfCorruption() {
