@@ -104,6 +104,9 @@ final class SlotDigester implements AutoCloseable {
     }
   }
 
+  /// The paged collection that is being read.
+  private record Walk(CollectionSnapshot parts, StateDigest.CollectionHash hash) {}
+
   /// A digest that waits for the store's part.
   final class Begun implements AutoCloseable {
     private final DigestRange range;
@@ -111,6 +114,9 @@ final class SlotDigester implements AutoCloseable {
     private final List<Rest> rests;
     private final @Nullable StoreCursor cursor;
     private final List<InRows> inRows = new ArrayList<>();
+    private boolean hasEntries;
+    private int valuesDone;
+    private @Nullable Walk walk;
 
     Begun(DigestRange range, StateDigest digest, List<Rest> rests, @Nullable StoreCursor cursor) {
       this.range = range;
@@ -127,47 +133,57 @@ final class SlotDigester implements AutoCloseable {
     }
 
     /// The same, but asks `goesOn` between the parts of a large collection, and returns null if
-    /// that says no.
+    /// that says no. Another call, on any thread, continues there.
     @Nullable StateDigest finish(BooleanSupplier goesOn) throws StoreException {
       StoreCursor rows = cursor;
-      if (rows != null) {
-        try {
-          for (Rest rest : rests) {
-            Set<Bytes> known = rest.known();
-            if (known != null) {
-              addEntries(rest, known, rows);
-            }
-            for (DigestSource.ColdCollection each : rest.collections()) {
-              EntryRow entry = EntryRow.ofCollection(each.kind(), each.expiresAtMs(), each.value());
-              inRows.add(new InRows(rest, range.slot(), each.key(), entry, each.paged()));
-            }
-          }
-          inRows.sort((one, other) ->
-              Arrays.compareUnsigned(one.rowPrefix.array(), other.rowPrefix.array()));
-          for (InRows each : inRows) {
-            if (each.entry.isInPieces()) {
-              addString(each, rows);
-            } else if (each.paged != null || each.entry.isInPages()) {
-              if (!addPaged(each, rows, goesOn)) {
-                return null;
-              }
-            } else {
-              addExpanded(each, rows);
-            }
-          }
-        } catch (CorruptValueException e) {
-          throw damaged(range, e);
-        }
+      if (rows == null) {
+        return digest;
       }
-      return digest;
+      try {
+        if (!hasEntries) {
+          addEntries(rows);
+        }
+        for (; valuesDone < inRows.size(); valuesDone++) {
+          InRows each = inRows.get(valuesDone);
+          if (each.entry.isInPieces()) {
+            addString(each, rows);
+          } else if (each.paged == null && !each.entry.isInPages()) {
+            addExpanded(each, rows);
+          } else if (!addPaged(each, rows, goesOn)) {
+            return null;
+          }
+        }
+        return digest;
+      } catch (CorruptValueException e) {
+        throw damaged(range, e);
+      }
     }
 
     @Override
     public void close() {
       rests.forEach(Rest::close);
+      if (walk != null) {
+        walk.parts.close();
+      }
       if (cursor != null) {
         cursor.close();
       }
+    }
+
+    private void addEntries(StoreCursor rows) throws StoreException {
+      for (Rest rest : rests) {
+        Set<Bytes> known = rest.known();
+        if (known != null) {
+          addEntries(rest, known, rows);
+        }
+        for (DigestSource.ColdCollection each : rest.collections()) {
+          EntryRow entry = EntryRow.ofCollection(each.kind(), each.expiresAtMs(), each.value());
+          inRows.add(new InRows(rest, range.slot(), each.key(), entry, each.paged()));
+        }
+      }
+      inRows.sort(
+          (one, other) -> Arrays.compareUnsigned(one.rowPrefix.array(), other.rowPrefix.array()));
+      hasEntries = true;
     }
 
     private void addEntries(Rest rest, Set<Bytes> known, StoreCursor rows) throws StoreException {
@@ -256,20 +272,23 @@ final class SlotDigester implements AutoCloseable {
       RecordKind kind = each.entry.kind();
       ValueType type = Objects.requireNonNull(kind.type());
       CursorRows rows = new CursorRows(cursor, each.rowPrefix.array());
-      StateDigest.CollectionHash hash = new StateDigest.CollectionHash();
-      try (CollectionSnapshot parts =
-          each.paged != null
-              ? each.paged
-              : CollectionSnapshot.ofStored(type, kind.hasFieldTimes(), rows)) {
-        for (CollectionValue part = parts.nextPart(rows);
-            part != null;
-            part = parts.nextPart(rows)) {
-          hash.add(part);
-          if (!goesOn.getAsBoolean()) {
-            return false;
-          }
+      if (walk == null) {
+        CollectionSnapshot parts =
+            each.paged != null
+                ? each.paged
+                : CollectionSnapshot.ofStored(type, kind.hasFieldTimes(), rows);
+        walk = new Walk(parts, new StateDigest.CollectionHash());
+      }
+      CollectionSnapshot parts = walk.parts;
+      StateDigest.CollectionHash hash = walk.hash;
+      for (CollectionValue part = parts.nextPart(rows); part != null; part = parts.nextPart(rows)) {
+        hash.add(part);
+        if (!goesOn.getAsBoolean()) {
+          return false;
         }
       }
+      parts.close();
+      walk = null;
       if (each.paged == null) {
         requireElements(each, hash.size());
       }
