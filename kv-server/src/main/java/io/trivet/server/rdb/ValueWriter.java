@@ -6,6 +6,7 @@ import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.ListValue;
+import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.value.SetValue;
 import io.trivet.storage.value.StreamValue;
 import io.trivet.storage.value.ValueType;
@@ -16,14 +17,20 @@ import org.jspecify.annotations.Nullable;
 /// whoever reads them chooses an encoding by their own limits.
 public final class ValueWriter {
 
+  /// A page needs at most so many bytes more for an element than a payload does.
+  private static final int MOST_CELL_OVERHEAD_BYTES = 40;
+
   private ValueWriter() {}
 
   /// The payload of what a key holds, or null if it is absent. That is an access to the key.
   ///
   /// @throws CommandError if it is too large for the heap
   public static @Nullable Bytes dump(Bytes key, KeyspaceTxn txn) {
-    ColdPages.requireWhole(txn, key);
     CollectionValue collection = txn.collection(key);
+    if (collection != null) {
+      Payload.requireRoom(leastBytes(collection));
+      ColdPages.requireWhole(txn, key);
+    }
     if (!txn.touch(key)) {
       return null;
     }
@@ -44,6 +51,17 @@ public final class ValueWriter {
       out.octet(RdbType.STRING);
       out.string(string);
     });
+  }
+
+  /// A lower bound of the payload's size that needs no page, so that nothing is read, and no other
+  /// key evicted, for a collection that is far too large.
+  static long leastBytes(CollectionValue value) {
+    PagedForm form = value.paged();
+    if (form == null) {
+      return 0;
+    }
+    long overheadBytes = (long) MOST_CELL_OVERHEAD_BYTES * value.size();
+    return Math.max(value.size(), form.pages().tree(0).bytes() - overheadBytes);
   }
 
   private static void write(CollectionValue value, int type, RdbWriter out) {
