@@ -21,6 +21,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.function.IntToLongFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -34,10 +35,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Of a large collection the pages go first ([BlockResidence]), and only then the entry.
 ///
-/// Threads: any; takes the slot's lock itself.
+/// Threads: any; takes the slot's lock itself. A thread that evicts must not hold a slot.
 public final class Residence {
 
   private static final int USUAL_SAMPLES = 16;
+  private static final int NO_SLOT = -1;
 
   /// A disk and a processor of today read a collection at some 50 MB/s, rather more than less.
   private static final long READ_BYTES_PER_MS = 50_000;
@@ -272,21 +274,40 @@ public final class Residence {
     if (pageBytes > 0) {
       return pageBytes;
     }
-    int first = random.nextInt(Slot.COUNT);
+    IntToLongFunction eviction =
+        slot -> evictFrom(slot, random, nowMs, samples, choice, inUseBytes);
+    return evictFromAnySlot(random.nextInt(Slot.COUNT), eviction);
+  }
+
+  /// Skips locked slots, but waits for one of them before it returns 0. A large collection's slot
+  /// is locked most of the time while it is written, and the caller would take 0 to mean that
+  /// nothing is clean: it would ask for a checkpoint and a flush after every command.
+  private long evictFromAnySlot(int first, IntToLongFunction eviction) {
+    int busy = NO_SLOT;
     for (int i = 0; i < Slot.COUNT; i++) {
       int slot = (first + i) & Slot.COUNT - 1;
-      if (keyspace.tables(slot).length > 0 && keyspace.locks().tryLock(slot)) {
-        try {
-          long freed = evictFrom(slot, random, nowMs, samples, choice, inUseBytes);
-          if (freed > 0) {
-            return freed;
-          }
-        } finally {
-          keyspace.locks().unlock(slot);
-        }
+      if (keyspace.tables(slot).length == 0) {
+        continue;
+      }
+      if (!keyspace.locks().tryLock(slot)) {
+        busy = slot;
+        continue;
+      }
+      long freed = evictAndUnlock(slot, eviction);
+      if (freed > 0) {
+        return freed;
       }
     }
-    return 0;
+    boolean isLocked = busy != NO_SLOT && keyspace.locks().lockUnlessLasting(busy);
+    return isLocked ? evictAndUnlock(busy, eviction) : 0;
+  }
+
+  private long evictAndUnlock(int slot, IntToLongFunction eviction) {
+    try {
+      return eviction.applyAsLong(slot);
+    } finally {
+      keyspace.locks().unlock(slot);
+    }
   }
 
   /// Frees the memory of dead spaces. Walks all slots, so it is for a background thread.
