@@ -26,6 +26,14 @@ final class RocksSettings implements AutoCloseable {
   /// A cold key costs the reading of a block; twice the size would spare a twentieth of the disk.
   private static final long BLOCK_BYTES = 4 << 10;
 
+  /// Only one index entry of so many has a whole key. RocksDB's default of 1 repeats the name of a
+  /// collection for each of its pages.
+  private static final int INDEX_RESTART_INTERVAL = 16;
+
+  /// Each shard of the table cache has an equal part of the open files. With RocksDB's 64 shards,
+  /// some overflow long before the limit, and each miss reads a file's whole index and filter.
+  private static final int LEAST_FILES_PER_SHARD = 1024;
+
   private static final long FILE_BYTES = 32L << 20;
   private static final long BASE_LEVEL_BYTES = 128L << 20;
 
@@ -70,6 +78,7 @@ final class RocksSettings implements AutoCloseable {
         .setWriteBufferSize(wanted.writeBufferBytes())
         .setMaxWriteBufferNumber(MEMTABLES)
         .setMaxOpenFiles(wanted.openFiles())
+        .setTableCacheNumshardbits(tableCacheShardBits(wanted.openFiles()))
         .setMaxBackgroundJobs(wanted.backgroundJobs())
         .setTableFormatConfig(tables(blocks));
     shapeLevels(wanted);
@@ -108,6 +117,11 @@ final class RocksSettings implements AutoCloseable {
     }
   }
 
+  private static int tableCacheShardBits(int openFiles) {
+    int shards = Math.max(1, openFiles / LEAST_FILES_PER_SHARD);
+    return Integer.numberOfTrailingZeros(Integer.highestOneBit(shards));
+  }
+
   /// Index and filter of a file lie in small parts. The cache is divided, and keeps nothing larger
   /// than a division: the whole filter of a million rows would be read anew for each row.
   private BlockBasedTableConfig tables(Cache blocks) {
@@ -118,6 +132,7 @@ final class RocksSettings implements AutoCloseable {
         .setPinL0FilterAndIndexBlocksInCache(true)
         .setFilterPolicy(filter)
         .setIndexType(IndexType.kTwoLevelIndexSearch)
+        .setIndexBlockRestartInterval(INDEX_RESTART_INTERVAL)
         .setPartitionFilters(true)
         .setPinTopLevelIndexAndFilter(true)
         .setWholeKeyFiltering(true)
