@@ -45,16 +45,11 @@ final class LibC {
   static {
     Linker linker = Linker.nativeLinker();
     SymbolLookup libc = linker.defaultLookup();
+    // Not critical calls: they can wait for malloc_trim, and no safepoint would begin meanwhile.
     MALLOC =
         linker.downcallHandle(
-            libc.findOrThrow("malloc"),
-            FunctionDescriptor.of(JAVA_LONG, JAVA_LONG),
-            Linker.Option.critical(false));
-    FREE =
-        linker.downcallHandle(
-            libc.findOrThrow("free"),
-            FunctionDescriptor.ofVoid(JAVA_LONG),
-            Linker.Option.critical(false));
+            libc.findOrThrow("malloc"), FunctionDescriptor.of(JAVA_LONG, JAVA_LONG));
+    FREE = linker.downcallHandle(libc.findOrThrow("free"), FunctionDescriptor.ofVoid(JAVA_LONG));
     REALLOC =
         linker.downcallHandle(
             libc.findOrThrow("realloc"), FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG));
