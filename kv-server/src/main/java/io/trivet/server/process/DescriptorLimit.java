@@ -21,7 +21,13 @@ public record DescriptorLimit(long files, int storeFiles, long clients) {
 
   private static final int RESERVED = OWN + HTTP + Listener.MOST_REFUSED;
   private static final int FEWEST_STORE_FILES = 32;
-  private static final int MOST_STORE_FILES = 512;
+  private static final int USUAL_STORE_FILES = 512;
+
+  /// A file has about 32 MiB, and a store with more files than it may keep open reads slowly.
+  private static final int MOST_STORE_FILES = 16_384;
+
+  /// Of the descriptors beyond so many, the store gets an eighth.
+  private static final int HIGH_LIMIT = 1 << 16;
 
   /// The logs and the port of a cluster's member, and the connections within its group.
   private static final int OF_MEMBER = 24;
@@ -45,8 +51,8 @@ public record DescriptorLimit(long files, int storeFiles, long clients) {
         : of(Integer.MAX_VALUE);
   }
 
-  /// What becomes of so many files: a quarter of those that are free for the store, the rest for
-  /// clients.
+  /// What becomes of so many files: up to a quarter of those that are free for the store, the rest
+  /// for clients.
   static DescriptorLimit of(long files) throws IOException {
     if (files < LEAST) {
       throw new IOException(
@@ -54,7 +60,8 @@ public record DescriptorLimit(long files, int storeFiles, long clients) {
               .formatted(files, LEAST));
     }
     long free = files - RESERVED;
-    int storeFiles = Math.clamp(free / 4, FEWEST_STORE_FILES, MOST_STORE_FILES);
+    int usual = Math.clamp(free / 4, FEWEST_STORE_FILES, USUAL_STORE_FILES);
+    int storeFiles = Math.clamp(usual + (free - HIGH_LIMIT) / 8, usual, MOST_STORE_FILES);
     return new DescriptorLimit(files, storeFiles, free - storeFiles);
   }
 

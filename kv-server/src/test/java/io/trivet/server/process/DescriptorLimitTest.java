@@ -15,8 +15,11 @@ final class DescriptorLimitTest {
   }
 
   @Test
-  void theStoreGetsNoMoreThanItNeeds() throws IOException {
-    assertThat(DescriptorLimit.of(1 << 20).storeFiles()).isEqualTo(512);
+  void theStoreGetsMoreFilesOnlyFromAHighLimit() throws IOException {
+    assertThat(DescriptorLimit.of(10_240).storeFiles()).isEqualTo(512);
+    assertThat(DescriptorLimit.of(1 << 16).storeFiles()).isEqualTo(512);
+    assertThat(DescriptorLimit.of(100_000).storeFiles()).isBetween(4_000, 5_000);
+    assertThat(DescriptorLimit.of(1 << 20).storeFiles()).isEqualTo(16_384);
     assertThat(DescriptorLimit.of(1 << 20).clients()).isGreaterThan(1_000_000);
   }
 
