@@ -1,5 +1,6 @@
 package io.trivet.server.command;
 
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.txn.KeyspaceScan;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
@@ -36,10 +37,11 @@ final class KeyspaceText {
   private static void addDatabase(KeyspaceTxn txn, int database, long nowMs, List<String> lines) {
     txn.begin(database, nowMs);
     txn.keepAccessClock();
-    txn.lockAll();
     List<Bytes> keys = new ArrayList<>();
     new KeyspaceScan(txn, (space, slot, fromOrder, toOrder, visitor) -> {})
         .scan(0, Long.MAX_VALUE, (key, kind, expiresAtMs) -> keys.add(key));
+    int[] slots = keys.stream().mapToInt(key -> Slot.of(key.array())).toArray();
+    txn.lock(slots, slots.length); // locking all would take most of the time of a command test
     for (Bytes key : keys) {
       lines.add(
           "%d %s expires=%d encoding=%s %s"

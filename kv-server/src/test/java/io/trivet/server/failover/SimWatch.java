@@ -303,7 +303,7 @@ final class SimWatch {
 
   private void read(SimRequest request, List<Long> elements, long needed) {
     Set<Long> missing = new HashSet<>(request.known);
-    missing.removeAll(elements);
+    elements.forEach(missing::remove); // removeAll would search the list for each
     check(
         lost.containsAll(missing),
         "I22: a read of %s misses what was acknowledged before it",

@@ -13,6 +13,7 @@ import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
 import io.trivet.server.view.ShardMember;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -62,7 +63,8 @@ final class KeyWalkTest {
       }
       cursor = walk.after(shard, to == SlotRange.SLOTS ? 0 : (long) to << SLOT_SHIFT);
     } while (cursor != 0);
-    assertThat(walked).doesNotHaveDuplicates().hasSize(SlotRange.SLOTS);
+    assertThat(walked).hasSize(SlotRange.SLOTS);
+    assertThat(new HashSet<>(walked)).as("distinct slots").hasSize(SlotRange.SLOTS);
   }
 
   private static ClusterFacts facts(List<List<SlotRange>> ranges) {
