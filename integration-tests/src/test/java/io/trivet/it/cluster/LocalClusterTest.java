@@ -14,14 +14,18 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.RedisClusterClient;
 
 /// Three nodes with three shards, run by `kv cluster`.
+@TestMethodOrder(OrderAnnotation.class)
 final class LocalClusterTest {
   /// So that the ports above it, for nodes and metrics, are below those that the system gives away.
   private static final int PORT = FreePort.any() - 10_000;
@@ -60,6 +64,19 @@ final class LocalClusterTest {
       start();
       cluster().awaitWhole();
       load.awaitMore(800);
+      assertThat(load.lost()).isEmpty();
+    }
+  }
+
+  /// The failover of `mvn verify`. It runs last, so that no test waits for the node's restart.
+  @Order(Integer.MAX_VALUE)
+  @Test
+  void writesGoOnAndNoneIsLostWhenANodeIsKilled() throws IOException {
+    cluster().awaitWhole();
+    try (ClusterLoad load = new ClusterLoad(ClusterClient.jedis(PORTS), "failover")) {
+      KvCluster.kill(PORTS.get(nodeWithAPrimary()));
+      load.awaitMore(400);
+
       assertThat(load.lost()).isEmpty();
     }
   }
@@ -182,6 +199,18 @@ final class LocalClusterTest {
         .containsPattern("round 1  kill n\\d  shard 3  first acknowledged write after ")
         .contains("acknowledged writes lost   0");
     assertThat(drill.exitCode()).isZero();
+  }
+
+  /// The index of the node that has the first shard's primary.
+  private static int nodeWithAPrimary() {
+    for (int node = 0; node < PORTS.size(); node++) {
+      try (Jedis member = new Jedis("127.0.0.1", PORTS.get(node) + 1)) {
+        if (isPrimary(member)) {
+          return node;
+        }
+      }
+    }
+    throw new AssertionError("the first shard has no primary");
   }
 
   private static boolean isPrimary(Jedis member) {
