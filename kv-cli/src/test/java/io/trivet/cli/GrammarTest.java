@@ -96,6 +96,10 @@ final class GrammarTest {
           "restore",
           "server");
 
+  /// How many of the four forms each subcommand is run in. Successive subcommands take turns,
+  /// because every run builds the whole command tree.
+  private static final int FORMS = Integer.getInteger("trivet.forms", 1);
+
   private static final String URL = "redis://ops:ses%40me@127.0.0.1:";
 
   private final StringWriter out = new StringWriter();
@@ -138,12 +142,15 @@ final class GrammarTest {
         })) {
       String own = name + " " + REMOTE.get(name).replaceAll("[\\[\\]]", "");
       String bare = name + " " + REMOTE.get(name).replaceAll("\\[.*]", "");
-      for (String form :
+      List<String> forms =
           List.of(
               own.replace("ADDRESS", URL + server.port()),
               own + " --user ops -a ses@me",
               bare + " -u " + URL + server.port(),
-              bare + " -h 127.0.0.1 -p " + server.port() + " --user ops -a ses@me")) {
+              bare + " -h 127.0.0.1 -p " + server.port() + " --user ops -a ses@me");
+      int turn = remote().toList().indexOf(name);
+      for (int i = 0; i < FORMS; i++) {
+        String form = forms.get((turn + i) % forms.size());
         heard.clear();
 
         assertThat(run(form.replace("ADDRESS", "127.0.0.1:" + server.port())))

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 
 /// What the signals of terminals, service managers and log rotation do to a node.
+@Tag("servers")
 final class SignalTest {
   private static final Pattern REPLAYED = Pattern.compile("replayedBytes=(\\d+)");
 
@@ -46,7 +47,6 @@ final class SignalTest {
 
   /// `nosave` shows at the next start, which has to replay the WAL.
   @Test
-  @Tag("servers")
   void eachSignalStopsWithItsOwnShutdownOptions() throws IOException {
     try (NodeProcess node = NodeProcess.startInterruptible(folder)) {
       assertThat(replayedBytesAfter(node, "INT", "shutdown-on-sigint")).isPositive();

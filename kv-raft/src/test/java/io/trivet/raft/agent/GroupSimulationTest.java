@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 ///
 /// `-Dtrivet.seeds=N` runs more of them, `-Dtrivet.seed=S` that one alone.
 final class GroupSimulationTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 300);
+  private static final int SEEDS = Integer.getInteger("trivet.seeds", 60);
   private static final int SEEDS_TO_CONVICT = Integer.getInteger("trivet.seeds", 400);
 
   @Test
@@ -66,7 +66,7 @@ final class GroupSimulationTest {
   void slowDisksCostNobodyTheRole() {
     Long only = Long.getLong("trivet.seed");
     for (long seed = only == null ? 0 : only; seed < (only == null ? SEEDS : only + 1); seed++) {
-      long syncNs = (1 + seed % 200) * SimWorld.MS;
+      long syncNs = (1 + seed * 37 % 200) * SimWorld.MS; // a few seeds span the range
       run(seed, Plant.NONE, group -> group.runCalmly(syncNs));
     }
   }

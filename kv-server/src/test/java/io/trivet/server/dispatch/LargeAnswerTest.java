@@ -7,9 +7,11 @@ import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;
 import java.util.Arrays;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Short requests for more than the memory of the process: they are refused, and it goes on.
+@Tag("small-machines")
 final class LargeAnswerTest {
   private static final String VALUE = "v".repeat(1 << 16);
   private static final int TIMES = 20_000;

@@ -16,12 +16,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// zeroed sector, truncation, deletion and an older directory, in each start order (I6, I7, I35,
 /// I37).
 ///
-/// `-Dtrivet.corruption.trials=N` runs more than one trial of each combination.
+/// By default each kind of file meets each corruption in one of the start orders.
+/// `-Dtrivet.corruption.trials=N` runs the first N trials, which cycle through all combinations.
 @ExtendWith(SimSeeds.class)
 final class CorruptionSweepTest {
-  private static final int TRIALS =
-      Integer.getInteger("trivet.corruption.trials", CorruptionTrial.COMBINATIONS);
-
   /// In real time; a trial takes about a second. Simulated time stands still while one blocks.
   private static final Duration TRIAL_LIMIT = Duration.ofMinutes(1);
 
@@ -31,7 +29,7 @@ final class CorruptionSweepTest {
   @Test
   void losesNothingAndRegainsRedundancyWithoutAnOperator() {
     Long only = Long.getLong("trivet.seed");
-    LongStream all = LongStream.concat(LongStream.range(0, TRIALS), LongStream.of(REGRESSIONS));
+    LongStream all = LongStream.concat(trials(), LongStream.of(REGRESSIONS));
     long[] seeds = only == null ? all.distinct().toArray() : new long[] {only};
     List<String> failures = new ArrayList<>();
     long setAside = 0;
@@ -45,6 +43,15 @@ final class CorruptionSweepTest {
     assertThat(String.join("\n", failures)).isEmpty();
     System.out.printf("%,d trials, %,d copies set aside%n", seeds.length, setAside);
     assertThat(only != null || setAside > 0).isTrue();
+  }
+
+  /// The default stride has no factor in common with the number of pairs of file and corruption.
+  private static LongStream trials() {
+    Long trials = Long.getLong("trivet.corruption.trials");
+    int stride = CorruptionTrial.Order.values().length;
+    return trials == null
+        ? LongStream.iterate(0, seed -> seed < CorruptionTrial.COMBINATIONS, seed -> seed + stride)
+        : LongStream.range(0, trials);
   }
 
   /// The logs reach back to the start here, so each copy can be rebuilt from the other's log.

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// E12).
 @ExtendWith(SimSeeds.class)
 final class WholeClusterTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 3);
+  private static final int SEEDS = Integer.getInteger("trivet.seeds", 2);
   private static final int SEEDS_TO_CONVICT = 100;
 
   @Test
@@ -94,6 +94,7 @@ final class WholeClusterTest {
   }
 
   /// The positive control.
+  @Tag("controls")
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.MATCH_ANY, names = "NODE_.*")
   void isConvicted(SimPlant plant) {

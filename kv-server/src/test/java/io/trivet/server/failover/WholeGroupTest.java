@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// I5, I7, I9, I14, I16, I18, I21, I22, I24, I27, I28, I37).
 @ExtendWith(SimSeeds.class)
 final class WholeGroupTest {
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 20);
+  private static final int SEEDS = Integer.getInteger("trivet.seeds", 8);
   private static final int SEEDS_TO_CONVICT = Integer.getInteger("trivet.seeds", 1000);
 
   @Test

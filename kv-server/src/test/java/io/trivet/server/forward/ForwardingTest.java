@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -285,6 +286,7 @@ final class ForwardingTest {
   }
 
   /// As a machine that loses its power, with nobody to take its place.
+  @Tag("servers")
   @Test
   void nobodyWaitsForeverForAMemberThatIsGone() throws Exception {
     String key = members.key(2, 1);

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -73,6 +74,7 @@ final class ShardDownTest {
   }
 
   /// The first command waits for a primary. Did each one do so, it would take minutes.
+  @Tag("servers")
   @Test
   void aShardWithoutAPrimaryHoldsNobodyUpForLong() throws IOException {
     assertThat(client.ask("WATCH", there)).isEqualTo("OK");

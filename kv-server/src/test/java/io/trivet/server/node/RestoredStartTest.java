@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,7 @@ final class RestoredStartTest {
     assertThat(left.getParent().toFile().list()).containsExactly("restoring-123");
   }
 
+  @Tag("servers")
   @Test
   void groupWaitsForTheMemberThatWasLeftOutOfARestore() throws IOException {
     try (RunningServer source = RunningServer.start(folder);

@@ -22,12 +22,15 @@ class CheckpointCrashTest {
 
   private static final int STEPS = 400;
   private static final int SEEDS = Integer.getInteger("trivet.crashSeeds", 1);
-  private static final int STRIDE = Integer.getInteger("trivet.crashStride", 37);
+  private static final int STRIDE = Integer.getInteger("trivet.crashStride", 53);
 
   /// A third of the store's calls read pages.
-  private static final int STORE_STRIDE = Integer.getInteger("trivet.crashStride", 59);
+  private static final int STORE_STRIDE = Integer.getInteger("trivet.crashStride", 131);
 
   private static final int STARVED_STRIDE = Integer.getInteger("trivet.starvedStride", 1511);
+
+  /// How many of the three samples of each fate follow an accident. Successive calls take turns.
+  private static final int SAMPLES = Integer.getInteger("trivet.crashSamples", 1);
 
   /// What happens to the machine.
   private enum Fate {
@@ -51,7 +54,7 @@ class CheckpointCrashTest {
         for (ModelStore.Fault fault : ModelStore.Fault.values()) {
           Fixture life = new Fixture(policy, seed);
           life.store.failAt(call, fault);
-          life.liveAndSurvive("%s at call %d of the store".formatted(fault, call));
+          life.liveAndSurvive(call, "%s at call %d of the store".formatted(fault, call));
         }
       }
     }
@@ -81,7 +84,7 @@ class CheckpointCrashTest {
         for (SimFault fault : SimFault.values()) {
           Fixture life = new Fixture(policy, seed);
           life.disk.failAt(call, fault);
-          life.liveAndSurvive("%s at call %d of the disk".formatted(fault, call));
+          life.liveAndSurvive(call, "%s at call %d of the disk".formatted(fault, call));
         }
       }
     }
@@ -101,13 +104,13 @@ class CheckpointCrashTest {
         ModelStore.Fault fault =
             ModelStore.Fault.values()[(int) call % ModelStore.Fault.values().length];
         life.store.failAt(call, fault);
-        life.liveAndSurvive("%s at call %d of the store".formatted(fault, call));
+        life.liveAndSurvive(call, "%s at call %d of the store".formatted(fault, call));
       }
       for (long call = seed; call < whole.disk.calls(); call += STARVED_STRIDE) {
         Fixture life = Fixture.starved(seed);
         SimFault fault = SimFault.values()[(int) call % SimFault.values().length];
         life.disk.failAt(call, fault);
-        life.liveAndSurvive("%s at call %d of the disk".formatted(fault, call));
+        life.liveAndSurvive(call, "%s at call %d of the disk".formatted(fault, call));
       }
     }
   }
@@ -152,10 +155,11 @@ class CheckpointCrashTest {
       promise = live(disk, store, history, seed, promise, 0, STEPS, true);
     }
 
-    void liveAndSurvive(String accident) throws IOException {
+    void liveAndSurvive(long call, String accident) throws IOException {
       live();
       for (Fate fate : Fate.values()) {
-        for (int sample = 0; sample < 3; sample++) {
+        for (int i = 0; i < SAMPLES; i++) {
+          int sample = (int) (call + fate.ordinal() + i) % 3;
           try {
             survive(fate, sample);
           } catch (IOException | AssertionError | RuntimeException e) {

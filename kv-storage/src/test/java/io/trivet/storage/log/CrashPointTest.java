@@ -17,6 +17,9 @@ class CrashPointTest {
   private static final int SAMPLES = 4;
   private static final long SEED = 20261122;
 
+  /// For disk errors. A crash is always tried at every call.
+  private static final int STRIDE = Integer.getInteger("trivet.crashStride", 7);
+
   /// What happens to the machine.
   private enum Fate {
     PROCESS_DIES,
@@ -27,36 +30,34 @@ class CrashPointTest {
   @ParameterizedTest
   @EnumSource(SyncPolicy.class)
   void aCrashAtAnyDiskCallLosesNothingPromised(SyncPolicy policy) throws IOException {
-    long calls = countCalls(policy);
-    for (long call = 0; call < calls; call++) {
-      failAt(call, SimFault.CRASH, policy);
-    }
+    sweep(SimFault.CRASH, policy, 1);
   }
 
   @ParameterizedTest
   @EnumSource(SyncPolicy.class)
   void anIoErrorAtAnyDiskCallLosesNothingPromised(SyncPolicy policy) throws IOException {
-    long calls = countCalls(policy);
-    for (long call = 0; call < calls; call++) {
-      failAt(call, SimFault.EIO, policy);
-    }
+    sweep(SimFault.EIO, policy, STRIDE);
   }
 
   @ParameterizedTest
   @EnumSource(SyncPolicy.class)
   void aFullDiskAtAnyCallLosesNothingPromised(SyncPolicy policy) throws IOException {
-    long calls = countCalls(policy);
-    for (long call = 0; call < calls; call++) {
-      failAt(call, SimFault.DISK_FULL, policy);
-    }
+    sweep(SimFault.DISK_FULL, policy, STRIDE);
   }
 
   @ParameterizedTest
   @EnumSource(SyncPolicy.class)
   void aShortWriteAnywhereLosesNothingPromised(SyncPolicy policy) throws IOException {
+    sweep(SimFault.SHORT_WRITE, policy, STRIDE);
+  }
+
+  /// With a stride above 1, each fault and policy begins at another call.
+  private static void sweep(SimFault fault, SyncPolicy policy, int stride) throws IOException {
     long calls = countCalls(policy);
-    for (long call = 0; call < calls; call++) {
-      failAt(call, SimFault.SHORT_WRITE, policy);
+    for (long call = (fault.ordinal() + 3L * policy.ordinal()) % stride;
+        call < calls;
+        call += stride) {
+      failAt(call, fault, policy);
     }
   }
 

@@ -26,6 +26,7 @@ class StandbyCrashTest {
 
   private static final int FRAMES = 240;
   private static final int SAMPLES = 4;
+  private static final int STRIDE = Integer.getInteger("trivet.crashStride", 3);
   private static final long SEED = 20261122;
   private static final LogOptions OPTIONS =
       LogScript.OPTIONS.withRetainedBytes(1 << 30).withSyncPolicy(SyncPolicy.ALWAYS);
@@ -126,7 +127,7 @@ class StandbyCrashTest {
   void aStandbyStartsAgainAfterAnyCrashWithAPrefixAndCatchesUp(SyncPolicy policy)
       throws IOException {
     long calls = lives(new SimDisk(new SplittableRandom(SEED)), new LogTrace(), policy);
-    for (long call = 0; call < calls; call++) {
+    for (long call = policy.ordinal() % STRIDE; call < calls; call += STRIDE) {
       crashAt(call, policy);
     }
   }

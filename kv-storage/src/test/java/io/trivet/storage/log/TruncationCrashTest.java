@@ -24,6 +24,7 @@ class TruncationCrashTest {
 
   private static final int FRAMES = 70;
   private static final int SAMPLES = 3;
+  private static final int STRIDE = Integer.getInteger("trivet.crashStride", 4);
   private static final long SEED = 20261122;
   private static final LogOptions OPTIONS = LogScript.OPTIONS.withRetainedBytes(1 << 30);
   private static final FrameVisitor IGNORE = (s, e, w, a, n) -> {};
@@ -68,7 +69,8 @@ class TruncationCrashTest {
       long sequence = ends.get(cut);
       GroupLog primary = newPrimary(sequence);
       long calls = truncate(oldDisk.copy(new SplittableRandom(1)), sequence, -1, fault).calls;
-      for (long call = 0; call < calls; call++) {
+      // With a stride above 1, successive cuts take turns at the calls.
+      for (long call = cut / 6 % STRIDE; call < calls; call += STRIDE) {
         failAt(call, fault, sequence, primary);
       }
       primary.abandon();

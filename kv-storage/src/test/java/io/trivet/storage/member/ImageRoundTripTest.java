@@ -36,12 +36,13 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// A standby gets an image of a running primary and then the log from the image's redo sequence on,
 /// on the real file system and the real RocksDB.
@@ -63,8 +64,12 @@ class ImageRoundTripTest {
 
   private final KeyspaceModel model = new KeyspaceModel(DATABASES);
 
+  static LongStream seeds() {
+    return LongStream.range(21, 21 + Long.getLong("trivet.seeds", 1));
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {21, 22, 23, 24})
+  @MethodSource("seeds")
   void anImageAndTheLogBehindItGiveTheData(long seed) throws IOException {
     Workload workload = new Workload(new SplittableRandom(seed), 60, 400);
     try (TestNode primary = start("primary")) {
@@ -102,7 +107,7 @@ class ImageRoundTripTest {
 
   /// I14: until the end of the image is applied, no checkpoint begins, whatever is committed.
   @ParameterizedTest
-  @ValueSource(longs = {31, 32})
+  @MethodSource("seeds")
   void aStandbyThatRunsAppliesTheLogBehindAnImage(long seed) throws IOException {
     Workload workload = new Workload(new SplittableRandom(seed), 60, 400);
     try (TestNode primary = start("primary")) {

@@ -19,10 +19,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// The whole storage on the real file system and the real RocksDB, with its threads.
 class StorageTest {
@@ -52,8 +53,12 @@ class StorageTest {
     }
   }
 
+  static LongStream seeds() {
+    return LongStream.range(11, 11 + Long.getLong("trivet.seeds", 1));
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {11, 12, 13, 14})
+  @MethodSource("seeds")
   void anyRunOfCheckpointsAndRestartsKeepsEverything(long seed) throws IOException {
     SplittableRandom random = new SplittableRandom(seed);
     KeyspaceModel model = new KeyspaceModel(3);

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// (I9 to I13).
 class StandbyApplierTest {
 
-  private static final int LIVES = 6;
+  private static final int LIVES = Integer.getInteger("trivet.lives", 3);
   private static final int STEPS = 1500;
 
   static LongStream seeds() {

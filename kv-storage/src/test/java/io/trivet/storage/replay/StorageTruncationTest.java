@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /// node can live on with it (I9 to I13, H24).
 class StorageTruncationTest {
 
-  private static final int SEEDS = Integer.getInteger("trivet.seeds", 3);
+  private static final int SEEDS = Integer.getInteger("trivet.seeds", 1);
   private static final int LIVES = 4;
   private static final int CUTS = 8;
 

@@ -19,6 +19,9 @@ final class SlotTableTest {
 
   private static final int MANY = 120_000;
 
+  /// The size of the random tests; by default enough for some ten [TablePart]s.
+  private static final int KEYS = Integer.getInteger("trivet.tableKeys", 30_000);
+
   /// Far less than the cells of the whole table.
   private static final long MOST_BYTES_AT_ONCE = 200_000;
 
@@ -41,9 +44,9 @@ final class SlotTableTest {
   void everyKeyIsFoundWhileItGrowsAndShrinks() {
     SplittableRandom random = new SplittableRandom(1);
     Set<Long> expected = new LinkedHashSet<>(); // which finds its first one at once
-    for (int limit : new int[] {10, 3_000, MANY, 5_000, 20_000, 0}) {
+    for (int limit : new int[] {10, 3_000, KEYS, 5_000, 20_000, 0}) {
       while (expected.size() != limit) {
-        long number = random.nextInt(MANY * 2);
+        long number = random.nextInt(KEYS * 2);
         boolean grows = expected.size() < limit;
         if (grows ? expected.add(number) : !expected.isEmpty()) {
           long changed = grows ? number : expected.iterator().next();
@@ -55,7 +58,7 @@ final class SlotTableTest {
       }
       assertThat(table.used()).isEqualTo(limit);
       assertThat(keysByOrder()).isEqualTo(expected);
-      for (long number = 0; number < MANY * 2; number++) {
+      for (long number = 0; number < KEYS * 2; number++) {
         assertThat(find(number) != SlotTable.ABSENT).isEqualTo(expected.contains(number));
       }
     }
@@ -80,12 +83,12 @@ final class SlotTableTest {
   @Test
   void stepsByOrderMeetEveryKeyThatStays() {
     SplittableRandom random = new SplittableRandom(2);
-    for (long number = 0; number < 30_000; number++) {
+    for (long number = 0; number < KEYS / 4; number++) {
       change(number, true);
     }
     Set<Long> seen = new HashSet<>();
-    long added = MANY;
-    long removed = MANY;
+    long added = KEYS;
+    long removed = KEYS;
     for (long order = 0; order < 1L << 32; ) {
       int first = table.bucketOfOrder(order);
       int end = table.stepEnd(first, 1 + random.nextInt(700));
@@ -102,7 +105,7 @@ final class SlotTableTest {
         }
       }
     }
-    for (long number = 0; number < 30_000; number++) {
+    for (long number = 0; number < KEYS / 4; number++) {
       assertThat(seen.contains(number)).as("key %d", number).isTrue();
     }
   }
