@@ -149,12 +149,16 @@ record Sorting(
       }
       case SetValue set -> {
         int[] place = {0};
-        set.forEach((array, start, stop) -> {
-          if (place[0] >= from && place[0] < to) {
-            copy.visit(array, start, stop);
-          }
-          place[0]++;
-        });
+        var _ =
+            set.scan(
+                0,
+                to,
+                (array, start, stop) -> {
+                  if (place[0] >= from && place[0] < to) {
+                    copy.visit(array, start, stop);
+                  }
+                  place[0]++;
+                });
       }
       case ZSetValue zset -> {
         if (isDescending) {

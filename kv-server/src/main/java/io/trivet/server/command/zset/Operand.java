@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 record Operand(@Nullable ZSetValue zset, @Nullable SetValue set, double weight) {
   private static final double SCORE_IN_SET = 1;
   private static final int STEP_MEMBERS = 1024;
+  private static final int FIRST_STEP_MEMBERS = 16;
 
   /// What is at a key.
   ///
@@ -42,14 +43,13 @@ record Operand(@Nullable ZSetValue zset, @Nullable SetValue set, double weight) 
   void forEach(ScoredVisitor visitor, BooleanSupplier hasEnough) {
     long cursor = 0;
     do {
+      int step = cursor == 0 ? FIRST_STEP_MEMBERS : STEP_MEMBERS;
       if (zset != null) {
-        cursor = zset.scan(cursor, STEP_MEMBERS, visitor);
+        cursor = zset.scan(cursor, step, visitor);
       } else if (set != null) {
         cursor =
             set.scan(
-                cursor,
-                STEP_MEMBERS,
-                (array, from, to) -> visitor.visit(array, from, to, SCORE_IN_SET));
+                cursor, step, (array, from, to) -> visitor.visit(array, from, to, SCORE_IN_SET));
       }
     } while (cursor != 0 && !hasEnough.getAsBoolean());
   }

@@ -55,6 +55,6 @@ public final class ZInterCard {
         Aggregate.MIN,
         (member, score) -> count[0]++,
         () -> limit > 0 && count[0] >= limit);
-    return Reply.integer(limit == 0 ? count[0] : Math.min(limit, count[0]));
+    return Reply.integer(count[0]);
   }
 }

@@ -62,7 +62,7 @@ enum ZSetOperation {
   /// Shows the result. There is at least one operand.
   abstract void forEach(List<Operand> operands, Aggregate aggregate, Sink sink);
 
-  /// Shows the intersection, or the part of it up to soon after `hasEnough`.
+  /// Shows the intersection, or the part of it up to `hasEnough`.
   static void forEachCommon(
       List<Operand> operands, Aggregate aggregate, Sink sink, BooleanSupplier hasEnough) {
     List<Operand> sorted = bySize(operands);
@@ -70,6 +70,9 @@ enum ZSetOperation {
     List<Operand> others = sorted.subList(1, sorted.size());
     smallest.forEach(
         (array, from, to, score) -> {
+          if (hasEnough.getAsBoolean()) {
+            return; // each further lookup could read a page
+          }
           Bytes member = Bytes.copyOf(array, from, to);
           double sum =
               common(member, aggregate.weighted(score, smallest.weight()), others, aggregate);
