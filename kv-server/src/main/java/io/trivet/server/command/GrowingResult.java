@@ -1,7 +1,11 @@
 package io.trivet.server.command;
 
 import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.EncodingLimits;
+import io.trivet.storage.value.ScoredVisitor;
+import io.trivet.storage.value.ZSetValue;
 
 /// A collection that a command makes of others. It can become as large as they are, and they can
 /// have more than half of the heap: to ask for room when it is whole would be too late.
@@ -10,6 +14,15 @@ public final class GrowingResult {
   private static final long SPARE_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
   private GrowingResult() {}
+
+  /// A visitor that copies elements into `result`, and calls [#requireRoom] after each.
+  public static ScoredVisitor into(ZSetValue result, KeyspaceTxn txn) {
+    EncodingLimits limits = txn.keyspace().limits();
+    return (array, from, to, score) -> {
+      result.put(Bytes.copyOf(array, from, to), score, limits);
+      requireRoom(result, txn);
+    };
+  }
 
   /// To be asked after each element, before the command has changed anything.
   ///

@@ -19,8 +19,6 @@ import io.trivet.server.reply.Reply;
 import io.trivet.storage.event.KeyEvent;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.KeyspaceTxn;
-import io.trivet.storage.value.Bytes;
-import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.value.ZSetValue;
 
 /// ZRANGESTORE: keeps a range of a sorted set.
@@ -51,13 +49,7 @@ public final class ZRangeStore {
     ZSetValue source = txn.view(CollectionType.ZSET, call.get(SOURCE));
     ZSetValue result = ZSetValue.create();
     if (source != null) {
-      EncodingLimits limits = txn.keyspace().limits();
-      query.forEach(
-          source,
-          (array, from, to, score) -> {
-            result.put(Bytes.copyOf(array, from, to), score, limits);
-            GrowingResult.requireRoom(result, txn);
-          });
+      query.forEach(source, GrowingResult.into(result, txn));
     }
     int size = result.size();
     txn.putCollection(call.get(DESTINATION), result, KeyspaceTxn.NEVER);

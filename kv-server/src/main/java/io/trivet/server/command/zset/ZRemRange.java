@@ -9,6 +9,7 @@ import static io.trivet.server.command.KeyFlag.RW;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.GrowingResult;
 import io.trivet.server.command.IndexRange;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
@@ -22,6 +23,7 @@ import io.trivet.storage.txn.ZSetEditor;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.LexBound;
 import io.trivet.storage.value.ScoreBound;
+import io.trivet.storage.value.ScoredVisitor;
 import io.trivet.storage.value.ZSetValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +31,9 @@ import java.util.List;
 /// ZREMRANGEBYRANK, ZREMRANGEBYSCORE, ZREMRANGEBYLEX: remove a range.
 public final class ZRemRange {
   private static final int MEMBERS_AT_ONCE = 1000;
+
+  /// A set with cold pages is rebuilt if it loses at least so many members for each that remains.
+  private static final int REBUILD_RATIO = 4;
 
   private static final KeyArg KEY = key("key", RW, DELETE);
   private static final Int64Arg FIRST_RANK = int64("start");
@@ -92,7 +97,7 @@ public final class ZRemRange {
         new ElementRange.Members(call.get(MIN_MEMBER), call.get(MAX_MEMBER)));
   }
 
-  /// Replies with the number of members removed. The effects name each of them.
+  /// Replies with the number of members removed.
   private static Reply remove(Call call, KeyspaceTxn txn, KeyEvent event, ElementRange range) {
     Bytes key = call.get(KEY);
     ZSetValue zset = txn.view(CollectionType.ZSET, key);
@@ -102,6 +107,8 @@ public final class ZRemRange {
     IndexRange ranks = range.in(zset, false);
     if (ranks.size() == zset.size()) {
       txn.remove(key);
+    } else if (isCheaperToRebuild(zset, ranks)) {
+      txn.putCollection(key, remainder(zset, ranks, txn), txn.expiresAtMs(key));
     } else {
       MemberPages.requireRanks(txn, zset, ranks.from(), ranks.to());
       remove(ranks, txn.edit(CollectionType.ZSET, key));
@@ -110,6 +117,22 @@ public final class ZRemRange {
       txn.raise(event, key);
     }
     return Reply.integer(ranks.size());
+  }
+
+  /// The members of a range are scattered over the tree that is ordered by hash, so removing them
+  /// needs up to one page each in memory. The remainder is on adjacent pages of the other tree.
+  private static boolean isCheaperToRebuild(ZSetValue zset, IndexRange removed) {
+    return zset.hasColdPages()
+        && removed.size() > MEMBERS_AT_ONCE
+        && removed.size() / REBUILD_RATIO >= zset.size() - removed.size();
+  }
+
+  private static ZSetValue remainder(ZSetValue zset, IndexRange removed, KeyspaceTxn txn) {
+    ZSetValue result = ZSetValue.create();
+    ScoredVisitor copy = GrowingResult.into(result, txn);
+    zset.forEach(0, removed.from(), copy);
+    zset.forEach(removed.to(), zset.size(), copy);
+    return result;
   }
 
   /// A part at a time: a range may have any number of members, and each is copied.
