@@ -84,6 +84,25 @@ final class LauncherTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "-XX:MaxRAM=512m, '', true",
+    "-XX:MaxRAM=1g, '', false",
+    "-XX:MaxRAM=0, '', false",
+    "-XX:MaxRAM=512m -XX:+UseZGC, '', false",
+    "-XX:MaxRAM=512m, -XX:+UseG1GC, false"
+  })
+  void smallShareGetsTheSerialCollectorUnlessAnotherIsChosen(
+      String options, String toolOptions, boolean isSerial) throws Exception {
+    Process launcher =
+        launch(
+            installed("echo \"$*\""),
+            folder.resolve("jdk"),
+            "KV_JAVA_OPTS=" + options,
+            "JAVA_TOOL_OPTIONS=" + toolOptions);
+    assertThat(output(launcher).contains("-XX:+UseSerialGC")).isEqualTo(isSerial);
+  }
+
+  @ParameterizedTest
   @CsvSource({"LANG=C, LC_TIME=", "LANG=xx_XX.UTF-8, LC_TIME=", "LANG=C.UTF-8, LC_TIME=xx_XX"})
   void javaGetsAUtf8LocaleWhereItWouldHaveAscii(String language, String time) throws Exception {
     Path installed = installed("echo \"$LC_ALL\"");
