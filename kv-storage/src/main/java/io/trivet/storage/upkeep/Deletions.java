@@ -35,7 +35,8 @@ public final class Deletions {
   private static final int MOST_FAILED_UNLOADS = 64;
 
   /// A checkpoint visits all slots and syncs the disk, so fewer tombstones than a 32nd of the limit
-  /// get one only once in [#CHECKPOINT_PAUSE_MS].
+  /// get one only at the start of a series of evictions, and [#CHECKPOINT_PAUSE_MS] after its end.
+  /// In between the regular checkpoints free them.
   private static final int MANY_TOMBSTONES_SHIFT = 5;
 
   private static final long CHECKPOINT_PAUSE_MS = 1_000;
@@ -57,7 +58,10 @@ public final class Deletions {
   private final UnusedKeys unusedCollections;
   private final Tombstones tombstones = new Tombstones();
   private final EvictionAllowance allowance = new EvictionAllowance();
-  private long hurriedMs;
+
+  /// When a checkpoint was last requested, or a key evicted.
+  private long activeMs;
+
   private long hurriedRedoSequence = NEVER;
 
   /// Whether this step has found no large collection to delete: other keys are deleted then.
@@ -119,12 +123,16 @@ public final class Deletions {
     }
     allowance.update(log.appendedSequence(), evictor.maxBytes(), -freeBytes());
     long flushedBytes = flushedBytes();
+    long evictedKeys = keyspace.evictedKeys();
     Outcome outcome = evict(random, nowMs, flushedBytes);
     boolean isFreeing = tombstones.bytes() + flushedBytes > 0;
     if (outcome == Outcome.DELAYED) {
       evictor.checkpointSoon();
     } else if (isFreeing && evictor.isAbove()) {
       hurryCheckpoint(nowMs, flushedBytes > 0 || outcome == Outcome.STUCK);
+    }
+    if (keyspace.evictedKeys() != evictedKeys) {
+      activeMs = nowMs;
     }
     boolean isHopeless = outcome == Outcome.STUCK && !isFreeing && evictor.policy().deletes();
     if (isHopeless) {
@@ -280,8 +288,8 @@ public final class Deletions {
     if (isUrgent
         || evictor.isAwaited()
         || (areMany && redo != hurriedRedoSequence)
-        || Math.abs(nowMs - hurriedMs) >= CHECKPOINT_PAUSE_MS) {
-      hurriedMs = nowMs;
+        || Math.abs(nowMs - activeMs) >= CHECKPOINT_PAUSE_MS) {
+      activeMs = nowMs;
       hurriedRedoSequence = redo;
       evictor.checkpointSoon();
     }

@@ -26,6 +26,9 @@ public final class Housekeeping {
 
   private static final int MANY = 1000;
 
+  /// A sweep that expires so many keys is repeated in every turn.
+  private static final int WORTH_A_SWEEP = 100;
+
   /// What the defragmenter gets of a turn at least, while the process nearly fills the machine.
   private static final long TIGHT_NS = 10 * Clock.NS_PER_MS;
 
@@ -50,6 +53,7 @@ public final class Housekeeping {
   private long nextLookNs;
   private long nextEvictionNs;
   private long restNs;
+  private int sweptKeys;
 
   /// @param spareDisk hears how many bytes are free beyond the reserve
   /// @param mayWrite whether keys may be expired here and now: the node is primary
@@ -88,6 +92,12 @@ public final class Housekeeping {
   /// @throws StoreException if the store cannot be read
   /// @throws LogFailedException if the log has failed
   public boolean turn() throws StoreException, LogFailedException {
+    return turn(true);
+  }
+
+  /// @param isRegular false for a turn between two ticks, as a full cache makes a hundred in a
+  ///   second. It searches memory for expired keys only if the last search found many.
+  boolean turn(boolean isRegular) throws StoreException, LogFailedException {
     long nowMs = clock.wallMs();
     reserve.look();
     log.pins().spareBytes(reserve.spareBytes());
@@ -105,7 +115,8 @@ public final class Housekeeping {
     if (!isPrimary) {
       return hasMore;
     }
-    int expired = expiry.stepInMemory(nowMs) + expireInStore(nowMs);
+    sweptKeys = isRegular || sweptKeys >= WORTH_A_SWEEP ? expiry.stepInMemory(nowMs) : 0;
+    int expired = sweptKeys + expireInStore(nowMs);
     verification.step(nowMs, this::evictDuringDigest);
     log.endBatch();
     return hasMore || expired >= MANY;
@@ -168,6 +179,10 @@ public final class Housekeeping {
       nextLookNs = endNs + Math.min(RESTS_A_LOOK * (endNs - startNs), LONGEST_REST_NS);
     }
     return expired;
+  }
+
+  long nowNs() {
+    return clock.monotonicNs();
   }
 
   /// Changes how much a turn searches for expired keys.

@@ -31,11 +31,13 @@ public final class HousekeepingThread implements Runnable {
   private final Object turns = new Object(); // held during each
   private volatile long tickMs;
   private volatile boolean isStopped;
+  private long tickNs;
   private @Nullable Thread thread;
 
   public HousekeepingThread(Housekeeping housekeeping, long tickMs, Consumer<Throwable> onFailure) {
     this.housekeeping = housekeeping;
     this.tickMs = tickMs;
+    this.tickNs = housekeeping.nowNs();
     this.onFailure = onFailure;
   }
 
@@ -95,8 +97,11 @@ public final class HousekeepingThread implements Runnable {
   }
 
   private boolean turn() throws StoreException, LogFailedException {
+    long nowNs = housekeeping.nowNs();
+    boolean isRegular = nowNs - tickNs >= TimeUnit.MILLISECONDS.toNanos(tickMs);
+    tickNs = isRegular ? nowNs : tickNs;
     synchronized (turns) {
-      return housekeeping.turn();
+      return housekeeping.turn(isRegular);
     }
   }
 

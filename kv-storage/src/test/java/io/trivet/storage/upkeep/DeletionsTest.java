@@ -118,6 +118,40 @@ class DeletionsTest {
   }
 
   @Test
+  void steadyEvictionAsksForACheckpointAtItsStartAndAfterItsEnd() throws IOException {
+    try (SimCheckpoint node = filled();
+        KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender())) {
+      long maxBytes = 1 << 20;
+      long[] excess = {0};
+      int[] asked = {0};
+      Evictor evictor =
+          new Evictor(
+              keyspace(node),
+              () -> maxBytes + excess[0],
+              0,
+              MemoryBudget.unlimited().share(),
+              () -> {},
+              () -> asked[0]++ < 0);
+      evictor.options(
+          HousekeepingOptions.defaults()
+              .withMaxMemoryBytes(maxBytes)
+              .withPolicy(EvictionPolicy.ALLKEYS_LRU));
+      Deletions deletions = new Deletions(keyspace(node), txn, node.log(), evictor, () -> 0);
+      SplittableRandom random = new SplittableRandom(7);
+      for (int i = 0; i < 10; i++) {
+        excess[0] += 64; // more than a tombstone
+        deletions.step(random, node.clock.wallMs());
+        node.clock.advanceMs(500);
+      }
+      assertThat(asked[0]).isEqualTo(1);
+
+      node.clock.advanceMs(500);
+      deletions.step(random, node.clock.wallMs());
+      assertThat(asked[0]).isEqualTo(2);
+    }
+  }
+
+  @Test
   void aFlushedDatabaseThatAwaitsACheckpointCountsAsFree() throws IOException {
     try (SimCheckpoint node = filled()) {
       node.flush(0);

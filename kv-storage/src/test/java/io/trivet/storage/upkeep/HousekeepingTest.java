@@ -15,6 +15,9 @@ import io.trivet.storage.time.Clock;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
@@ -46,6 +49,26 @@ class HousekeepingTest {
       node.clock.advanceMs(1000);
       turns(2, node, unlimited(node), true, node.clock);
       assertThat(keyspace(node).expiredKeys()).isEqualTo(KEYS / 2);
+    }
+  }
+
+  @Test
+  void turnsBetweenTicksSweepOnlyAfterASweepHasFoundMany() throws IOException {
+    try (SimCheckpoint node = new SimCheckpoint()) {
+      int keys = 5_000; // more slots than one sweep walks
+      long dueMs = node.clock.wallMs() + 1;
+      for (int i = 0; i < keys; i++) {
+        Bytes key = Bytes.utf8("key" + i);
+        node.change("key" + i, txn -> txn.putString(key, key, dueMs));
+      }
+      node.clock.advanceMs(1000);
+      List<Boolean> areRegular = new ArrayList<>(Collections.nCopies(20, false));
+      turns(areRegular, node, unlimited(node), true, node.clock);
+      assertThat(keyspace(node).expiredKeys()).isZero();
+
+      areRegular.set(0, true);
+      turns(areRegular, node, unlimited(node), true, node.clock);
+      assertThat(keyspace(node).expiredKeys()).isEqualTo(keys);
     }
   }
 
@@ -265,6 +288,12 @@ class HousekeepingTest {
   private static long turns(
       int count, SimCheckpoint node, Evictor evictor, boolean mayWrite, Clock clock)
       throws IOException {
+    return turns(Collections.nCopies(count, true), node, evictor, mayWrite, clock);
+  }
+
+  private static long turns(
+      List<Boolean> areRegular, SimCheckpoint node, Evictor evictor, boolean mayWrite, Clock clock)
+      throws IOException {
     try (KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender());
         VerificationStep verification =
             new VerificationStep(keyspace(node), txn, node.log(), node.store, node.clock)) {
@@ -284,8 +313,8 @@ class HousekeepingTest {
               clock,
               new SplittableRandom(1),
               () -> mayWrite);
-      for (int i = 0; i < count; i++) {
-        housekeeping.turn();
+      for (boolean isRegular : areRegular) {
+        housekeeping.turn(isRegular);
       }
       return housekeeping.restMs();
     }
