@@ -12,6 +12,7 @@ final class CheckpointMeter {
   private long awaitingSinceNs;
   private boolean isAwaiting;
   private long entries;
+  private long deletions;
   private long rows;
   private long bytes;
 
@@ -24,12 +25,19 @@ final class CheckpointMeter {
     awaitedNs = 0;
     isAwaiting = false;
     entries = 0;
+    deletions = 0;
     rows = 0;
     bytes = 0;
   }
 
-  void countEntries(long stored) {
-    entries += stored;
+  void countEntries(DirtyBatch written) {
+    entries += written.entries();
+    deletions += written.deletions();
+  }
+
+  /// The stored keys that this checkpoint has deleted so far.
+  long deletions() {
+    return deletions;
   }
 
   void count(StoreBatch written) {

@@ -6,7 +6,8 @@ package io.trivet.storage.checkpoint;
 /// middle costs nothing: what it writes the next one need not. Where the same keys change over and
 /// over, it writes them twice. The last checkpoint tells which it is, by the bytes that it wrote
 /// for those of the log that it covered, and by the entries that it wrote for their changes. Bytes
-/// alone miss small changes of large values, such as EXPIRE of a hash or ZINCRBY.
+/// alone miss small changes of large values, such as EXPIRE of a hash or ZINCRBY. A deletion
+/// cancels an entry: of keys that come and go, as in a cache, a later checkpoint writes fewer.
 ///
 /// Threads: the checkpoint's.
 final class CheckpointPace {
@@ -16,9 +17,11 @@ final class CheckpointPace {
   private double writtenShare = 1;
 
   /// A checkpoint that covered so much of the log, and so many changes of entries, is complete.
-  void completed(long logBytes, long writtenBytes, long changes, long writtenEntries) {
+  ///
+  /// @param lastingEntries those that it wrote, without its deletions and as many others
+  void completed(long logBytes, long writtenBytes, long changes, long lastingEntries) {
     if (logBytes > 0) {
-      writtenShare = Math.min(share(writtenBytes, logBytes), share(writtenEntries, changes));
+      writtenShare = Math.min(share(writtenBytes, logBytes), share(lastingEntries, changes));
     }
   }
 

@@ -162,7 +162,7 @@ public final class Checkpointer {
   ///
   /// @throws IOException if store or log failed: no further step is allowed
   public Step step() throws IOException {
-    if (isMemoryShort && !unflushed.isEmpty()) {
+    if (isMemoryShort && !unflushed.isEmpty() && phase != Phase.PUBLISH) {
       flush();
       return Step.WORKED;
     }
@@ -431,7 +431,7 @@ public final class Checkpointer {
       source.stored(each);
     }
     unflushed.addAll(slotsInBatch);
-    meter.countEntries(batch.entries());
+    meter.countEntries(batch);
     meter.count(batch.rows());
     giveBack();
     batch.clear();
@@ -514,8 +514,8 @@ public final class Checkpointer {
     flush();
     source.flushedUpTo(nextRedo);
     CheckpointReport report = meter.report(nextRedo);
-    pace.completed(
-        nextRedo - redoSequence(), report.bytes(), source.takeChanges(), report.entries());
+    long lasting = Math.max(0, report.entries() - 2 * meter.deletions());
+    pace.completed(nextRedo - redoSequence(), report.bytes(), source.takeChanges(), lasting);
     manifest = next;
     lastReport = report;
     listener.completed(report);
@@ -547,6 +547,9 @@ public final class Checkpointer {
       batch.clear();
     }
     residence.forgetDeadSpaces(buried);
+    if (spareDiskBytes == 0 && (meter.deletions() > 0 || !buried.isEmpty())) {
+      store.reclaim(); // writes are refused, so no later flush would start a compaction
+    }
     droppedRows.step(manifest.slots()); // under load there is no other time between checkpoints
     return next(Phase.BETWEEN);
   }

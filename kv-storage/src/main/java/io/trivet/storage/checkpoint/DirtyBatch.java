@@ -44,6 +44,7 @@ final class DirtyBatch implements DirtySink {
   private long pageBytes;
   private long version;
   private long entries;
+  private long deletions;
   private boolean isExtended;
 
   /// Changed pages, and the name of their collection's rows.
@@ -86,6 +87,11 @@ final class DirtyBatch implements DirtySink {
     return entries;
   }
 
+  /// How many of those delete a stored key.
+  long deletions() {
+    return deletions;
+  }
+
   /// Whether it has rows that need peer version 3.
   boolean isExtended() {
     return isExtended;
@@ -98,6 +104,7 @@ final class DirtyBatch implements DirtySink {
     collections.clear();
     version = 0;
     entries = 0;
+    deletions = 0;
     isExtended = false;
   }
 
@@ -198,6 +205,7 @@ final class DirtyBatch implements DirtySink {
   @Override
   public void delete(Place place, long entryVersion) {
     note(entryVersion);
+    deletions++;
     if (place.hasRows()) {
       deleteRows(place);
     }

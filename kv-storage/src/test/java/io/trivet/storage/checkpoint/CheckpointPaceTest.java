@@ -3,6 +3,7 @@ package io.trivet.storage.checkpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.txn.CollectionType;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,24 @@ class CheckpointPaceTest {
       }
 
       assertThat(node.completed).hasSizeBetween(2, 5);
+    }
+  }
+
+  @Test
+  void waitsWhereKeysComeAndGo() throws IOException {
+    CheckpointOptions options = SimCheckpoint.OPTIONS.withRedoBytes(16 << 10);
+    try (SimCheckpoint node = new SimCheckpoint(options)) {
+      Bytes value = Bytes.of(new byte[100]);
+      for (int i = 0; node.log().appendedSequence() < 2 * options.redoBytes(); i++) {
+        String added = "key" + i;
+        String removed = "key" + (i - 10);
+        node.change(added, txn -> txn.putString(Bytes.utf8(added), value, KeyspaceTxn.NEVER));
+        node.change(removed, txn -> txn.remove(Bytes.utf8(removed)));
+        node.commit();
+        while (node.checkpointer.step() == Checkpointer.Step.WORKED) {}
+      }
+
+      assertThat(node.completed).hasSizeBetween(2, 6);
     }
   }
 

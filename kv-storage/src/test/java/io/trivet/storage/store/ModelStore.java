@@ -69,6 +69,7 @@ public final class ModelStore implements CheckpointStore, StoreHome {
   private boolean isFailed;
   private long calls;
   private int drops;
+  private int reclaims;
   private int largestBatch;
   private final Map<Path, ModelStore> copies = new HashMap<>();
   private Hook beforeWrite = NOTHING;
@@ -265,6 +266,16 @@ public final class ModelStore implements CheckpointStore, StoreHome {
     pending.forEach(change -> change.apply(durable));
     pending.clear();
     finish(diesAfter);
+  }
+
+  @Override
+  public void reclaim() throws StoreException {
+    reclaims++;
+    flush();
+  }
+
+  public int reclaims() {
+    return reclaims;
   }
 
   @Override
