@@ -64,7 +64,13 @@ final class NoPersistenceTest {
   private static void expectRefusals(LiveGroup group, int primary) throws IOException {
     for (String command :
         List.of(
-            "SAVE", "BGSAVE", "BGREWRITEAOF", "WAITAOF 1 0 0", "BACKUP OPEN", "SHUTDOWN SAVE")) {
+            "SAVE",
+            "BGSAVE",
+            "BGREWRITEAOF",
+            "WAITAOF 1 0 0",
+            "BACKUP PRIMARIES",
+            "BACKUP OPEN",
+            "SHUTDOWN SAVE")) {
       assertThat(group.callServed(primary, command.split(" ", -1)).text())
           .as(command)
           .endsWith("is not available because persistence is none");

@@ -45,7 +45,9 @@ final class ResumeLog {
                 .formatted(kept, before.floor().sequence())
             : "writes acknowledged after sequence %d may be lost".formatted(kept);
     return before.ackLevel() == AckLevel.SYNCED
-        ? extent + ", but only if the log of every in-sync copy is corrupt. Check the disks"
+        ? extent
+            + ", but only if the log of every in-sync copy is corrupt. Check the disks,"
+            + " unless persistence is none"
         : extent
             + ", because no copy had synced them when the machines stopped (about a second of"
             + " writes under appendfsync everysec). appendfsync always prevents this";

@@ -111,6 +111,7 @@ final class Backup {
   /// The map, or nothing; then for each shard its number and its primary, or nothing for this node;
   /// then [#members].
   private static Reply primaries(SessionAccess session) {
+    Save.requirePersistence(session.server(), "a backup, an export or a restore");
     ClusterAccess cluster = session.server().cluster();
     if (cluster == null) {
       GroupFacts group = session.server().group().facts();
