@@ -27,6 +27,11 @@ public final class Prefetcher {
   /// To hash a longer one twice would cost more than is gained.
   private static final int MOST_ELEMENT_BYTES = 128;
 
+  /// A shorter string is in the cache anyway if it is used often enough to matter.
+  private static final int LEAST_BITMAP_BYTES = 64 << 10;
+
+  private static final int MOST_OFFSET_DIGITS = 10;
+
   private final Keyspace keyspace;
   private final int[] slots = new int[MOST_KEYS];
   private final int[] databases = new int[MOST_KEYS];
@@ -75,8 +80,8 @@ public final class Prefetcher {
     hashes[count++] = KeyHash.of(key, keyspace.hashSeed());
   }
 
-  /// Notes a word in native memory that may be a field or member of the key noted last. It must
-  /// stay there until the [#fetch].
+  /// Notes a word in native memory that may be a field, member or bit offset of the key noted last.
+  /// It must stay there until the [#fetch].
   public void addElement(long address, int length) {
     elements[count - 1] = length <= MOST_ELEMENT_BYTES ? address : 0;
     elementLengths[count - 1] = length;
@@ -140,6 +145,41 @@ public final class Prefetcher {
     }
     sum += read + RecordDescriptor.touch(records, found);
     touchElements(found);
+    touchBits(found);
+  }
+
+  /// Ends the use of [#records], whose array it fills with the addresses to read.
+  private void touchBits(int found) {
+    int bits = 0;
+    for (int i = 0; i < found; i++) {
+      int key = keyOfRecord[i];
+      int length = elements[key] == 0 ? 0 : RecordDescriptor.valueLength(records[i]);
+      long index = length < LEAST_BITMAP_BYTES ? -1 : bitOffset(key) >> 3;
+      if (0 <= index && index < length) {
+        records[bits++] = RecordDescriptor.valueAddress(records[i]) + index;
+      }
+    }
+    long read = 0;
+    for (int i = 0; i < bits; i++) {
+      read += Native.getByte(records[i]);
+    }
+    sum += read;
+  }
+
+  /// The word noted for a key as a number, or -1 if it is none.
+  private long bitOffset(int key) {
+    if (elementLengths[key] > MOST_OFFSET_DIGITS) {
+      return -1;
+    }
+    long offset = 0;
+    for (int i = 0; i < elementLengths[key]; i++) {
+      int digit = Native.getByte(elements[key] + i) - '0';
+      if (digit < 0 || digit > 9) {
+        return -1;
+      }
+      offset = 10 * offset + digit;
+    }
+    return offset;
   }
 
   private void touchElements(int found) {

@@ -1,6 +1,7 @@
 package io.trivet.storage.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.trivet.storage.checkpoint.SimCheckpoint;
 import io.trivet.storage.key.KeyHash;
@@ -10,6 +11,7 @@ import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -26,6 +28,24 @@ class PrefetcherTest {
         random.nextBytes(key);
         assertThat(KeyHash.of(key, 4711)).isEqualTo(KeyHash.of(arena.copy(key), length, 4711));
       }
+    }
+  }
+
+  /// A read far behind it would end the process.
+  @Test
+  void readsNothingBehindABitmap() throws IOException {
+    int bytes = 100_000;
+    try (SimCheckpoint node = new SimCheckpoint();
+        KeyArena arena = new KeyArena()) {
+      node.set("bits", "b".repeat(bytes));
+      Prefetcher prefetcher = new Prefetcher(node.recovery.keyspace());
+      long last = 8L * bytes - 1;
+      for (Object offset : List.of(0, last, last + 1, last + 800, -8, "9999999999", "x", "")) {
+        byte[] word = Bytes.utf8(offset.toString()).array();
+        prefetcher.add(arena.copy(Bytes.utf8("bits").array()), 4);
+        prefetcher.addElement(arena.copy(word), word.length);
+      }
+      assertThatCode(prefetcher::fetch).doesNotThrowAnyException();
     }
   }
 
