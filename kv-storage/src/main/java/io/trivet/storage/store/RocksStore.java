@@ -35,6 +35,11 @@ final class RocksStore implements CheckpointStore {
   private static final Charset FILE_NAMES =
       Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"), StandardCharsets.UTF_8);
 
+  private static final int FILES_OPENED_ANYWAY = 16;
+
+  /// More would delay the start. They stay open, so RocksDB's own bound of a quarter applies too.
+  private static final int MOST_FILES_OPENED = 1024;
+
   private static final String TABLE_SUFFIX = ".sst";
   private static final String DUE_BYTES = "rocksdb.estimate-pending-compaction-bytes";
 
@@ -63,7 +68,9 @@ final class RocksStore implements CheckpointStore {
     RocksSettings settings = new RocksSettings(options, isNew);
     RocksDB database = null;
     try {
-      database = RocksDB.open(settings.options(), directory.toString());
+      database = openWithAllFiles(directory, settings, options.openFiles());
+      database =
+          database != null ? database : RocksDB.open(settings.options(), directory.toString());
       return new RocksStore(directory, settings, database);
     } catch (RocksDBException e) {
       throw failure(directory, "open", e);
@@ -71,6 +78,33 @@ final class RocksStore implements CheckpointStore {
       if (database == null) {
         settings.close();
       }
+    }
+  }
+
+  /// Under a limit of open files, RocksDB opens 16 files at the start. Each of the others is opened
+  /// by a client's read, which then waits for its whole index and filter. Without a limit it opens
+  /// all, and reads only the top of both.
+  ///
+  /// @return null if there are too few or too many files for that, or one cannot be opened
+  private static @Nullable RocksDB openWithAllFiles(
+      Path directory, RocksSettings settings, int openFiles) {
+    String[] files = directory.toFile().list((_, name) -> name.endsWith(TABLE_SUFFIX));
+    if (files == null
+        || files.length <= FILES_OPENED_ANYWAY
+        || files.length > Math.min(MOST_FILES_OPENED, openFiles / 4)) {
+      return null;
+    }
+    RocksDB database = null;
+    try {
+      database = RocksDB.open(settings.options().setMaxOpenFiles(-1), directory.toString());
+      database.setDBOptions(MutableDBOptions.builder().setMaxOpenFiles(openFiles).build());
+      return database;
+    } catch (RocksDBException _) {
+      if (database != null) {
+        database.close();
+      }
+      settings.options().setMaxOpenFiles(openFiles);
+      return null; // the other files may still be readable
     }
   }
 

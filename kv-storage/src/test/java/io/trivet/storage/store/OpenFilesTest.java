@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,8 +20,8 @@ final class OpenFilesTest {
 
   @TempDir Path directory;
 
-  @Test
-  void usesAllItsDescriptorsAndNoMore() throws IOException {
+  @BeforeEach
+  void writeFiles() throws IOException {
     try (RocksStore store = RocksStore.open(directory, RocksOptions.defaults(), true)) {
       for (byte key = 0; key < FILES; key++) {
         StoreBatch batch = new StoreBatch();
@@ -29,6 +30,27 @@ final class OpenFilesTest {
         store.flush();
       }
     }
+  }
+
+  @Test
+  void opensAllFilesAtTheStartAndKeepsItsLimit() throws IOException {
+    RocksOptions options = RocksOptions.defaults().withOpenFiles(4 * FILES);
+    try (RocksStore store = RocksStore.open(directory, options, false)) {
+      assertThat(openTables()).isEqualTo(FILES);
+      assertThat(store.get(new byte[] {FILES - 1})).isNotNull();
+      try (Stream<Path> files = Files.list(directory)) {
+        Path newest =
+            files
+                .filter(file -> file.toString().contains("OPTIONS-"))
+                .max(Path::compareTo)
+                .orElseThrow();
+        assertThat(newest).content().contains("max_open_files=" + 4 * FILES);
+      }
+    }
+  }
+
+  @Test
+  void usesAllItsDescriptorsAndNoMore() throws IOException {
     assertThat(openAfterReadingAll(FILES + OTHER_FILES)).isEqualTo(FILES);
     assertThat(openAfterReadingAll(32)).isEqualTo(32 - OTHER_FILES);
   }
@@ -39,14 +61,18 @@ final class OpenFilesTest {
       for (byte key = 0; key < FILES; key++) {
         assertThat(store.get(new byte[] {key})).isNotNull();
       }
-      long count = 0;
-      try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
-        for (Path descriptor : descriptors.toList()) {
-          count += isTable(descriptor) ? 1 : 0;
-        }
-      }
-      return count;
+      return openTables();
     }
+  }
+
+  private long openTables() throws IOException {
+    long count = 0;
+    try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
+      for (Path descriptor : descriptors.toList()) {
+        count += isTable(descriptor) ? 1 : 0;
+      }
+    }
+    return count;
   }
 
   private boolean isTable(Path descriptor) throws IOException {
