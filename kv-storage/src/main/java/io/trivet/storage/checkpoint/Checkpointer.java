@@ -81,6 +81,10 @@ public final class Checkpointer {
   /// starts on the same node meanwhile, and its clients would wait for the processor and the disk.
   private static final long SETTLE_DELAY_NS = 1_000 * Clock.NS_PER_MS;
 
+  /// For so long after the disk was full, deletions start a compaction. An operator lowers the
+  /// reserve to be able to delete.
+  private static final long RECLAIM_NS = 600_000 * Clock.NS_PER_MS;
+
   private final CheckpointSource source;
   private final Residence residence;
   private final PatientStore store;
@@ -103,6 +107,7 @@ public final class Checkpointer {
   private volatile CheckpointReport lastReport;
   private volatile long storedSequence;
   private volatile long spareDiskBytes = Long.MAX_VALUE;
+  private volatile long reclaimUntilNs;
   private volatile boolean isWorking;
   private volatile boolean isMemoryShort;
 
@@ -155,6 +160,7 @@ public final class Checkpointer {
     this.droppedRows = new DroppedRows(this.store);
     this.meter = new CheckpointMeter(clock);
     this.startedNs = clock.monotonicNs();
+    this.reclaimUntilNs = startedNs;
     source.flushedUpTo(manifest.redoSequence());
   }
 
@@ -199,6 +205,9 @@ public final class Checkpointer {
   /// The disk has so much space left before writes are refused.
   public void spareDiskBytes(long bytes) {
     spareDiskBytes = bytes;
+    if (bytes == 0) {
+      reclaimUntilNs = clock.monotonicNs() + RECLAIM_NS;
+    }
   }
 
   /// Whether a checkpoint is under way, and waits for nothing but a disk that has space.
@@ -547,8 +556,9 @@ public final class Checkpointer {
       batch.clear();
     }
     residence.forgetDeadSpaces(buried);
-    if (spareDiskBytes == 0 && (meter.deletions() > 0 || !buried.isEmpty())) {
-      store.reclaim(); // writes are refused, so no later flush would start a compaction
+    boolean wasDiskFull = clock.monotonicNs() - reclaimUntilNs < 0;
+    if (wasDiskFull && (meter.deletions() > 0 || !buried.isEmpty())) {
+      store.reclaim(); // while writes are refused, no later flush would start a compaction
     }
     droppedRows.step(manifest.slots()); // under load there is no other time between checkpoints
     return next(Phase.BETWEEN);

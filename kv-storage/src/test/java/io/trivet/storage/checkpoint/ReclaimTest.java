@@ -22,9 +22,15 @@ class ReclaimTest {
       node.checkpoint();
       assertThat(node.store.reclaims()).as("without a deletion").isZero();
 
+      node.checkpointer.spareDiskBytes(1 << 30); // the reserve is lowered
       node.remove("b");
       node.checkpoint();
       assertThat(node.store.reclaims()).isEqualTo(1);
+
+      node.clock.advanceMs(3_600_000);
+      node.remove("c");
+      node.checkpoint();
+      assertThat(node.store.reclaims()).as("long afterwards").isEqualTo(1);
     }
   }
 }
