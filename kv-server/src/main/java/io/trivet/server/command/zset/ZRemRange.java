@@ -120,11 +120,15 @@ public final class ZRemRange {
   }
 
   /// The members of a range are scattered over the tree that is ordered by hash, so removing them
-  /// needs up to one page each in memory. The remainder is on adjacent pages of the other tree.
+  /// needs up to one page each in memory. The remainder is on adjacent pages of the other tree. Its
+  /// copy needs room to write, so it must be smaller than what a removal would read.
   private static boolean isCheaperToRebuild(ZSetValue zset, IndexRange removed) {
+    int remaining = zset.size() - removed.size();
     return zset.hasColdPages()
         && removed.size() > MEMBERS_AT_ONCE
-        && removed.size() / REBUILD_RATIO >= zset.size() - removed.size();
+        && removed.size() / REBUILD_RATIO >= remaining
+        && zset.contentBytes() - zset.residentBytes()
+            > zset.contentBytes() / zset.size() * remaining;
   }
 
   private static ZSetValue remainder(ZSetValue zset, IndexRange removed, KeyspaceTxn txn) {
