@@ -322,7 +322,8 @@ final class LayeringTest {
   }
 
   /// So that none has another handler than the one that ends the process. The threads on which
-  /// [io.trivet.storage.member.Storage] loads hand what is thrown to whoever waits for them.
+  /// [io.trivet.storage.member.Storage] loads, and that of a standby's digest, hand what is thrown
+  /// to whoever waits for them.
   @Test
   void onlyOneClassOfANodeMakesThreads() {
     check(
@@ -331,6 +332,8 @@ final class LayeringTest {
             .resideOutsideOfPackages("io.trivet.server.thread..", "io.trivet.cli..")
             .and()
             .doNotHaveFullyQualifiedName("io.trivet.storage.member.Storage")
+            .and()
+            .doNotHaveFullyQualifiedName("io.trivet.storage.digest.BackgroundDigest")
             .should()
             .accessTargetWhere(describe("makes a thread", LayeringTest::makesAThread)));
   }
