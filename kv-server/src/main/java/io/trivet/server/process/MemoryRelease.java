@@ -2,11 +2,12 @@ package io.trivet.server.process;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import io.trivet.storage.memory.ProcessMemory;
+import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 
 /// Returns memory to the operating system after the data has shrunk, as by FLUSHALL or a mass
-/// expiry. Otherwise the heap shrinks only at a collection that an idle server never needs, and the
-/// C allocator keeps the blocks of large values.
+/// expiry, and after a burst of work. Otherwise the heap shrinks only at a collection that an idle
+/// server never needs, and the C allocator keeps the blocks of large values.
 ///
 /// Threads: one calls [#look].
 public final class MemoryRelease {
@@ -17,12 +18,22 @@ public final class MemoryRelease {
   /// The data must stay small for so many looks: a database that is refilled needs its memory.
   private static final int LOW_LOOKS = 3;
 
+  /// So many garbage collections show a burst, in which the heap may have grown.
+  private static final int BURST_COLLECTIONS = 16;
+
+  /// A burst is over after so many looks without a collection. A heap that shrinks sooner would
+  /// have to grow again for each burst of a periodic load.
+  private static final int QUIET_LOOKS = 60;
+
   private static final String MIN_FREE_PERCENT = "MinHeapFreeRatio";
   private static final String MAX_FREE_PERCENT = "MaxHeapFreeRatio";
 
   private final Runnable release;
   private long peakBytes;
   private int lowLooks;
+  private long seenCollections;
+  private long releasedCollections;
+  private int quietLooks;
 
   /// @param release has [#releaseNow] run, without waiting for it
   public MemoryRelease(Runnable release) {
@@ -30,16 +41,31 @@ public final class MemoryRelease {
   }
 
   /// Notes what keys and values take, about once a second. Releases memory once they have shrunk to
-  /// half of their peak.
+  /// half of their peak, or a burst is over.
   public void look(long usedBytes) {
+    look(usedBytes, collections());
+  }
+
+  void look(long usedBytes, long collections) {
+    quietLooks = collections == seenCollections ? quietLooks + 1 : 0;
+    seenCollections = collections;
+    boolean isBurstOver =
+        quietLooks == QUIET_LOOKS && collections - releasedCollections >= BURST_COLLECTIONS;
     peakBytes = Math.max(peakBytes, usedBytes);
     boolean isLow = usedBytes <= peakBytes / 2 && peakBytes - usedBytes >= LEAST_BYTES;
     lowLooks = isLow ? lowLooks + 1 : 0;
-    if (lowLooks == LOW_LOOKS) {
+    if (lowLooks == LOW_LOOKS || isBurstOver) {
       peakBytes = usedBytes;
       lowLooks = 0;
+      releasedCollections = collections;
       release.run();
     }
+  }
+
+  private static long collections() {
+    return ManagementFactory.getGarbageCollectorMXBeans().stream()
+        .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+        .sum();
   }
 
   /// Shrinks the heap and trims the allocators, which may take seconds. The heap is left alone

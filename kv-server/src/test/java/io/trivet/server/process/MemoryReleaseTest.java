@@ -29,9 +29,26 @@ final class MemoryReleaseTest {
     assertThat(releases).isZero();
   }
 
+  @Test
+  void releasesOnceAMinuteAfterABurst() {
+    quiet(100, 30);
+    quiet(200, 60);
+    assertThat(releases).isZero();
+    quiet(200, 1);
+    assertThat(releases).isEqualTo(1);
+    quiet(203, 200); // the release's own collections are no burst
+    assertThat(releases).isEqualTo(1);
+  }
+
+  private void quiet(long collections, int looks) {
+    for (int i = 0; i < looks; i++) {
+      release.look(1 << 20, collections);
+    }
+  }
+
   private void look(long... mebibytes) {
     for (long used : mebibytes) {
-      release.look(used << 20);
+      release.look(used << 20, 0);
     }
   }
 }
