@@ -4,6 +4,7 @@ import io.trivet.raft.ConfigVersion;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.Member;
 import io.trivet.raft.PeerVersions;
+import io.trivet.raft.WritePolicy;
 import io.trivet.raft.agent.GroupAgent;
 import io.trivet.raft.group.JoinRule;
 import io.trivet.raft.group.Lineage;
@@ -22,6 +23,7 @@ import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.ServingState;
 import io.trivet.storage.digest.SlotDifference;
 import io.trivet.storage.disk.DiskFullException;
+import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.image.ImageManifest;
 import io.trivet.storage.image.ImageSink;
 import io.trivet.storage.member.ImageOutcome;
@@ -88,6 +90,8 @@ final class Following implements StandbyCopy, LinkListener {
   private volatile boolean isConnected;
   private volatile boolean isLeaving;
   private volatile boolean awaitsApplier;
+  private volatile ApplyThrottle throttle = new ApplyThrottle(); // one per connection
+  private volatile long catchUpSequence; // the end of the primary's WAL at the handshake
   private volatile @Nullable CloneStatus cloneStatus;
   private volatile Consumer<CloneRequest> cloneRequests = _ -> {};
   private int optionalImages; // on the disk's thread
@@ -388,11 +392,38 @@ final class Following implements StandbyCopy, LinkListener {
       }
       awaitsApplier = false;
     }
-    int taken = received.take(address, bytes);
+    int taken = received.take(address, throttled(address, bytes));
     if (taken < bytes && received.isNextEpochWanted()) {
       disk.execute(this::beginNextEpoch);
     }
     return taken;
+  }
+
+  /// The bytes of the whole frames that may be appended now. The link offers the rest again.
+  private int throttled(long address, int bytes) {
+    long applied = appliedSequence();
+    long appended = storage.log().appendedSequence();
+    if (throttle.isIdle(appended - applied) || appended < catchUpSequence || !isAwaited()) {
+      return bytes;
+    }
+    int allowed = throttle.allowedBytes(bytes, appended, applied, clockNs.getAsLong());
+    if (allowed == bytes) {
+      return bytes;
+    }
+    link().offerAgainAfter(ApplyThrottle.RETRY_MS);
+    int whole = 0;
+    while (whole < allowed) {
+      whole += FrameDescriptor.length(address + whole);
+    }
+    return whole;
+  }
+
+  /// Whether commits wait for this copy. Otherwise holding frames back slows no writer, and leaves
+  /// acknowledged writes on one copy for longer.
+  private boolean isAwaited() {
+    GroupConfig config = known();
+    return config.policy().writePolicy() == WritePolicy.IN_SYNC
+        && self.equals(config.inSync().find(self.node()));
   }
 
   private long unappliedBytes() {
@@ -532,6 +563,8 @@ final class Following implements StandbyCopy, LinkListener {
       keepsItsData();
       storage.forgetIncoming(); // or the next start puts it in the place of what follows
       confirmedAtSequence = Math.min(confirmedAtSequence, primary.endSequence());
+      catchUpSequence = primary.endSequence();
+      throttle = new ApplyThrottle();
       mark.met(epoch);
       applying.start();
       answer.accept(new Follow(sequence));

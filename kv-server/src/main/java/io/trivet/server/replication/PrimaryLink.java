@@ -41,6 +41,7 @@ public final class PrimaryLink {
   private int probing = -1; // the attempt that follows a reset
   private int version;
   private boolean isRefusalTold;
+  private boolean isOfferScheduled;
   private volatile @Nullable PrimaryConnection connection;
 
   /// @param transfers of this node
@@ -113,12 +114,28 @@ public final class PrimaryLink {
 
   /// The copy has room, after it took less than it was given.
   public void roomAvailable() {
-    loop.execute(() -> {
-      PrimaryConnection open = connection;
-      if (open != null) {
-        open.roomAvailable();
-      }
-    });
+    loop.execute(this::offer);
+  }
+
+  /// Offers the copy the frames that it did not take once more, after at most `delayMs`. On the
+  /// event loop.
+  public void offerAgainAfter(int delayMs) {
+    if (!isOfferScheduled) {
+      isOfferScheduled = true;
+      var _ = loop.schedule(this::offerAgain, delayMs, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void offerAgain() {
+    isOfferScheduled = false;
+    offer();
+  }
+
+  private void offer() {
+    PrimaryConnection open = connection;
+    if (open != null) {
+      open.roomAvailable();
+    }
   }
 
   /// The copy's [CopyStatus] has changed, and the primary should know at once.

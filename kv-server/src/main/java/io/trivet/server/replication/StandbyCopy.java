@@ -59,7 +59,8 @@ public interface StandbyCopy {
   ///
   /// @param address where they lie, in native memory, until the call returns
   /// @param bytes of all of them
-  /// @return the bytes of those taken; for the rest, [PrimaryLink#roomAvailable] is awaited
+  /// @return the bytes of those taken; the rest is offered again after [PrimaryLink#roomAvailable]
+  ///   or [PrimaryLink#offerAgainAfter]
   /// @throws IOException if they cannot be taken at all; the connection is closed
   int take(long address, int bytes) throws IOException;
 

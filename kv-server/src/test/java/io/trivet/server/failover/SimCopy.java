@@ -43,6 +43,9 @@ final class SimCopy implements SimPart {
   /// Until then nothing is applied: what is to be applied takes its time.
   long appliesFromNs;
 
+  /// How fast the WAL is applied; 0 for no limit.
+  long appliedBytesPerSecond;
+
   /// What a task that uses the disk usually takes.
   final long diskNs;
 
@@ -278,6 +281,7 @@ final class SimCopy implements SimPart {
   /// No call will fail that has not.
   void heal() {
     appliesFromNs = 0;
+    appliedBytesPerSecond = 0;
     if (!hasCrashed() && !hasFailed()) {
       crashAtCall = -1;
       errorAtCall = -1;

@@ -128,10 +128,15 @@ final class SimService implements GroupClients {
 
   /// Appends as a read does that meets an expired key, unless reads are held. On the event loop.
   void appendAsRead() {
+    appendAsRead("text");
+  }
+
+  /// The same with a value of less than 4 KiB.
+  void appendAsRead(String value) {
     boolean isHeld = isPaused() && paused == PauseControl.Scope.DATA;
     if (!isHeld && server.isServing() && storage.log().hasRoom(ROOM_BYTES)) {
       try {
-        with(1, aside(0), false, () -> txn.putString(aside(0), Bytes.utf8("text")));
+        with(1, aside(0), false, () -> txn.putString(aside(0), Bytes.utf8(value)));
         txn.unlock();
         storage.log().endBatch();
       } catch (IOException e) {

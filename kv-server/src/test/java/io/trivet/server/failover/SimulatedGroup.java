@@ -278,6 +278,11 @@ final class SimulatedGroup {
     return policy;
   }
 
+  /// Sizes the WALs for megabytes per second. Before the group starts.
+  void enlargeLogs() {
+    options = options.withLog(options.log().withRingBytes(1 << 20).withSegmentBytes(1 << 20));
+  }
+
   StorageOptions storageOptions() {
     return options;
   }
