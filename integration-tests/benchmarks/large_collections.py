@@ -38,7 +38,7 @@ def bytes_per_element(section, server, name, count, is_checkpointed):
         TYPES[name](name, NAME_BYTES).grow(client, count)
         if is_checkpointed:
             client("SAVE")
-    time.sleep(section.scaled(15, 0))  # both servers return free memory with a delay
+    time.sleep(section.scaled(70 if is_checkpointed else 15, 0))  # both servers return free memory with a delay
     return [(now - earlier) / count for now, earlier in zip(memory(), before)]
 
 
