@@ -295,7 +295,7 @@ class ColdEvictionTest {
   }
 
   @Test
-  void slowEvictionAsksForOneCheckpointASecond() throws IOException {
+  void slowEvictionFreesItsTombstonesWhenItHasEnded() throws IOException {
     cache.configure(ALLKEYS_LRU, LIMIT);
     write("old", 2 * KEYS);
     cache.idle();
@@ -304,7 +304,7 @@ class ColdEvictionTest {
       cache.node.set(key("new", i).toString(), "v".repeat(VALUE_BYTES));
       cache.turn(10);
     }
-    assertThat(cache.checkpoints - before).isBetween(1, 3);
+    assertThat(cache.checkpoints - before).isLessThanOrEqualTo(1);
     cache.idle();
     assertThat(cache.usedBytes()).isLessThanOrEqualTo(LIMIT);
   }
