@@ -304,7 +304,7 @@ class ColdEvictionTest {
       cache.node.set(key("new", i).toString(), "v".repeat(VALUE_BYTES));
       cache.turn(10);
     }
-    assertThat(cache.checkpoints - before).isLessThanOrEqualTo(1);
+    assertThat(cache.checkpoints - before).isZero();
     cache.idle();
     assertThat(cache.usedBytes()).isLessThanOrEqualTo(LIMIT);
   }
