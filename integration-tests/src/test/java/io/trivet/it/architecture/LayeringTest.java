@@ -73,6 +73,7 @@ final class LayeringTest {
           "server.reply",
           "server.resp",
           "server.commit",
+          "server.transaction",
           "server.replication",
           "server.acl",
           "server.pubsub",

@@ -1,0 +1,26 @@
+package io.trivet.server.transaction;
+
+import java.util.List;
+
+/// A command, EXEC or script that may use several shards, as its home sees it.
+///
+/// Threads: called on the shard's thread, which it must not block.
+public interface CrossShardRequest {
+
+  /// The keys that are known in advance. Every attempt reserves them with its first steps.
+  List<Claim> claims();
+
+  /// The watched keys. Every attempt reserves and checks them with its first steps.
+  List<Watch> watches();
+
+  /// Starts an attempt from the beginning. Nothing that it computes may be visible outside the
+  /// request before [Outcome.Completed].
+  void execute(Execution execution);
+
+  /// The current attempt will not complete, and its [Execution] ignores further calls. Either
+  /// [#execute] or [#ended] follows.
+  void abandoned();
+
+  /// The last call, made exactly once.
+  void ended(Outcome outcome);
+}

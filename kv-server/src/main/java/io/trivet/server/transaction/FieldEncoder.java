@@ -1,0 +1,78 @@
+package io.trivet.server.transaction;
+
+import io.netty.buffer.ByteBuf;
+import io.trivet.storage.value.Bytes;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/// Writes the fields that messages and records share. [FieldDecoder] reads them.
+///
+/// | field | layout |
+/// |---|---|
+/// | flag | u8, 0 or 1 |
+/// | bytes | length u32, content |
+/// | list | count u32, elements |
+/// | attempt | home u32, random 16 |
+/// | position | shard u32, epoch u32, sequence u64 |
+/// | claim | exclusive flag, whole-shard flag, and for a key: database u32, bytes |
+///
+/// Numbers are big-endian and, except for the random part of an id, not negative. Persistent: never
+/// change, never reuse.
+final class FieldEncoder {
+  private final ByteBuf out;
+
+  FieldEncoder(ByteBuf out) {
+    this.out = out;
+  }
+
+  FieldEncoder u8(int value) {
+    out.writeByte(value);
+    return this;
+  }
+
+  FieldEncoder u32(int value) {
+    out.writeInt(value);
+    return this;
+  }
+
+  FieldEncoder u64(long value) {
+    out.writeLong(value);
+    return this;
+  }
+
+  FieldEncoder flag(boolean value) {
+    return u8(value ? 1 : 0);
+  }
+
+  FieldEncoder bytes(Bytes value) {
+    out.writeInt(value.length()).writeBytes(value.array());
+    return this;
+  }
+
+  <T> FieldEncoder list(List<T> elements, BiConsumer<FieldEncoder, T> element) {
+    out.writeInt(elements.size());
+    elements.forEach(each -> element.accept(this, each));
+    return this;
+  }
+
+  FieldEncoder attempt(AttemptId id) {
+    return u32(id.home()).u64(id.high()).u64(id.low());
+  }
+
+  FieldEncoder position(LogPosition position) {
+    return u32(position.shard()).u32(position.epoch()).u64(position.sequence());
+  }
+
+  FieldEncoder claim(Claim claim) {
+    flag(claim.isExclusive());
+    return switch (claim) {
+      case Claim.Key key -> flag(false).u32(key.database()).bytes(key.key());
+      case Claim.Shard _ -> flag(true);
+    };
+  }
+
+  /// How many bytes [#claim] writes.
+  static long claimBytes(Claim claim) {
+    return 2 + (claim instanceof Claim.Key key ? 2L * Integer.BYTES + key.key().length() : 0);
+  }
+}

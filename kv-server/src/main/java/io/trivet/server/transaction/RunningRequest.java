@@ -1,0 +1,148 @@
+package io.trivet.server.transaction;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// A request across its attempts: decides whether and how to retry.
+///
+/// The first attempt never waits. After a conflict, attempts wait in shard order for every key that
+/// an earlier attempt has used. A request that keeps conflicting on new keys reserves all shards,
+/// which leaves nothing to conflict on.
+///
+/// Threads: the shard's. Invariants: at most one attempt runs, and the request ends exactly once.
+final class RunningRequest {
+  private static final int MOST_RESTARTS = 3;
+  private static final long RETRY_NS = MILLISECONDS.toNanos(20);
+
+  private final ShardContext context;
+  private final Coordinator coordinator;
+  private final CrossShardRequest request;
+  private final Set<Claim> claims;
+  private @Nullable HomeAttempt attempt;
+  private boolean hasConflicted;
+  private int restarts;
+
+  /// Null until a shard has been unavailable.
+  private @Nullable Long givesUpAtNs;
+
+  private boolean hasEnded;
+
+  RunningRequest(ShardContext context, Coordinator coordinator, CrossShardRequest request) {
+    this.context = context;
+    this.coordinator = coordinator;
+    this.request = request;
+    this.claims = new LinkedHashSet<>(request.claims());
+  }
+
+  /// The declared claims, and those that its steps have made so far.
+  Collection<Claim> claims() {
+    return claims;
+  }
+
+  void learn(List<Claim> used) {
+    claims.addAll(used);
+  }
+
+  List<Watch> watches() {
+    return request.watches();
+  }
+
+  boolean hasConflicted() {
+    return hasConflicted;
+  }
+
+  boolean runs(CrossShardRequest other) {
+    return request.equals(other);
+  }
+
+  void startAttempt() {
+    if (!hasEnded) {
+      HomeAttempt started = coordinator.newAttempt(this);
+      attempt = started;
+      request.execute(started);
+    }
+  }
+
+  /// Aborts the current attempt, and retries or ends.
+  void refused(Refusal refusal) {
+    boolean isOnNewKey = attempt != null && attempt.isPastFirstRound();
+    abandonAttempt();
+    switch (refusal) {
+      case Outcome outcome -> end(outcome);
+      case Refusal.Conflict _ -> retryInOrder(isOnNewKey);
+      case Refusal.Unavailable(int shard) -> retryLater(shard);
+    }
+  }
+
+  private void retryInOrder(boolean isOnNewKey) {
+    hasConflicted = true;
+    boolean fallsBack = isOnNewKey && ++restarts > MOST_RESTARTS;
+    if (fallsBack) {
+      claims.clear();
+      claims.add(new Claim.Shard(true));
+    }
+    coordinator.countConflict(fallsBack);
+    startAttempt();
+  }
+
+  private void retryLater(int shard) {
+    if (givesUpAtNs == null) {
+      givesUpAtNs = context.nowNs() + MILLISECONDS.toNanos(context.limits().timeoutMs());
+    }
+    if (context.isDue(givesUpAtNs)) {
+      end(new Outcome.ShardDown(shard));
+    } else {
+      context.runAfter(RETRY_NS, this::startAttempt);
+    }
+  }
+
+  void completed() {
+    removeAttempt();
+    end(new Outcome.Completed());
+  }
+
+  /// Ends the request without effect, unless it is decided.
+  void cancel() {
+    if (!isDecided()) {
+      abandonAttempt();
+      end(new Outcome.Cancelled());
+    }
+  }
+
+  /// Ends the request because the epoch has ended.
+  void close() {
+    Outcome outcome = isDecided() ? new Outcome.InDoubt() : new Outcome.NotPrimary();
+    abandonAttempt();
+    end(outcome);
+  }
+
+  boolean isDecided() {
+    return attempt != null && attempt.isDecided();
+  }
+
+  private void abandonAttempt() {
+    if (attempt != null) {
+      attempt.abandon();
+      removeAttempt();
+      request.abandoned();
+    }
+  }
+
+  private void removeAttempt() {
+    if (attempt != null) {
+      coordinator.remove(attempt);
+      attempt = null;
+    }
+  }
+
+  private void end(Outcome outcome) {
+    hasEnded = true;
+    coordinator.remove(this);
+    request.ended(outcome);
+  }
+}

@@ -1,0 +1,25 @@
+package io.trivet.server.transaction;
+
+import io.trivet.raft.SlotRange;
+import io.trivet.raft.agent.AgentScheduler;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/// What [ShardTransactions] needs of a primary in one epoch.
+///
+/// @param slots from the shard's configuration; constant during the epoch (E9)
+/// @param scheduler the shard's thread and its monotonic clock
+/// @param random for attempt ids; seeded differently for every instance
+/// @param limits asked at each use
+public record ShardEnvironment(
+    int shard,
+    int epoch,
+    SlotRange slots,
+    ShardBranches branches,
+    ShardLog log,
+    Transport transport,
+    AgentScheduler scheduler,
+    LongSupplier wallMs,
+    RandomGenerator random,
+    Supplier<TransactionLimits> limits) {}

@@ -1,0 +1,177 @@
+package io.trivet.server.transaction;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.trivet.server.transaction.TransactionMessage.Abort;
+import io.trivet.server.transaction.TransactionMessage.Commit;
+import io.trivet.server.transaction.TransactionMessage.Confirmed;
+import io.trivet.server.transaction.TransactionMessage.Execute;
+import io.trivet.server.transaction.TransactionMessage.Executed;
+import io.trivet.server.transaction.TransactionMessage.Finished;
+import io.trivet.server.transaction.TransactionMessage.Heartbeat;
+import io.trivet.server.transaction.TransactionMessage.Inquiry;
+import io.trivet.server.transaction.TransactionMessage.Prepared;
+import io.trivet.server.transaction.TransactionMessage.Refused;
+import io.trivet.server.transaction.TransactionMessage.Working;
+import io.trivet.server.transaction.TransactionRecord.Decision;
+import io.trivet.server.transaction.TransactionRecord.Prepare;
+import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The commit protocol of one shard's primary, for one epoch (ADR 0089).
+///
+/// It is a deterministic state machine. It sets timers only while it has work, so an idle shard
+/// pays nothing (T1).
+///
+/// Threads: the shard's, for all methods. All but [#close] may be called from a callback.
+public final class ShardTransactions {
+
+  /// The resolution of timeouts, and the interval at which finishes and deletions are batched.
+  private static final long TICK_NS = MILLISECONDS.toNanos(50);
+
+  private final ShardContext context;
+  private final Participant participant;
+  private final Decisions decisions;
+  private final Coordinator coordinator;
+  private boolean isTickScheduled;
+
+  private ShardTransactions(ShardEnvironment environment) {
+    this.context = new ShardContext(environment, this::dispatch);
+    this.participant = new Participant(context);
+    this.decisions = new Decisions(context);
+    this.coordinator = new Coordinator(context, participant, decisions);
+  }
+
+  /// Starts an epoch from the stored records, whose reservations are held again on return.
+  ///
+  /// Call it when the whole WAL is applied and committed (I24), and before the primary serves,
+  /// expires or evicts anything (T7).
+  ///
+  /// @throws MalformedTransactionException if a record is unreadable; nothing was started
+  public static ShardTransactions start(ShardEnvironment environment)
+      throws MalformedTransactionException {
+    List<Prepare> prepares = new ArrayList<>();
+    List<Decision> decided = new ArrayList<>();
+    for (Bytes stored : environment.log().records()) {
+      switch (RecordCodec.decode(stored)) {
+        case Prepare prepare -> prepares.add(prepare);
+        case Decision decision -> decided.add(decision);
+      }
+    }
+    ShardTransactions started = new ShardTransactions(environment);
+    started.handle(() -> {
+      prepares.forEach(started.participant::recover);
+      started.decisions.recover(decided);
+    });
+    return started;
+  }
+
+  /// Runs a request with this shard as its home.
+  public void submit(CrossShardRequest request) {
+    if (context.isClosed()) {
+      request.ended(new Outcome.NotPrimary());
+    } else {
+      handle(() -> coordinator.submit(request));
+    }
+  }
+
+  /// Ends a request with [Outcome.Cancelled], unless it is decided or has ended.
+  public void cancel(CrossShardRequest request) {
+    handle(() -> coordinator.cancel(request));
+  }
+
+  /// Handles a message of another shard.
+  public void receive(Transport.Connection from, TransactionMessage message) {
+    handle(() -> dispatch(from, message));
+  }
+
+  private void dispatch(Transport.Connection from, TransactionMessage message) {
+    switch (message) {
+      case Execute request -> participant.execute(from, request);
+      case Heartbeat(AttemptId id) -> participant.heartbeat(from, id);
+      case Commit commit -> participant.commit(commit);
+      case Abort(AttemptId id) -> participant.abort(id);
+      case Executed(AttemptId id, int shard, Bytes result) ->
+          coordinator.deliver(id, attempt -> attempt.replied(shard, false, null, result));
+      case Confirmed(AttemptId id, int shard, Bytes result) ->
+          coordinator.deliver(id, attempt -> attempt.replied(shard, true, null, result));
+      case Prepared(AttemptId id, LogPosition at, Bytes result) ->
+          coordinator.deliver(id, attempt -> attempt.replied(at.shard(), true, at, result));
+      case Refused(AttemptId id, Refusal refusal) ->
+          coordinator.deliver(id, attempt -> attempt.refused(refusal));
+      case Working(AttemptId id, int shard) ->
+          coordinator.deliver(id, attempt -> attempt.working(shard));
+      case Inquiry(AttemptId id) -> coordinator.inquire(from, id);
+      case Finished finished -> decisions.finished(finished);
+    }
+  }
+
+  /// The connection to a shard has failed, or the shard has another primary. This only speeds up
+  /// what the timeouts would do.
+  public void unreachable(int shard) {
+    handle(() -> coordinator.unreachable(shard));
+  }
+
+  /// A connection on which messages have arrived is closed. This only speeds up what the timeouts
+  /// would do.
+  public void disconnected(Transport.Connection connection) {
+    handle(() -> participant.disconnected(connection));
+  }
+
+  /// Refuses new attempts, or admits them again. Their homes retry meanwhile.
+  public void drain(boolean isDraining) {
+    handle(() -> participant.drain(isDraining));
+  }
+
+  /// Whether the shard has no reservation, no prepare record and no decision that awaits its
+  /// commit. A split must wait for this while it [drains][#drain]. A planned failover that does so
+  /// leaves no request in doubt.
+  public boolean isDrained() {
+    return participant.isEmpty() && !coordinator.isDeciding();
+  }
+
+  /// The current figures.
+  public TransactionStats stats() {
+    List<Participation> prepared = participant.prepared();
+    long nowMs = context.environment.wallMs().getAsLong();
+    long oldestMs = prepared.stream().mapToLong(Participation::preparedAtMs).min().orElse(nowMs);
+    return new TransactionStats(
+        coordinator.running(),
+        prepared.size(),
+        (int) prepared.stream().filter(Participation::isOverdue).count(),
+        Math.max(0, nowMs - oldestMs),
+        decisions.count(),
+        coordinator.conflicts(),
+        coordinator.fallbacks());
+  }
+
+  /// Ends the epoch: ends all requests and releases all branches, including prepared ones. By then
+  /// the member must have stopped serving, and its [ShardLog] must append nothing more.
+  public void close() {
+    context.close();
+    coordinator.close();
+    participant.close();
+  }
+
+  private void handle(Runnable event) {
+    context.run(() -> {
+      event.run();
+      if (!isTickScheduled && needsTick()) {
+        isTickScheduled = true;
+        context.runAfter(TICK_NS, () -> handle(this::tick));
+      }
+    });
+  }
+
+  private boolean needsTick() {
+    return coordinator.running() > 0 || participant.needsTick() || decisions.needsTick();
+  }
+
+  private void tick() {
+    isTickScheduled = false;
+    coordinator.tick();
+    participant.tick();
+    decisions.tick();
+  }
+}
