@@ -6,7 +6,7 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.script.Library;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.NoRoomException;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import java.io.IOException;
@@ -26,13 +26,13 @@ public final class SnapshotValues implements AutoCloseable {
   }
 
   /// Has the limits and the time, and never a key.
-  private final KeyspaceTxn txn;
+  private final OwnedTxn txn;
 
   /// Fields of hashes that are due by `nowMs` are left out.
   public SnapshotValues(long nowMs) {
     Keyspace keyspace = new Keyspace(1, 0);
     keyspace.room((bytes, _) -> bytes < Runtime.getRuntime().maxMemory() / 3);
-    txn = KeyspaceTxn.unlogged(keyspace);
+    txn = OwnedTxn.unlogged(keyspace);
     txn.begin(0, nowMs);
   }
 

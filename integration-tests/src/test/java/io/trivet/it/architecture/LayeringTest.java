@@ -138,6 +138,8 @@ final class LayeringTest {
   /// A pure function that is part of the store's format.
   private static final String CHUNK_BYTES = TABLE + ".StringChunks.chunkBytes(int, long)";
 
+  private static final String OWNED_TXN = "io.trivet.storage.txn.OwnedTxn";
+
   private static final JavaClasses MAIN = SourceTree.mainClasses();
 
   @Test
@@ -177,6 +179,26 @@ final class LayeringTest {
             .should()
             .dependOnClassesThat()
             .haveNameMatching("io.trivet.storage.replay.(EffectApplier|FrameApplier)"));
+  }
+
+  /// ADR 0087.
+  @Test
+  void handlersSeeNoLifeCycleAndOneRunnerEndsTheirTransactions() {
+    check(
+        noClasses()
+            .that()
+            .resideInAPackage("io.trivet.server.command..")
+            .should()
+            .dependOnClassesThat()
+            .haveFullyQualifiedName(OWNED_TXN));
+    check(
+        noClasses()
+            .that()
+            .resideInAPackage("io.trivet.server.dispatch")
+            .and()
+            .doNotHaveSimpleName("TxnRunner")
+            .should()
+            .accessTargetWhere(describe("begins or ends a transaction", LayeringTest::runsATxn)));
   }
 
   @Test
@@ -348,6 +370,11 @@ final class LayeringTest {
     return returnsOne
         || (name.contains(TABLE + ".") && !name.equals(CHUNK_BYTES))
         || TABLE_CHANGES.stream().anyMatch(name::startsWith);
+  }
+
+  private static boolean runsATxn(JavaAccess<?> access) {
+    return access.getTargetOwner().getName().equals(OWNED_TXN)
+        && Set.of("begin", "breakOff", "commit", "unlock").contains(access.getName());
   }
 
   private static boolean makesAThread(JavaAccess<?> access) {

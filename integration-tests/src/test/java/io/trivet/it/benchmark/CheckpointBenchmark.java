@@ -14,7 +14,7 @@ import io.trivet.storage.replay.StartReport;
 import io.trivet.storage.time.SystemClock;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.HashEditor;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -43,7 +43,7 @@ public final class CheckpointBenchmark {
   private final int keys;
   private final int valueBytes;
   private Storage storage;
-  private KeyspaceTxn txn;
+  private OwnedTxn txn;
 
   private CheckpointBenchmark(Path directory, int keys, int valueBytes) throws IOException {
     this.directory = directory;

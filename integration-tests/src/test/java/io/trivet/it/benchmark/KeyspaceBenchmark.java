@@ -3,7 +3,7 @@ package io.trivet.it.benchmark;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.memory.Native;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -42,7 +42,7 @@ public class KeyspaceBenchmark {
 
   private ScratchLog scratch;
   private Keyspace keyspace;
-  private KeyspaceTxn txn;
+  private OwnedTxn txn;
   private long names;
   private long value;
   private SplittableRandom random;
@@ -52,7 +52,7 @@ public class KeyspaceBenchmark {
   public void fill() throws IOException {
     scratch = new ScratchLog();
     keyspace = new Keyspace(1, 42);
-    txn = new KeyspaceTxn(keyspace, scratch.log().appender());
+    txn = new OwnedTxn(keyspace, scratch.log().appender());
     random = new SplittableRandom(7);
     names = Native.allocate((long) keys * KEY_BYTES);
     value = Native.allocate(VALUE_BYTES);

@@ -17,6 +17,7 @@ import io.trivet.storage.member.StorageListener;
 import io.trivet.storage.snapshot.Snapshot;
 import io.trivet.storage.time.SystemClock;
 import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -97,7 +98,7 @@ final class StoppedFoldersTest {
             new StorageListener() {})) {
       storage.beginEpoch(storage.nextEpoch());
       storage.start(() -> 0, () -> true, Thread.ofPlatform().daemon().factory());
-      try (KeyspaceTxn txn = storage.transaction()) {
+      try (OwnedTxn txn = storage.transaction()) {
         txn.begin(0, 1);
         txn.lockAll();
         txn.putString(Bytes.utf8("b"), Bytes.utf8("1"), KeyspaceTxn.NEVER);

@@ -16,8 +16,8 @@ import io.trivet.server.session.Transaction;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
-import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.txn.Libraries;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.ReadOnlyException;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +42,8 @@ final class Attempt {
 
   private final Shared shared;
   private final Session session;
-  private final KeyspaceTxn txn;
+  private final TxnRunner runner;
+  private final OwnedTxn txn;
   private final Mode mode;
   private final boolean foundNoRoom;
   private final Scratch scratch;
@@ -53,13 +54,14 @@ final class Attempt {
   Attempt(
       Shared shared,
       Session session,
-      KeyspaceTxn txn,
+      TxnRunner runner,
       Mode mode,
       boolean foundNoRoom,
       Scratch scratch) {
     this.shared = shared;
     this.session = session;
-    this.txn = txn;
+    this.runner = runner;
+    this.txn = runner.txn();
     this.mode = mode;
     this.foundNoRoom = foundNoRoom;
     this.scratch = scratch;
@@ -74,7 +76,7 @@ final class Attempt {
     return session;
   }
 
-  KeyspaceTxn txn() {
+  OwnedTxn txn() {
     return txn;
   }
 
@@ -228,8 +230,7 @@ final class Attempt {
 
   /// For an attempt that has only read. Its answer still waits for the commit of that (I21).
   private void letSlotsGo() {
-    txn.commit();
-    txn.unlock();
+    runner.release();
     if (mode == Mode.LONG) {
       limits.beginLasting();
     }

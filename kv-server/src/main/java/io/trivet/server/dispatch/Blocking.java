@@ -13,7 +13,7 @@ import io.trivet.storage.Invariant;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.WrongTypeException;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
@@ -171,7 +171,7 @@ final class Blocking {
   }
 
   /// Serves those who wait for keys that the transaction has changed; before its commit.
-  void serve(KeyspaceTxn txn) {
+  void serve(OwnedTxn txn) {
     if (shared.blockedCalls().isEmpty()) {
       return;
     }
@@ -193,18 +193,18 @@ final class Blocking {
 
   /// Who is to attempt again after a worker's transaction; before its commit. One that holds all
   /// slots may have exchanged or flushed databases.
-  Collection<BlockedCall> concernedBy(KeyspaceTxn txn) {
+  Collection<BlockedCall> concernedBy(OwnedTxn txn) {
     return txn.holdsAll() ? shared.blockedCalls().all() : waitingForChanges(txn);
   }
 
-  private List<BlockedCall> waitingForChanges(KeyspaceTxn txn) {
+  private List<BlockedCall> waitingForChanges(OwnedTxn txn) {
     List<BlockedCall> waiting = new ArrayList<>();
     txn.changedKeys(
         (database, key) -> waiting.addAll(shared.blockedCalls().waitingFor(database, key)));
     return waiting;
   }
 
-  private boolean serveOnce(KeyspaceTxn txn) {
+  private boolean serveOnce(OwnedTxn txn) {
     boolean served = false;
     for (BlockedCall call : waitingForChanges(txn)) {
       served |= serve(txn, call);
@@ -212,7 +212,7 @@ final class Blocking {
     return served;
   }
 
-  private boolean serve(KeyspaceTxn txn, BlockedCall blocked) {
+  private boolean serve(OwnedTxn txn, BlockedCall blocked) {
     Reply reply = blocked.claimBy(() -> attempt(txn, blocked));
     if (reply == null) {
       return false;
@@ -222,7 +222,7 @@ final class Blocking {
     return true;
   }
 
-  private static boolean lockKeys(KeyspaceTxn txn, BlockedCall blocked) {
+  private static boolean lockKeys(OwnedTxn txn, BlockedCall blocked) {
     for (Bytes key : blocked.keys()) {
       if (!txn.tryLock(Slot.of(key.array()))) {
         return false;
@@ -231,7 +231,7 @@ final class Blocking {
     return true;
   }
 
-  private static @Nullable Reply attempt(KeyspaceTxn txn, BlockedCall blocked) {
+  private static @Nullable Reply attempt(OwnedTxn txn, BlockedCall blocked) {
     if (!txn.hasRoomToMove(Dispatcher.frameBytes(blocked.call().request()))
         || !blocked.waiter().isPermitted(blocked)
         || blocked.waiter().keepsWhatItReads(blocked)

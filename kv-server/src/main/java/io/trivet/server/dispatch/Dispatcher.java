@@ -32,10 +32,8 @@ import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.keyspace.Prefetcher;
 import io.trivet.storage.time.Clock;
-import io.trivet.storage.txn.KeyspaceTxn;
-import io.trivet.storage.txn.ReadOnlyException;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.SlotTakenException;
-import io.trivet.storage.txn.WrongTypeException;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +50,7 @@ public final class Dispatcher implements AutoCloseable {
   private static final int FRAME_SLACK_BYTES = 4096;
 
   private final Shared shared;
-  private final KeyspaceTxn txn;
+  private final OwnedTxn txn;
   private final BatchClock time;
   private final Refusals refusals;
   private final Backpressure backpressure;
@@ -69,7 +67,7 @@ public final class Dispatcher implements AutoCloseable {
   private @Nullable Call reusedCall;
 
   /// A dispatcher with a transaction of its own.
-  public Dispatcher(Shared shared, KeyspaceTxn txn) {
+  public Dispatcher(Shared shared, OwnedTxn txn) {
     this.shared = shared;
     this.txn = txn;
     Residence residence = new Residence(txn.keyspace());
@@ -83,10 +81,11 @@ public final class Dispatcher implements AutoCloseable {
     QueueExecution exec = new QueueExecution(shared, blocking);
     this.prefetcher = new Prefetcher(txn.keyspace());
     this.keysAhead = new KeysAhead(prefetcher::add, prefetcher::addElement);
-    this.keyed = new KeyedExecution(shared, txn, time, blocking, exec, errands);
+    TxnRunner runner = new TxnRunner(shared, txn);
+    this.keyed = new KeyedExecution(runner, time, blocking, exec, errands);
     this.retries = new Retries(shared, txn, time, blocking, keyed, residence);
     this.offload = new Offload(shared, exec, refusals, txn.random());
-    this.scripting = new Scripting(shared, txn, exec, offload, coldWaits);
+    this.scripting = new Scripting(shared, runner, exec, offload, coldWaits);
     txn.impatient();
   }
 
@@ -254,24 +253,12 @@ public final class Dispatcher implements AutoCloseable {
     RequestState outcome;
     try {
       outcome = run(client, spec, request);
-    } catch (ColdMissException miss) {
-      outcome = load(client, spec, miss);
-    } catch (SlotTakenException _) {
-      outcome = awaitLongRun(client, spec);
-      if (outcome == RequestState.DONE) {
+    } catch (RuntimeException e) {
+      Abort abort = Abort.of(e, spec);
+      outcome = aborted(client, spec, abort);
+      if (abort instanceof Abort.SlotTaken && outcome == RequestState.DONE) {
         return outcome; // refused, not executed
       }
-    } catch (ReadOnlyException _) {
-      refusals.refuseLate(session, spec);
-      outcome = RequestState.DONE;
-    } catch (NoRoomException need) {
-      outcome = awaitRoom(client, spec, need);
-    } catch (CommandError | WrongTypeException e) {
-      session.reply(Failure.reply(e, spec.name()), observedBy(spec));
-      outcome = RequestState.DONE;
-    } catch (RuntimeException e) {
-      session.reply(Failure.reply(e, spec.name()), shared.endOfLog());
-      outcome = RequestState.DONE;
     }
     long durationNs = time.nextRequest();
     boolean isWaiting = outcome == RequestState.WAITING;
@@ -286,6 +273,27 @@ public final class Dispatcher implements AutoCloseable {
     return outcome;
   }
 
+  /// Parks the client until its request can run again, or answers it.
+  private RequestState aborted(Client client, CommandSpec spec, Abort abort) {
+    Session session = client.session();
+    return switch (abort) {
+      case Abort.Cold(ColdMissException miss) -> load(client, spec, miss);
+      case Abort.NoRoom(NoRoomException need) -> awaitRoom(client, need);
+      case Abort.SlotTaken _ -> awaitLongRun(client, spec);
+      case Abort.ReadOnly _ -> {
+        refusals.refuseLate(session, spec);
+        yield RequestState.DONE;
+      }
+      case Abort.Rejected(Reply reply) -> answer(session, reply, observedBy(spec));
+      case Abort.Failed(Reply reply) -> answer(session, reply, shared.endOfLog());
+    };
+  }
+
+  private static RequestState answer(Session session, Reply reply, long sequence) {
+    session.reply(reply, sequence);
+    return RequestState.DONE;
+  }
+
   private RequestState load(Client client, CommandSpec spec, ColdMissException miss) {
     if (coldWaits.load(client, miss, mayMoveToWorker(spec))) {
       return RequestState.AGAIN;
@@ -294,11 +302,7 @@ public final class Dispatcher implements AutoCloseable {
     return RequestState.DONE;
   }
 
-  private RequestState awaitRoom(Client client, CommandSpec spec, NoRoomException need) {
-    if (need.isCollectionFull()) {
-      client.session().reply(Failure.reply(need, spec.name()), observedBy(spec));
-      return RequestState.DONE;
-    }
+  private RequestState awaitRoom(Client client, NoRoomException need) {
     long bytes = coldWaits.roomToAwait(client, need);
     shared.memoryRoom().await(bytes, need.isCollection(), coldWaits.resumption(client));
     return RequestState.AGAIN;

@@ -20,13 +20,16 @@ import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.ScanLimitException;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/// Executes commands on keys in the transaction of one event loop: locks, handler, waiters that it
-/// has fed, commit, reply. What is thrown leaves no lock held, and is the caller's to answer.
+/// Executes commands on keys on one event loop: locks their slots, calls the handler through the
+/// [TxnRunner], and replies. What is thrown is the caller's to answer.
 ///
 /// Threads: the event loop's.
 final class KeyedExecution {
@@ -34,8 +37,8 @@ final class KeyedExecution {
   /// What a command makes of a word of its request on the heap beside its bytes, about.
   private static final int WORD_BYTES = 48;
 
-  private final Shared shared;
-  private final KeyspaceTxn txn;
+  private final TxnRunner runner;
+  private final OwnedTxn txn;
   private final BatchClock time;
   private final Blocking blocking;
   private final QueueExecution exec;
@@ -43,15 +46,13 @@ final class KeyedExecution {
   private final KeyPositions positions = new KeyPositions();
   private final KeyLocks locks = new KeyLocks();
 
+  /// Made once, so that no command allocates it.
+  private final BiFunction<Call, KeyspaceHandler, Reply> lockAndExecute = this::lockAndExecute;
+
   KeyedExecution(
-      Shared shared,
-      KeyspaceTxn txn,
-      BatchClock time,
-      Blocking blocking,
-      QueueExecution exec,
-      Errands errands) {
-    this.shared = shared;
-    this.txn = txn;
+      TxnRunner runner, BatchClock time, Blocking blocking, QueueExecution exec, Errands errands) {
+    this.runner = runner;
+    this.txn = runner.txn();
     this.time = time;
     this.blocking = blocking;
     this.exec = exec;
@@ -62,64 +63,43 @@ final class KeyedExecution {
   boolean inPlace(Client client, NativeHandler handler, Request request) {
     Session session = client.session();
     int slot = Slot.of(request.place(1), request.length(1));
-    shared.begin(txn, session.databaseIndex(), time.nowMs());
+    runner.begin(session.databaseIndex(), time.nowMs());
     if (session.traits().leavesAccessClock()) {
       txn.keepAccessClock();
     }
     int bytesBefore = session.outbox().openBytes();
-    txn.lock(slot);
-    boolean done;
     try {
-      done = handler.execute(request, slot, txn, session.outbox().open(), session.protocol());
+      if (!runner.runInPlace(handler, request, slot, session.outbox().open(), session.protocol())) {
+        return false;
+      }
     } catch (ColdMissException | FrameTooLargeException _) {
-      done = false; // the plain way meets it again, and waits or refuses
-    } catch (RuntimeException | Error e) {
-      txn.breakOff(e);
-      throw e;
-    } finally {
-      txn.commit();
-      txn.unlock();
+      return false; // the plain way meets it again, and waits or refuses
     }
-    if (done) {
-      session.outbox().replied(bytesBefore, txn.observedSequence());
-    }
-    return done;
+    session.outbox().replied(bytesBefore, txn.observedSequence());
+    return true;
   }
 
   /// Executes a command that neither waits nor leaves the loop.
   RequestState run(Client client, Call call, KeyspaceHandler handler) {
-    Session session = client.session();
-    lockKeys(client, call);
-    Reply reply;
-    try {
-      reply = handler.execute(call, requireResident());
-      blocking.serve(txn);
-    } catch (RuntimeException | Error e) {
-      txn.breakOff(e);
-      throw e;
-    } finally {
-      blocking.answer(txn.commit());
-      txn.unlock();
-    }
-    session.reply(reply, txn.observedSequence());
-    return RequestState.DONE;
+    begin(client, call);
+    return answer(client.session(), runner.runAndServe(blocking, lockAndExecute, call, handler));
+  }
+
+  private Reply lockAndExecute(Call call, KeyspaceHandler handler) {
+    return handler.execute(call, lockResident(call));
   }
 
   /// Lists or counts keys; false if that needs a worker.
   boolean scan(Client client, Call call, ScanHandler handler) {
     Session session = client.session();
-    shared.begin(txn, call.databaseIndex(), time.nowMs());
+    runner.begin(call.databaseIndex(), time.nowMs());
     session.executes(call.spec(), txn);
-    Reply reply;
     try {
-      reply = handler.read(call, txn.scan().brief());
+      answer(session, runner.run(() -> handler.read(call, txn.scan().brief())));
+      return true;
     } catch (ScanLimitException _) {
       return false;
-    } finally {
-      txn.commit();
     }
-    session.reply(reply, txn.observedSequence());
-    return true;
   }
 
   /// The first step of a command with an errand, or, when the request comes again, the last.
@@ -128,49 +108,38 @@ final class KeyedExecution {
     if (back != null) {
       return run(client, call, (_, locked) -> back.end(locked));
     }
-    lockKeys(client, call);
-    ErrandHandler.Errand errand;
-    try {
-      txn.requireWritable();
-      errand = handler.begin(call, client.session().server(), requireResident());
-    } catch (RuntimeException | Error e) {
-      txn.breakOff(e);
-      throw e;
-    } finally {
-      txn.commit(); // the deletion of keys that it found expired
-      txn.unlock();
-    }
-    errands.start(client, errand);
+    begin(client, call);
+    errands.start(
+        client,
+        runner.run(() -> {
+          txn.requireWritable();
+          return handler.begin(call, client.session().server(), lockResident(call));
+        }));
     return RequestState.AGAIN;
   }
 
   /// Answers a blocking command, or lets it wait.
   RequestState attempt(
       Client client, Call call, BlockingHandler handler, long timeoutMs, long deadlineNs) {
-    Session session = client.session();
-    lockKeys(client, call);
-    Reply reply;
-    try {
-      reply = handler.attempt().execute(call, requireResident());
-      if (reply == null) {
-        if (timeoutMs == BlockingHandler.NOT_AT_ALL) {
-          reply = handler.atTimeout().apply(call);
-        } else {
-          txn.commit(); // the deletion of keys that it found expired
-          blocking.wait(client, call, handler, keys(call), deadlineNs, txn.observedSequence());
-          return RequestState.WAITING;
-        }
-      }
-      blocking.serve(txn);
-    } catch (RuntimeException | Error e) {
-      txn.breakOff(e);
-      throw e;
-    } finally {
-      blocking.answer(txn.commit());
-      txn.unlock();
+    begin(client, call);
+    Reply reply =
+        runner.<@Nullable Reply>runAndServe(
+            blocking, () -> answerOrWait(client, call, handler, timeoutMs, deadlineNs));
+    return reply == null ? RequestState.WAITING : answer(client.session(), reply);
+  }
+
+  private @Nullable Reply answerOrWait(
+      Client client, Call call, BlockingHandler handler, long timeoutMs, long deadlineNs) {
+    Reply reply = handler.attempt().execute(call, lockResident(call));
+    if (reply != null) {
+      return reply;
     }
-    session.reply(reply, txn.observedSequence());
-    return RequestState.DONE;
+    if (timeoutMs == BlockingHandler.NOT_AT_ALL) {
+      return handler.atTimeout().apply(call);
+    }
+    runner.commit(); // the deletion of keys that it found expired
+    blocking.wait(client, call, handler, keys(call), deadlineNs, txn.observedSequence());
+    return null;
   }
 
   /// Notes the versions of keys for a later EXEC.
@@ -179,46 +148,41 @@ final class KeyedExecution {
     if (session.inTransaction()) {
       throw new CommandError(ErrorText.WATCH_INSIDE_MULTI);
     }
-    lockKeys(client, call);
-    try {
-      List<Bytes> keys = keys(call);
-      txn.requireResident(keys); // what has expired is deleted now: it is no change later
-      txn.commit();
-      for (Bytes key : keys) {
-        session
-            .transaction()
-            .watch(exec.watched(session.databaseIndex(), key, txn), session.member().shard());
-      }
-    } finally {
-      txn.commit();
-      txn.unlock();
-    }
-    session.reply(Reply.OK, 0);
+    begin(client, call);
+    session.reply(runner.run(() -> watchKeys(session, call)), 0);
     return RequestState.DONE;
+  }
+
+  private Reply watchKeys(Session session, Call call) {
+    lock(call);
+    List<Bytes> keys = keys(call);
+    txn.requireResident(keys); // what has expired is deleted now: it is no change later
+    runner.commit();
+    for (Bytes key : keys) {
+      session
+          .transaction()
+          .watch(exec.watched(session.databaseIndex(), key, txn), session.member().shard());
+    }
+    return Reply.OK;
   }
 
   /// Executes what the client has queued, none of which needs a worker.
   RequestState exec(Session session) {
-    shared.begin(txn, session.databaseIndex(), time.nowMs());
-    Reply reply;
-    try {
-      reply = exec.execute(session, txn);
-      blocking.serve(txn);
-      session.transaction().close();
-    } catch (RuntimeException | Error e) {
-      txn.breakOff(e);
-      throw e;
-    } finally {
-      blocking.answer(txn.commit());
-      txn.unlock();
-    }
+    runner.begin(session.databaseIndex(), time.nowMs());
+    Reply reply = runner.runAndServe(blocking, () -> exec.execute(session, runner));
+    session.transaction().close();
+    return answer(session, reply);
+  }
+
+  private RequestState answer(Session session, Reply reply) {
     session.reply(reply, txn.observedSequence());
     return RequestState.DONE;
   }
 
-  private void lockKeys(Client client, Call call) {
+  /// Begins the transaction of a single command; it holds no slot yet.
+  private void begin(Client client, Call call) {
     call.spec().keys(call, positions);
-    shared.begin(txn, call.databaseIndex(), time.nowMs());
+    runner.begin(call.databaseIndex(), time.nowMs());
     long wordBytes = (long) WORD_BYTES * call.request().count();
     txn.heap().hold(wordBytes + (long) KeyLocks.KEY_BYTES * positions.count());
     if (client.session().traits().leavesAccessClock()
@@ -226,10 +190,13 @@ final class KeyedExecution {
       txn.keepAccessClock();
     }
     client.session().executes(call.spec(), txn);
-    int frameBytes = Dispatcher.frameBytes(call.request());
+  }
+
+  private void lock(Call call) {
+    Request request = call.request();
+    int frameBytes = Dispatcher.frameBytes(request);
     txn.expect(frameBytes);
     txn.heap().growth().beginCommand(call.spec().has(CommandFlag.DENY_OOM) ? frameBytes : 0);
-    Request request = call.request();
     if (positions.count() == 1 && request.heap() == null) {
       txn.lockKey(request.place(positions.word(0)), request.length(positions.word(0)));
     } else {
@@ -239,20 +206,21 @@ final class KeyedExecution {
     }
   }
 
+  /// Locks the keys, and has them in memory if there are several: so a miss never comes after a
+  /// change. A single key is met first of all anyway.
+  private KeyspaceTxn lockResident(Call call) {
+    lock(call);
+    if (positions.count() > 1) {
+      locks.requireResident(txn);
+    }
+    return txn;
+  }
+
   /// The keys of the call that were locked.
   private List<Bytes> keys(Call call) {
     return IntStream.range(0, positions.count())
         .mapToObj(i -> call.request().word(positions.word(i)))
         .toList();
-  }
-
-  /// The transaction, all of whose keys are in memory if there are several: so a miss never comes
-  /// after a change. A single key is met first of all anyway.
-  private KeyspaceTxn requireResident() {
-    if (positions.count() > 1) {
-      locks.requireResident(txn);
-    }
-    return txn;
   }
 
   /// Whether a command uses what its keys hold, or only what is known of them.

@@ -16,10 +16,9 @@ import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.txn.Draws;
-import io.trivet.storage.txn.KeyspaceTxn;
-import io.trivet.storage.txn.ReadOnlyException;
+import io.trivet.storage.txn.OwnedTxn;
 import java.io.IOException;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -55,7 +54,7 @@ final class Offload {
       CommandSpec spec,
       int database,
       long seed,
-      Function<KeyspaceTxn, Reply> work,
+      Function<TxnRunner, Reply> work,
       boolean hasTurn) {
 
     boolean needsTurn(ColdReads reads) {
@@ -85,7 +84,8 @@ final class Offload {
         client,
         spec,
         own,
-        txn -> {
+        worker -> {
+          OwnedTxn txn = worker.txn();
           if (spec.has(CommandFlag.WRITE)) {
             txn.lockAll();
           }
@@ -100,9 +100,9 @@ final class Offload {
         client,
         spec,
         request,
-        txn -> {
-          txn.lockAll();
-          return exec.execute(client.session(), txn);
+        worker -> {
+          worker.txn().lockAll();
+          return exec.execute(client.session(), worker);
         },
         false);
   }
@@ -117,7 +117,7 @@ final class Offload {
       Client client,
       CommandSpec spec,
       Request request,
-      Function<KeyspaceTxn, Reply> work,
+      Function<TxnRunner, Reply> work,
       boolean hasTurn) {
     Job job = new Job(client, spec, client.session().databaseIndex(), draws.seed(), work, hasTurn);
     LongRun turn = longRun(client);
@@ -128,7 +128,7 @@ final class Offload {
         .workers()
         .submit(txn -> {
           long startedNs = shared.clock().monotonicNs();
-          Reply reply = execute(txn, job);
+          Reply reply = execute(new TxnRunner(shared, txn), job);
           if (hasTurn) {
             turn.end();
           }
@@ -156,88 +156,12 @@ final class Offload {
   }
 
   /// Returns null if it would write, and the node may not any more.
-  private @Nullable Reply execute(KeyspaceTxn txn, Job job) {
-    ColdReads reads = new ColdReads(new Residence(txn.keyspace()));
+  private @Nullable Reply execute(TxnRunner worker, Job job) {
+    Attempts attempts = new Attempts(worker, job);
     try {
-      return execute(txn, job, reads);
+      return attempts.run();
     } finally {
-      reads.end();
-    }
-  }
-
-  private @Nullable Reply execute(KeyspaceTxn txn, Job job, ColdReads reads) {
-    int longAttempts = 0;
-    int roomWaits = 0;
-    IOException failure = null;
-    while (failure == null) {
-      boolean takesTurn = job.needsTurn(reads);
-      try {
-        return takesTurn ? attemptInTurn(txn, job) : attempt(txn, job, false);
-      } catch (ColdMissException miss) {
-        longAttempts = takesTurn && !miss.beginsStep() ? longAttempts + 1 : 0;
-        if (longAttempts == MOST_LONG_ATTEMPTS) {
-          return Reply.error(ErrorText.OUT_OF_MEMORY);
-        }
-        if (!reads.add(miss)) {
-          return Reply.error(ErrorText.COLD_KEYS_DO_NOT_STAY);
-        }
-        if (!takesTurn && job.needsTurn(reads)) {
-          reads.end();
-        } else {
-          failure = await(done -> shared.coldLoader().load(miss.keys(), done));
-        }
-      } catch (NoRoomException need) {
-        boolean isMoved = job.spec.handler() instanceof KeyspaceHandler;
-        if (!isMoved || need.isCollectionFull() || roomWaits++ == MOST_ROOM_WAITS) {
-          return Failure.reply(need, job.spec.name());
-        }
-        long bytes = need.bytes() + roomWaits * (need.bytes() / 4 + PASSING_BYTES);
-        failure = await(done -> shared.memoryRoom().await(bytes, need.isCollection(), done));
-      }
-    }
-    return Failure.coldRead(failure).reply();
-  }
-
-  /// The wait for the turn has an end, because who has it may be waiting for this worker.
-  private @Nullable Reply attemptInTurn(KeyspaceTxn txn, Job job) {
-    LongRun turn = longRun(job.client);
-    if (!turn.tryBegin()) {
-      CompletableFuture<Boolean> ended = new CompletableFuture<>();
-      turn.await(job.client.loop(), () -> ended.complete(true));
-      var _ = ended.completeOnTimeout(false, TURN_WAIT_MS, TimeUnit.MILLISECONDS).join();
-      if (!turn.tryBegin()) {
-        return Reply.error(ErrorText.BUSY, "SCRIPT");
-      }
-    }
-    try {
-      return attempt(txn, job, true);
-    } finally {
-      turn.end();
-    }
-  }
-
-  private @Nullable Reply attempt(KeyspaceTxn txn, Job job, boolean isLasting) {
-    shared.begin(txn, job.database, shared.clock().wallMs());
-    txn.random().seed(job.seed);
-    try {
-      if (isLasting) {
-        new ScriptLimits(shared, job.client.session(), txn, false).beginLasting();
-      }
-      return job.work.apply(txn);
-    } catch (ColdMissException | NoRoomException | Error e) {
-      txn.breakOff(e);
-      throw e;
-    } catch (ReadOnlyException _) {
-      return null;
-    } catch (RuntimeException e) {
-      txn.breakOff(e);
-      return Failure.reply(e, job.spec.name());
-    } finally {
-      boolean mayFeed = job.spec.mayWrite() || job.spec.handler() == FlowHandler.EXEC;
-      Collection<BlockedCall> waiting = mayFeed ? exec.blocking().concernedBy(txn) : List.of();
-      txn.commit();
-      txn.unlock();
-      waiting.forEach(call -> call.waiter().retry(call));
+      attempts.reads.end();
     }
   }
 
@@ -245,10 +169,117 @@ final class Offload {
     return client.session().server().scripts().longRun();
   }
 
-  /// Starts a load or a wait for memory, and waits for its end; returns why it failed, or null.
-  private static @Nullable IOException await(Consumer<ColdLoader.Completion> start) {
+  /// Starts a load or a wait for memory, and waits for its end; returns its error, or null.
+  private static @Nullable Reply await(Consumer<ColdLoader.Completion> start) {
     CompletableFuture<@Nullable IOException> end = new CompletableFuture<>();
     start.accept(end::complete);
-    return end.join();
+    IOException failure = end.join();
+    return failure == null ? null : Failure.coldRead(failure).reply();
+  }
+
+  /// The attempts of one job on a worker, which waits between them.
+  private final class Attempts {
+    private final TxnRunner runner;
+    private final Job job;
+    private final ColdReads reads;
+    private int longAttempts;
+    private int roomWaits;
+
+    Attempts(TxnRunner runner, Job job) {
+      this.runner = runner;
+      this.job = job;
+      this.reads = new ColdReads(new Residence(runner.txn().keyspace()));
+    }
+
+    @Nullable Reply run() {
+      while (true) {
+        boolean takesTurn = job.needsTurn(reads);
+        Abort abort;
+        try {
+          return takesTurn ? attemptInTurn() : attempt(false);
+        } catch (RuntimeException e) {
+          abort = Abort.of(e, job.spec);
+        }
+        Reply refusal;
+        switch (abort) {
+          case Abort.Cold(ColdMissException miss) -> refusal = load(miss, takesTurn);
+          case Abort.NoRoom(NoRoomException need) -> refusal = awaitRoom(need);
+          case Abort.Rejected(Reply reply) -> refusal = reply;
+          case Abort.Failed(Reply reply) -> refusal = reply;
+          case Abort.SlotTaken _ -> throw new IllegalStateException("a worker waits for slots");
+          case Abort.ReadOnly _ -> {
+            return null;
+          }
+        }
+        if (refusal != null) {
+          return refusal;
+        }
+      }
+    }
+
+    /// Returns why the job is given up, or null if it can run again.
+    private @Nullable Reply load(ColdMissException miss, boolean hadTurn) {
+      longAttempts = hadTurn && !miss.beginsStep() ? longAttempts + 1 : 0;
+      if (longAttempts == MOST_LONG_ATTEMPTS) {
+        return Reply.error(ErrorText.OUT_OF_MEMORY);
+      }
+      if (!reads.add(miss)) {
+        return Reply.error(ErrorText.COLD_KEYS_DO_NOT_STAY);
+      }
+      if (!hadTurn && job.needsTurn(reads)) {
+        reads.end();
+        return null;
+      }
+      return await(done -> shared.coldLoader().load(miss.keys(), done));
+    }
+
+    /// Returns why the job is given up, or null if it can run again.
+    private @Nullable Reply awaitRoom(NoRoomException need) {
+      boolean isMoved = job.spec.handler() instanceof KeyspaceHandler;
+      if (!isMoved || roomWaits++ == MOST_ROOM_WAITS) {
+        return Failure.reply(need, job.spec.name());
+      }
+      long bytes = need.bytes() + roomWaits * (need.bytes() / 4 + PASSING_BYTES);
+      return await(done -> shared.memoryRoom().await(bytes, need.isCollection(), done));
+    }
+
+    /// The wait for the turn has an end, because who has it may be waiting for this worker.
+    private Reply attemptInTurn() {
+      LongRun turn = longRun(job.client);
+      if (!turn.tryBegin()) {
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        turn.await(job.client.loop(), () -> ended.complete(true));
+        var _ = ended.completeOnTimeout(false, TURN_WAIT_MS, TimeUnit.MILLISECONDS).join();
+        if (!turn.tryBegin()) {
+          return Reply.error(ErrorText.BUSY, "SCRIPT");
+        }
+      }
+      try {
+        return attempt(true);
+      } finally {
+        turn.end();
+      }
+    }
+
+    /// Blocked clients are not served on a worker: they attempt again on their own loops.
+    private Reply attempt(boolean isLasting) {
+      OwnedTxn txn = runner.txn();
+      runner.begin(job.database, shared.clock().wallMs());
+      txn.random().seed(job.seed);
+      List<BlockedCall> fed = new ArrayList<>();
+      Reply reply =
+          runner.run(() -> {
+            if (isLasting) {
+              new ScriptLimits(shared, job.client.session(), txn, false).beginLasting();
+            }
+            Reply answer = job.work.apply(runner);
+            if (job.spec.mayWrite() || job.spec.handler() == FlowHandler.EXEC) {
+              fed.addAll(exec.blocking().concernedBy(txn));
+            }
+            return answer;
+          });
+      fed.forEach(call -> call.waiter().retry(call));
+      return reply;
+    }
   }
 }

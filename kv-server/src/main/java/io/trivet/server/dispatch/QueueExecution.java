@@ -13,8 +13,8 @@ import io.trivet.server.session.Transaction;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
-import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.txn.Libraries;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ final class QueueExecution {
   ///
   /// @throws ColdMissException if keys must be loaded first
   /// @throws NoRoomException if the heap has no room for the queue with its keys
-  static KeyLocks lock(Transaction transaction, KeyspaceTxn txn) {
+  static KeyLocks lock(Transaction transaction, OwnedTxn txn) {
     txn.heap().hold(transaction.heapBytes());
     KeyLocks locks = new KeyLocks();
     QueuedKeys keys = new QueuedKeys(locks, txn.keyspace().databaseCount(), txn.database());
@@ -73,14 +73,14 @@ final class QueueExecution {
   }
 
   /// A key as it is now, for WATCH; its slot is locked and nothing is left to commit.
-  Transaction.Watched watched(int database, Bytes key, KeyspaceTxn txn) {
+  Transaction.Watched watched(int database, Bytes key, OwnedTxn txn) {
     return new Transaction.Watched(
         database, key, txn.space(), version(key, txn), shared.endOfLog());
   }
 
   /// Whether the key is not what it was at WATCH. One that was absent, and is, may have come and
   /// gone: then it was deleted after WATCH.
-  private static boolean isChanged(Transaction.Watched watched, KeyspaceTxn txn) {
+  private static boolean isChanged(Transaction.Watched watched, OwnedTxn txn) {
     long version = version(watched.key(), txn);
     return version != watched.version()
         || (version != Transaction.Watched.ABSENT && txn.space() != watched.space())
@@ -88,14 +88,15 @@ final class QueueExecution {
             && txn.version(watched.key()) > watched.sequence());
   }
 
-  private static long version(Bytes key, KeyspaceTxn txn) {
+  private static long version(Bytes key, OwnedTxn txn) {
     return txn.encoding(key) == null ? Transaction.Watched.ABSENT : txn.version(key);
   }
 
   /// Locks and executes a queue without scripts.
-  Reply execute(Session session, KeyspaceTxn txn) {
-    lock(session.transaction(), txn);
-    return execute(new Attempt(shared, session, txn, Attempt.Mode.DECLARED, false, new Scratch()));
+  Reply execute(Session session, TxnRunner runner) {
+    lock(session.transaction(), runner.txn());
+    return execute(
+        new Attempt(shared, session, runner, Attempt.Mode.DECLARED, false, new Scratch()));
   }
 
   /// Executes the queue; the slots are locked. If its changes do not fit into a frame, or one of
@@ -105,7 +106,7 @@ final class QueueExecution {
   ///   and they must be loaded first; all has been taken back
   Reply execute(Attempt attempt) {
     Session session = attempt.session();
-    KeyspaceTxn txn = attempt.txn();
+    OwnedTxn txn = attempt.txn();
     Transaction transaction = session.transaction();
     for (Transaction.Watched watched : transaction.watched()) {
       txn.useDatabase(watched.databaseIndex());

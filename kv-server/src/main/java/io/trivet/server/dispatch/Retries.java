@@ -5,13 +5,12 @@ import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.Permissions;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
+import io.trivet.server.reply.Reply;
 import io.trivet.server.session.BlockedCall;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.ColdMissException;
-import io.trivet.storage.txn.KeyspaceTxn;
-import io.trivet.storage.txn.ReadOnlyException;
-import io.trivet.storage.txn.SlotTakenException;
-import io.trivet.storage.txn.WrongTypeException;
+import io.trivet.storage.keyspace.NoRoomException;
+import io.trivet.storage.txn.OwnedTxn;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +24,7 @@ final class Retries {
   private static final long RETRY = -2;
 
   private final Shared shared;
-  private final KeyspaceTxn txn;
+  private final OwnedTxn txn;
   private final BatchClock time;
   private final Blocking blocking;
   private final KeyedExecution keyed;
@@ -34,7 +33,7 @@ final class Retries {
 
   Retries(
       Shared shared,
-      KeyspaceTxn txn,
+      OwnedTxn txn,
       BatchClock time,
       Blocking blocking,
       KeyedExecution keyed,
@@ -74,22 +73,27 @@ final class Retries {
     RequestState outcome;
     try {
       outcome = keyed.attempt(client, call, waiting.handler(), RETRY, waiting.deadlineNs());
-    } catch (CommandError | WrongTypeException e) {
-      client.session().reply(Failure.reply(e, call.spec().name()), txn.observedSequence());
-      outcome = RequestState.DONE;
-    } catch (ColdMissException miss) {
-      loadAndRetry(client, waiting, reads, miss);
-      return;
-    } catch (ReadOnlyException | SlotTakenException _) {
-      blocking.postpone(client, waiting);
-      outcome = RequestState.WAITING;
     } catch (RuntimeException e) {
-      client.session().reply(Failure.reply(e, call.spec().name()), shared.endOfLog());
-      outcome = RequestState.DONE;
+      aborted(client, waiting, reads, Abort.of(e, call.spec()));
+      return;
     }
     reads.end();
     if (outcome == RequestState.DONE) {
       blocking.finish(client);
+    }
+  }
+
+  private void aborted(Client client, BlockedCall waiting, ColdReads reads, Abort abort) {
+    switch (abort) {
+      case Abort.Cold(ColdMissException miss) -> loadAndRetry(client, waiting, reads, miss);
+      case Abort.ReadOnly _, Abort.SlotTaken _ -> {
+        reads.end();
+        blocking.postpone(client, waiting);
+      }
+      case Abort.NoRoom(NoRoomException need) ->
+          answer(client, reads, Reply.error(Failure.reason(need)), shared.endOfLog());
+      case Abort.Rejected(Reply reply) -> answer(client, reads, reply, txn.observedSequence());
+      case Abort.Failed(Reply reply) -> answer(client, reads, reply, shared.endOfLog());
     }
   }
 
@@ -118,8 +122,12 @@ final class Retries {
   }
 
   private void fail(Client client, ColdReads reads, CommandError reason) {
+    answer(client, reads, reason.reply(), 0);
+  }
+
+  private void answer(Client client, ColdReads reads, Reply reply, long sequence) {
     reads.end();
-    client.session().reply(reason.reply(), 0);
+    client.session().reply(reply, sequence);
     blocking.finish(client);
   }
 

@@ -7,7 +7,7 @@ import io.trivet.server.resp.Request;
 import io.trivet.server.session.Session;
 import io.trivet.server.view.ServingState;
 import io.trivet.storage.txn.ColdPages;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import java.util.concurrent.TimeUnit;
 
 /// For how long the scripts of one attempt may run, and how much they may have it keep.
@@ -34,13 +34,13 @@ final class ScriptLimits {
 
   private final Shared shared;
   private final Session session;
-  private final KeyspaceTxn txn;
+  private final OwnedTxn txn;
   private final boolean isBrief;
   private long startedNs;
   private long looks;
   private long keptBytes;
 
-  ScriptLimits(Shared shared, Session session, KeyspaceTxn txn, boolean isBrief) {
+  ScriptLimits(Shared shared, Session session, OwnedTxn txn, boolean isBrief) {
     this.shared = shared;
     this.session = session;
     this.txn = txn;

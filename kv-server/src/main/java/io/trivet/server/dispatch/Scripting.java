@@ -12,12 +12,13 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.script.LongRun;
+import io.trivet.server.script.Script;
 import io.trivet.server.script.ScriptFlag;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.storage.keyspace.ColdMissException;
-import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.txn.Libraries;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.SlotTakenException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -33,7 +34,8 @@ final class Scripting {
   private static final int MOST_WAITS = 3;
 
   private final Shared shared;
-  private final KeyspaceTxn txn;
+  private final TxnRunner runner;
+  private final OwnedTxn txn;
   private final QueueExecution exec;
   private final Offload offload;
   private final ColdWaits coldWaits;
@@ -41,9 +43,10 @@ final class Scripting {
   private long writtenBytes;
 
   Scripting(
-      Shared shared, KeyspaceTxn txn, QueueExecution exec, Offload offload, ColdWaits coldWaits) {
+      Shared shared, TxnRunner runner, QueueExecution exec, Offload offload, ColdWaits coldWaits) {
     this.shared = shared;
-    this.txn = txn;
+    this.runner = runner;
+    this.txn = runner.txn();
     this.exec = exec;
     this.offload = offload;
     this.coldWaits = coldWaits;
@@ -101,13 +104,8 @@ final class Scripting {
     if (hasAfterUnrepeatable(session.transaction(), Scripting::usesUnnamedKeys)) {
       return true;
     }
-    shared.begin(txn, session.databaseIndex(), nowMs);
-    try {
-      return QueueExecution.lock(session.transaction(), txn).hasPagedValue(txn);
-    } finally {
-      txn.commit();
-      txn.unlock();
-    }
+    runner.begin(session.databaseIndex(), nowMs);
+    return runner.run(() -> QueueExecution.lock(session.transaction(), txn).hasPagedValue(txn));
   }
 
   private static boolean usesUnnamedKeys(CommandSpec spec) {
@@ -141,23 +139,24 @@ final class Scripting {
     if (!spec.has(CommandFlag.WRITE) && !spec.has(CommandFlag.MAY_REPLICATE)) {
       return true;
     }
-    if (!(spec.handler() instanceof ScriptRunner runner)) {
+    if (!(spec.handler() instanceof ScriptRunner handler)) {
       return false;
     }
-    shared.begin(txn, session.databaseIndex(), nowMs);
+    runner.begin(session.databaseIndex(), nowMs);
     try {
-      if (spec.has(CommandFlag.USES_LIBRARIES)) {
-        txn.lock(Libraries.SLOT);
-      }
-      Call call = spec.parse(request);
-      Attempt look = new Attempt(shared, session, txn, Attempt.Mode.BRIEF, false, scratch);
-      return runner.script(call, new ScriptCall(look, call)).has(ScriptFlag.NO_WRITES);
+      return runner.run(() -> script(session, spec, request, handler).has(ScriptFlag.NO_WRITES));
     } catch (CommandError | ColdMissException | SlotTakenException | TakeBackException _) {
       return false;
-    } finally {
-      txn.commit();
-      txn.unlock();
     }
+  }
+
+  private Script script(Session session, CommandSpec spec, Request request, ScriptRunner handler) {
+    if (spec.has(CommandFlag.USES_LIBRARIES)) {
+      txn.lock(Libraries.SLOT);
+    }
+    Call call = spec.parse(request);
+    Attempt look = new Attempt(shared, session, runner, Attempt.Mode.BRIEF, false, scratch);
+    return handler.script(call, new ScriptCall(look, call));
   }
 
   /// How much scripts have written since this was last asked, at most.
@@ -176,22 +175,15 @@ final class Scripting {
 
   private boolean isDoneHere(
       Session session, CommandSpec spec, Request request, long nowMs, boolean foundNoRoom) {
-    shared.begin(txn, session.databaseIndex(), nowMs);
+    runner.begin(session.databaseIndex(), nowMs);
+    Attempt brief = new Attempt(shared, session, runner, Attempt.Mode.BRIEF, foundNoRoom, scratch);
     Reply reply;
     try {
-      Attempt brief = new Attempt(shared, session, txn, Attempt.Mode.BRIEF, foundNoRoom, scratch);
-      reply = attempt(brief, spec, request);
-      exec.blocking().serve(txn);
-      writtenBytes += txn.changedBytes();
+      reply = runner.runAndServe(exec.blocking(), () -> attempt(brief, spec, request));
     } catch (TakeBackException _) {
       return false;
-    } catch (RuntimeException | Error e) {
-      txn.breakOff(e);
-      throw e;
-    } finally {
-      exec.blocking().answer(txn.commit());
-      txn.unlock();
     }
+    writtenBytes += runner.changedBytes();
     if (spec.handler() == FlowHandler.EXEC) {
       session.transaction().close();
     }

@@ -1,7 +1,7 @@
 package io.trivet.server.dispatch;
 
 import io.trivet.server.thread.RootTask;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BrokenBarrierException;
@@ -23,17 +23,17 @@ import org.jspecify.annotations.Nullable;
 public final class WorkerPool implements AutoCloseable {
 
   /// Something to do; nothing means that a worker ends.
-  private record Work(@Nullable Consumer<KeyspaceTxn> action) {}
+  private record Work(@Nullable Consumer<OwnedTxn> action) {}
 
   private final LinkedBlockingQueue<Work> queue = new LinkedBlockingQueue<>();
   private final List<Thread> threads = new ArrayList<>();
   private final ThreadFactory factory;
   private final AtomicInteger awaiting = new AtomicInteger();
 
-  public WorkerPool(int count, ThreadFactory factory, Supplier<KeyspaceTxn> transactions) {
+  public WorkerPool(int count, ThreadFactory factory, Supplier<OwnedTxn> transactions) {
     this.factory = factory;
     for (int i = 0; i < count; i++) {
-      KeyspaceTxn txn = transactions.get();
+      OwnedTxn txn = transactions.get();
       Thread thread = factory.newThread(() -> work(txn));
       thread.setName("worker-" + i);
       threads.add(thread);
@@ -42,7 +42,7 @@ public final class WorkerPool implements AutoCloseable {
   }
 
   /// Runs `work` on a worker, with its transaction. It must not throw.
-  public void submit(Consumer<KeyspaceTxn> work) {
+  public void submit(Consumer<OwnedTxn> work) {
     queue.add(new Work(work));
   }
 
@@ -98,13 +98,13 @@ public final class WorkerPool implements AutoCloseable {
   }
 
   /// What is thrown here must not wait for the transaction to be closed.
-  private static void run(Consumer<KeyspaceTxn> action, KeyspaceTxn txn) {
+  private static void run(Consumer<OwnedTxn> action, OwnedTxn txn) {
     RootTask.of(() -> action.accept(txn)).run();
   }
 
-  private void work(KeyspaceTxn txn) {
+  private void work(OwnedTxn txn) {
     try (txn) {
-      Consumer<KeyspaceTxn> action = queue.take().action();
+      Consumer<OwnedTxn> action = queue.take().action();
       while (action != null) {
         run(action, txn);
         action = queue.take().action();

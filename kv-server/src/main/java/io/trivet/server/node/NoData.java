@@ -17,7 +17,7 @@ import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.snapshot.Snapshot;
 import io.trivet.storage.snapshot.Visitor;
 import io.trivet.storage.time.Clock;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -41,7 +41,7 @@ final class NoData implements NodeData, StorageFacts, SaveControl, DebugControl 
   NoData(Config config, AllCheckpoints ofNode, Clock clock, ThreadFactory threads) {
     this.ofNode = ofNode;
     keyspace = new Keyspace(config.get(KeyspaceOptions.DATABASES), 0);
-    workers = new WorkerPool(1, threads, () -> KeyspaceTxn.unlogged(keyspace));
+    workers = new WorkerPool(1, threads, () -> OwnedTxn.unlogged(keyspace));
     this.clock = clock;
     startedAtMs = clock.wallMs();
   }
@@ -52,8 +52,8 @@ final class NoData implements NodeData, StorageFacts, SaveControl, DebugControl 
   }
 
   @Override
-  public KeyspaceTxn transaction() {
-    return KeyspaceTxn.unlogged(keyspace);
+  public OwnedTxn transaction() {
+    return OwnedTxn.unlogged(keyspace);
   }
 
   @Override

@@ -11,7 +11,7 @@ import io.trivet.server.view.DebugControl;
 import io.trivet.server.view.SaveControl;
 import io.trivet.server.view.StorageFacts;
 import io.trivet.storage.log.LogFailedException;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import java.io.IOException;
 
 /// What a node serves from: [StoredData], or [NoData] on a voter.
@@ -23,7 +23,7 @@ interface NodeData {
   CommitWatermark watermark();
 
   /// A transaction object for one thread.
-  KeyspaceTxn transaction();
+  OwnedTxn transaction();
 
   /// The threads that may wait for the disk.
   WorkerPool workers();

@@ -9,6 +9,7 @@ import io.trivet.storage.log.LogFailedException;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -88,7 +89,7 @@ final class NodeDebug implements DebugControl {
         .thenCompose(_ -> onWorker(_ -> evictAll(new Residence(storage.keyspace()))));
   }
 
-  private CompletionStage<?> onWorker(Consumer<KeyspaceTxn> work) {
+  private CompletionStage<?> onWorker(Consumer<OwnedTxn> work) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     workers.submit(txn -> {
       try {
@@ -110,7 +111,7 @@ final class NodeDebug implements DebugControl {
   }
 
   /// Some keys a frame, each frame written before the next, and waiting while the log has no room.
-  private void populate(KeyspaceTxn txn, int database, long count, Bytes prefix, int bytes)
+  private void populate(OwnedTxn txn, int database, long count, Bytes prefix, int bytes)
       throws LogFailedException {
     for (long first = 0; first < count; first += KEYS_A_FRAME) {
       int keys = (int) Math.min(KEYS_A_FRAME, count - first);
@@ -135,7 +136,7 @@ final class NodeDebug implements DebugControl {
     return names;
   }
 
-  private void put(KeyspaceTxn txn, int database, List<Bytes> names, long first, int bytes) {
+  private void put(OwnedTxn txn, int database, List<Bytes> names, long first, int bytes) {
     txn.begin(database, clock.wallMs());
     int[] slots = names.stream().mapToInt(name -> Slot.of(name.array())).toArray();
     txn.lock(slots, slots.length);

@@ -22,7 +22,7 @@ import io.trivet.storage.member.Storage;
 import io.trivet.storage.member.StorageOptions;
 import io.trivet.storage.member.VolatileStorage;
 import io.trivet.storage.time.Clock;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
@@ -147,7 +147,7 @@ final class StoredData implements NodeData {
   }
 
   @Override
-  public KeyspaceTxn transaction() {
+  public OwnedTxn transaction() {
     return storage.transaction();
   }
 

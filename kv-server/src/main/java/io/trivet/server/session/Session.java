@@ -28,7 +28,7 @@ import io.trivet.server.view.Download;
 import io.trivet.server.view.ReplyMode;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.SessionAccess;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -393,7 +393,7 @@ public final class Session implements SessionAccess, Subscriber {
   }
 
   /// The transaction is about to execute a command of this client, before it looks at its keys.
-  public void executes(CommandSpec spec, KeyspaceTxn txn) {
+  public void executes(CommandSpec spec, OwnedTxn txn) {
     txn.raiseMisses(spec.readsKeys());
     Tracker tracking = tracker;
     if (tracking != null) {

@@ -3,7 +3,7 @@ package io.trivet.server.tracking;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.storage.event.KeyReader;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
 import java.util.NavigableSet;
@@ -127,7 +127,7 @@ public final class Tracker implements KeyReader {
   }
 
   /// A transaction is about to execute a command of the client.
-  public void executes(boolean onlyReads, KeyspaceTxn txn) {
+  public void executes(boolean onlyReads, OwnedTxn txn) {
     isReplyDue = true;
     txn.readFor(this, onlyReads && notesReads());
   }

@@ -16,7 +16,7 @@ import io.trivet.storage.repository.History;
 import io.trivet.storage.repository.LogArchive;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.time.SystemClock;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -199,7 +199,7 @@ final class ArchiverTest {
   }
 
   private long write() throws IOException {
-    try (KeyspaceTxn txn = storage.transaction()) {
+    try (OwnedTxn txn = storage.transaction()) {
       txn.begin(0, clock.wallMs());
       txn.lockAll();
       txn.putString(Bytes.utf8("key"), Bytes.utf8("value"));

@@ -27,7 +27,7 @@ import io.trivet.storage.snapshot.Snapshot;
 import io.trivet.storage.snapshot.SnapshotMaker;
 import io.trivet.storage.snapshot.SnapshotSettings;
 import io.trivet.storage.time.SettableClock;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -125,7 +125,7 @@ final class SplitArchiveTest {
 
   private long write(Storage storage, String... keys) throws IOException {
     clock.advanceMs(10);
-    try (KeyspaceTxn txn = storage.transaction()) {
+    try (OwnedTxn txn = storage.transaction()) {
       txn.lasting(); // so that it reads cold keys itself
       txn.begin(0, clock.wallMs());
       txn.lockAll();

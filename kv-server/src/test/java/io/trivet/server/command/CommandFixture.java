@@ -15,7 +15,7 @@ import io.trivet.storage.log.LogAppender;
 import io.trivet.storage.log.LogListener;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.time.SettableClock;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.WrongTypeException;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
@@ -43,7 +43,7 @@ public final class CommandFixture implements AutoCloseable {
   private final GroupLog log;
   private final LogAppender appender;
   private final Keyspace keyspace;
-  private final KeyspaceTxn txn;
+  private final OwnedTxn txn;
   private final KeyspaceMirror mirror;
   private final KeyPositions keys = new KeyPositions();
   private int database;
@@ -69,7 +69,7 @@ public final class CommandFixture implements AutoCloseable {
     keyspace = new Keyspace(DATABASES, 1);
     keyspace.epoch(EPOCH);
     keyspace.limits(limits);
-    txn = new KeyspaceTxn(keyspace, appender);
+    txn = new OwnedTxn(keyspace, appender);
     mirror = new KeyspaceMirror(log, DATABASES, limits);
   }
 

@@ -7,7 +7,7 @@ import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogReader;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.replay.EffectApplier;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.EncodingLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,14 +18,14 @@ final class KeyspaceMirror implements AutoCloseable {
   private static final int BUFFER_BYTES = 1 << 16;
 
   private final LogReader reader;
-  private final KeyspaceTxn txn;
+  private final OwnedTxn txn;
   private final EffectApplier applier;
 
   KeyspaceMirror(GroupLog log, int databases, EncodingLimits limits) {
     Keyspace keyspace = new Keyspace(databases, 2);
     keyspace.limits(limits);
     reader = log.reader(log.publishedSequence(), BUFFER_BYTES);
-    txn = new KeyspaceTxn(keyspace, log.appender());
+    txn = new OwnedTxn(keyspace, log.appender());
     applier = new EffectApplier(txn);
   }
 

@@ -2,7 +2,7 @@ package io.trivet.server.command;
 
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.txn.KeyspaceScan;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.BytesVisitor;
 import io.trivet.storage.value.CollectionValue;
@@ -23,7 +23,7 @@ final class KeyspaceText {
 
   /// The living keys of all databases at a time, sorted, with expiry and value; unsorted types are
   /// sorted, too.
-  static String of(KeyspaceTxn txn, long nowMs) {
+  static String of(OwnedTxn txn, long nowMs) {
     List<String> lines = new ArrayList<>();
     for (int database = 0; database < txn.keyspace().databaseCount(); database++) {
       if (txn.keyspace().size(database) > 0) {
@@ -34,7 +34,7 @@ final class KeyspaceText {
     return String.join("\n", lines);
   }
 
-  private static void addDatabase(KeyspaceTxn txn, int database, long nowMs, List<String> lines) {
+  private static void addDatabase(OwnedTxn txn, int database, long nowMs, List<String> lines) {
     txn.begin(database, nowMs);
     txn.keepAccessClock();
     List<Bytes> keys = new ArrayList<>();
@@ -51,7 +51,7 @@ final class KeyspaceText {
     txn.unlock();
   }
 
-  private static String value(KeyspaceTxn txn, Bytes key) {
+  private static String value(OwnedTxn txn, Bytes key) {
     CollectionValue collection = txn.collection(key);
     List<String> parts = new ArrayList<>();
     BytesVisitor add = (array, from, to) -> parts.add(Bytes.copyOf(array, from, to).toString());

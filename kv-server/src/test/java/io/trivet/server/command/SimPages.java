@@ -7,7 +7,7 @@ import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.txn.ColdPages;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.PagedForm;
@@ -31,11 +31,11 @@ public final class SimPages {
   }
 
   /// Stores the changed pages of a key's collection, and evicts all that may go.
-  public void evict(KeyspaceTxn txn, int database, Bytes key, long nowMs) {
+  public void evict(OwnedTxn txn, int database, Bytes key, long nowMs) {
     inspect(txn, database, key, nowMs, () -> evict(txn, key));
   }
 
-  private void evict(KeyspaceTxn txn, Bytes key) {
+  private void evict(OwnedTxn txn, Bytes key) {
     CollectionValue value = txn.collection(key);
     PagedForm form = value == null ? null : value.paged();
     if (form != null) {
@@ -48,11 +48,11 @@ public final class SimPages {
   }
 
   /// Reads all pages of a key's collection.
-  void loadWhole(KeyspaceTxn txn, int database, Bytes key, long nowMs) {
+  void loadWhole(OwnedTxn txn, int database, Bytes key, long nowMs) {
     inspect(txn, database, key, nowMs, () -> ColdPages.requireWhole(txn, key));
   }
 
-  private void inspect(KeyspaceTxn txn, int database, Bytes key, long nowMs, Runnable action) {
+  private void inspect(OwnedTxn txn, int database, Bytes key, long nowMs, Runnable action) {
     while (true) {
       txn.begin(database, nowMs);
       txn.readOnly();

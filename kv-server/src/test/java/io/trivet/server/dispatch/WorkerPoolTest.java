@@ -1,7 +1,7 @@
 package io.trivet.server.dispatch;
 
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -12,7 +12,7 @@ final class WorkerPoolTest {
   @Test
   void severalMayWaitAtOnceForWhatWasSubmitted() throws Exception {
     Keyspace keyspace = new Keyspace(1, 0);
-    WorkerPool workers = new WorkerPool(4, Thread::new, () -> KeyspaceTxn.unlogged(keyspace));
+    WorkerPool workers = new WorkerPool(4, Thread::new, () -> OwnedTxn.unlogged(keyspace));
     CompletableFuture<?>[] ends =
         IntStream.range(0, 10_000)
             .parallel()

@@ -5,7 +5,7 @@ import io.trivet.storage.member.SimStorage;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.member.StorageListener;
 import io.trivet.storage.txn.CollectionType;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.Random;
@@ -28,7 +28,7 @@ final class SimPast {
             new Random(group.world.random.nextLong()),
             new StorageListener() {});
     storage.beginEpoch(storage.nextEpoch());
-    try (KeyspaceTxn txn = storage.transaction()) {
+    try (OwnedTxn txn = storage.transaction()) {
       for (int i = 0; i < ELEMENTS; i++) {
         append(txn, copy.machine, group.key(i % SimulatedGroup.KEYS), group);
       }
@@ -36,7 +36,7 @@ final class SimPast {
     storage.close();
   }
 
-  private static void append(KeyspaceTxn txn, SimMachine machine, Bytes key, SimulatedGroup group) {
+  private static void append(OwnedTxn txn, SimMachine machine, Bytes key, SimulatedGroup group) {
     SimRequest request = new SimRequest(key, group.nextNumber(), Set.of());
     txn.begin(0, machine.wallMs());
     txn.lock(Slot.of(key.array()));

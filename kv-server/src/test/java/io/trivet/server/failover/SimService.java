@@ -17,7 +17,7 @@ import io.trivet.storage.member.Storage;
 import io.trivet.storage.txn.ColdPages;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.HashEditor;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.SetEditor;
 import io.trivet.storage.txn.StreamEditor;
 import io.trivet.storage.value.Bytes;
@@ -50,7 +50,7 @@ final class SimService implements GroupClients {
   private final SimServer server;
   private final Storage storage;
   private final ReplyGate gate;
-  private final KeyspaceTxn txn;
+  private final OwnedTxn txn;
   private final BooleanSupplier cuts;
   private final Set<HeldAnswer> held = new HashSet<>();
   private @Nullable GroupAccess group;

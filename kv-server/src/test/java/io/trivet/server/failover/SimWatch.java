@@ -13,6 +13,7 @@ import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.member.Storage;
 import io.trivet.storage.txn.KeyspaceCheck;
 import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -246,7 +247,7 @@ final class SimWatch {
     Storage storage = server.storage();
     List<Object> found = new ArrayList<>();
     found.add(storage.keyspace().size(database));
-    try (KeyspaceTxn txn = KeyspaceTxn.unlogged(storage.keyspace())) {
+    try (OwnedTxn txn = OwnedTxn.unlogged(storage.keyspace())) {
       KeyspaceCheck reader = new KeyspaceCheck(txn, storage.coldReader()::loadNow);
       found.add(reader.libraries(server.machine().wallMs()));
       for (int i = 0; i < SimulatedGroup.KEYS; i++) {

@@ -59,7 +59,7 @@ import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.log.SyncPolicy;
 import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.time.SettableClock;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
 import java.io.IOException;
@@ -186,7 +186,7 @@ public final class NodeFixture implements AutoCloseable {
     ErrorMetrics errors = new ErrorMetrics();
     ClientPause pause = new ClientPause(clock);
     clients = new ClientRegistry(traffic, monitors, new RespEncoder(), clientMemory, lastClientId);
-    workers = new WorkerPool(1, Thread::new, () -> new KeyspaceTxn(keyspace, log.appender()));
+    workers = new WorkerPool(1, Thread::new, () -> new OwnedTxn(keyspace, log.appender()));
     AccessControl users = users(commands, sibling);
     access =
         new ServerParts(
@@ -212,7 +212,7 @@ public final class NodeFixture implements AutoCloseable {
             cluster,
             new FakeDebug(clock));
     shared = shared(table, pause, recorder);
-    dispatcher = new Dispatcher(shared, new KeyspaceTxn(keyspace, log.appender()));
+    dispatcher = new Dispatcher(shared, new OwnedTxn(keyspace, log.appender()));
     keyListeners = new KeyListeners(access.channels(), cluster, loop, watermark, () -> mayWrite);
     keyListeners.attach(keyspace, clients.tracking(), config);
   }
@@ -320,7 +320,7 @@ public final class NodeFixture implements AutoCloseable {
     return new Listener(
         transport,
         loops,
-        () -> new Dispatcher(shared, new KeyspaceTxn(keyspace, log.appender())),
+        () -> new Dispatcher(shared, new OwnedTxn(keyspace, log.appender())),
         watermark,
         this::writeLog,
         (outbox, client) -> lastAccepted = clients.open(access, outbox, client),
@@ -410,7 +410,7 @@ public final class NodeFixture implements AutoCloseable {
 
   /// Moves the pages of these collections in database 0 to the [#disk].
   public void evictPages(String... keys) {
-    try (KeyspaceTxn txn = new KeyspaceTxn(keyspace, log.appender())) {
+    try (OwnedTxn txn = new OwnedTxn(keyspace, log.appender())) {
       for (String key : keys) {
         disk.pages().evict(txn, 0, Bytes.utf8(key), clock.wallMs());
       }
@@ -495,10 +495,10 @@ public final class NodeFixture implements AutoCloseable {
 
   /// Runs another transaction in the middle of the next command that asks the keyspace for room,
   /// such as a SETRANGE of 64 KiB, as a second event loop could.
-  public void duringRoomCheck(Consumer<KeyspaceTxn> work) {
+  public void duringRoomCheck(Consumer<OwnedTxn> work) {
     keyspace.room((_, _) -> {
       keyspace.room((bytes, _) -> bytes <= roomBytes);
-      try (KeyspaceTxn txn = new KeyspaceTxn(keyspace, log.appender())) {
+      try (OwnedTxn txn = new OwnedTxn(keyspace, log.appender())) {
         txn.begin(0, clock.wallMs());
         work.accept(txn);
         txn.commit();

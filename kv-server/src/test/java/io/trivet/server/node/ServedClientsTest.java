@@ -10,7 +10,7 @@ import io.trivet.server.net.Listener;
 import io.trivet.server.pubsub.PrimaryAnnouncement;
 import io.trivet.server.view.PauseControl;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +30,7 @@ final class ServedClientsTest {
   private final Listener listener = node.listener(io, loops);
   private final Keyspace keyspace = new Keyspace(1, 0);
   private final WorkerPool workers =
-      new WorkerPool(2, Thread::new, () -> KeyspaceTxn.unlogged(keyspace));
+      new WorkerPool(2, Thread::new, () -> OwnedTxn.unlogged(keyspace));
   private final CountDownLatch end = new CountDownLatch(1);
   private final ServedClients clients =
       new ServedClients(

@@ -6,7 +6,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.trivet.server.dispatch.WorkerPool;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -25,7 +25,7 @@ class ThreadRootsTest {
   void anErrorOfAWorkerIsHeard() throws InterruptedException {
     Error error = new StackOverflowError();
     Keyspace keyspace = new Keyspace(1, 0);
-    try (WorkerPool workers = new WorkerPool(1, roots, () -> KeyspaceTxn.unlogged(keyspace))) {
+    try (WorkerPool workers = new WorkerPool(1, roots, () -> OwnedTxn.unlogged(keyspace))) {
       workers.submit(_ -> {
         throw error;
       });

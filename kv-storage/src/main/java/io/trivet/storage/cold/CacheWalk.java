@@ -15,7 +15,7 @@ import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.store.StoredRows;
 import io.trivet.storage.txn.ColdPages;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CorruptValueException;
 import io.trivet.storage.value.PagedForm;
@@ -126,7 +126,7 @@ public final class CacheWalk {
   ///
   /// @param usedAtMs when the key counts as last used
   /// @param txn not in use; it changes nothing
-  public boolean loadWhole(Stored key, long usedAtMs, KeyspaceTxn txn) throws StoreException {
+  public boolean loadWhole(Stored key, long usedAtMs, OwnedTxn txn) throws StoreException {
     try {
       intoFreeRoom.load(List.of(residence.coldKey(key.space, key.slot, key.key, true)), usedAtMs);
       for (int level = 0; key.isCollection && level < MOST_LEVELS; level++) {
@@ -153,7 +153,7 @@ public final class CacheWalk {
     regardlessOfRoom.load(List.of(name), usedAtMs);
   }
 
-  private List<ColdKey> coldPages(Stored key, long nowMs, KeyspaceTxn txn) {
+  private List<ColdKey> coldPages(Stored key, long nowMs, OwnedTxn txn) {
     int database = keyspace.databaseOf(key.space);
     if (database < 0) {
       return List.of();

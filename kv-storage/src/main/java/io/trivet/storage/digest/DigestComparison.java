@@ -5,7 +5,7 @@ import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.StoreException;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.StateDigest;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
@@ -26,14 +26,14 @@ public final class DigestComparison implements AutoCloseable {
   /// The applier reads so many parts of collections itself, about 2 MiB.
   private static final int FOREGROUND_PARTS = 32;
 
-  private final KeyspaceTxn txn;
+  private final OwnedTxn txn;
   private final SlotDigester digester;
   private final BitSet equalSlots = new BitSet();
   private @Nullable Taken taken;
   private @Nullable BackgroundDigest background;
 
   public DigestComparison(Keyspace keyspace, CheckpointStore store) {
-    this.txn = KeyspaceTxn.unlogged(keyspace);
+    this.txn = OwnedTxn.unlogged(keyspace);
     this.digester = new SlotDigester(keyspace, store);
   }
 

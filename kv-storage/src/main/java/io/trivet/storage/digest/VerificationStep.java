@@ -6,7 +6,7 @@ import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.time.Clock;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.StateDigest;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -25,7 +25,7 @@ public final class VerificationStep implements AutoCloseable {
 
   private static final int FRAME_BYTES = 1 << 10;
 
-  private final KeyspaceTxn txn;
+  private final OwnedTxn txn;
   private final GroupLog log;
   private final Clock clock;
   private final SlotDigester digester;
@@ -33,7 +33,7 @@ public final class VerificationStep implements AutoCloseable {
   private final AtomicLong progress = new AtomicLong();
 
   public VerificationStep(
-      Keyspace keyspace, KeyspaceTxn txn, GroupLog log, CheckpointStore store, Clock clock) {
+      Keyspace keyspace, OwnedTxn txn, GroupLog log, CheckpointStore store, Clock clock) {
     this.txn = txn;
     this.log = log;
     this.clock = clock;

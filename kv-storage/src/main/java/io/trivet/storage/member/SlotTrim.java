@@ -4,7 +4,7 @@ import io.trivet.storage.Invariant;
 import io.trivet.storage.effect.ShardSplit;
 import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.keyspace.DroppedSlots;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +41,7 @@ public final class SlotTrim {
       return 0;
     }
     long sequence;
-    try (KeyspaceTxn txn = storage.transaction()) {
+    try (OwnedTxn txn = storage.transaction()) {
       txn.begin(0, nowMs);
       txn.lockAll();
       txn.databases().keepSlots(slots, split);

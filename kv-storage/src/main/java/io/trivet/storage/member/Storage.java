@@ -34,7 +34,7 @@ import io.trivet.storage.store.StoreFigures;
 import io.trivet.storage.store.StoreFullException;
 import io.trivet.storage.thread.Partitions;
 import io.trivet.storage.time.Clock;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.upkeep.Defragmenter;
 import io.trivet.storage.upkeep.Deletions;
 import io.trivet.storage.upkeep.DiskReserve;
@@ -332,7 +332,7 @@ public final class Storage implements AutoCloseable {
 
   private void placeNewDatabases() {
     if (keyspace().hasNewDatabases()) {
-      try (KeyspaceTxn txn = transaction()) {
+      try (OwnedTxn txn = transaction()) {
         txn.begin(0, clock.wallMs());
         txn.lockAll();
         txn.databases().placeNew();
@@ -492,8 +492,8 @@ public final class Storage implements AutoCloseable {
   }
 
   /// A transaction object for one thread.
-  public KeyspaceTxn transaction() {
-    return new KeyspaceTxn(keyspace(), log().appender());
+  public OwnedTxn transaction() {
+    return new OwnedTxn(keyspace(), log().appender());
   }
 
   /// Tells that the committed sequence has grown. Cheap: meant for each time.

@@ -8,7 +8,7 @@ import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.txn.EffectEditor;
 import io.trivet.storage.txn.Entry;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.IndexedBlock;
 import io.trivet.storage.value.StreamChange;
 import io.trivet.storage.value.ValueType;
@@ -25,18 +25,18 @@ import org.jspecify.annotations.Nullable;
 /// everything before it gives the state of the log's end (I11). Threads: one.
 public final class EffectApplier {
 
-  private final KeyspaceTxn txn;
+  private final OwnedTxn txn;
   private final EffectEditor editor;
   private final boolean isLive;
   private final ReplayedPages pages;
   private final Set<ColdKey> missing = new HashSet<>();
 
   /// Applies through `txn`, which nobody else uses, over any image.
-  public EffectApplier(KeyspaceTxn txn) {
+  public EffectApplier(OwnedTxn txn) {
     this(txn, false);
   }
 
-  private EffectApplier(KeyspaceTxn txn, boolean isLive) {
+  private EffectApplier(OwnedTxn txn, boolean isLive) {
     this.txn = txn;
     this.editor = new EffectEditor(txn, isLive);
     this.isLive = isLive;
@@ -45,7 +45,7 @@ public final class EffectApplier {
 
   /// Applies through `txn`, which nobody else uses, over memory and store that together are exactly
   /// what each frame was made for.
-  static EffectApplier live(KeyspaceTxn txn) {
+  static EffectApplier live(OwnedTxn txn) {
     return new EffectApplier(txn, true);
   }
 

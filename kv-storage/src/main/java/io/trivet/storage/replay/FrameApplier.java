@@ -15,7 +15,7 @@ import io.trivet.storage.table.KeyArena;
 import io.trivet.storage.table.RecordDescriptor;
 import io.trivet.storage.table.SlotTable;
 import io.trivet.storage.table.Space;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.StringPutApplier;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
@@ -34,18 +34,18 @@ public final class FrameApplier implements AutoCloseable {
   private static final int MOST_DECODED_BYTES = 1 << 20;
 
   private final Keyspace keyspace;
-  private final KeyspaceTxn txn;
+  private final OwnedTxn txn;
   private final EffectApplier effects;
   private final StringPutApplier strings;
   private final StringPutReader put = new StringPutReader();
   private final KeyArena keys = new KeyArena();
 
   public FrameApplier(Keyspace keyspace) {
-    this(KeyspaceTxn.unlogged(keyspace));
+    this(OwnedTxn.unlogged(keyspace));
   }
 
   /// Applies through a transaction that logs nothing, and closes it.
-  FrameApplier(KeyspaceTxn txn) {
+  FrameApplier(OwnedTxn txn) {
     this.keyspace = txn.keyspace();
     this.txn = txn;
     this.effects = EffectApplier.live(txn);

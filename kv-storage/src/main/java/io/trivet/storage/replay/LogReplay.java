@@ -9,7 +9,7 @@ import io.trivet.storage.effect.StringPutReader;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.log.FrameVisitor;
 import io.trivet.storage.memory.Native;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,7 +37,7 @@ final class LogReplay implements FrameVisitor, AutoCloseable {
   /// From here on the effects of a frame are decoded one after another.
   private static final int LARGE_BYTES = 1 << 20;
 
-  private final KeyspaceTxn txn;
+  private final OwnedTxn txn;
   private final EffectApplier applier;
   private final ReplayNeeds needs;
   private final BulkLoad loads;
@@ -54,7 +54,7 @@ final class LogReplay implements FrameVisitor, AutoCloseable {
 
   /// @param makeRoom lets go what is not needed any more
   LogReplay(Keyspace keyspace, ReplayNeeds needs, BulkLoad loads, Runnable makeRoom) {
-    this.txn = KeyspaceTxn.unlogged(keyspace);
+    this.txn = OwnedTxn.unlogged(keyspace);
     this.applier = new EffectApplier(txn);
     this.needs = needs;
     this.loads = loads;

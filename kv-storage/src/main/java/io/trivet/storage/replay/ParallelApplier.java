@@ -7,7 +7,7 @@ import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.Prefetcher;
 import io.trivet.storage.thread.Partitions;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,7 +39,7 @@ final class ParallelApplier implements AutoCloseable {
 
   private final Partitions threads;
   private final int leastFrames;
-  private final KeyspaceTxn holder;
+  private final OwnedTxn holder;
   private final List<Partition> partitions;
   private final FirstKeyReader first = new FirstKeyReader();
   private final long[] frames = new long[MOST_FRAMES];
@@ -56,7 +56,7 @@ final class ParallelApplier implements AutoCloseable {
   ParallelApplier(Keyspace keyspace, Partitions threads, int leastFrames) {
     this.threads = threads;
     this.leastFrames = leastFrames;
-    this.holder = KeyspaceTxn.unlogged(keyspace);
+    this.holder = OwnedTxn.unlogged(keyspace);
     this.partitions =
         IntStream.range(0, threads.count()).mapToObj(i -> new Partition(keyspace, i)).toList();
   }
@@ -151,7 +151,7 @@ final class ParallelApplier implements AutoCloseable {
 
     Partition(Keyspace keyspace, int number) {
       this.number = number;
-      this.applier = new FrameApplier(KeyspaceTxn.withoutLocks(keyspace));
+      this.applier = new FrameApplier(OwnedTxn.withoutLocks(keyspace));
       this.prefetcher = new FramePrefetcher(keyspace);
     }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Threads: the transaction's.
 public final class EffectEditor {
 
-  private final KeyspaceTxn txn;
+  private final OwnedTxn txn;
   private final Keyspace keyspace;
   private final boolean isLive;
   private long sequence;
@@ -26,7 +26,7 @@ public final class EffectEditor {
   /// An editor for `txn`, which nobody else uses.
   ///
   /// @param isLive whether memory and store together are exactly what each frame was made for
-  public EffectEditor(KeyspaceTxn txn, boolean isLive) {
+  public EffectEditor(OwnedTxn txn, boolean isLive) {
     this.txn = txn;
     this.keyspace = txn.keyspace();
     this.isLive = isLive;

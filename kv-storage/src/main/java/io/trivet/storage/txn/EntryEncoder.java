@@ -13,13 +13,13 @@ import io.trivet.storage.value.ValueType;
 /// Threads: one, under the lock of the entry's slot.
 public final class EntryEncoder implements AutoCloseable {
 
-  private final KeyspaceTxn txn;
+  private final OwnedTxn txn;
   private final HeldPages pages;
   private final EffectWriter effects;
 
   /// An encoder that writes to `effects`.
   public EntryEncoder(Keyspace keyspace, EffectWriter effects) {
-    this.txn = KeyspaceTxn.unlogged(keyspace);
+    this.txn = OwnedTxn.unlogged(keyspace);
     this.pages = new HeldPages(txn);
     this.effects = effects;
   }

@@ -179,7 +179,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
     return owning(entry(space, slot, address, key.length()), address);
   }
 
-  /// [KeyspaceTxn#expireSome].
+  /// [OwnedTxn#expireSome].
   boolean expireSome(Bytes key, int mostFields) {
     mostDueFields = mostFields;
     try {

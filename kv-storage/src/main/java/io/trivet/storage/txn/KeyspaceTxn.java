@@ -1,12 +1,7 @@
 package io.trivet.storage.txn;
 
-import io.trivet.storage.effect.DigestRange;
 import io.trivet.storage.effect.EffectWriter;
-import io.trivet.storage.event.ChangeListener;
 import io.trivet.storage.event.KeyEvent;
-import io.trivet.storage.event.KeyReader;
-import io.trivet.storage.frame.FrameTooLargeException;
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.AccessClock;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
@@ -18,18 +13,17 @@ import io.trivet.storage.table.SlotLocks;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.Encoding;
-import io.trivet.storage.value.StateDigest;
 import io.trivet.storage.value.ValueType;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/// Locked access to the keyspace that records what it changes.
+/// The data of a transaction, as a command handler sees it: reads and changes keys, and records
+/// each change as an effect. Beginning and ending the transaction is left to [OwnedTxn].
 ///
-/// Use: [#begin], lock the slots, work on keys, [#commit], [#unlock]. Everything between begin and
-/// commit becomes one frame of the log, atomic on every copy (I15). Reads note the highest version
-/// they met: the reply may leave when that sequence is committed ([#observedSequence], I21).
+/// Everything in one transaction becomes one frame of the log, atomic on every copy (I15). Reads
+/// note the highest version they met: the reply may leave when that sequence is committed (I21).
 ///
 /// Keys whose expiry has passed are absent; meeting one records its deletion, so the answer waits
 /// until that is committed (I30). So it is with the fields of a hash. A key that may be on disk
@@ -40,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// those bytes must stay valid until the commit.
 ///
 /// Threads: one, the owner's. Invariants: a key is touched only while its slot is locked.
-public final class KeyspaceTxn implements AutoCloseable {
+public abstract sealed class KeyspaceTxn permits OwnedTxn {
 
   /// No expiry.
   public static final long NEVER = RecordDescriptor.NO_EXPIRY;
@@ -49,37 +43,33 @@ public final class KeyspaceTxn implements AutoCloseable {
   /// frame. Below every frame's sequence, and other than 0, which has observed nothing of the data.
   public static final long INITIAL_STATE = 1;
 
+  final FrameDraft frame;
+  final UndoLog undoLog;
+  final RaisedEvents events;
+  final TrackedReads reads = new TrackedReads();
+  final HeldSlots held;
+  final EntryChanges changes;
+  final HeldHeap heap;
+  final DatabaseChanges databases;
+  final HeldPages pages = new HeldPages(this);
+  final EntrySet entries = new EntrySet(pages);
+  final KeyArena keys = new KeyArena();
+  final EntryLookup lookup;
   private final Keyspace keyspace;
-  private final FrameDraft frame;
-  private final UndoLog undoLog;
-  private final RaisedEvents events;
-  private final TrackedReads reads = new TrackedReads();
-  private final HeldSlots held;
-  private final EntryChanges changes;
-  private final HeldHeap heap;
-  private final DatabaseChanges databases;
-  private final HeldPages pages = new HeldPages(this);
-  private final EntrySet entries = new EntrySet(pages);
-  private final KeyArena keys = new KeyArena();
-  private final EntryLookup lookup;
   private final SplittableRandom random = new SplittableRandom();
   private final Draws draws = new Draws(random.nextLong());
   private int database;
-  private long nowMs;
-  private long observedSequence;
-  private long replayedSequence;
   private @Nullable Entry current;
-  private boolean touchesAccessClock = true;
-  private boolean isReadOnly;
 
-  /// A transaction object for one thread.
-  ///
-  /// @param appender null for a transaction that logs nothing
-  public KeyspaceTxn(Keyspace keyspace, @Nullable LogAppender appender) {
-    this(keyspace, appender, keyspace.locks());
-  }
+  // Set by the owner
 
-  private KeyspaceTxn(Keyspace keyspace, @Nullable LogAppender appender, SlotLocks locks) {
+  long nowMs;
+  long observedSequence;
+  boolean touchesAccessClock = true;
+  boolean isReadOnly;
+  boolean isReplay;
+
+  KeyspaceTxn(Keyspace keyspace, @Nullable LogAppender appender, SlotLocks locks) {
     this.keyspace = keyspace;
     this.frame = new FrameDraft(appender);
     this.changes = new EntryChanges(this, frame, keys);
@@ -94,49 +84,7 @@ public final class KeyspaceTxn implements AutoCloseable {
     }
   }
 
-  /// A transaction that only reads, or applies what is logged already.
-  public static KeyspaceTxn unlogged(Keyspace keyspace) {
-    return new KeyspaceTxn(keyspace, null);
-  }
-
-  /// [#unlogged] for slots that another thread holds on its behalf: its own locks exclude nobody.
-  public static KeyspaceTxn withoutLocks(Keyspace keyspace) {
-    return new KeyspaceTxn(keyspace, null, new SlotLocks());
-  }
-
-  // Begin, lock, commit
-
-  /// Starts a transaction in a numbered database. `nowMs` is the primary's clock, milliseconds
-  /// since 1970: deadlines are judged by it, and it goes into the frame.
-  public void begin(int databaseNumber, long clockMs) {
-    database = databaseNumber;
-    nowMs = clockMs;
-    observedSequence = INITIAL_STATE;
-    replayedSequence = 0;
-    touchesAccessClock = true;
-    isReadOnly = false;
-    lookup.raiseMisses(false);
-    reads.begin();
-    heap.forget();
-  }
-
-  /// Starts the application of a logged frame: its effects change only entries of older versions
-  /// and are not logged again, and nothing expires by this node's clock.
-  ///
-  /// @param accessedAtMs when the keys count as used; 0: not at all
-  void beginReplay(long sequence, long accessedAtMs) {
-    begin(0, accessedAtMs);
-    replayedSequence = sequence;
-    touchesAccessClock = accessedAtMs != 0;
-  }
-
-  /// Changes nothing from now until the commit: on a standby, and for reads that must leave no
-  /// trace. A key whose expiry has passed is absent, as it would be if its deletion were logged,
-  /// but nothing is deleted or logged, which is for the primary alone (I30).
-  public void readOnly() {
-    isReadOnly = true;
-  }
-
+  /// Whether changes are refused, as they are on a standby.
   public boolean isReadOnly() {
     return isReadOnly;
   }
@@ -168,46 +116,15 @@ public final class KeyspaceTxn implements AutoCloseable {
     return keyspace;
   }
 
-  /// For event loops: locking throws [SlotTakenException] instead of waiting for a [#lasting] one.
-  public void impatient() {
-    held.impatient();
-  }
-
-  /// From now, when it holds nothing, until [#unlock] it may hold slots for long, gets them in any
-  /// order by [#tryLock] and [#lockAll], and reads cold keys itself as far as memory has room for
-  /// them at once. Never on an event loop, and one transaction of a keyspace at a time.
-  public void lasting() {
-    held.lasting();
-  }
-
-  public void lock(int slot) {
-    held.lock(slot);
-  }
-
-  /// Returns false, without the lock, if the [#lasting] transaction has the slot.
-  public boolean lockUnlessLasting(int slot) {
-    return held.lockUnlessLasting(slot);
-  }
-
-  /// Locks the slot of a key whose bytes stay at `key` until the commit: they are not copied.
-  public void lockKey(long key, int keyLength) {
-    int slot = Slot.of(key, keyLength);
-    held.lock(slot);
-    lookup.expect(slot, key, keyLength);
-  }
-
-  /// Locks the first `count` of `slots`, in any order, each possibly several times.
+  /// Locks the first `count` of `slots`, in any order, each possibly several times. For a command
+  /// over the whole keyspace, which starts without locks; the keys of any other are locked for it.
   public void lock(int[] slots, int count) {
     held.lock(slots, count);
   }
 
+  /// Locks all slots, likewise.
   public void lockAll() {
     held.lockAll();
-  }
-
-  /// Takes one more slot if it is free at once, or if the transaction is [#lasting].
-  public boolean tryLock(int slot) {
-    return held.tryLock(slot);
   }
 
   public boolean holds(int slot) {
@@ -223,85 +140,14 @@ public final class KeyspaceTxn implements AutoCloseable {
     touchesAccessClock = false;
   }
 
-  /// Ends the transaction: appends the frame, if there were effects, and gives the changed entries
-  /// its sequence. Slots stay locked. Returns the sequence, or 0 if nothing was changed.
-  ///
-  /// Where an exception ended the work, [#breakOff] comes first. A commit that throws has failed
-  /// the log, and holds no lock any more.
-  public long commit() {
-    try {
-      return append();
-    } catch (RuntimeException | Error e) {
-      frame.fail(e);
-      forget();
-      held.unlock();
-      throw e;
-    }
-  }
-
-  private long append() {
-    changes.finish(entries);
-    long appended = frame.append(keyspace.epoch(), nowMs);
-    long sequence = isReplay() ? replayedSequence : appended;
-    ChangeListener listener = keyspace.changeListener();
-    if (listener != null) {
-      reads.tell(listener, entries, databases.isFlushed(), Math.max(observedSequence, sequence));
-    }
-    entries.stamp(sequence);
-    databases.stamp(sequence);
-    observedSequence = Math.max(observedSequence, sequence);
-    events.tell(observedSequence);
-    forget();
-    return sequence;
-  }
-
-  /// Ends the transaction without a trace of what it met.
-  void forget() {
-    databases.forget();
-    undoLog.forget();
-    heap.forget();
-    events.forget();
-    entries.clear();
-    pages.forget();
-    keys.reset();
-    lookup.forget();
-  }
-
-  /// An exception has broken off what this transaction was for; its commit follows as always.
-  ///
-  /// A lack of room or a cold page takes back all that an undo was kept for. If half of the changes
-  /// remain, the log fails, which ends the process: it cannot tell of them (I15, I19).
-  public void breakOff(Throwable cause) {
-    boolean lacksRoom = cause instanceof FrameTooLargeException || cause instanceof NoRoomException;
-    if (lacksRoom || (cause instanceof ColdMissException && frame.ownBytes() > 0)) {
-      takeBack();
-    } else if (cause instanceof ColdMissException) {
-      events.forgetMisses();
-    }
-    if (frame.ownBytes() > 0) {
-      frame.fail(cause);
-      forget();
-    }
-  }
-
-  /// Takes back all that was changed since [#keepUndo]; the commit follows as always.
-  public void takeBack() {
-    if (undoLog.isKept()) {
-      replayedSequence = Long.MAX_VALUE; // so that nothing of it is recorded
-      undoLog.undo(changes);
-      replayedSequence = 0;
-    }
-    events.forgetMisses();
-  }
+  /// For a walk that only reads and needs no single moment: releases all slots, and continues
+  /// read-only in a database. In EXEC or a script, which hold all slots, it only changes the
+  /// database.
+  public abstract void nextReadBatch(int databaseNumber);
 
   /// What it holds of the heap.
   public HeldHeap heap() {
     return heap;
-  }
-
-  /// How many different keys it has met since begin.
-  public int keyCount() {
-    return entries.size();
   }
 
   /// So many bytes of a request or of stored data may go into the frame: if they are many for one,
@@ -318,40 +164,21 @@ public final class KeyspaceTxn implements AutoCloseable {
   }
 
   /// From now on changes can be taken back, should the frame become too large.
-  public void keepUndo() {
+  void keepUndo() {
     if (!undoLog.isKept() && !isReadOnly && !isReplay()) {
       undoLog.keep(changes);
     }
   }
 
-  public void unlock() {
-    held.unlock();
-  }
-
-  /// The highest version that was read or written: what was answered holds once it is committed.
-  public long observedSequence() {
-    return observedSequence;
-  }
-
   /// Notes that the answer depends on this sequence.
-  public void observe(long sequence) {
+  void observe(long sequence) {
     observedSequence = Math.max(observedSequence, sequence);
-  }
-
-  /// Shows the keys that were changed since begin, with their numbered databases.
-  public void changedKeys(ChangedKeyVisitor visitor) {
-    entries.showChanged(visitor);
   }
 
   /// Bytes of the effects that the transaction was made for: the deletion of a key whose time has
   /// passed is none.
   public int changedBytes() {
     return frame.ownBytes();
-  }
-
-  /// Whether something was changed since begin.
-  public boolean hasEffects() {
-    return frame.hasEffects();
   }
 
   /// Raises the keyspace event of a change that has just been made to a key of this database.
@@ -369,20 +196,6 @@ public final class KeyspaceTxn implements AutoCloseable {
   /// that is looked at only to be written is not missed.
   public void raiseMisses(boolean isTrue) {
     lookup.raiseMisses(isTrue);
-  }
-
-  /// It works for a client that tracks keys, which keeps those that are looked at next, or does
-  /// not.
-  public void readFor(KeyReader client, boolean isKept) {
-    reads.readFor(client, isKept);
-  }
-
-  /// What follows is done for other clients.
-  public void serveOthers() {
-    lookup.raiseMisses(false);
-    heap.serveOthers();
-    reads.stopNoting();
-    reads.shareAuthorship();
   }
 
   // Keys
@@ -458,12 +271,6 @@ public final class KeyspaceTxn implements AutoCloseable {
       return;
     }
     changes.expireAt(entry, expiresAtMs);
-  }
-
-  /// Meets a key as every first look does, but of a hash removes only so many of the fields that
-  /// are due; returns whether more are. Nothing else may be asked of the key until the commit.
-  public boolean expireSome(Bytes key, int mostFields) {
-    return lookup.expireSome(key, mostFields);
   }
 
   /// Deletes a key; returns whether it was there.
@@ -629,23 +436,6 @@ public final class KeyspaceTxn implements AutoCloseable {
     return new Libraries(this);
   }
 
-  // Digests, which change nothing
-
-  /// Marks the place at which a digest is taken; the range's slot stays locked from the digest to
-  /// the commit.
-  public void digestMark(DigestRange range) {
-    requireWritable();
-    effects().digestMark(range);
-  }
-
-  /// Tells the digest of what a mark named.
-  ///
-  /// @param markSequence what the mark's commit returned
-  public void digestSum(long markSequence, StateDigest digest) {
-    requireWritable();
-    effects().digestSum(markSequence, digest.keys(), digest.sum());
-  }
-
   // Native access for the hottest commands
 
   /// The record of a key's value bytes: read [#valueAddress] and [#valueLength] next. False if the
@@ -701,12 +491,6 @@ public final class KeyspaceTxn implements AutoCloseable {
     }
   }
 
-  @Override
-  public void close() {
-    keys.close();
-    frame.close();
-  }
-
   // For the editors
 
   /// Changes of single entries.
@@ -726,7 +510,7 @@ public final class KeyspaceTxn implements AutoCloseable {
   }
 
   boolean isReplay() {
-    return replayedSequence != 0;
+    return isReplay;
   }
 
   /// The entry of a key that is about to be changed, which is an access.

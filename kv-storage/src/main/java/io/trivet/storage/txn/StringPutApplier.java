@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 public final class StringPutApplier {
 
   private final Keyspace keyspace;
-  private final KeyspaceTxn txn;
+  private final OwnedTxn txn;
   private final StringPutReader put;
   private final HeldPages heldPages;
   private @Nullable Entry reused;
 
   /// Applies the frames that `put` reads, through `txn`, which logs nothing.
-  public StringPutApplier(KeyspaceTxn txn, StringPutReader put) {
+  public StringPutApplier(OwnedTxn txn, StringPutReader put) {
     this.keyspace = txn.keyspace();
     this.txn = txn;
     this.put = put;

@@ -7,7 +7,7 @@ import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.time.Clock;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.upkeep.EvictionSource.Victim;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +47,7 @@ final class ColdEviction {
   private static final long CORRUPT_REST_NS = 30_000 * Clock.NS_PER_MS;
 
   private final Keyspace keyspace;
-  private final KeyspaceTxn txn;
+  private final OwnedTxn txn;
   private final CheckpointStore store;
   private final Evictor evictor;
   private final Deletions deletions;
@@ -68,7 +68,7 @@ final class ColdEviction {
 
   ColdEviction(
       Keyspace keyspace,
-      KeyspaceTxn txn,
+      OwnedTxn txn,
       CheckpointStore store,
       Evictor evictor,
       Deletions deletions,

@@ -6,7 +6,7 @@ import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.store.StoreException;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import java.util.List;
 
 /// Expires the fields of a hash whose pages must be read first, in bounded steps.
@@ -24,13 +24,13 @@ final class ColdFieldExpiry {
   /// Nothing is evicted while they are read.
   private static final int PAGES_A_STEP = 1024;
 
-  private final KeyspaceTxn txn;
+  private final OwnedTxn txn;
   private final GroupLog log;
   private final ColdReader reader;
   private int leftPages;
 
   /// @param reader that never waits for memory
-  ColdFieldExpiry(KeyspaceTxn txn, GroupLog log, ColdReader reader) {
+  ColdFieldExpiry(OwnedTxn txn, GroupLog log, ColdReader reader) {
     this.txn = txn;
     this.log = log;
     this.reader = reader;

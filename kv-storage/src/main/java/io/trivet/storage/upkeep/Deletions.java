@@ -6,7 +6,7 @@ import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.thread.Partitions;
 import io.trivet.storage.time.Clock;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.upkeep.EvictionSource.Victim;
 import io.trivet.storage.upkeep.KeyDeleter.Deleted;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ public final class Deletions {
   private static final long MOST_FREE_BYTES = Long.MAX_VALUE / 4;
 
   private final Keyspace keyspace;
-  private final KeyspaceTxn txn;
+  private final OwnedTxn txn;
   private final Partitions partitions;
   private final List<KeyDeleter> deleters;
   private final GroupLog log;
@@ -82,11 +82,7 @@ public final class Deletions {
 
   /// On one thread.
   public Deletions(
-      Keyspace keyspace,
-      KeyspaceTxn txn,
-      GroupLog log,
-      Evictor evictor,
-      LongSupplier redoSequence) {
+      Keyspace keyspace, OwnedTxn txn, GroupLog log, Evictor evictor, LongSupplier redoSequence) {
     this(keyspace, UpkeepThreads.single(txn), log, evictor, redoSequence);
   }
 

@@ -9,7 +9,7 @@ import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.ExpiryWalk;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.thread.Partitions;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -51,7 +51,7 @@ public final class ExpiryCycle {
 
   /// On one thread.
   public ExpiryCycle(
-      Keyspace keyspace, KeyspaceTxn txn, GroupLog log, CheckpointStore store, ColdReader reader) {
+      Keyspace keyspace, OwnedTxn txn, GroupLog log, CheckpointStore store, ColdReader reader) {
     this(keyspace, UpkeepThreads.single(txn), log, store, reader);
   }
 
@@ -64,7 +64,7 @@ public final class ExpiryCycle {
       ColdReader reader) {
     this.keyspace = keyspace;
     this.partitions = threads.partitions();
-    for (KeyspaceTxn txn : threads.txns()) {
+    for (OwnedTxn txn : threads.txns()) {
       sweeps.add(new ExpirySweep(keyspace, txn, log, sweeps.size(), partitions.count()));
     }
     this.log = log;

@@ -6,7 +6,7 @@ import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.log.GroupLog;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +42,7 @@ final class ExpirySweep {
   }
 
   private final Keyspace keyspace;
-  private final KeyspaceTxn txn;
+  private final OwnedTxn txn;
   private final GroupLog log;
   private final ExpirySource source;
   private final int firstSlot;
@@ -51,7 +51,7 @@ final class ExpirySweep {
   private long position;
 
   /// Its slots are `firstSlot`, `firstSlot + stride` and so on.
-  ExpirySweep(Keyspace keyspace, KeyspaceTxn txn, GroupLog log, int firstSlot, int stride) {
+  ExpirySweep(Keyspace keyspace, OwnedTxn txn, GroupLog log, int firstSlot, int stride) {
     this.keyspace = keyspace;
     this.txn = txn;
     this.log = log;

@@ -6,6 +6,7 @@ import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.upkeep.EvictionSource.Victim;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ final class KeyDeleter {
   /// The room in the WAL that is asked for before each deletion.
   static final int FRAME_BYTES = 64 << 10;
 
-  private final KeyspaceTxn txn;
+  private final OwnedTxn txn;
   private final GroupLog log;
   private final Evictor evictor;
   private final EvictionSource source;
@@ -28,7 +29,7 @@ final class KeyDeleter {
   /// A key that is gone, and the frame that says so.
   record Deleted(Victim victim, long sequence, int frameBytes) {}
 
-  KeyDeleter(KeyspaceTxn txn, GroupLog log, Evictor evictor) {
+  KeyDeleter(OwnedTxn txn, GroupLog log, Evictor evictor) {
     this.txn = txn;
     this.log = log;
     this.evictor = evictor;

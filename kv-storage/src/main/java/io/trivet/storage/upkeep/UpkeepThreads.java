@@ -1,7 +1,7 @@
 package io.trivet.storage.upkeep;
 
 import io.trivet.storage.thread.Partitions;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -11,27 +11,26 @@ import java.util.stream.Stream;
 /// the end of a turn waits for them too.
 ///
 /// Threads: the housekeeping's.
-public record UpkeepThreads(Partitions partitions, List<KeyspaceTxn> txns)
-    implements AutoCloseable {
+public record UpkeepThreads(Partitions partitions, List<OwnedTxn> txns) implements AutoCloseable {
 
   /// Owns the transactions that it gets from the supplier.
-  public static UpkeepThreads of(Partitions partitions, Supplier<KeyspaceTxn> txns) {
+  public static UpkeepThreads of(Partitions partitions, Supplier<OwnedTxn> txns) {
     return new UpkeepThreads(partitions, Stream.generate(txns).limit(partitions.count()).toList());
   }
 
   /// The housekeeping's thread alone.
-  static UpkeepThreads single(KeyspaceTxn txn) {
+  static UpkeepThreads single(OwnedTxn txn) {
     return new UpkeepThreads(Partitions.ONE, List.of(txn));
   }
 
   /// The transaction for work that is not divided.
-  public KeyspaceTxn txn() {
+  public OwnedTxn txn() {
     return txns.getFirst();
   }
 
   @Override
   public void close() {
     partitions.close();
-    txns.forEach(KeyspaceTxn::close);
+    txns.forEach(OwnedTxn::close);
   }
 }

@@ -10,7 +10,7 @@ import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.HashEditor;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionSnapshot;
 import io.trivet.storage.value.CollectionValue;
@@ -166,7 +166,7 @@ final class SharedPagesTest {
     assertThat(fields).isEqualTo(FIELDS);
   }
 
-  private Consumer<KeyspaceTxn> fill(int round) throws IOException {
+  private Consumer<OwnedTxn> fill(int round) throws IOException {
     node.log().flush();
     return txn -> {
       HashEditor hash = txn.edit(CollectionType.HASH, KEY);

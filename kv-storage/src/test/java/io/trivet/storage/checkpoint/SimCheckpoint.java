@@ -15,8 +15,8 @@ import io.trivet.storage.replay.Recovery;
 import io.trivet.storage.replay.StartRooms;
 import io.trivet.storage.store.ModelStore;
 import io.trivet.storage.time.SettableClock;
-import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.txn.Libraries;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
 import java.io.IOException;
@@ -48,7 +48,7 @@ public final class SimCheckpoint implements AutoCloseable {
   public final Residence residence;
   private final SimDisk disk;
   private final CheckpointOptions options;
-  private final KeyspaceTxn txn;
+  private final OwnedTxn txn;
   private long committed;
   private Interlude<IOException> afterNextLook = () -> {};
 
@@ -94,7 +94,7 @@ public final class SimCheckpoint implements AutoCloseable {
     coldReader = new ColdReader(recovery.keyspace(), store, clock, 8);
     recovery.keyspace().coldKeys(coldReader);
     residence = new Residence(recovery.keyspace());
-    txn = new KeyspaceTxn(recovery.keyspace(), log().appender());
+    txn = new OwnedTxn(recovery.keyspace(), log().appender());
     checkpointer =
         new Checkpointer(
             recovery.keyspace(),
@@ -173,18 +173,18 @@ public final class SimCheckpoint implements AutoCloseable {
   }
 
   /// Changes the keyspace in a transaction of its own; returns the sequence.
-  public long change(String key, Consumer<KeyspaceTxn> work) throws IOException {
+  public long change(String key, Consumer<OwnedTxn> work) throws IOException {
     return change(0, key, work);
   }
 
-  public long change(int database, String key, Consumer<KeyspaceTxn> work) throws IOException {
+  public long change(int database, String key, Consumer<OwnedTxn> work) throws IOException {
     begin(database, Bytes.utf8(key));
     return end(work);
   }
 
   /// Works on two keys as a transaction of a client does: where it misses something, all is taken
   /// back, and it begins anew when that has been read. Returns how often.
-  public int attempt(Bytes one, Bytes other, Consumer<KeyspaceTxn> work, boolean isLasting)
+  public int attempt(Bytes one, Bytes other, Consumer<OwnedTxn> work, boolean isLasting)
       throws IOException {
     for (int misses = 0; ; misses++) {
       txn.begin(0, clock.wallMs());
@@ -214,7 +214,7 @@ public final class SimCheckpoint implements AutoCloseable {
     end(t -> work.accept(t.libraries()));
   }
 
-  private long end(Consumer<KeyspaceTxn> work) {
+  private long end(Consumer<OwnedTxn> work) {
     try {
       work.accept(txn);
       return txn.commit();
@@ -224,7 +224,7 @@ public final class SimCheckpoint implements AutoCloseable {
   }
 
   /// Changes the keyspace in a transaction that turns out too large for a frame.
-  public void refuse(String key, Consumer<KeyspaceTxn> work) throws IOException {
+  public void refuse(String key, Consumer<OwnedTxn> work) throws IOException {
     change(
         key,
         t -> {
@@ -271,7 +271,7 @@ public final class SimCheckpoint implements AutoCloseable {
   }
 
   /// Its transaction, which holds nothing between the calls of this class.
-  public KeyspaceTxn txn() {
+  public OwnedTxn txn() {
     return txn;
   }
 

@@ -21,7 +21,7 @@ import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.txn.History;
 import io.trivet.storage.txn.KeyspaceCheck;
 import io.trivet.storage.txn.KeyspaceModel;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.Workload;
 import io.trivet.storage.upkeep.ExpiryCycle;
 import io.trivet.storage.value.Bytes;
@@ -60,7 +60,7 @@ final class SimNode {
   private final History history;
   private final SplittableRandom random;
   private final Recovery recovery;
-  private final KeyspaceTxn reader;
+  private final OwnedTxn reader;
   private final Residence residence;
   private final ColdReader coldReader;
   private final PageEviction pages = new PageEviction();
@@ -91,7 +91,7 @@ final class SimNode {
             Runnable::run,
             new LogListener() {},
             StartRooms.none());
-    this.reader = KeyspaceTxn.unlogged(recovery.keyspace());
+    this.reader = OwnedTxn.unlogged(recovery.keyspace());
     this.residence = new Residence(recovery.keyspace());
     this.coldReader = new ColdReader(recovery.keyspace(), store, clock, 1);
     recovery.keyspace().coldKeys(coldReader);
@@ -115,7 +115,7 @@ final class SimNode {
     KeyspaceModel left = history.now().copy();
     left.expire(nowMs);
     recovery.keyspace().room((_, _) -> true);
-    try (KeyspaceTxn txn = new KeyspaceTxn(recovery.keyspace(), log().appender())) {
+    try (OwnedTxn txn = new OwnedTxn(recovery.keyspace(), log().appender())) {
       ExpiryCycle cycle = new ExpiryCycle(recovery.keyspace(), txn, log(), store, coldReader);
       int expired;
       do {
@@ -156,7 +156,7 @@ final class SimNode {
             .withStringEdits(700)
             .withPagedEdits()
             .mostlyPaged(isStarved);
-    try (KeyspaceTxn txn = new KeyspaceTxn(recovery.keyspace(), log().appender())) {
+    try (OwnedTxn txn = new OwnedTxn(recovery.keyspace(), log().appender())) {
       for (int i = 0; i < steps; i++) {
         recovery.keyspace().hasOlderPeers(i < steps / 4);
         clock.advanceMs(random.nextInt(5));
@@ -217,7 +217,7 @@ final class SimNode {
     recovery.keyspace().epoch(epoch);
   }
 
-  private void step(Workload workload, KeyspaceTxn txn, LogSyncer syncer, Checkpointer checkpointer)
+  private void step(Workload workload, OwnedTxn txn, LogSyncer syncer, Checkpointer checkpointer)
       throws IOException {
     int choice = random.nextInt(100);
     if (choice < 45) {

@@ -6,6 +6,7 @@ import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.effect.Replaced;
 import io.trivet.storage.replay.EffectApplier;
 import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.Encoding;
 import java.io.IOException;
@@ -80,7 +81,7 @@ class TakenBackTest {
       node.commit();
       Bytes key = Bytes.utf8("key");
       Bytes value = Bytes.utf8("value");
-      try (KeyspaceTxn replay = KeyspaceTxn.unlogged(node.recovery.keyspace())) {
+      try (OwnedTxn replay = OwnedTxn.unlogged(node.recovery.keyspace())) {
         new EffectApplier(replay)
             .apply(
                 node.committed(),

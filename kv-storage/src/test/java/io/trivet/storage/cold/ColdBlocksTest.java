@@ -15,7 +15,7 @@ import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.txn.ColdPages;
 import io.trivet.storage.txn.CollectionType;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.StreamEditor;
 import io.trivet.storage.txn.StreamView;
 import io.trivet.storage.value.Bytes;
@@ -126,7 +126,7 @@ final class ColdBlocksTest {
     });
   }
 
-  private void change(KeyspaceTxn txn, SplittableRandom choices, boolean isBold) {
+  private void change(OwnedTxn txn, SplittableRandom choices, boolean isBold) {
     Bytes key = choices.nextInt(4) == 0 ? OTHER : KEY;
     Bytes target = key.equals(KEY) ? OTHER : KEY;
     StreamModel stream = model.getOrDefault(key, StreamModel.empty());
@@ -254,7 +254,7 @@ final class ColdBlocksTest {
               new EffectRecord.Delete(0, KEY),
               new EffectRecord.OfStream(0, KEY, new StreamChange.Append(entry(5), true, 1)),
               new EffectRecord.OfStream(0, KEY, new StreamChange.Remove(id(5))));
-      try (KeyspaceTxn replay = KeyspaceTxn.unlogged(node.recovery.keyspace())) {
+      try (OwnedTxn replay = OwnedTxn.unlogged(node.recovery.keyspace())) {
         new EffectApplier(replay).apply(node.committed() + 1, effects);
       }
       attempt(txn -> assertThat(view(txn).value().entries().length()).isZero());
@@ -268,7 +268,7 @@ final class ColdBlocksTest {
     node.coldReader.loadNow(List.of(node.residence.coldKey(0, Slot.of(KEY.array()), KEY, false)));
     EffectRecord last =
         new EffectRecord.OfStream(0, KEY, new StreamChange.Append(entry(10), true, 10));
-    try (KeyspaceTxn replay = KeyspaceTxn.unlogged(node.recovery.keyspace())) {
+    try (OwnedTxn replay = OwnedTxn.unlogged(node.recovery.keyspace())) {
       new EffectApplier(replay).apply(node.committed(), List.of(last));
     }
     attempt(txn -> assertThat(view(txn).value().entries().length()).isEqualTo(10));
@@ -277,7 +277,7 @@ final class ColdBlocksTest {
   @Test
   void whatALastingTransactionRemovesTakesRoomUntilItEnds() throws IOException {
     fill(10);
-    Consumer<KeyspaceTxn> removal =
+    Consumer<OwnedTxn> removal =
         txn -> {
           ColdPages.requireWhole(txn, KEY);
           long whole = txn.keyspace().heapBytes();
@@ -394,11 +394,11 @@ final class ColdBlocksTest {
     return missed;
   }
 
-  private void attempt(Consumer<KeyspaceTxn> work) throws IOException {
+  private void attempt(Consumer<OwnedTxn> work) throws IOException {
     misses += node.attempt(KEY, OTHER, work, random.nextInt(4) == 0);
   }
 
-  private static StreamView view(KeyspaceTxn txn) {
+  private static StreamView view(OwnedTxn txn) {
     return Objects.requireNonNull(StreamView.of(txn, KEY));
   }
 

@@ -14,6 +14,7 @@ import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueType;
 import java.io.IOException;
@@ -212,7 +213,7 @@ class ColdCollectionTest {
   @Test
   void aMissedKeyIsMissedAgain() throws IOException {
     try (SimCheckpoint node = cold();
-        KeyspaceTxn txn = KeyspaceTxn.unlogged(node.recovery.keyspace())) {
+        OwnedTxn txn = OwnedTxn.unlogged(node.recovery.keyspace())) {
       txn.begin(0, node.clock.wallMs());
       txn.lock(Slot.of(KEY.array()));
       for (int i = 0; i < 2; i++) {
@@ -233,8 +234,8 @@ class ColdCollectionTest {
   }
 
   /// Changes the key as a command does: loads what is missed, and begins anew.
-  private static void change(SimCheckpoint node, Consumer<KeyspaceTxn> work) throws IOException {
-    try (KeyspaceTxn txn = new KeyspaceTxn(node.recovery.keyspace(), node.log().appender())) {
+  private static void change(SimCheckpoint node, Consumer<OwnedTxn> work) throws IOException {
+    try (OwnedTxn txn = new OwnedTxn(node.recovery.keyspace(), node.log().appender())) {
       while (true) {
         txn.begin(0, node.clock.wallMs());
         txn.lock(Slot.of(KEY.array()));

@@ -24,8 +24,8 @@ import io.trivet.storage.table.SlotLocks;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.KeyspaceCheck;
 import io.trivet.storage.txn.KeyspaceModel;
-import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.txn.ListEditor;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.PagedEdits;
 import io.trivet.storage.txn.Workload;
 import io.trivet.storage.value.Bytes;
@@ -119,7 +119,7 @@ final class ColdPagesTest {
   void coldPagesFillAListOnlyWhileAStandbyMayNeedThemInMemory() throws IOException {
     fillAndRestart(40, 10_000);
     keyspace().collectionLimit(new CollectionLimit(100_000, 100_000, true));
-    Consumer<KeyspaceTxn> push =
+    Consumer<OwnedTxn> push =
         txn -> {
           txn.heap().growth().beginCommand(100);
           txn.edit(CollectionType.LIST, KEY).pushLast(KEY);
@@ -224,7 +224,7 @@ final class ColdPagesTest {
     CompletableFuture<Void> borrowed = new CompletableFuture<>();
     SlotLocks locks = keyspace().locks();
     int slot = Slot.of(KEY.array());
-    Consumer<KeyspaceTxn> walk =
+    Consumer<OwnedTxn> walk =
         txn -> {
           txn.putString(OTHER, OTHER);
           Thread.ofPlatform()
@@ -297,7 +297,7 @@ final class ColdPagesTest {
     long sequence = node.log().appendedSequence();
 
     try (PagePrefetch prefetch = new PagePrefetch(keyspace());
-        KeyspaceTxn replay = KeyspaceTxn.unlogged(keyspace())) {
+        OwnedTxn replay = OwnedTxn.unlogged(keyspace())) {
       effects.forEach(effect -> prefetch.add(Long.MAX_VALUE, effect));
       BulkLoad loads = new BulkLoad(keyspace(), node.store, Runnable::run, node.clock);
       loads.prefetchPages(prefetch::missing);
@@ -417,7 +417,7 @@ final class ColdPagesTest {
     TableAudit.check(keyspace());
   }
 
-  private void attempt(Consumer<KeyspaceTxn> work) throws IOException {
+  private void attempt(Consumer<OwnedTxn> work) throws IOException {
     keyspace().room((_, _) -> true);
     node.attempt(KEY, OTHER, work, false);
   }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.storage.checkpoint.SimCheckpoint;
 import io.trivet.storage.keyspace.ColdKeys;
 import io.trivet.storage.txn.KeyspaceScan;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ class ColdScanTest {
   @Test
   void aStepReadsAboutAsManyRowsAsItIsAskedFor() throws IOException {
     try (SimCheckpoint node = cold();
-        KeyspaceTxn txn = KeyspaceTxn.unlogged(node.recovery.keyspace())) {
+        OwnedTxn txn = OwnedTxn.unlogged(node.recovery.keyspace())) {
       txn.begin(0, node.clock.wallMs());
       KeyspaceScan scan = txn.scan();
       Set<Bytes> seen = new HashSet<>();
@@ -50,7 +50,7 @@ class ColdScanTest {
   @Test
   void aRandomKeyCostsAFewRows() throws IOException {
     try (SimCheckpoint node = cold();
-        KeyspaceTxn txn = KeyspaceTxn.unlogged(node.recovery.keyspace())) {
+        OwnedTxn txn = OwnedTxn.unlogged(node.recovery.keyspace())) {
       txn.begin(0, node.clock.wallMs());
       SplittableRandom random = new SplittableRandom(5);
       Set<Bytes> chosen = new HashSet<>();

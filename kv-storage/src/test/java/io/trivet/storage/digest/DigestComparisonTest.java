@@ -12,7 +12,7 @@ import io.trivet.storage.replay.EffectApplier;
 import io.trivet.storage.replay.SimStandby;
 import io.trivet.storage.store.ModelStore;
 import io.trivet.storage.txn.History;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.Encoding;
 import java.io.IOException;
@@ -84,7 +84,7 @@ class DigestComparisonTest {
 
   /// Changes the keyspace past the log, as a bug would.
   private static void damage(Keyspace keyspace, EffectRecord effect) {
-    try (KeyspaceTxn txn = KeyspaceTxn.unlogged(keyspace)) {
+    try (OwnedTxn txn = OwnedTxn.unlogged(keyspace)) {
       new EffectApplier(txn).apply(1L << 40, List.of(effect));
     }
   }

@@ -12,7 +12,7 @@ import io.trivet.storage.store.StoreBatch;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.txn.CollectionType;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.Workload;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.StateDigest;
@@ -130,7 +130,7 @@ final class SlotDigesterTest {
       node.evictAll();
       DigestRange whole = new DigestRange(SLOT, FOREIGN_SEED, 0, DigestRange.ORDER_END);
       try (SlotDigester digester = new SlotDigester(node.recovery.keyspace(), node.store);
-          KeyspaceTxn txn = KeyspaceTxn.unlogged(node.recovery.keyspace())) {
+          OwnedTxn txn = OwnedTxn.unlogged(node.recovery.keyspace())) {
         SlotDigester.Begun begun = begin(digester, txn, whole);
         for (int i = 0; i < KEYS; i += 2) {
           node.remove(name(i));
@@ -173,7 +173,7 @@ final class SlotDigesterTest {
     long order = 0;
     long keys = 0;
     try (SlotDigester digester = new SlotDigester(node.recovery.keyspace(), node.store);
-        KeyspaceTxn txn = KeyspaceTxn.unlogged(node.recovery.keyspace())) {
+        OwnedTxn txn = OwnedTxn.unlogged(node.recovery.keyspace())) {
       whole = digest(node, new DigestRange(SLOT, FOREIGN_SEED, 0, DigestRange.ORDER_END));
       long sum = 0;
       while (order < DigestRange.ORDER_END) {
@@ -194,13 +194,13 @@ final class SlotDigesterTest {
 
   private static StateDigest digest(SimCheckpoint node, DigestRange range) throws StoreException {
     try (SlotDigester digester = new SlotDigester(node.recovery.keyspace(), node.store);
-        KeyspaceTxn txn = KeyspaceTxn.unlogged(node.recovery.keyspace());
+        OwnedTxn txn = OwnedTxn.unlogged(node.recovery.keyspace());
         SlotDigester.Begun begun = begin(digester, txn, range)) {
       return begun.finish();
     }
   }
 
-  private static SlotDigester.Begun begin(SlotDigester digester, KeyspaceTxn txn, DigestRange range)
+  private static SlotDigester.Begun begin(SlotDigester digester, OwnedTxn txn, DigestRange range)
       throws StoreException {
     txn.begin(0, 0);
     txn.lock(SLOT);

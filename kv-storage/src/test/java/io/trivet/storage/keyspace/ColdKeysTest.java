@@ -13,6 +13,7 @@ import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.Comparator;
@@ -33,7 +34,7 @@ final class ColdKeysTest {
   private final Keyspace keyspace = new Keyspace(1, HASH_SEED);
   private final Residence residence = new Residence(keyspace);
   private GroupLog log;
-  private KeyspaceTxn txn;
+  private OwnedTxn txn;
 
   @BeforeEach
   void openKeyspaceOverAStore() throws IOException {
@@ -41,7 +42,7 @@ final class ColdKeysTest {
     log = EmptyLog.open(options);
     residence.restoreTable(0, SLOT, new StoredKeys(STORED.size(), 0), 0);
     keyspace.coldKeys(ColdKeysTest::visit);
-    txn = new KeyspaceTxn(keyspace, log.appender());
+    txn = new OwnedTxn(keyspace, log.appender());
     txn.begin(0, 1_000);
     txn.lock(SLOT);
   }

@@ -20,7 +20,7 @@ import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.time.SystemClock;
 import io.trivet.storage.txn.KeyspaceCheck;
 import io.trivet.storage.txn.KeyspaceModel;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.Workload;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
@@ -273,7 +273,7 @@ class CheckpointDamageTest {
   private int readAll(Path directory) throws IOException {
     int refused = 0;
     try (Storage storage = open(directory, OPTIONS)) {
-      KeyspaceTxn reader = KeyspaceTxn.unlogged(storage.keyspace());
+      OwnedTxn reader = OwnedTxn.unlogged(storage.keyspace());
       try (reader) {
         KeyspaceCheck check = new KeyspaceCheck(reader, storage.coldReader()::loadNow);
         for (int i = 0; i < KEYS; i++) {

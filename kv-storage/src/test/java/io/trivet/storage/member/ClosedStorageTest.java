@@ -7,7 +7,7 @@ import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.log.LogFailedException;
 import io.trivet.storage.time.SettableClock;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.SplittableRandom;
@@ -58,7 +58,7 @@ final class ClosedStorageTest {
   }
 
   private static void put(Storage storage, String value) {
-    try (KeyspaceTxn txn = storage.transaction()) {
+    try (OwnedTxn txn = storage.transaction()) {
       txn.begin(0, 1);
       txn.lock(Slot.of(KEY.array()));
       txn.putString(KEY, Bytes.utf8(value));
@@ -68,7 +68,7 @@ final class ClosedStorageTest {
   }
 
   private static Bytes get(Storage storage) {
-    try (KeyspaceTxn txn = storage.transaction()) {
+    try (OwnedTxn txn = storage.transaction()) {
       txn.begin(0, 1);
       txn.lock(Slot.of(KEY.array()));
       Bytes value = txn.string(KEY);

@@ -15,7 +15,7 @@ import io.trivet.storage.replay.StandbyApplier;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.txn.CollectionType;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.StreamChange;
 import io.trivet.storage.value.StreamId;
@@ -234,8 +234,8 @@ final class ColdMemoryTest {
   }
 
   /// A frame of the primary, which appends to the same log.
-  private void feed(Storage storage, Consumer<KeyspaceTxn> work) throws IOException {
-    try (KeyspaceTxn txn = new KeyspaceTxn(primary, storage.log().appender())) {
+  private void feed(Storage storage, Consumer<OwnedTxn> work) throws IOException {
+    try (OwnedTxn txn = new OwnedTxn(primary, storage.log().appender())) {
       txn.begin(0, clock.wallMs());
       txn.lockAll();
       work.accept(txn);

@@ -11,7 +11,7 @@ import io.trivet.storage.log.LogReader;
 import io.trivet.storage.replay.FrameApplier;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.txn.CollectionType;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.ReadOnlyException;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
@@ -78,7 +78,7 @@ final class ComingSpaceTest {
 
   @Test
   void aFlushThatWasRefusedHereIsRepeatedAtTheNextPrimary() throws IOException {
-    try (KeyspaceTxn late = storage.transaction()) {
+    try (OwnedTxn late = storage.transaction()) {
       late.begin(0, 1);
       late.readOnly();
       late.lockAll();
@@ -111,8 +111,8 @@ final class ComingSpaceTest {
     }
   }
 
-  private void change(Consumer<KeyspaceTxn> change) throws IOException {
-    try (KeyspaceTxn txn = new KeyspaceTxn(primary, storage.log().appender())) {
+  private void change(Consumer<OwnedTxn> change) throws IOException {
+    try (OwnedTxn txn = new OwnedTxn(primary, storage.log().appender())) {
       txn.begin(0, 1);
       txn.lockAll();
       change.accept(txn);
@@ -122,7 +122,7 @@ final class ComingSpaceTest {
     storage.log().flush();
   }
 
-  private static void add(KeyspaceTxn txn, int database, String field) {
+  private static void add(OwnedTxn txn, int database, String field) {
     txn.useDatabase(database);
     txn.edit(CollectionType.HASH, KEY).put(Bytes.utf8(field), KEY);
   }

@@ -18,7 +18,7 @@ import io.trivet.storage.store.BlockCache;
 import io.trivet.storage.store.RocksOptions;
 import io.trivet.storage.table.Loan;
 import io.trivet.storage.time.SettableClock;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.Workload;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
@@ -271,7 +271,7 @@ class EvictionTest {
   }
 
   private static boolean isResident(Storage storage, Bytes key) {
-    try (KeyspaceTxn txn = storage.transaction()) {
+    try (OwnedTxn txn = storage.transaction()) {
       txn.begin(0, 0);
       txn.lock(Slot.of(key.array()));
       try {

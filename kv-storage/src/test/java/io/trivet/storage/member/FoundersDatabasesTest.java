@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.time.SettableClock;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.List;
@@ -186,8 +186,8 @@ final class FoundersDatabasesTest {
     change(database, txn -> txn.putString(Bytes.utf8("key"), Bytes.utf8("value")));
   }
 
-  private void change(int database, Consumer<KeyspaceTxn> change) throws IOException {
-    try (KeyspaceTxn txn = storage.transaction()) {
+  private void change(int database, Consumer<OwnedTxn> change) throws IOException {
+    try (OwnedTxn txn = storage.transaction()) {
       txn.begin(database, 1);
       txn.lockAll();
       change.accept(txn);

@@ -27,7 +27,7 @@ import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.time.SystemClock;
 import io.trivet.storage.txn.KeyspaceCheck;
 import io.trivet.storage.txn.KeyspaceModel;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.Workload;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -517,7 +517,7 @@ class ImageRoundTripTest {
 
   private static void run(Storage storage, Workload workload, KeyspaceModel model, int steps)
       throws IOException {
-    try (KeyspaceTxn txn = storage.transaction()) {
+    try (OwnedTxn txn = storage.transaction()) {
       for (int i = 0; i < steps; i++) {
         while (!storage.log().hasRoom(1 << 14)) {
           storage.log().flush(); // not every storage here has threads that prepare segments
@@ -530,7 +530,7 @@ class ImageRoundTripTest {
   }
 
   private void check(Storage storage) throws IOException {
-    try (KeyspaceTxn txn = KeyspaceTxn.unlogged(storage.keyspace())) {
+    try (OwnedTxn txn = OwnedTxn.unlogged(storage.keyspace())) {
       long nowMs = new SystemClock().wallMs();
       new KeyspaceCheck(txn, storage.coldReader()::loadNow).equal(model, nowMs);
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.memory.MemoryFullException;
 import io.trivet.storage.txn.CollectionType;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,7 +57,7 @@ final class LongWalkTest {
     try (TestNode.Client client = node.client()) {
       client.put(NEIGHBOR, VALUE, node.nowMs() + 50);
       long sequence = storage.log().appendedSequence();
-      Consumer<KeyspaceTxn> search =
+      Consumer<OwnedTxn> search =
           txn -> {
             begun.complete(null);
             while (!isWritten.get()) {
@@ -87,8 +87,8 @@ final class LongWalkTest {
     assertThat((Object) end.join()).as("refusal").isNull();
   }
 
-  private void walk(Consumer<KeyspaceTxn> work) {
-    try (KeyspaceTxn txn = storage.transaction()) {
+  private void walk(Consumer<OwnedTxn> work) {
+    try (OwnedTxn txn = storage.transaction()) {
       txn.begin(0, node.nowMs());
       txn.lasting();
       txn.lock(SLOT);

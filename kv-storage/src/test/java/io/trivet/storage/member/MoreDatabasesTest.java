@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.time.SettableClock;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.SplittableRandom;
@@ -141,8 +141,8 @@ final class MoreDatabasesTest {
     return change(database, txn -> txn.databases().flush(database));
   }
 
-  private long change(int database, Consumer<KeyspaceTxn> change) throws IOException {
-    try (KeyspaceTxn txn = storage.transaction()) {
+  private long change(int database, Consumer<OwnedTxn> change) throws IOException {
+    try (OwnedTxn txn = storage.transaction()) {
       txn.begin(database, 1);
       txn.lockAll();
       change.accept(txn);

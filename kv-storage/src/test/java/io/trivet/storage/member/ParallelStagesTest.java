@@ -16,6 +16,7 @@ import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.KeyspaceCheck;
 import io.trivet.storage.txn.KeyspaceModel;
 import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.Workload;
 import io.trivet.storage.upkeep.EvictionPolicy;
 import io.trivet.storage.upkeep.HousekeepingOptions;
@@ -56,7 +57,7 @@ class ParallelStagesTest {
   @TempDir Path directory;
   private final Keyspace primary = new Keyspace(2, 1);
   private Storage storage;
-  private KeyspaceTxn writer;
+  private OwnedTxn writer;
 
   static LongStream seeds() {
     return LongStream.rangeClosed(1, Integer.getInteger("trivet.seeds", 1));
@@ -175,7 +176,7 @@ class ParallelStagesTest {
   }
 
   private Void readInOrder(AtomicBoolean isOver) throws IOException {
-    try (KeyspaceTxn txn = storage.transaction()) {
+    try (OwnedTxn txn = storage.transaction()) {
       KeyspaceCheck reads = new KeyspaceCheck(txn, storage.coldReader()::loadNow);
       int newest = -1;
       for (int i = 0; !isOver.get(); i++) {
@@ -189,7 +190,7 @@ class ParallelStagesTest {
   }
 
   private void count(AtomicBoolean isOver) {
-    try (KeyspaceTxn txn = storage.transaction()) {
+    try (OwnedTxn txn = storage.transaction()) {
       while (!isOver.get()) {
         txn.begin(1, 1);
         assertThat(txn.scan().size()).isBetween(0L, 2L);
@@ -204,7 +205,7 @@ class ParallelStagesTest {
     int epoch = storage.log().lastEpoch() + 1;
     storage.log().openEpoch(epoch);
     primary.epoch(epoch);
-    writer = new KeyspaceTxn(primary, storage.log().appender());
+    writer = new OwnedTxn(primary, storage.log().appender());
     return applier;
   }
 
@@ -247,7 +248,7 @@ class ParallelStagesTest {
     writer.unlock();
   }
 
-  private void change(int database, Bytes key, Consumer<KeyspaceTxn> work) {
+  private void change(int database, Bytes key, Consumer<OwnedTxn> work) {
     writer.begin(database, System.currentTimeMillis());
     writer.lock(Slot.of(key.array()));
     work.accept(writer);

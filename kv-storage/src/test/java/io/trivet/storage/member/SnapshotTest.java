@@ -22,7 +22,7 @@ import io.trivet.storage.time.SystemClock;
 import io.trivet.storage.txn.KeyspaceCheck;
 import io.trivet.storage.txn.KeyspaceModel;
 import io.trivet.storage.txn.KeyspaceModel.Held;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.Workload;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
@@ -105,7 +105,7 @@ class SnapshotTest {
             }
           }
           try (TestNode restored = start("at-" + moment);
-              KeyspaceTxn txn = restored.storage().transaction()) {
+              OwnedTxn txn = restored.storage().transaction()) {
             new KeyspaceCheck(txn, restored.storage().coldReader()::loadNow)
                 .equal(history.get(moment), restored.nowMs());
           }
@@ -221,7 +221,7 @@ class SnapshotTest {
     SplittableRandom random = new SplittableRandom(6);
     try (TestNode node = start("node");
         ImageSource image = ImageSource.make(node.storage(), random, Long.MAX_VALUE);
-        KeyspaceTxn txn = node.storage().transaction()) {
+        OwnedTxn txn = node.storage().transaction()) {
       node.storage().checkpointOptions(CheckpointOptions.defaults());
       for (int i = 0; i < 200; i++) {
         Bytes value = randomBytes(random, i == 0 ? 1_500_001 : 30_000);
@@ -257,7 +257,7 @@ class SnapshotTest {
     try (TestNode small = start("small");
         TestNode other = start("other");
         TestNode empty = start("empty");
-        KeyspaceTxn txn = other.storage().transaction()) {
+        OwnedTxn txn = other.storage().transaction()) {
       other.storage().keyspace().limits(EncodingLimits.defaults());
       work(small, new Workload(new SplittableRandom(7), 60, 40), 400, model, 1L << 45);
       work(
@@ -388,7 +388,7 @@ class SnapshotTest {
   private void work(TestNode node, Workload workload, int steps, KeyspaceModel target, long nowMs)
       throws IOException {
     Storage storage = node.storage();
-    try (KeyspaceTxn txn = storage.transaction()) {
+    try (OwnedTxn txn = storage.transaction()) {
       for (int i = 0; i < steps; i++) {
         workload.step(txn, target, storage.coldReader()::loadNow, nowMs);
         history.put(storage.log().appendedSequence(), target.copy());
@@ -398,7 +398,7 @@ class SnapshotTest {
     }
   }
 
-  private static void change(TestNode node, KeyspaceTxn txn, Bytes key, Consumer<Bytes> change)
+  private static void change(TestNode node, OwnedTxn txn, Bytes key, Consumer<Bytes> change)
       throws IOException {
     txn.begin(0, node.nowMs());
     txn.lock(Slot.of(key.array()));

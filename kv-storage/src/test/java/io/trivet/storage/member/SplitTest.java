@@ -22,7 +22,7 @@ import io.trivet.storage.snapshot.SnapshotSettings;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.time.SystemClock;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -267,7 +267,7 @@ final class SplitTest {
     assertThat(node.storage().keyspace().size(0)).isEqualTo(kept.size());
     for (int i = 0; i < KEYS; i++) {
       Bytes key = key(i);
-      try (KeyspaceTxn txn = node.storage().transaction();
+      try (OwnedTxn txn = node.storage().transaction();
           TestNode.Client client = node.client()) {
         if (kept.contains(key)) {
           assertThat(client.get(key)).isEqualTo(key);

@@ -9,7 +9,7 @@ import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.HashEditor;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,7 +51,7 @@ final class StartMemoryTest {
             .sorted(Comparator.comparingInt(key -> Slot.of(key.array())))
             .toList();
     try (TestNode node = TestNode.start(directory, StorageOptions.defaults().withDatabases(1));
-        KeyspaceTxn txn = node.storage().transaction()) {
+        OwnedTxn txn = node.storage().transaction()) {
       for (Bytes key : keys) {
         change(node.storage(), txn, key, StartMemoryTest::fill);
       }
@@ -59,7 +59,7 @@ final class StartMemoryTest {
     }
     changeAll(keys);
     try (TestNode node = TestNode.start(directory, OPTIONS);
-        KeyspaceTxn txn = node.storage().transaction()) {
+        OwnedTxn txn = node.storage().transaction()) {
       assertThat(node.storage().keyspaceBytes()).isLessThan(2 * MOST_BYTES);
       for (Bytes key : keys) {
         change(
@@ -75,7 +75,7 @@ final class StartMemoryTest {
   private void changeAll(List<Bytes> keys) throws IOException {
     try (Storage storage =
             Storage.open(directory, OPTIONS, clock, random, new StorageListener() {});
-        KeyspaceTxn txn = storage.transaction()) {
+        OwnedTxn txn = storage.transaction()) {
       storage.beginEpoch(storage.nextEpoch());
       StorageSteps steps =
           SimStorage.start(storage, () -> storage.log().writtenSequence(), () -> true).steps();
@@ -101,7 +101,7 @@ final class StartMemoryTest {
     }
   }
 
-  private void change(Storage storage, KeyspaceTxn txn, Bytes key, Consumer<HashEditor> work)
+  private void change(Storage storage, OwnedTxn txn, Bytes key, Consumer<HashEditor> work)
       throws IOException {
     List<ColdKey> missing;
     do {

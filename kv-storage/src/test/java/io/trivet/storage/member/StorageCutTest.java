@@ -13,7 +13,7 @@ import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.txn.CollectionType;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.SplittableRandom;
@@ -104,7 +104,7 @@ final class StorageCutTest {
   }
 
   private long push(Bytes key, String element) throws IOException {
-    try (KeyspaceTxn txn = storage.transaction()) {
+    try (OwnedTxn txn = storage.transaction()) {
       txn.begin(0, 1);
       txn.lock(Slot.of(key.array()));
       txn.edit(CollectionType.LIST, key).pushLast(Bytes.utf8(element));

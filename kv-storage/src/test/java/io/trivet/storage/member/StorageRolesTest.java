@@ -12,6 +12,7 @@ import io.trivet.storage.time.SystemClock;
 import io.trivet.storage.txn.KeyspaceCheck;
 import io.trivet.storage.txn.KeyspaceModel;
 import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.Workload;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
@@ -128,7 +129,7 @@ class StorageRolesTest {
     assertThat(applier.appliedSequence()).isEqualTo(end);
     storage.log().openEpoch(2);
     primary.epoch(2);
-    try (KeyspaceTxn txn = new KeyspaceTxn(primary, storage.log().appender())) {
+    try (OwnedTxn txn = new OwnedTxn(primary, storage.log().appender())) {
       txn.begin(0, 1);
       txn.lock(Slot.of(KEY.array()));
       txn.putString(KEY, KEY, 2); // due since 1970
@@ -157,7 +158,7 @@ class StorageRolesTest {
     storage.log().openEpoch(epoch);
     primary.epoch(epoch);
     Workload workload = new Workload(new SplittableRandom(3), 4000, 400);
-    try (KeyspaceTxn txn = new KeyspaceTxn(primary, storage.log().appender())) {
+    try (OwnedTxn txn = new OwnedTxn(primary, storage.log().appender())) {
       for (int i = 0; i < frames; i++) {
         while (!storage.log().hasRoom(1 << 16)) {
           storage.log().endBatch();
@@ -179,7 +180,7 @@ class StorageRolesTest {
   }
 
   private KeyspaceModel.@Nullable Held read(Bytes key) throws IOException {
-    try (KeyspaceTxn txn = storage.transaction()) {
+    try (OwnedTxn txn = storage.transaction()) {
       return new KeyspaceCheck(txn, storage.coldReader()::loadNow)
           .read(0, key, System.currentTimeMillis());
     }
@@ -187,7 +188,7 @@ class StorageRolesTest {
 
   private void write(Bytes key, long expiresAtMs) throws IOException {
     read(key); // so that it is in memory
-    try (KeyspaceTxn txn = storage.transaction()) {
+    try (OwnedTxn txn = storage.transaction()) {
       txn.begin(0, System.currentTimeMillis());
       txn.lock(Slot.of(key.array()));
       txn.putString(key, KEY, expiresAtMs);
@@ -198,7 +199,7 @@ class StorageRolesTest {
   }
 
   private void check(KeyspaceModel model) throws IOException {
-    try (KeyspaceTxn txn = storage.transaction()) {
+    try (OwnedTxn txn = storage.transaction()) {
       new KeyspaceCheck(txn, storage.coldReader()::loadNow)
           .equal(model, System.currentTimeMillis());
     }

@@ -11,7 +11,7 @@ import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.HashEditor;
 import io.trivet.storage.txn.KeyspaceCheck;
 import io.trivet.storage.txn.KeyspaceModel;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.Workload;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
@@ -109,7 +109,7 @@ class StorageTest {
     Bytes key = Bytes.utf8("hash");
     for (int life = 0; life < 2; life++) {
       try (TestNode node = TestNode.start(directory.resolve("data"), options);
-          KeyspaceTxn txn = node.storage().transaction()) {
+          OwnedTxn txn = node.storage().transaction()) {
         txn.begin(0, node.nowMs());
         txn.lock(Slot.of(key.array()));
         HashEditor hash = txn.edit(CollectionType.HASH, key);
@@ -194,7 +194,7 @@ class StorageTest {
   private static void run(TestNode node, Workload workload, KeyspaceModel model, int steps)
       throws IOException {
     Storage storage = node.storage();
-    try (KeyspaceTxn txn = storage.transaction()) {
+    try (OwnedTxn txn = storage.transaction()) {
       for (int i = 0; i < steps; i++) {
         workload.step(txn, model, storage.coldReader()::loadNow, node.nowMs());
         storage.log().endBatch();
@@ -204,7 +204,7 @@ class StorageTest {
   }
 
   private static void check(TestNode node, KeyspaceModel model) throws IOException {
-    try (KeyspaceTxn txn = node.storage().transaction()) {
+    try (OwnedTxn txn = node.storage().transaction()) {
       new KeyspaceCheck(txn, node.storage().coldReader()::loadNow).equal(model, node.nowMs());
     }
   }

@@ -7,7 +7,7 @@ import io.trivet.storage.disk.SimFault;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.store.StoreFullException;
 import io.trivet.storage.time.SettableClock;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.SplittableRandom;
@@ -44,7 +44,7 @@ final class StoreSpaceTest implements StorageListener {
   void aCheckpointThatIsStoppedTellsOfIt() throws Exception {
     try (Storage storage =
             SimStorage.recover(disk, store, OPTIONS, new SettableClock(), random, this);
-        KeyspaceTxn txn = storage.transaction()) {
+        OwnedTxn txn = storage.transaction()) {
       storage.beginEpoch(1);
       txn.begin(0, 0);
       txn.lockAll();

@@ -6,6 +6,7 @@ import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.time.SystemClock;
 import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -101,9 +102,9 @@ final class TestNode implements AutoCloseable {
 
   /// Somebody who reads and writes strings in database 0.
   final class Client implements AutoCloseable {
-    private final KeyspaceTxn txn;
+    private final OwnedTxn txn;
 
-    private Client(KeyspaceTxn txn) {
+    private Client(OwnedTxn txn) {
       this.txn = txn;
     }
 

@@ -19,7 +19,7 @@ import io.trivet.storage.store.StoreException;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.txn.KeyspaceCheck;
 import io.trivet.storage.txn.KeyspaceModel;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.Workload;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
@@ -57,7 +57,7 @@ final class VolatileStorageTest {
   @TempDir Path directory;
   private Storage primary;
   private StorageSteps steps;
-  private KeyspaceTxn txn;
+  private OwnedTxn txn;
 
   /// Changes the primary in the middle of a dump.
   private interface Writes {
@@ -305,7 +305,7 @@ final class VolatileStorageTest {
   }
 
   private void check(Storage storage) throws IOException {
-    try (KeyspaceTxn reader = KeyspaceTxn.unlogged(storage.keyspace())) {
+    try (OwnedTxn reader = OwnedTxn.unlogged(storage.keyspace())) {
       new KeyspaceCheck(reader, storage.coldReader()::loadNow).equal(model, clock.wallMs());
     }
   }

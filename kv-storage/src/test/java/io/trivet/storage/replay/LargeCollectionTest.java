@@ -13,6 +13,7 @@ import io.trivet.storage.store.ModelStore;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.value.ListValue;
@@ -88,7 +89,7 @@ class LargeCollectionTest {
       list.pushLast(Bytes.of(new byte[] {(byte) i}), EncodingLimits.defaults());
     }
     long making = THREADS.getCurrentThreadAllocatedBytes() - before;
-    try (KeyspaceTxn txn = new KeyspaceTxn(source, log.appender())) {
+    try (OwnedTxn txn = new OwnedTxn(source, log.appender())) {
       txn.begin(0, 0);
       txn.lockAll();
       txn.putCollection(KEY, list, KeyspaceTxn.NEVER);
@@ -103,7 +104,7 @@ class LargeCollectionTest {
   private void applyTwice(int elements, long making, FrameVisitor visitor) throws IOException {
     assertThat(allocatedBy(visitor)).as("to make it").isLessThan(2 * making);
     assertThat(allocatedBy(visitor)).as("to pass it over").isLessThan(8L * elements);
-    try (KeyspaceTxn txn = KeyspaceTxn.unlogged(target)) {
+    try (OwnedTxn txn = OwnedTxn.unlogged(target)) {
       txn.begin(0, 0);
       txn.lockAll();
       assertThat(txn.view(CollectionType.LIST, KEY))

@@ -15,6 +15,7 @@ import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.table.RecordDescriptor;
 import io.trivet.storage.table.SlotTable;
 import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.Encoding;
 import java.util.List;
@@ -32,7 +33,7 @@ final class ReplayNeedsTest {
 
   private final Keyspace keyspace = new Keyspace(1, 4711);
   private final Residence residence = new Residence(keyspace);
-  private final EffectApplier applier = new EffectApplier(KeyspaceTxn.unlogged(keyspace));
+  private final EffectApplier applier = new EffectApplier(OwnedTxn.unlogged(keyspace));
 
   private static EffectRecord put(Replaced replaced) {
     return new EffectRecord.PutString(0, KEY, replaced, Encoding.RAW, 0, Bytes.utf8("y"));
@@ -69,7 +70,7 @@ final class ReplayNeedsTest {
   void aNewKeyThatIsSetTwiceHidesNoOther() {
     residence.restoreTable(0, SLOT, new StoredKeys(1, 0), 100);
     replay(false, put(Replaced.NOTHING), put(Replaced.STRING));
-    try (KeyspaceTxn txn = KeyspaceTxn.unlogged(keyspace)) {
+    try (OwnedTxn txn = OwnedTxn.unlogged(keyspace)) {
       txn.begin(0, 1);
       txn.readOnly();
       txn.lock(SLOT);

@@ -9,6 +9,7 @@ import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.txn.ListEditor;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.List;
@@ -349,7 +350,7 @@ class ReplayTest {
     }
   }
 
-  private static void change(SimCheckpoint node, Consumer<KeyspaceTxn> work) throws IOException {
+  private static void change(SimCheckpoint node, Consumer<OwnedTxn> work) throws IOException {
     node.change("k", work);
   }
 

@@ -20,7 +20,7 @@ import io.trivet.storage.store.ModelStore;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.txn.History;
 import io.trivet.storage.txn.KeyspaceCheck;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.Workload;
 import java.io.IOException;
 import java.util.Set;
@@ -98,7 +98,7 @@ final class SimCutNode {
     log().openEpoch(epoch);
     keyspace().epoch(epoch);
     LogSyncer syncer = log().newSyncer(clock.monotonicNs());
-    try (KeyspaceTxn txn = new KeyspaceTxn(keyspace(), log().appender())) {
+    try (OwnedTxn txn = new OwnedTxn(keyspace(), log().appender())) {
       store.meanwhile(() -> step(txn, syncer));
       for (int i = 0; i < steps; i++) {
         clock.advanceMs(random.nextInt(5));
@@ -168,14 +168,14 @@ final class SimCutNode {
   }
 
   private void check(Recovery node, ColdReader cold) throws IOException {
-    try (KeyspaceTxn reader = KeyspaceTxn.unlogged(node.keyspace())) {
+    try (OwnedTxn reader = OwnedTxn.unlogged(node.keyspace())) {
       new KeyspaceCheck(reader, cold::loadNow)
           .equal(history.at(node.log().appendedSequence()), clock.wallMs());
     }
     TableAudit.check(node.keyspace(), node.log().appendedSequence());
   }
 
-  private void step(KeyspaceTxn txn, LogSyncer syncer) throws IOException {
+  private void step(OwnedTxn txn, LogSyncer syncer) throws IOException {
     int choice = random.nextInt(100);
     if (choice < 45) {
       if (log().hasRoom(4096)) {

@@ -29,7 +29,7 @@ import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.txn.History;
 import io.trivet.storage.txn.KeyspaceCheck;
 import io.trivet.storage.txn.KeyspaceModel;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.PagedEdits;
 import io.trivet.storage.txn.Workload;
 import io.trivet.storage.value.Bytes;
@@ -56,7 +56,7 @@ public final class SimStandby {
   private final History history;
   private final SplittableRandom random;
   private final Recovery recovery;
-  private final KeyspaceTxn reader;
+  private final OwnedTxn reader;
   private final Residence residence;
   private final ColdReader coldReader;
   private final BulkLoad loads;
@@ -106,7 +106,7 @@ public final class SimStandby {
     this.epoch = recovery.nextEpoch();
     this.committed = recovery.storedSequence(); // of the rest a start knows nothing
     keyspace().limits(Workload.SMALL);
-    this.reader = KeyspaceTxn.unlogged(keyspace());
+    this.reader = OwnedTxn.unlogged(keyspace());
     this.residence = new Residence(keyspace());
     this.coldReader = new ColdReader(keyspace(), store, clock, 1);
     keyspace().coldKeys(coldReader);
@@ -187,7 +187,7 @@ public final class SimStandby {
     log().openEpoch(epoch);
     primary.keyspace.epoch(epoch++);
     primary.keyspace.limits(Workload.SMALL);
-    try (KeyspaceTxn writer = new KeyspaceTxn(primary.keyspace, log().appender());
+    try (OwnedTxn writer = new OwnedTxn(primary.keyspace, log().appender());
         VerificationStep verification =
             new VerificationStep(primary.keyspace, writer, log(), primary.store, clock)) {
       primaryReader = new ColdReader(primary.keyspace, primary.store, clock, 1);
@@ -203,7 +203,7 @@ public final class SimStandby {
 
   /// Puts the digests of slots, both included, into the log.
   public void digest(int firstSlot, int lastSlot) throws IOException {
-    try (KeyspaceTxn writer = new KeyspaceTxn(primary.keyspace, log().appender());
+    try (OwnedTxn writer = new OwnedTxn(primary.keyspace, log().appender());
         VerificationStep verification =
             new VerificationStep(primary.keyspace, writer, log(), primary.store, clock)) {
       Verification wanted = new Verification(firstSlot, lastSlot);
@@ -309,7 +309,7 @@ public final class SimStandby {
     keyspace().free();
   }
 
-  private void step(KeyspaceTxn writer, VerificationStep verification) throws IOException {
+  private void step(OwnedTxn writer, VerificationStep verification) throws IOException {
     int choice = random.nextInt(100);
     if (choice < 40) {
       if (log().hasRoom(4096)) {

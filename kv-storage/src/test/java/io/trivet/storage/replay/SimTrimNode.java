@@ -21,8 +21,8 @@ import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.txn.History;
 import io.trivet.storage.txn.KeyspaceCheck;
-import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.txn.Libraries;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.Workload;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
@@ -71,7 +71,7 @@ final class SimTrimNode implements AutoCloseable {
 
   /// Writes, checkpoints and evicts; commits too, if `isCommitting`.
   void work(int steps, boolean isCommitting) throws IOException {
-    try (KeyspaceTxn txn = new KeyspaceTxn(keyspace(), log().appender())) {
+    try (OwnedTxn txn = new OwnedTxn(keyspace(), log().appender())) {
       for (int i = 0; i < steps; i++) {
         clock.advanceMs(random.nextInt(5));
         int choice = random.nextInt(100);
@@ -92,7 +92,7 @@ final class SimTrimNode implements AutoCloseable {
     log().flush();
   }
 
-  private void write(KeyspaceTxn txn) throws IOException {
+  private void write(OwnedTxn txn) throws IOException {
     try {
       history.appended(workload.step(txn, history.now(), cold::loadNow, clock.wallMs()));
     } catch (SlotDroppedException e) {
@@ -111,7 +111,7 @@ final class SimTrimNode implements AutoCloseable {
             ? new SlotSpan(before.from() + count, before.to())
             : new SlotSpan(before.from(), before.to() - count);
     long sequence;
-    try (KeyspaceTxn txn = new KeyspaceTxn(keyspace(), log().appender())) {
+    try (OwnedTxn txn = new OwnedTxn(keyspace(), log().appender())) {
       txn.begin(0, clock.wallMs());
       txn.lockAll();
       txn.databases().keepSlots(slots, null);
@@ -175,7 +175,7 @@ final class SimTrimNode implements AutoCloseable {
 
   void check() throws IOException {
     assertThat(kept()).isEqualTo(spans.lastEntry().getValue());
-    try (KeyspaceTxn reader = KeyspaceTxn.unlogged(keyspace())) {
+    try (OwnedTxn reader = OwnedTxn.unlogged(keyspace())) {
       new KeyspaceCheck(reader, cold::loadNow).equal(history.now(), clock.wallMs());
     }
     TableAudit.check(keyspace(), log().appendedSequence());

@@ -8,7 +8,7 @@ import io.trivet.storage.cold.BulkLoad;
 import io.trivet.storage.cold.ReadRoom;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.txn.CollectionType;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.StreamEntry;
 import io.trivet.storage.value.StreamId;
@@ -45,7 +45,7 @@ final class StartRoomTest {
   }
 
   private static void requireAll(Keyspace keyspace, SimCheckpoint node, List<Bytes> keys) {
-    try (KeyspaceTxn txn = new KeyspaceTxn(keyspace, node.log().appender())) {
+    try (OwnedTxn txn = new OwnedTxn(keyspace, node.log().appender())) {
       txn.begin(0, node.clock.wallMs());
       txn.lockAll();
       try {

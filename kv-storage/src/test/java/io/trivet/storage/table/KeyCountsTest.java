@@ -8,7 +8,7 @@ import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.TtlSample;
 import io.trivet.storage.txn.KeyspaceScan;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.ScanLimitException;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
@@ -32,14 +32,14 @@ class KeyCountsTest {
 
   private final SimCheckpoint node;
   private final Keyspace keyspace;
-  private final KeyspaceTxn reader;
-  private final KeyspaceTxn writer;
+  private final OwnedTxn reader;
+  private final OwnedTxn writer;
 
   KeyCountsTest() throws IOException {
     node = new SimCheckpoint();
     keyspace = node.recovery.keyspace();
-    reader = new KeyspaceTxn(keyspace, node.log().appender());
-    writer = new KeyspaceTxn(keyspace, node.log().appender());
+    reader = new OwnedTxn(keyspace, node.log().appender());
+    writer = new OwnedTxn(keyspace, node.log().appender());
   }
 
   @AfterEach
@@ -216,7 +216,7 @@ class KeyCountsTest {
     IntStream.range(0, Slot.COUNT).filter(slot -> !free.contains(slot)).forEach(writer::tryLock);
   }
 
-  private void write(Consumer<KeyspaceTxn> work) {
+  private void write(Consumer<OwnedTxn> work) {
     writer.begin(0, node.clock.wallMs());
     writer.lock(new int[] {SLOT_A, SLOT_B}, 2);
     work.accept(writer);

@@ -17,7 +17,7 @@ class EntrySetTest {
     Keyspace keyspace = new Keyspace(1, 1);
     long key = Native.allocate(Integer.BYTES);
     Native.putInt(key, 0);
-    KeyspaceTxn txn = KeyspaceTxn.unlogged(keyspace);
+    OwnedTxn txn = OwnedTxn.unlogged(keyspace);
     EntrySet entries = new EntrySet(new HeldPages(txn));
     SlotTable table = keyspace.table(0, keyspace.databases().space(0));
     Entry entry = entries.add(table, key, Integer.BYTES, 1);

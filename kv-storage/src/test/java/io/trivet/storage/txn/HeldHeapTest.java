@@ -36,13 +36,13 @@ class HeldHeapTest {
 
   private final Keyspace keyspace = new Keyspace(1, 1);
   private GroupLog log;
-  private KeyspaceTxn txn;
+  private OwnedTxn txn;
 
   @BeforeEach
   void open() throws IOException {
     log = EmptyLog.open(LogOptions.defaults().withRingBytes(4 << 20));
     keyspace.limits(keyspace.limits().with(0, PageLimits.DEFAULT)); // a long value expands a hash
-    txn = new KeyspaceTxn(keyspace, log.appender());
+    txn = new OwnedTxn(keyspace, log.appender());
   }
 
   @AfterEach
@@ -180,7 +180,7 @@ class HeldHeapTest {
     fillPacked();
     leaveNoRoom();
     List<Boolean> isFirstHeld = new ArrayList<>();
-    try (KeyspaceTxn replay = KeyspaceTxn.unlogged(keyspace)) {
+    try (OwnedTxn replay = OwnedTxn.unlogged(keyspace)) {
       Iterable<EffectRecord> effects =
           () ->
               IntStream.range(0, KEYS)

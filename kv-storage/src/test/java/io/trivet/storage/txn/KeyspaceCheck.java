@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 /// Compares a keyspace, what is on disk included, with a model.
 public final class KeyspaceCheck {
 
-  private final KeyspaceTxn txn;
+  private final OwnedTxn txn;
   private final Workload.Loader loader;
 
-  public KeyspaceCheck(KeyspaceTxn txn, Workload.Loader loader) {
+  public KeyspaceCheck(OwnedTxn txn, Workload.Loader loader) {
     this.txn = txn;
     this.loader = loader;
   }

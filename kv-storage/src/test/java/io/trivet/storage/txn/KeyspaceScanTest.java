@@ -72,7 +72,7 @@ class KeyspaceScanTest {
   }
 
   private static long step(Keyspace keyspace, long cursor, Collection<Bytes> seen) {
-    try (KeyspaceTxn txn = KeyspaceTxn.unlogged(keyspace)) {
+    try (OwnedTxn txn = OwnedTxn.unlogged(keyspace)) {
       txn.begin(0, 0);
       return txn.scan().scan(cursor, COUNT, (key, kind, expiresAtMs) -> seen.add(key));
     }
@@ -81,7 +81,7 @@ class KeyspaceScanTest {
   /// Keys of slots of their own, and of some slots with hundreds.
   private static Keyspace copy(long hashSeed) {
     Keyspace keyspace = new Keyspace(1, hashSeed);
-    try (KeyspaceTxn txn = KeyspaceTxn.unlogged(keyspace)) {
+    try (OwnedTxn txn = OwnedTxn.unlogged(keyspace)) {
       EffectApplier applier = new EffectApplier(txn);
       for (int i = 0; i < KEYS; i++) {
         Bytes key = Bytes.utf8(i % 2 == 0 ? "{%d}%d".formatted(i % 10, i) : "key:" + i);

@@ -62,7 +62,7 @@ final class MemoryCensusTest {
     for (long cursor :
         List.of(
             -1L, Long.MIN_VALUE, (long) Slot.of(Bytes.utf8("key").array()) << 32 | 0xFFFF_FFFFL)) {
-      try (KeyspaceTxn txn = KeyspaceTxn.unlogged(keyspace)) {
+      try (OwnedTxn txn = OwnedTxn.unlogged(keyspace)) {
         txn.begin(0, NOW_MS);
         assertThat(txn.census().step(cursor)).isZero();
       }
@@ -73,7 +73,7 @@ final class MemoryCensusTest {
     List<MemoryCensus> steps = new ArrayList<>();
     long cursor = 0;
     do {
-      try (KeyspaceTxn txn = KeyspaceTxn.unlogged(keyspace)) {
+      try (OwnedTxn txn = OwnedTxn.unlogged(keyspace)) {
         txn.begin(0, NOW_MS);
         steps.add(txn.census());
         cursor = steps.getLast().step(cursor);
@@ -85,7 +85,7 @@ final class MemoryCensusTest {
   /// Returns what the key takes.
   private long put(String name, int length, long expiresAtMs) {
     Bytes key = Bytes.utf8(name);
-    try (KeyspaceTxn txn = KeyspaceTxn.unlogged(keyspace)) {
+    try (OwnedTxn txn = OwnedTxn.unlogged(keyspace)) {
       new EffectApplier(txn)
           .apply(
               ++sequence,

@@ -66,7 +66,7 @@ public final class PagedEdits {
   }
 
   /// Makes one frame; returns its sequence, 0 if nothing was changed.
-  public long step(KeyspaceTxn txn, KeyspaceModel model, Workload.Loader loader, long nowMs)
+  public long step(OwnedTxn txn, KeyspaceModel model, Workload.Loader loader, long nowMs)
       throws IOException {
     long seed = random.nextLong();
     boolean isLasting = mayLast && random.nextInt(4) == 0;
@@ -100,11 +100,11 @@ public final class PagedEdits {
 
   /// One run of a transaction.
   private final class Attempt {
-    private final KeyspaceTxn txn;
+    private final OwnedTxn txn;
     private final KeyspaceModel model;
     private final SplittableRandom choices;
 
-    Attempt(KeyspaceTxn txn, KeyspaceModel model, SplittableRandom choices) {
+    Attempt(OwnedTxn txn, KeyspaceModel model, SplittableRandom choices) {
       this.txn = txn;
       this.model = model;
       this.choices = choices;

@@ -74,7 +74,7 @@ class ReadOnlyTest {
     try (SimCheckpoint node = new SimCheckpoint()) {
       node.set("k", "v");
       long end = node.log().appendedSequence();
-      List<Consumer<KeyspaceTxn>> changes =
+      List<Consumer<OwnedTxn>> changes =
           List.of(
               txn -> txn.putString(KEY, VALUE),
               txn -> txn.putRange(KEY, 0, VALUE),
@@ -86,7 +86,7 @@ class ReadOnlyTest {
               txn -> txn.edit(CollectionType.ZSET, KEY),
               txn -> txn.copy(KEY, 1, KEY),
               txn -> txn.move(KEY, 1, KEY));
-      for (Consumer<KeyspaceTxn> change : changes) {
+      for (Consumer<OwnedTxn> change : changes) {
         assertThatThrownBy(() -> readOnly(node, change)).isInstanceOf(IllegalStateException.class);
       }
       assertThat(node.log().appendedSequence()).isEqualTo(end);
@@ -97,13 +97,13 @@ class ReadOnlyTest {
   @Test
   void theNextTransactionMayWriteAgain() throws IOException {
     try (SimCheckpoint node = new SimCheckpoint()) {
-      node.change("k", KeyspaceTxn::readOnly);
+      node.change("k", OwnedTxn::readOnly);
       node.set("k", "v");
       assertThat(node.get("k")).isEqualTo("v");
     }
   }
 
-  private static void readOnly(SimCheckpoint node, Consumer<KeyspaceTxn> change) {
+  private static void readOnly(SimCheckpoint node, Consumer<OwnedTxn> change) {
     read(
         node,
         txn -> {
@@ -113,8 +113,8 @@ class ReadOnlyTest {
   }
 
   private static @Nullable Object read(
-      SimCheckpoint node, Function<KeyspaceTxn, @Nullable Object> question) {
-    try (KeyspaceTxn txn = new KeyspaceTxn(node.recovery.keyspace(), node.log().appender())) {
+      SimCheckpoint node, Function<OwnedTxn, @Nullable Object> question) {
+    try (OwnedTxn txn = new OwnedTxn(node.recovery.keyspace(), node.log().appender())) {
       txn.begin(0, node.clock.wallMs());
       txn.readOnly();
       txn.lock(Slot.of(KEY.array()));

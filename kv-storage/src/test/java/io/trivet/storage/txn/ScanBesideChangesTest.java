@@ -20,13 +20,13 @@ class ScanBesideChangesTest {
   private static final int SLOT = Slot.of(KEY.array());
 
   private final SimCheckpoint node;
-  private final KeyspaceTxn reader;
+  private final OwnedTxn reader;
   private long changedSequence;
 
   ScanBesideChangesTest() throws IOException {
     node = new SimCheckpoint();
     node.change("k", txn -> txn.putString(KEY, KEY));
-    reader = new KeyspaceTxn(node.recovery.keyspace(), node.log().appender());
+    reader = new OwnedTxn(node.recovery.keyspace(), node.log().appender());
   }
 
   @AfterEach

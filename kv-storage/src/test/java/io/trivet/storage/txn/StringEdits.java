@@ -32,7 +32,7 @@ final class StringEdits {
   }
 
   /// Makes one frame; returns its sequence, 0 if nothing was changed.
-  long step(KeyspaceTxn txn, KeyspaceModel model, Workload.Loader loader, long nowMs)
+  long step(OwnedTxn txn, KeyspaceModel model, Workload.Loader loader, long nowMs)
       throws IOException {
     Bytes key = KEYS.get(random.nextInt(KEYS.size()));
     while (true) {
@@ -53,7 +53,7 @@ final class StringEdits {
     }
   }
 
-  private void editOrRollBack(KeyspaceTxn txn, KeyspaceModel model, Bytes key, long nowMs) {
+  private void editOrRollBack(OwnedTxn txn, KeyspaceModel model, Bytes key, long nowMs) {
     KeyspaceModel before = model.copy();
     txn.keepUndo();
     for (int edits = random.nextBoolean() ? 1 : 1 + random.nextInt(8); edits > 0; edits--) {
@@ -65,7 +65,7 @@ final class StringEdits {
     }
   }
 
-  private void edit(KeyspaceTxn txn, KeyspaceModel model, Bytes key, long nowMs) {
+  private void edit(OwnedTxn txn, KeyspaceModel model, Bytes key, long nowMs) {
     KeyspaceModel.Held held = model.get(0, key);
     byte[] added = new byte[1 + random.nextInt(MOST_EDIT_BYTES)];
     random.nextBytes(added);
@@ -90,7 +90,7 @@ final class StringEdits {
   }
 
   private static void write(
-      KeyspaceTxn txn, KeyspaceModel model, Bytes key, int offset, byte[] added) {
+      OwnedTxn txn, KeyspaceModel model, Bytes key, int offset, byte[] added) {
     KeyspaceModel.Held held = model.get(0, key);
     byte[] old = held == null ? new byte[0] : ((Bytes) held.value()).array();
     byte[] joined = Arrays.copyOf(old, Math.max(old.length, offset + added.length));

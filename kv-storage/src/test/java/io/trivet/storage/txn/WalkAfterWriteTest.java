@@ -59,7 +59,7 @@ final class WalkAfterWriteTest {
   }
 
   /// The borrower may still be on its way when the next attempt has begun.
-  private static void awaitBorrower(KeyspaceTxn txn, CompletableFuture<Void> done) {
+  private static void awaitBorrower(OwnedTxn txn, CompletableFuture<Void> done) {
     while (!done.isDone()) {
       txn.keyspace().locks().lend();
     }

@@ -46,7 +46,7 @@ class WholeFrameTest {
   private final List<LogFailedException> failures = new ArrayList<>();
   private final Keyspace keyspace = new Keyspace(2, 1);
   private GroupLog log;
-  private KeyspaceTxn txn;
+  private OwnedTxn txn;
 
   @BeforeEach
   void open() throws IOException {
@@ -60,7 +60,7 @@ class WholeFrameTest {
               }
             });
     keyspace.epoch(EPOCH);
-    txn = new KeyspaceTxn(keyspace, log.appender());
+    txn = new OwnedTxn(keyspace, log.appender());
   }
 
   @AfterEach
@@ -103,12 +103,12 @@ class WholeFrameTest {
   void whatAnUndoHoldsOfReplacedCollectionsNeedsRoom() {
     HashValue hash = HashValue.create();
     hash.put(A, Bytes.of(new byte[4000]), Workload.SMALL);
-    Consumer<KeyspaceTxn> first = t -> t.putCollection(A, hash.copy(), KeyspaceTxn.NEVER);
+    Consumer<OwnedTxn> first = t -> t.putCollection(A, hash.copy(), KeyspaceTxn.NEVER);
     attempt(first.andThen(t -> t.copy(A, 0, B)));
     long usedBytes = usedBytes();
     keyspace.room((bytes, _) -> usedBytes() + bytes <= usedBytes);
     keyspace.spareHeapBytes(hash.heapBytes() * 3 / 2);
-    Consumer<KeyspaceTxn> undone = KeyspaceTxn::keepUndo;
+    Consumer<OwnedTxn> undone = OwnedTxn::keepUndo;
 
     attempt(
         undone
@@ -285,14 +285,14 @@ class WholeFrameTest {
     return false;
   }
 
-  private void refuse(Consumer<KeyspaceTxn> work) {
+  private void refuse(Consumer<OwnedTxn> work) {
     assertThatThrownBy(() -> attempt(work))
         .isInstanceOf(FrameTooLargeException.class)
         .hasMessageContaining("of at most " + MAX_FRAME_BYTES);
   }
 
   /// Runs something as a dispatcher does.
-  private void attempt(Consumer<KeyspaceTxn> work) {
+  private void attempt(Consumer<OwnedTxn> work) {
     txn.begin(0, NOW_MS);
     txn.lockAll();
     try {

@@ -107,7 +107,7 @@ public final class Workload {
 
   /// Makes one frame of changes of one key, or of many of three; returns its sequence, 0 if nothing
   /// was changed.
-  public long step(KeyspaceTxn txn, KeyspaceModel model, Loader loader, long nowMs)
+  public long step(OwnedTxn txn, KeyspaceModel model, Loader loader, long nowMs)
       throws IOException {
     if (stringEdits != null && stringEdits.isNext()) {
       return stringEdits.step(txn, model, loader, nowMs);
@@ -159,7 +159,7 @@ public final class Workload {
   }
 
   /// Loads, replaces or deletes a library, which now and then is taken back.
-  private long changeLibrary(KeyspaceTxn txn, KeyspaceModel model, Loader loader, long nowMs)
+  private long changeLibrary(OwnedTxn txn, KeyspaceModel model, Loader loader, long nowMs)
       throws IOException {
     Bytes name = Bytes.utf8("library" + libraryRandom.nextInt(2));
     Bytes code = Bytes.utf8("return " + libraryRandom.nextInt(1000));
@@ -193,7 +193,7 @@ public final class Workload {
   }
 
   /// One field stays: a hash without any would count among the keys until it is met.
-  private void makeFieldsDue(KeyspaceTxn txn, KeyspaceModel model, int database, Bytes key) {
+  private void makeFieldsDue(OwnedTxn txn, KeyspaceModel model, int database, Bytes key) {
     KeyspaceModel.Held held = model.get(database, key);
     if (held == null
         || held.value() instanceof Scores
@@ -208,7 +208,7 @@ public final class Workload {
     model.put(database, key, rest, held.expiresAtMs());
   }
 
-  private static void require(KeyspaceTxn txn, int database, Bytes[] keys, boolean withValues) {
+  private static void require(OwnedTxn txn, int database, Bytes[] keys, boolean withValues) {
     txn.useDatabase(database);
     for (Bytes key : keys) {
       if (withValues) {
@@ -225,7 +225,7 @@ public final class Workload {
 
   /// Copies or moves a key, to another name or another database.
   private void transfer(
-      KeyspaceTxn txn, KeyspaceModel model, int database, Bytes source, int other, Bytes target) {
+      OwnedTxn txn, KeyspaceModel model, int database, Bytes source, int other, Bytes target) {
     KeyspaceModel.Held held = model.get(database, source);
     if (held == null || (database == other && source.equals(target))) {
       return;
@@ -246,7 +246,7 @@ public final class Workload {
   }
 
   private void changeAllOrNothing(
-      KeyspaceTxn txn,
+      OwnedTxn txn,
       KeyspaceModel model,
       int database,
       int otherDatabase,
@@ -273,7 +273,7 @@ public final class Workload {
   }
 
   /// Flushes a database or exchanges two, which now and then is taken back.
-  private long rearrange(KeyspaceTxn txn, KeyspaceModel model, int database, long nowMs) {
+  private long rearrange(OwnedTxn txn, KeyspaceModel model, int database, long nowMs) {
     KeyspaceModel before = model.copy();
     txn.begin(database, nowMs);
     txn.lockAll();
@@ -298,7 +298,7 @@ public final class Workload {
   }
 
   private void change(
-      KeyspaceTxn txn, KeyspaceModel model, int database, Bytes key, int choices, long nowMs) {
+      OwnedTxn txn, KeyspaceModel model, int database, Bytes key, int choices, long nowMs) {
     KeyspaceModel.Held held = model.get(database, key);
     int choice = random.nextInt(choices);
     if (choice < 12) {
@@ -320,7 +320,7 @@ public final class Workload {
     }
   }
 
-  private void create(KeyspaceTxn txn, KeyspaceModel model, int database, Bytes key) {
+  private void create(OwnedTxn txn, KeyspaceModel model, int database, Bytes key) {
     txn.remove(key);
     switch (random.nextInt(6)) {
       case 0 -> {
@@ -338,7 +338,7 @@ public final class Workload {
   }
 
   private void grow(
-      KeyspaceTxn txn, KeyspaceModel model, int database, Bytes key, KeyspaceModel.Held held) {
+      OwnedTxn txn, KeyspaceModel model, int database, Bytes key, KeyspaceModel.Held held) {
     switch (held.value()) {
       case Bytes _ when random.nextBoolean() -> {
         Bytes value = value();
@@ -365,7 +365,7 @@ public final class Workload {
 
   @SuppressWarnings("unchecked")
   private void list(
-      KeyspaceTxn txn, KeyspaceModel model, int database, Bytes key, KeyspaceModel.Held held) {
+      OwnedTxn txn, KeyspaceModel model, int database, Bytes key, KeyspaceModel.Held held) {
     List<Bytes> list = new ArrayList<>((List<Bytes>) held.value());
     ListEditor editor = txn.edit(CollectionType.LIST, key);
     for (int i = random.nextInt(6); i >= 0; i--) {
@@ -423,7 +423,7 @@ public final class Workload {
 
   @SuppressWarnings("unchecked")
   private void hash(
-      KeyspaceTxn txn, KeyspaceModel model, int database, Bytes key, KeyspaceModel.Held held) {
+      OwnedTxn txn, KeyspaceModel model, int database, Bytes key, KeyspaceModel.Held held) {
     TreeMap<Bytes, KeyspaceModel.Held> hash =
         new TreeMap<>((Map<Bytes, KeyspaceModel.Held>) held.value());
     HashEditor editor = txn.edit(CollectionType.HASH, key);
@@ -458,7 +458,7 @@ public final class Workload {
 
   @SuppressWarnings("unchecked")
   private void set(
-      KeyspaceTxn txn, KeyspaceModel model, int database, Bytes key, KeyspaceModel.Held held) {
+      OwnedTxn txn, KeyspaceModel model, int database, Bytes key, KeyspaceModel.Held held) {
     TreeSet<Bytes> set = new TreeSet<>((Set<Bytes>) held.value());
     SetEditor editor = txn.edit(CollectionType.SET, key);
     for (int i = random.nextInt(6); i >= 0; i--) {
@@ -475,7 +475,7 @@ public final class Workload {
   }
 
   private void zset(
-      KeyspaceTxn txn, KeyspaceModel model, int database, Bytes key, KeyspaceModel.Held held) {
+      OwnedTxn txn, KeyspaceModel model, int database, Bytes key, KeyspaceModel.Held held) {
     Scores scores = new Scores();
     scores.putAll((Scores) held.value());
     ZSetEditor editor = txn.edit(CollectionType.ZSET, key);
@@ -494,7 +494,7 @@ public final class Workload {
   }
 
   private void stream(
-      KeyspaceTxn txn, KeyspaceModel model, int database, Bytes key, KeyspaceModel.Held held) {
+      OwnedTxn txn, KeyspaceModel model, int database, Bytes key, KeyspaceModel.Held held) {
     StreamModel stream = (StreamModel) held.value();
     StreamEditor editor = txn.edit(CollectionType.STREAM, key);
     for (int i = random.nextInt(10); i >= 0; i--) {

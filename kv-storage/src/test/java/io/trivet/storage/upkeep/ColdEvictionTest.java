@@ -12,6 +12,7 @@ import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.txn.ListEditor;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.HashMap;
@@ -259,7 +260,7 @@ class ColdEvictionTest {
   void slotsThatASplitDroppedAndFlushedDatabasesAreLeftAlone() throws IOException {
     write("old", 4 * KEYS);
     cache = cache.restart(ALLKEYS_LRU, LIMIT);
-    try (KeyspaceTxn txn = new KeyspaceTxn(cache.keyspace, cache.node.log().appender())) {
+    try (OwnedTxn txn = new OwnedTxn(cache.keyspace, cache.node.log().appender())) {
       txn.begin(0, cache.node.clock.wallMs());
       txn.lockAll();
       txn.databases().keepSlots(new SlotSpan(Slot.COUNT / 2, Slot.COUNT), null);

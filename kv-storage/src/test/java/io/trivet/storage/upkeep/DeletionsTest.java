@@ -9,6 +9,7 @@ import io.trivet.storage.memory.MemoryBudget;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.StreamChange;
 import io.trivet.storage.value.StreamId;
@@ -70,7 +71,7 @@ class DeletionsTest {
   @Test
   void isFullWhenNothingMayGoAndNoTombstoneWillBeFreed() throws IOException {
     try (SimCheckpoint node = filled();
-        KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender())) {
+        OwnedTxn txn = new OwnedTxn(keyspace(node), node.log().appender())) {
       long[] redoSequence = {0};
       long maxBytes = Native.allocatedBytes() - KEYS * 3L / 4 * KEY_BYTES;
       Evictor evictor = evictor(node, maxBytes, EvictionPolicy.VOLATILE_RANDOM, 5);
@@ -107,7 +108,7 @@ class DeletionsTest {
       }
       node.commit();
       long toFree = KEYS / 4 * KEY_BYTES;
-      try (KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender())) {
+      try (OwnedTxn txn = new OwnedTxn(keyspace(node), node.log().appender())) {
         long maxBytes = Native.allocatedBytes() - toFree;
         Evictor evictor = evictor(node, maxBytes, EvictionPolicy.ALLKEYS_RANDOM, 5);
         Deletions deletions = new Deletions(keyspace(node), txn, node.log(), evictor, () -> 0);
@@ -120,7 +121,7 @@ class DeletionsTest {
   @Test
   void steadyEvictionAsksForACheckpointAtItsStartAndAfterItsEnd() throws IOException {
     try (SimCheckpoint node = filled();
-        KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender())) {
+        OwnedTxn txn = new OwnedTxn(keyspace(node), node.log().appender())) {
       long maxBytes = 1 << 20;
       long[] excess = {0};
       int[] asked = {0};
@@ -167,7 +168,7 @@ class DeletionsTest {
   @Test
   void aLargeCollectionThatIsDeletedCountsAsFreeAtOnce() throws IOException {
     try (SimCheckpoint node = filled();
-        KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender())) {
+        OwnedTxn txn = new OwnedTxn(keyspace(node), node.log().appender())) {
       long maxBytes = keyspace(node).nativeBytes() + 100_000;
       pushMegabytes(node, "list", 2);
       node.clock.advanceMs(60_000);
@@ -223,7 +224,7 @@ class DeletionsTest {
     before.flush(0);
     before.checkpoint();
     try (SimCheckpoint node = before.restart(0);
-        KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender())) {
+        OwnedTxn txn = new OwnedTxn(keyspace(node), node.log().appender())) {
       assertThat(new EvictionSource(keyspace(node)).flushedBytes()).isPositive();
       Evictor evictor = evictor(node, 1, EvictionPolicy.VOLATILE_LRU, 5);
       new Deletions(keyspace(node), txn, node.log(), evictor, node.checkpointer::redoSequence)
@@ -240,7 +241,7 @@ class DeletionsTest {
         node.set(key(i).toString(), "v".repeat(10_000));
       }
       node.checkpoint();
-      try (KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender())) {
+      try (OwnedTxn txn = new OwnedTxn(keyspace(node), node.log().appender())) {
         long maxBytes = keyspace(node).nativeBytes() / 2;
         Evictor evictor =
             evictor(node, keyspace(node)::nativeBytes, maxBytes, EvictionPolicy.VOLATILE_LRU, 5);
@@ -276,7 +277,7 @@ class DeletionsTest {
           HousekeepingOptions.defaults()
               .withMaxMemoryBytes(maxBytes)
               .withPolicy(EvictionPolicy.VOLATILE_LRU));
-      try (KeyspaceTxn txn = new KeyspaceTxn(keyspace, node.log().appender())) {
+      try (OwnedTxn txn = new OwnedTxn(keyspace, node.log().appender())) {
         Deletions deletions = new Deletions(keyspace, txn, node.log(), evictor, () -> 0);
         RandomGenerator random = new SplittableRandom(7);
         turns[0] =
@@ -293,7 +294,7 @@ class DeletionsTest {
     Bytes chosen = Bytes.utf8("b"); // of a lower slot than the other
     Bytes other = Bytes.utf8("a");
     try (SimCheckpoint node = new SimCheckpoint();
-        KeyspaceTxn client = new KeyspaceTxn(keyspace(node), node.log().appender())) {
+        OwnedTxn client = new OwnedTxn(keyspace(node), node.log().appender())) {
       long nowMs = node.clock.wallMs();
       node.change("b", txn -> txn.putString(chosen, chosen, nowMs + 1_000));
       node.change("a", txn -> txn.putString(other, other, nowMs + 2_000));
@@ -345,7 +346,7 @@ class DeletionsTest {
             return 0;
           }
         };
-    try (KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender())) {
+    try (OwnedTxn txn = new OwnedTxn(keyspace(node), node.log().appender())) {
       new Deletions(keyspace(node), txn, node.log(), evictor, () -> 0)
           .step(zeros, node.clock.wallMs());
     }
@@ -354,7 +355,7 @@ class DeletionsTest {
   /// Deletes until memory for `keys` keys is free; then the tombstones have gone too.
   private static Evictor evict(SimCheckpoint node, EvictionPolicy policy, int samples, int keys)
       throws IOException {
-    try (KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender())) {
+    try (OwnedTxn txn = new OwnedTxn(keyspace(node), node.log().appender())) {
       long maxBytes = Native.allocatedBytes() - (long) keys * KEY_BYTES;
       Evictor evictor = evictor(node, maxBytes, policy, samples);
       Deletions deletions = new Deletions(keyspace(node), txn, node.log(), evictor, () -> 0);

@@ -13,6 +13,7 @@ import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.HashEditor;
 import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.FieldVisitor;
 import io.trivet.storage.value.HashValue;
@@ -121,7 +122,7 @@ class FieldExpiryTest {
   void aLastingTransactionSeesNoDueFieldOfAHashThatItReadsLate(boolean isReadOnly)
       throws IOException {
     try (SimCheckpoint node = filled(1200);
-        KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender())) {
+        OwnedTxn txn = new OwnedTxn(keyspace(node), node.log().appender())) {
       cool(node);
       node.clock.advanceMs(SOON_MS);
       txn.begin(0, node.clock.wallMs());
@@ -274,7 +275,7 @@ class FieldExpiryTest {
   }
 
   private static void expire(SimCheckpoint node) throws IOException {
-    try (KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender())) {
+    try (OwnedTxn txn = new OwnedTxn(keyspace(node), node.log().appender())) {
       ExpiryCycle cycle =
           new ExpiryCycle(keyspace(node), txn, node.log(), node.store, node.coldReader);
       cycle.stepInMemory(node.clock.wallMs());
@@ -290,8 +291,8 @@ class FieldExpiryTest {
   }
 
   /// A transaction that has not met the key before `work` does.
-  private static void run(SimCheckpoint node, long nowMs, Consumer<KeyspaceTxn> work) {
-    try (KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender())) {
+  private static void run(SimCheckpoint node, long nowMs, Consumer<OwnedTxn> work) {
+    try (OwnedTxn txn = new OwnedTxn(keyspace(node), node.log().appender())) {
       txn.begin(0, nowMs);
       txn.lock(Slot.of(KEY.array()));
       try {

@@ -12,7 +12,7 @@ import io.trivet.storage.memory.Native;
 import io.trivet.storage.memory.ProcessMemory;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.time.Clock;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -294,7 +294,7 @@ class HousekeepingTest {
   private static long turns(
       List<Boolean> areRegular, SimCheckpoint node, Evictor evictor, boolean mayWrite, Clock clock)
       throws IOException {
-    try (KeyspaceTxn txn = new KeyspaceTxn(keyspace(node), node.log().appender());
+    try (OwnedTxn txn = new OwnedTxn(keyspace(node), node.log().appender());
         VerificationStep verification =
             new VerificationStep(keyspace(node), txn, node.log(), node.store, node.clock)) {
       ExpiryCycle cycle =

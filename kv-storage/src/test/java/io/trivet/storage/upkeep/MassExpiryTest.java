@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.checkpoint.SimCheckpoint;
 import io.trivet.storage.keyspace.Keyspace;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.HashSet;
@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Test;
 class MassExpiryTest {
   private final SimCheckpoint node;
   private final Keyspace keyspace;
-  private final KeyspaceTxn txn;
+  private final OwnedTxn txn;
   private final ExpiryCycle cycle;
   private final long dueMs;
 
   MassExpiryTest() throws IOException {
     node = new SimCheckpoint();
     keyspace = node.recovery.keyspace();
-    txn = new KeyspaceTxn(keyspace, node.log().appender());
+    txn = new OwnedTxn(keyspace, node.log().appender());
     cycle = new ExpiryCycle(keyspace, txn, node.log(), node.store, node.coldReader);
     dueMs = node.clock.wallMs() + 10_000;
   }

@@ -9,7 +9,7 @@ import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.TableAudit;
 import io.trivet.storage.memory.MemoryBudget;
 import io.trivet.storage.thread.Partitions;
-import io.trivet.storage.txn.KeyspaceTxn;
+import io.trivet.storage.txn.OwnedTxn;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -63,7 +63,7 @@ final class SimCache implements AutoCloseable {
     keyspace.room(evictor::hasRoom);
     keyspace.raiseEvents(Set.of(KeyEventClass.EVICTED), new Events());
     configure(policy, maxBytes);
-    threads = UpkeepThreads.of(partitions, () -> new KeyspaceTxn(keyspace, node.log().appender()));
+    threads = UpkeepThreads.of(partitions, () -> new OwnedTxn(keyspace, node.log().appender()));
     evictor.partitions(partitions);
     verification =
         new VerificationStep(keyspace, threads.txn(), node.log(), node.store, node.clock);
@@ -148,7 +148,7 @@ final class SimCache implements AutoCloseable {
 
   private void endRun() {
     verification.close();
-    threads.txns().forEach(KeyspaceTxn::close);
+    threads.txns().forEach(OwnedTxn::close);
     TableAudit.check(keyspace);
   }
 

@@ -22,7 +22,6 @@ public final class Flush {
   public static final CommandSpec FLUSHDB =
       declaration("FLUSHDB", "Deletes all keys of the database.")
           .wholeKeyspaceHandler((call, txn) -> {
-            lockAll(txn);
             txn.databases().flush(txn.database());
             return Reply.OK;
           });
@@ -56,14 +55,7 @@ public final class Flush {
   }
 
   private static Reply flushAll(Call call, KeyspaceTxn txn) {
-    lockAll(txn);
     txn.databases().flushAll();
     return Reply.OK;
-  }
-
-  private static void lockAll(KeyspaceTxn txn) {
-    if (!txn.holdsAll()) {
-      txn.lockAll();
-    }
   }
 }

@@ -43,9 +43,6 @@ public final class SwapDb {
     int first = DatabaseIndex.check(call.get(FIRST), txn, ErrorText.DB_INDEX);
     int second = DatabaseIndex.check(call.get(SECOND), txn, ErrorText.DB_INDEX);
     if (first != second) {
-      if (!txn.holdsAll()) {
-        txn.lockAll();
-      }
       txn.databases().swap(first, second);
     }
     return Reply.OK;

@@ -11,8 +11,8 @@ import java.util.List;
 /// keys have to be loaded from disk first is begun again when they are there, so the walk needs
 /// never hold more than a batch in memory.
 ///
-/// It is no picture of one moment: what changes meanwhile is seen or not. It changes nothing
-/// itself, on no node: a key whose time has come is absent.
+/// It is no picture of one moment: what changes meanwhile is seen or not. Outside of EXEC and
+/// scripts it changes nothing itself: a key whose time has come is absent.
 ///
 /// Threads: one, a worker's.
 final class DigestWalk {
@@ -30,42 +30,35 @@ final class DigestWalk {
   ///
   /// @throws ColdMissException if keys must be loaded before it goes on
   String run(KeyspaceTxn txn) {
-    long nowMs = txn.nowMs();
     int databases = txn.keyspace().databaseCount();
-    if (batch.isEmpty()) { // after a miss it holds no lock, and may have been made lasting
-      txn.commit();
-      txn.unlock();
-    }
     while (database < databases) {
       if (batch.isEmpty() && !isScanned) {
-        scan(txn, nowMs);
+        scan(txn);
       }
       if (!batch.isEmpty()) {
-        add(txn, nowMs);
+        add(txn);
       }
       if (isScanned) {
         nextDatabase();
       }
     }
-    txn.begin(0, nowMs);
+    txn.nextReadBatch(0);
     txn.observeAll();
     return all.toString();
   }
 
-  private void scan(KeyspaceTxn txn, long nowMs) {
-    begin(txn, nowMs);
+  private void scan(KeyspaceTxn txn) {
+    txn.nextReadBatch(database);
     cursor = txn.scan().scan(cursor, BATCH, (key, kind, expiresAtMs) -> batch.add(key));
     isScanned = cursor == 0;
-    txn.commit();
-    txn.unlock();
   }
 
-  private void add(KeyspaceTxn txn, long nowMs) {
+  private void add(KeyspaceTxn txn) {
     if (!isDatabaseBegun) {
       all.mix(database);
       isDatabaseBegun = true;
     }
-    begin(txn, nowMs);
+    txn.nextReadBatch(database);
     lock(txn);
     try {
       txn.requireResident(batch);
@@ -79,8 +72,6 @@ final class DigestWalk {
       hasAdvanced = false;
       throw isNextStep ? miss.ofNextStep() : miss;
     }
-    txn.commit();
-    txn.unlock();
   }
 
   private void add(Bytes key, KeyspaceTxn txn) {
@@ -92,13 +83,10 @@ final class DigestWalk {
     }
   }
 
-  private void begin(KeyspaceTxn txn, long nowMs) {
-    txn.begin(database, nowMs);
-    txn.readOnly();
-    txn.keepAccessClock();
-  }
-
   private void lock(KeyspaceTxn txn) {
+    if (txn.holdsAll()) {
+      return;
+    }
     int[] slots = new int[batch.size()];
     for (int i = 0; i < slots.length; i++) {
       slots[i] = Slot.of(batch.get(i).array());

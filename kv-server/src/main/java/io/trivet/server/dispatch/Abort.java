@@ -1,0 +1,45 @@
+package io.trivet.server.dispatch;
+
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.Reply;
+import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.NoRoomException;
+import io.trivet.storage.txn.ReadOnlyException;
+import io.trivet.storage.txn.SlotTakenException;
+import io.trivet.storage.txn.WrongTypeException;
+
+/// Why a transaction has ended without the effects of its request. Event loops, retries of blocked
+/// commands and workers wait in different ways, so each has its own switch over this.
+sealed interface Abort {
+  /// Keys or pages must be read from disk; then the request can run again.
+  record Cold(ColdMissException miss) implements Abort {}
+
+  /// Memory has no room now, but eviction may make some.
+  record NoRoom(NoRoomException need) implements Abort {}
+
+  /// A long script or walk holds a slot, or the turn that the request needs.
+  record SlotTaken() implements Abort {}
+
+  /// The request writes, and the member may not write any more.
+  record ReadOnly() implements Abort {}
+
+  /// An ordinary error, which depends only on what the transaction has read (I21).
+  record Rejected(Reply reply) implements Abort {}
+
+  /// Any other error, which may depend on anything in the log.
+  record Failed(Reply reply) implements Abort {}
+
+  /// What an exception of [TxnRunner] or of a handler means.
+  static Abort of(RuntimeException e, CommandSpec spec) {
+    return switch (e) {
+      case ColdMissException miss -> new Cold(miss);
+      case NoRoomException need when !need.isCollectionFull() -> new NoRoom(need);
+      case SlotTakenException _ -> new SlotTaken();
+      case ReadOnlyException _ -> new ReadOnly();
+      case CommandError _, WrongTypeException _, NoRoomException _ ->
+          new Rejected(Failure.reply(e, spec.name()));
+      default -> new Failed(Failure.reply(e, spec.name()));
+    };
+  }
+}

@@ -1,0 +1,271 @@
+package io.trivet.storage.txn;
+
+import io.trivet.storage.effect.DigestRange;
+import io.trivet.storage.event.ChangeListener;
+import io.trivet.storage.event.KeyReader;
+import io.trivet.storage.frame.FrameTooLargeException;
+import io.trivet.storage.key.Slot;
+import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.NoRoomException;
+import io.trivet.storage.log.LogAppender;
+import io.trivet.storage.table.SlotLocks;
+import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.StateDigest;
+import org.jspecify.annotations.Nullable;
+
+/// The life cycle of a transaction: [#begin], lock the slots, work on keys, [#commit], [#unlock].
+/// The owner hands it to command handlers as a [KeyspaceTxn], which has none of this (ADR 0087).
+///
+/// Threads: one, the owner's. The object is reused from transaction to transaction.
+public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
+  private long replayedSequence;
+
+  /// A transaction object for one thread.
+  ///
+  /// @param appender null for a transaction that logs nothing
+  public OwnedTxn(Keyspace keyspace, @Nullable LogAppender appender) {
+    this(keyspace, appender, keyspace.locks());
+  }
+
+  private OwnedTxn(Keyspace keyspace, @Nullable LogAppender appender, SlotLocks locks) {
+    super(keyspace, appender, locks);
+  }
+
+  /// A transaction that only reads, or applies what is logged already.
+  public static OwnedTxn unlogged(Keyspace keyspace) {
+    return new OwnedTxn(keyspace, null);
+  }
+
+  /// [#unlogged] for slots that another thread holds on its behalf: its own locks exclude nobody.
+  public static OwnedTxn withoutLocks(Keyspace keyspace) {
+    return new OwnedTxn(keyspace, null, new SlotLocks());
+  }
+
+  // Begin
+
+  /// Starts a transaction in a numbered database. `clockMs` is the primary's clock, milliseconds
+  /// since 1970: deadlines are judged by it, and it goes into the frame.
+  public void begin(int databaseNumber, long clockMs) {
+    useDatabase(databaseNumber);
+    nowMs = clockMs;
+    observedSequence = INITIAL_STATE;
+    touchesAccessClock = true;
+    isReadOnly = false;
+    isReplay = false;
+    lookup.raiseMisses(false);
+    reads.begin();
+    heap.forget();
+  }
+
+  /// Starts the application of a logged frame: its effects change only entries of older versions
+  /// and are not logged again, and nothing expires by this node's clock.
+  ///
+  /// @param accessedAtMs when the keys count as used; 0: not at all
+  void beginReplay(long sequence, long accessedAtMs) {
+    begin(0, accessedAtMs);
+    isReplay = true;
+    replayedSequence = sequence;
+    touchesAccessClock = accessedAtMs != 0;
+  }
+
+  /// Changes nothing from now until the commit: on a standby, and for reads that must leave no
+  /// trace. A key whose expiry has passed is absent, as it would be if its deletion were logged,
+  /// but nothing is deleted or logged, which is for the primary alone (I30).
+  public void readOnly() {
+    isReadOnly = true;
+  }
+
+  @Override
+  public void nextReadBatch(int databaseNumber) {
+    if (holdsAll()) {
+      useDatabase(databaseNumber);
+      keepAccessClock();
+      return;
+    }
+    if (!held.isEmpty()) { // else it may just have been made lasting, and stays so
+      commit();
+      unlock();
+    }
+    begin(databaseNumber, nowMs);
+    readOnly();
+    keepAccessClock();
+  }
+
+  /// It works for a client that tracks keys, which keeps those that are looked at next, or does
+  /// not.
+  public void readFor(KeyReader client, boolean isKept) {
+    reads.readFor(client, isKept);
+  }
+
+  /// What follows is done for other clients.
+  public void serveOthers() {
+    lookup.raiseMisses(false);
+    heap.serveOthers();
+    reads.stopNoting();
+    reads.shareAuthorship();
+  }
+
+  // Lock
+
+  /// For event loops: locking throws [SlotTakenException] instead of waiting for a [#lasting] one.
+  public void impatient() {
+    held.impatient();
+  }
+
+  /// From now, when it holds nothing, until [#unlock] it may hold slots for long, gets them in any
+  /// order by [#tryLock] and [#lockAll], and reads cold keys itself as far as memory has room for
+  /// them at once. Never on an event loop, and one transaction of a keyspace at a time.
+  public void lasting() {
+    held.lasting();
+  }
+
+  public void lock(int slot) {
+    held.lock(slot);
+  }
+
+  /// Returns false, without the lock, if the [#lasting] transaction has the slot.
+  public boolean lockUnlessLasting(int slot) {
+    return held.lockUnlessLasting(slot);
+  }
+
+  /// Locks the slot of a key whose bytes stay at `key` until the commit: they are not copied.
+  public void lockKey(long key, int keyLength) {
+    int slot = Slot.of(key, keyLength);
+    held.lock(slot);
+    lookup.expect(slot, key, keyLength);
+  }
+
+  /// Takes one more slot if it is free at once, or if the transaction is [#lasting].
+  public boolean tryLock(int slot) {
+    return held.tryLock(slot);
+  }
+
+  public void unlock() {
+    held.unlock();
+  }
+
+  // Roll back
+
+  @Override
+  public void keepUndo() {
+    super.keepUndo();
+  }
+
+  /// Takes back all that was changed since [#keepUndo]; the commit follows as always.
+  public void takeBack() {
+    if (undoLog.isKept()) {
+      isReplay = true; // so that nothing of it is recorded
+      undoLog.undo(changes);
+      isReplay = false;
+    }
+    events.forgetMisses();
+  }
+
+  /// An exception has broken off what this transaction was for; its commit follows as always.
+  ///
+  /// A lack of room or a cold page takes back all that an undo was kept for. If half of the changes
+  /// remain, the log fails, which ends the process: it cannot tell of them (I15, I19).
+  public void breakOff(Throwable cause) {
+    boolean lacksRoom = cause instanceof FrameTooLargeException || cause instanceof NoRoomException;
+    if (lacksRoom || (cause instanceof ColdMissException && frame.ownBytes() > 0)) {
+      takeBack();
+    } else if (cause instanceof ColdMissException) {
+      events.forgetMisses();
+    }
+    if (frame.ownBytes() > 0) {
+      frame.fail(cause);
+      forget();
+    }
+  }
+
+  // Commit
+
+  /// Ends the transaction: appends the frame, if there were effects, and gives the changed entries
+  /// its sequence. Slots stay locked. Returns the sequence, or 0 if nothing was changed.
+  ///
+  /// Where an exception ended the work, [#breakOff] comes first. A commit that throws has failed
+  /// the log, and holds no lock any more.
+  public long commit() {
+    try {
+      return append();
+    } catch (RuntimeException | Error e) {
+      frame.fail(e);
+      forget();
+      held.unlock();
+      throw e;
+    }
+  }
+
+  private long append() {
+    changes.finish(entries);
+    long appended = frame.append(keyspace().epoch(), nowMs);
+    long sequence = isReplay ? replayedSequence : appended;
+    ChangeListener listener = keyspace().changeListener();
+    if (listener != null) {
+      reads.tell(listener, entries, databases.isFlushed(), Math.max(observedSequence, sequence));
+    }
+    entries.stamp(sequence);
+    databases.stamp(sequence);
+    observe(sequence);
+    events.tell(observedSequence);
+    forget();
+    return sequence;
+  }
+
+  /// Ends the transaction without a trace of what it met.
+  void forget() {
+    databases.forget();
+    undoLog.forget();
+    heap.forget();
+    events.forget();
+    entries.clear();
+    pages.forget();
+    keys.reset();
+    lookup.forget();
+  }
+
+  /// The highest version that was read or written: what was answered holds once it is committed.
+  public long observedSequence() {
+    return observedSequence;
+  }
+
+  /// How many different keys it has met since begin.
+  public int keyCount() {
+    return entries.size();
+  }
+
+  /// Shows the keys that were changed since begin, with their numbered databases.
+  public void changedKeys(ChangedKeyVisitor visitor) {
+    entries.showChanged(visitor);
+  }
+
+  // Background work
+
+  /// Meets a key as every first look does, but of a hash removes only so many of the fields that
+  /// are due; returns whether more are. Nothing else may be asked of the key until the commit.
+  public boolean expireSome(Bytes key, int mostFields) {
+    return lookup.expireSome(key, mostFields);
+  }
+
+  /// Marks the place at which a digest is taken; the range's slot stays locked from the digest to
+  /// the commit.
+  public void digestMark(DigestRange range) {
+    requireWritable();
+    effects().digestMark(range);
+  }
+
+  /// Tells the digest of what a mark named.
+  ///
+  /// @param markSequence what the mark's commit returned
+  public void digestSum(long markSequence, StateDigest digest) {
+    requireWritable();
+    effects().digestSum(markSequence, digest.keys(), digest.sum());
+  }
+
+  @Override
+  public void close() {
+    keys.close();
+    frame.close();
+  }
+}
