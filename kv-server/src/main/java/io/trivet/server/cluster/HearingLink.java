@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// A connection over which another node says what it serves. It is closed when anything else comes,
 /// or nothing for a while.
 ///
-/// Threads: its event loop; [#facts], [#settled] and [#close] are for any.
+/// Threads: its event loop; [#facts], [#settled], [#mapVersion] and [#close] are for any.
 final class HearingLink extends SimpleChannelInboundHandler<TalkMessage> {
   /// For which a node with an older map is left to ask for the newer one.
   private static final long LAG_NS = TimeUnit.SECONDS.toNanos(2);
@@ -29,6 +29,7 @@ final class HearingLink extends SimpleChannelInboundHandler<TalkMessage> {
   private final long sinceMs;
   private @Nullable NodeId node;
   private volatile int settled = PeerVersions.NONE;
+  private volatile long mapVersion;
 
   /// Since when the other node's map has been older; null while it is not.
   private @Nullable Long behindSinceNs;
@@ -50,6 +51,11 @@ final class HearingLink extends SimpleChannelInboundHandler<TalkMessage> {
     return settled;
   }
 
+  /// The version of the map that the other node said it has.
+  long mapVersion() {
+    return mapVersion;
+  }
+
   void close() {
     var _ = channel.close();
   }
@@ -64,6 +70,7 @@ final class HearingLink extends SimpleChannelInboundHandler<TalkMessage> {
       case TalkMessage.Hello hello when speaker == null && isMember -> greeted(hello);
       case TalkMessage.Seek(NodeId seeker) when speaker == null -> answer(seeker);
       case TalkMessage.State state when speaker != null -> {
+        mapVersion = state.mapVersion();
         talk.heard(speaker, state);
         compareMaps(speaker, state.mapVersion());
       }

@@ -208,6 +208,13 @@ public final class NodeTalk implements AutoCloseable {
         : new PeerVersions(PeerVersions.FIRST, Math.max(PeerVersions.FIRST, link.settled()));
   }
 
+  /// Whether all nodes that this one hears have said that they have the map of a version.
+  public boolean hasSpread(long version) {
+    return heard.entrySet().stream()
+        .filter(each -> table.facts().isHeard(each.getKey()))
+        .allMatch(each -> each.getValue().mapVersion() >= version);
+  }
+
   /// All connections with other nodes, those that this one made first.
   public List<NodeLinkFacts> links() {
     List<NodeLinkFacts> all = new ArrayList<>();

@@ -31,7 +31,8 @@ final class ConfigReference {
       | `--port 7001`, `--port=7001`, `"--port 7001"`, `--set port=7001` | a directive, which overrides both |
 
       Sizes take a unit: `k` is 1000 and `kb` 1024 bytes, likewise `m`, `mb`, `g` and `gb`. "At run time" means
-      that CONFIG SET changes it; CONFIG REWRITE then writes it into the file.
+      that CONFIG SET changes it; CONFIG REWRITE then writes it into the file. "Cluster-wide" means that
+      CONFIG SET on a node port [changes it on all nodes](../operate/cluster.md#change-settings).
       """;
 
   private static final String WITHOUT_EFFECT =
@@ -103,7 +104,8 @@ final class ConfigReference {
   private static String change(Option<?> option) {
     return switch (option.change()) {
       case AT_START -> "at start";
-      case AT_RUN_TIME -> "at run time";
+      case AT_RUN_TIME ->
+          ClusterWideOptions.includes(option) ? "at run time, cluster-wide" : "at run time";
       case PROTECTED -> "at run time, protected";
     };
   }

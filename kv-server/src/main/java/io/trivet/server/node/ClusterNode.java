@@ -1,5 +1,6 @@
 package io.trivet.server.node;
 
+import io.trivet.server.view.ClusterSettings;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.QuorumRecovery;
 import io.trivet.raft.map.ClusterMap;
@@ -262,6 +263,11 @@ final class ClusterNode implements ServingPart, MapAccess {
     return control;
   }
 
+  @Override
+  public ClusterSettings settings() {
+    return maps.settings();
+  }
+
   /// Whether the cluster has removed this node.
   boolean isRemoved() {
     return peers.isRemoved();
@@ -299,6 +305,11 @@ final class ClusterNode implements ServingPart, MapAccess {
       if (!isLeaving) {
         peers.propose(next);
       }
+    }
+
+    @Override
+    public boolean hasSpread(long version) {
+      return peers.hasSpread(version);
     }
   }
 }

@@ -207,6 +207,12 @@ final class ClusterPeers implements AutoCloseable {
     }
   }
 
+  /// See [NodeTalk#hasSpread].
+  boolean hasSpread(long version) {
+    NodeTalk talking = talk;
+    return talking == null || talking.hasSpread(version);
+  }
+
   /// Ends the gossip; the groups still use the peer port.
   void stopGossip() {
     seeking.shutdown();

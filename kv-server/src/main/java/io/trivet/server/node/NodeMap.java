@@ -10,6 +10,7 @@ import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapText;
 import io.trivet.server.cluster.ClusterTable;
 import io.trivet.server.cluster.MapFollower;
+import io.trivet.server.cluster.MapSettings;
 import io.trivet.server.cluster.MapUsers;
 import io.trivet.server.cluster.Seeds;
 import io.trivet.server.config.ClusterOptions;
@@ -20,6 +21,7 @@ import io.trivet.server.config.SharedOptions;
 import io.trivet.server.metrics.MetricSpecs;
 import io.trivet.server.process.FatalError;
 import io.trivet.server.thread.RootTask;
+import io.trivet.server.view.ClusterSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -52,6 +54,7 @@ final class NodeMap implements AutoCloseable {
   private final MapFile file;
   private final List<NodeAddress> formerPeers;
   private final MapUsers users;
+  private final MapSettings mapSettings;
   private final Listener listener;
   private final MapFollower follower;
   private final ExecutorService maps =
@@ -74,6 +77,9 @@ final class NodeMap implements AutoCloseable {
 
     /// Sends a proposal for the next map to the metadata voters; must not block.
     void propose(ClusterMap next);
+
+    /// Whether all reachable nodes have the map of a version.
+    boolean hasSpread(long version);
   }
 
   NodeMap(Node node, Config config, ClusterTable table, Listener listener) {
@@ -93,6 +99,14 @@ final class NodeMap implements AutoCloseable {
             listener::propose,
             node.loops().next(),
             node.clock());
+    this.mapSettings =
+        new MapSettings(
+            config, listener::propose, listener::hasSpread, node.loops().next(), node.clock());
+  }
+
+  /// The options that the map holds for all nodes.
+  ClusterSettings settings() {
+    return mapSettings;
   }
 
   /// Whether a directory has a map, and so belongs to a cluster node.
@@ -105,7 +119,7 @@ final class NodeMap implements AutoCloseable {
     return new MapFile(directory.resolve(FILE));
   }
 
-  /// Reads the stored map and applies its users; null if there is none.
+  /// Reads the stored map and applies its users and settings; null if there is none.
   ///
   /// @throws IOException if it is unreadable, or this node cannot run in that cluster
   @Nullable ClusterMap read() throws IOException {
@@ -126,6 +140,7 @@ final class NodeMap implements AutoCloseable {
     requireFit(map);
     Settings.requireFreePort(config); // now, before its groups count on it
     users.follow(map);
+    mapSettings.follow(map);
     return map;
   }
 
@@ -200,6 +215,7 @@ final class NodeMap implements AutoCloseable {
       requireFit(map);
       users.follow(map);
       file.write(map);
+      mapSettings.follow(map);
       table.adopt(map);
       listener.adopted(map);
       return null;
@@ -225,6 +241,7 @@ final class NodeMap implements AutoCloseable {
     } catch (IOException e) {
       FatalError.halt(e);
     }
+    mapSettings.follow(map); // before the gossip announces this version
     return true;
   }
 

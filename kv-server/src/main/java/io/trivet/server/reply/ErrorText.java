@@ -587,6 +587,9 @@ public enum ErrorText {
   POLICY_UNDECIDED(
       "ERR CONFIG SET: the group has not decided, it may still come into force. Look at CONFIG"
           + " GET"),
+  SETTINGS_IN_DOUBT(
+      "ERR CONFIG SET: this node has the new values, but the metadata voters have not confirmed"
+          + " them, so other nodes may not. Repeat the command"),
   POLICY_NOT_IN_MULTI(
       "ERR CONFIG SET of the group's policy is not possible in a transaction or a script"),
   FORCE_NO_COPY("ERR FAILOVER FORCE is for a member of a group that keeps data"),

@@ -1,5 +1,6 @@
 package io.trivet.server.view;
 
+import io.trivet.raft.PeerVersions;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.map.ClusterMap;
@@ -60,6 +61,11 @@ public final class ClusterFacts {
   /// The newest map; null if the node has none yet.
   public @Nullable ClusterMap map() {
     return map;
+  }
+
+  /// Whether all nodes take part in the commands that cover the cluster (ADR 0090).
+  public boolean hasClusterWideCommands() {
+    return map != null && map.peerVersion() >= PeerVersions.WITH_RECOVERY;
   }
 
   /// All shards, by number.

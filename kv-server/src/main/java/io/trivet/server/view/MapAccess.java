@@ -33,6 +33,9 @@ public interface MapAccess {
   /// Changes the nodes, shards and copies of the cluster.
   ClusterChanges changes();
 
+  /// Changes options on all nodes.
+  ClusterSettings settings();
+
   /// Takes a first map, which names this node. May wait for the disk.
   ///
   /// @return why not, as a sentence; null if it has been taken, now or before

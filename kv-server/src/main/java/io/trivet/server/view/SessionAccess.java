@@ -53,6 +53,20 @@ public interface SessionAccess extends Recipient {
   /// Whether the client is another node of the cluster.
   boolean isOtherNode();
 
+  /// Whether the commands that describe or configure the data set cover the whole cluster for this
+  /// client: on the node port, from peer version 3 on (ADR 0090).
+  default boolean spansCluster() {
+    ClusterAccess cluster = server().cluster();
+    return isOnOwnPort() && cluster != null && cluster.facts().hasClusterWideCommands();
+  }
+
+  /// Whether the client is another node that addresses this node as a whole, and not a shard. It
+  /// passes on what has been admitted and recorded there.
+  default boolean isNodeRelay() {
+    ClusterAccess cluster = server().cluster();
+    return isOtherNode() && cluster != null && cluster.shard() == ClusterAccess.NO_SHARD;
+  }
+
   /// Whether the client came to a node of a cluster that waits for its map or for its members. It
   /// reaches no shard, and is closed when the node's own port opens.
   boolean isEarly();

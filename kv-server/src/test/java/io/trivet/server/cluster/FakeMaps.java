@@ -1,6 +1,7 @@
 package io.trivet.server.cluster;
 
 import io.trivet.server.view.ClusterChanges;
+import io.trivet.server.view.ClusterSettings;
 import io.trivet.server.view.MapAccess;
 import java.util.List;
 import java.util.SortedMap;
@@ -38,6 +39,15 @@ public final class FakeMaps implements MapAccess {
   @Override
   public SortedMap<Integer, String> corruptCopies() {
     return new TreeMap<>();
+  }
+
+  @Override
+  public ClusterSettings settings() {
+    return (_, done) -> {
+      if (done != null) {
+        done.accept(true);
+      }
+    };
   }
 
   @Override

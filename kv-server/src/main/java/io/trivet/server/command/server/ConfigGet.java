@@ -3,6 +3,9 @@ package io.trivet.server.command.server;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.repeated;
 
+import io.trivet.server.config.ClusterWideOptions;
+import io.trivet.server.view.ClusterSettings;
+import java.util.Objects;
 import io.trivet.server.command.Answer;
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
@@ -126,14 +129,26 @@ final class ConfigGet {
       change.begin(settings, access, answer);
       return null;
     }
+    ClusterSettings cluster = clusterSettings(session);
     if (!Config.readsFiles(settings)) {
-      return set(server, settings, access);
+      return set(server, settings, access, cluster, answer);
     }
-    server.background().execute(() -> answer.give(set(server, settings, access)));
+    server
+        .background()
+        .execute(() -> {
+          Reply reply = set(server, settings, access, cluster, answer);
+          if (reply != null) {
+            answer.give(reply);
+          }
+        });
     return null;
   }
 
-  /// Inside MULTI, where nothing may wait for a file or for the group.
+  private static @Nullable ClusterSettings clusterSettings(SessionAccess session) {
+    return session.spansCluster() ? Cluster.cluster(session.server()).maps().settings() : null;
+  }
+
+  /// Inside MULTI, where nothing may wait for a file or for the group. Other nodes follow later.
   private static Reply setAtOnce(Call call, SessionAccess session) {
     List<Setting> settings = settings(call);
     if (policyChange(settings, session) != null) {
@@ -141,7 +156,8 @@ final class ConfigGet {
     }
     return Config.readsFiles(settings)
         ? Reply.error(ErrorText.NOT_IN_MULTI)
-        : set(session.server(), settings, access(session));
+        : Objects.requireNonNull(
+            set(session.server(), settings, access(session), clusterSettings(session), null));
   }
 
   private static @Nullable GroupPolicyChange policyChange(
@@ -161,13 +177,34 @@ final class ConfigGet {
     }
   }
 
-  private static Reply set(ServerAccess server, List<Setting> settings, ConfigAccess access) {
+  /// Changes options on this node, and then the cluster-wide ones among them on all nodes.
+  ///
+  /// @param cluster null if only this node is meant
+  /// @param answer null if the client cannot wait for the other nodes
+  /// @return null if the reply comes through `answer`
+  private static @Nullable Reply set(
+      ServerAccess server,
+      List<Setting> settings,
+      ConfigAccess access,
+      @Nullable ClusterSettings cluster,
+      @Nullable Answer answer) {
     try {
       server.config().set(settings, access);
-      return Reply.OK;
     } catch (ConfigSetException refused) {
       return Reply.error("ERR " + refused.getMessage());
     }
+    Map<String, String> values = ClusterWideOptions.valuesOf(settings, server.config());
+    if (cluster == null || values.isEmpty()) {
+      return Reply.OK;
+    }
+    if (answer == null) {
+      cluster.change(values, null);
+      return Reply.OK;
+    }
+    cluster.change(
+        values,
+        isDone -> answer.give(isDone ? Reply.OK : Reply.error(ErrorText.SETTINGS_IN_DOUBT)));
+    return null;
   }
 
   /// The names of options, which are every so many words.
