@@ -91,6 +91,7 @@ final class LeftOut {
         "is a command of ours; ConversionTest has it",
         "cluster|conversion cluster|prepare-conversion cluster|cancel-conversion");
     because("is a command of ours; ClusterEventsTest has it", "pubsub|event");
+    because("is a command of ours; ClusterWideCommandsTest has it", "pubsub|subscribers");
     because("answers with the server's own sentences", "xgroup|help xinfo|help");
     because("waits for replicas; conversations test it", "wait waitaof");
     because(

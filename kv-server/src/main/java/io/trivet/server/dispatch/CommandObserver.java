@@ -2,6 +2,7 @@ package io.trivet.server.dispatch;
 
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.resp.Request;
+import io.trivet.server.session.Route;
 import io.trivet.server.session.Session;
 
 /// Hears of every command that was executed or refused: statistics, slow log, latency.
@@ -31,6 +32,11 @@ public interface CommandObserver {
 
   /// The reply to a client's request has just been put into its outbox. Called on its event loop.
   void answered(CommandSpec spec, Session session, Request request);
+
+  /// A request is about to follow a route that leads to no member of this node.
+  ///
+  /// @return to be run if it is not routed again
+  Runnable routed(Route route, CommandSpec spec, Session session, Request request);
 
   /// A command was refused before it ran.
   void rejected(CommandSpec spec);

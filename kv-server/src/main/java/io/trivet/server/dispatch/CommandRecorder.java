@@ -8,6 +8,7 @@ import io.trivet.server.metrics.CommandStats;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.LatencyMonitor;
 import io.trivet.server.session.Monitors;
+import io.trivet.server.session.Route;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.SlowLog;
 import io.trivet.storage.time.Clock;
@@ -95,15 +96,14 @@ public final class CommandRecorder implements CommandObserver {
       CommandSpec spec, Session session, Request request, long durationNs, boolean failed) {
     ended(spec, session, request, durationNs, failed);
     if (isShown(spec)) {
-      monitors.show(
-          spec, request, session.databaseIndex(), Monitors.origin(session), clock.wallUs());
+      monitors.show(spec, request, session.databaseIndex(), session, clock.wallUs());
     }
   }
 
   @Override
   public void began(CommandSpec spec, Session session, Request request, int database) {
     if (!monitors.isEmpty()) {
-      monitors.show(spec, request, database, Monitors.origin(session), clock.wallUs());
+      monitors.show(spec, request, database, session, clock.wallUs());
     }
   }
 
@@ -117,7 +117,7 @@ public final class CommandRecorder implements CommandObserver {
       boolean failed) {
     count(spec, session, request, durationNs, failed);
     if (isShown(spec)) {
-      monitors.show(spec, request, database, "lua", clock.wallUs());
+      monitors.showCall(spec, request, database, clock.wallUs());
     }
   }
 
@@ -139,7 +139,7 @@ public final class CommandRecorder implements CommandObserver {
     own.stats.record(spec.id(), durationNs, failed);
     own.count();
     if (slowLog.isSlow(durationNs)) {
-      slowLog.note(spec, session, request, durationNs, clock.wallMs());
+      slowLog.note(spec, session, request, durationNs, clock.wallUs());
     }
     if (latencies.isLong(durationNs)) {
       String event = spec.has(CommandFlag.FAST) ? "fast-command" : "command";
@@ -148,14 +148,17 @@ public final class CommandRecorder implements CommandObserver {
   }
 
   @Override
+  public Runnable routed(Route route, CommandSpec spec, Session session, Request request) {
+    return monitors.prepare(route, spec, request, session);
+  }
+
+  @Override
   public void rejected(CommandSpec spec) {
     mine.get().stats.reject(spec.id());
   }
 
   private boolean isShown(CommandSpec spec) {
-    return !monitors.isEmpty()
-        && !spec.has(CommandFlag.ADMIN)
-        && !spec.has(CommandFlag.SKIP_MONITOR);
+    return !monitors.isEmpty() && Monitors.isShown(spec);
   }
 
   private OfThread newThread() {

@@ -149,9 +149,15 @@ public final class Dispatcher implements AutoCloseable {
       return refuse(session, spec, refusal);
     }
     Route route = session.router().route(spec, request);
-    return route instanceof Route.Local local // the common case, ahead of the slower switch
-        ? at(local, client).serve(client, spec, request)
-        : follow(route, client, spec, request);
+    if (route instanceof Route.Local local) { // the common case, ahead of the slower switch
+      return at(local, client).serve(client, spec, request);
+    }
+    Runnable shown = shared.observer().routed(route, spec, session, request);
+    RequestState outcome = follow(route, client, spec, request);
+    if (outcome != RequestState.AGAIN) {
+      shown.run();
+    }
+    return outcome;
   }
 
   private RequestState follow(Route route, Client client, CommandSpec spec, Request request) {
@@ -217,6 +223,7 @@ public final class Dispatcher implements AutoCloseable {
       return refuse(session, spec, refusal);
     }
     if (shared.clientPause().holds(spec, session.transaction())
+        && !session.isNodeRelay()
         && !scripting.passesPause(session, spec, request, time.nowMs())) {
       session.held();
       shared.clientPause().hold(spec, session.transaction(), client.loop(), client::retry);
@@ -377,7 +384,11 @@ public final class Dispatcher implements AutoCloseable {
           Backpressure.awaitDelivery(client);
       case SessionHandler handler -> {
         Session session = client.session();
-        session.reply(handler.execute(parse(client, spec, request), session), 0);
+        Reply reply = handler.execute(parse(client, spec, request), session);
+        if (spec.has(CommandFlag.ALL_NODES) && client.elsewhere() != null) {
+          yield elsewhere(client).onAllNodes(spec, request, reply);
+        }
+        session.reply(reply, 0);
         yield RequestState.DONE;
       }
       case ServerHandler handler -> {

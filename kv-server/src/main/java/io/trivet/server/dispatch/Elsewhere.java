@@ -1,6 +1,7 @@
 package io.trivet.server.dispatch;
 
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.InFlight;
 import io.trivet.server.session.Route;
@@ -16,6 +17,11 @@ public interface Elsewhere extends InFlight {
 
   /// Sends parts of a request to several primaries.
   RequestState scatter(Route.Scatter route, CommandSpec spec, Request request);
+
+  /// Completes a command for all nodes that this node has executed, and answers it.
+  ///
+  /// @param own this node's reply
+  RequestState onAllNodes(CommandSpec spec, Request request, Reply own);
 
   /// Resumes the client when fewer of its requests are in flight.
   RequestState awaitEarlier();

@@ -93,12 +93,12 @@ public final class UsageRecorder {
     if (mostRequestBytes >= largeRequestBytes) {
       long bytes = encodedBytes(request);
       if (bytes >= largeRequestBytes) {
-        requests.add(spec, session, request, bytes, clock.wallMs());
+        requests.add(spec, session, request, bytes, clock.wallUs());
       }
     }
     int replyBytes = session.outbox().lastReplyBytes();
     if (replyBytes >= largeReplyBytes) {
-      replies.add(spec, session, request, replyBytes, clock.wallMs());
+      replies.add(spec, session, request, replyBytes, clock.wallUs());
     }
     if (slotBytesIn.isEnabled()) {
       countBytes(spec, session, request, replyBytes);

@@ -36,6 +36,7 @@ final class Forwarder implements Elsewhere {
 
   private final CopyWait copyWait;
   private final KnownScripts scripts;
+  private final AllNodes allNodes;
 
   Forwarder(Client client, LaneLoop lanes, CommandTable commands, LocalShards members) {
     this.client = client;
@@ -45,6 +46,7 @@ final class Forwarder implements Elsewhere {
     this.ownLane = new OwnLane(client, lanes, pending);
     this.copyWait = new CopyWait(client, lanes, pending);
     this.scripts = new KnownScripts(client.session(), members, lanes.scriptLoads());
+    this.allNodes = new AllNodes(client, lanes, pending);
     client.session().whenTrackingIsSet(this::followTracking);
   }
 
@@ -93,6 +95,12 @@ final class Forwarder implements Elsewhere {
           case ALL -> gather(askerOfAll(spec, request), route, spec, request);
           case COPIES -> copyWait.begin(spec, request, route.shards());
         });
+  }
+
+  @Override
+  public RequestState onAllNodes(CommandSpec spec, Request request, Reply own) {
+    RequestState outcome = allNodes.complete(spec, request, own);
+    return outcome == RequestState.WAITING ? sent(outcome) : outcome;
   }
 
   private RequestState sent(RequestState outcome) {
@@ -215,5 +223,6 @@ final class Forwarder implements Elsewhere {
     closeTracked();
     ownLane.close();
     copyWait.close();
+    allNodes.close();
   }
 }

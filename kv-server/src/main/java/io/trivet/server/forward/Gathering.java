@@ -2,6 +2,7 @@ package io.trivet.server.forward;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.util.ReferenceCountUtil;
+import io.trivet.raft.NodeId;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyPositions;
@@ -20,29 +21,33 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One command of which several shards execute a part, each by itself: if one fails, the others may
-/// have done theirs.
+/// One command of which several shards or nodes execute a part, each by itself: if one fails, the
+/// others may have done theirs.
 ///
 /// Threads: the client's event loop.
 final class Gathering {
   private final Asker asker;
   private final Merge merge;
 
-  /// Of the parts; empty if each has its own keys.
-  private final List<ShardFacts> shards;
+  /// Where the parts are executed, for errors; empty if each has its own keys.
+  private final List<Supplier<String>> places;
 
   private final int[] order;
   private final @Nullable WholeReply[] replies;
   private int awaited;
-  private @Nullable SlotRanking ranking;
+  private @Nullable SpecialMerge special;
 
-  private Gathering(Asker asker, Merge merge, List<ShardFacts> shards, int[] order, int parts) {
+  private Gathering(
+      Asker asker, Merge merge, List<Supplier<String>> places, int[] order, int parts) {
     this.asker = asker;
     this.merge = merge;
-    this.shards = shards;
+    this.places = places;
     this.order = order;
     this.replies = new WholeReply[parts];
     this.awaited = parts;
@@ -67,11 +72,33 @@ final class Gathering {
 
   /// Has shards execute a request.
   static void of(Asker asker, CommandSpec spec, Request request, List<ShardFacts> shards) {
-    Gathering gathering = new Gathering(asker, Merge.of(spec), shards, new int[0], shards.size());
-    gathering.ranking = SlotRanking.of(spec, request);
+    List<Supplier<String>> places = shards.stream().map(Gathering::place).toList();
+    Gathering gathering = new Gathering(asker, Merge.of(spec), places, new int[0], shards.size());
+    gathering.special = SlotRanking.of(spec, request);
     for (int i = 0; i < shards.size(); i++) {
       gathering.ask(i, shards.get(i), spec, request);
     }
+  }
+
+  /// Joins the replies of nodes, which the caller gives to each [#part]: this node's first.
+  ///
+  /// @param special null if the command's declaration says how
+  static Gathering ofNodes(
+      Asker asker,
+      CommandSpec spec,
+      @Nullable SpecialMerge special,
+      NodeId self,
+      List<NodeId> others) {
+    List<Supplier<String>> places =
+        Stream.concat(Stream.of(self), others.stream()).map(Gathering::place).toList();
+    Gathering gathering = new Gathering(asker, Merge.of(spec), places, new int[0], places.size());
+    gathering.special = special;
+    return gathering;
+  }
+
+  /// Takes the reply of a part that writes nothing, and owns it.
+  Consumer<WholeReply> part(int part) {
+    return reply -> answered(part, reply, false);
   }
 
   /// Has each shard execute a request for its own keys, and for what belongs to them. Where the
@@ -148,11 +175,11 @@ final class Gathering {
 
   private void join(List<WholeReply> all, ByteBuf out) {
     WholeReply error = all.stream().filter(WholeReply::isError).findFirst().orElse(null);
-    if (error != null) {
+    if (error != null && (special == null || !special.takesErrors())) {
       String whose = whose(error, all);
       write(error.text() + whose, out);
-    } else if (ranking != null) {
-      ranking.write(all, out);
+    } else if (special != null) {
+      special.write(all, out);
     } else if (merge.isPossible(all)) {
       merge.write(all, order, out);
     } else {
@@ -163,15 +190,19 @@ final class Gathering {
   /// What says of which shard an error is, if others have done what was asked.
   private String whose(WholeReply error, List<WholeReply> all) {
     boolean isOfAll = all.stream().allMatch(WholeReply::isError);
-    return shards.isEmpty() || isOfAll ? "" : " (" + place(shards.get(all.indexOf(error))) + ")";
+    return places.isEmpty() || isOfAll ? "" : " (" + places.get(all.indexOf(error)).get() + ")";
   }
 
   private String places() {
-    return shards.stream().map(Gathering::place).collect(Collectors.joining("; "));
+    return places.stream().map(Supplier::get).collect(Collectors.joining("; "));
   }
 
-  private static String place(ShardFacts shard) {
-    return "shard %d, %s".formatted(shard.number(), shard.address());
+  private static Supplier<String> place(ShardFacts shard) {
+    return () -> "shard %d, %s".formatted(shard.number(), shard.address());
+  }
+
+  private static Supplier<String> place(NodeId node) {
+    return () -> "node " + node;
   }
 
   private static void write(String line, ByteBuf out) {

@@ -3,6 +3,7 @@ package io.trivet.server.forward;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
+import io.trivet.raft.NodeId;
 import io.trivet.raft.peer.PeerTransport;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.RespEncoder;
@@ -60,6 +61,11 @@ final class LaneLoop {
   /// The lane of a client to a shard: always the same one, so that its commands keep their order.
   Lane lane(ShardFacts shard, int protocol, long client) {
     return lane(new Way(new Target.Primary(shard), protocol, (int) (client % LANES)));
+  }
+
+  /// The lane for requests to a node as a whole. Its replies are in RESP2.
+  Lane nodeLane(NodeId node) {
+    return lane(new Way(new Target.Node(node), RespEncoder.RESP2, 0));
   }
 
   private Lane lane(Way way) {

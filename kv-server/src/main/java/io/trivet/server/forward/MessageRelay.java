@@ -8,6 +8,7 @@ import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.peer.PeerTransport;
 import io.trivet.server.pubsub.ChannelKind;
+import io.trivet.server.pubsub.Channels;
 import io.trivet.server.pubsub.Relay;
 import io.trivet.server.pubsub.Transit;
 import io.trivet.server.resp.Request;
@@ -55,6 +56,12 @@ public final class MessageRelay implements Relay {
     this.loop =
         new LaneLoop(
             executor, transport, cluster, () -> PATIENCE_MS, clock, ByteBufAllocator.DEFAULT);
+  }
+
+  /// Relays the messages of a node's channels from now on, and announces their subscribers.
+  public void serve(Channels channels) {
+    channels.relayTo(this);
+    channels.announceTo(new SubscriptionRelay(loop, channels));
   }
 
   @Override

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// request asks for.
 ///
 /// @param request owns its arguments
-record SlotRanking(Request request) {
+record SlotRanking(Request request) implements SpecialMerge {
   /// One element of a shard's reply.
   private record Row(int slot, long value, ByteBuf encoded) {}
 
@@ -23,7 +23,8 @@ record SlotRanking(Request request) {
   }
 
   /// Merges replies, none of which is an error; so the request is valid.
-  void write(List<WholeReply> replies, ByteBuf out) {
+  @Override
+  public void write(List<WholeReply> replies, ByteBuf out) {
     SlotQuery query = SlotQuery.of(request);
     List<Row> rows = new ArrayList<>();
     for (WholeReply reply : replies) {

@@ -1,6 +1,5 @@
 package io.trivet.server.node;
 
-import io.trivet.server.view.ClusterSettings;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.QuorumRecovery;
 import io.trivet.raft.map.ClusterMap;
@@ -15,6 +14,7 @@ import io.trivet.server.metrics.Health;
 import io.trivet.server.process.Probe;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterChanges;
+import io.trivet.server.view.ClusterSettings;
 import io.trivet.server.view.MapAccess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -125,13 +125,12 @@ final class ClusterNode implements ServingPart, MapAccess {
     Peering peering = peers.open(map, port.protocol());
     peering.introduce(maps.movedNodes());
     NodeTalk talk = peers.gossip(members, keeper, peers.unlessRemoved(maps::follow));
-    node.channels()
-        .relayTo(
-            new MessageRelay(
-                node.loops().next(),
-                peering.side().transport(),
-                seenFrom(ClusterAccess.NO_SHARD),
-                node.clock()));
+    new MessageRelay(
+            node.loops().next(),
+            peering.side().transport(),
+            seenFrom(ClusterAccess.NO_SHARD),
+            node.clock())
+        .serve(node.channels());
     keeper.begin(peering.side());
     members.begin(map, peering);
     control.begin(talk);

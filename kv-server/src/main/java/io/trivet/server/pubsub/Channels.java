@@ -33,11 +33,34 @@ public final class Channels {
   private final ConcurrentHashMap<Bytes, Set<Subscriber>> shardChannels = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Bytes, Matching> patterns = new ConcurrentHashMap<>();
   private final Transit transit = new Transit();
+  private final RemoteSubscriptions remote =
+      new RemoteSubscriptions(Runtime.getRuntime().maxMemory() / 8);
   private volatile @Nullable Relay relay;
+  private volatile @Nullable SubscriptionListener listener;
 
   /// From now on messages are taken to other nodes too.
   public void relayTo(Relay others) {
     relay = others;
+  }
+
+  /// From now on other nodes learn of this node's subscriptions.
+  public void announceTo(SubscriptionListener others) {
+    listener = others;
+  }
+
+  /// Runs an action on any thread once the other nodes know of all earlier subscriptions.
+  public void whenAnnounced(Runnable action) {
+    SubscriptionListener others = listener;
+    if (others == null) {
+      action.run();
+    } else {
+      others.whenAnnounced(action);
+    }
+  }
+
+  /// The subscriptions on other nodes.
+  public RemoteSubscriptions remote() {
+    return remote;
   }
 
   /// The memory of the messages under way that the next one would stand behind.
@@ -60,6 +83,7 @@ public final class Channels {
     } else {
       registry(kind).compute(name, (_, now) -> with(now, subscriber));
     }
+    announce(kind, name);
   }
 
   /// Ends a subscription.
@@ -69,6 +93,14 @@ public final class Channels {
           name, (_, now) -> without(now.subscribers(), subscriber) == null ? null : now);
     } else {
       registry(kind).computeIfPresent(name, (_, now) -> without(now, subscriber));
+    }
+    announce(kind, name);
+  }
+
+  private void announce(ChannelKind kind, Bytes name) {
+    SubscriptionListener others = listener;
+    if (others != null) {
+      others.changed(kind, name);
     }
   }
 

@@ -1,10 +1,12 @@
 package io.trivet.server.pubsub;
 
+import io.trivet.raft.NodeId;
 import io.trivet.server.bytes.GlobPattern;
 import io.trivet.storage.value.Bytes;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// What one client listens to.
 ///
@@ -29,6 +31,7 @@ public final class Subscriptions {
   private volatile int names;
   private volatile int patterns;
   private volatile int shardNames;
+  private RemoteSubscriptions.@Nullable Table announced;
 
   /// No subscriptions of `subscriber` yet.
   ///
@@ -79,6 +82,20 @@ public final class Subscriptions {
     for (ChannelKind kind : ChannelKind.values()) {
       all(kind).forEach(name -> end(kind, name));
     }
+    if (announced != null) {
+      announced.close();
+      announced = null;
+    }
+  }
+
+  /// The subscriptions that the client, which is another node, announces for its own clients.
+  ///
+  /// @param connection the client's id
+  public RemoteSubscriptions.Table announcedBy(NodeId node, long connection) {
+    if (announced == null) {
+      announced = channels.remote().open(node, connection);
+    }
+    return announced;
   }
 
   /// Whether a message still has its subscription.

@@ -420,6 +420,12 @@ public enum ErrorText {
   CACHING_NO_WITHOUT_OPTOUT(
       "ERR CLIENT CACHING NO is only valid when tracking is enabled in OPTOUT mode."),
   ONLY_BETWEEN_NODES("ERR this command is only for the nodes of a cluster"),
+  TOO_MANY_SUBSCRIPTIONS(
+      "OOM this node has no room to count the subscriptions of node %s: ask the shard ports"),
+  NODE_DOWN(
+      "NODEDOWN A node did not answer, and only the others are sure to have executed this command."
+          + " Shard ports answer for single members"),
+  PAUSE_IN_MULTI("ERR CLIENT PAUSE covers all nodes, so it cannot run in a transaction here"),
   MONITOR_IN_MULTI("ERR MONITOR isn't allowed for DENY BLOCKING client"),
   MONITOR_KEYSPACE("ERR Replica can't interact with the keyspace"),
   CACHING_NOT_ALLOWED(

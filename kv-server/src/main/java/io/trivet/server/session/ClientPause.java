@@ -73,6 +73,15 @@ public final class ClientPause implements PauseControl {
   }
 
   @Override
+  public void extendTo(PauseControl other) {
+    State state = ofOperator;
+    long leftMs = TimeUnit.NANOSECONDS.toMillis(state.leftNs(clock.monotonicNs()));
+    if (leftMs > 0) {
+      other.pause(state.scope(), leftMs);
+    }
+  }
+
+  @Override
   public synchronized void pauseForHandOver(Scope scope, long forMs) {
     ofHandOver = ofHandOver.atLeast(scope, forMs, clock.monotonicNs());
     mayBeOn = true;

@@ -10,6 +10,7 @@ import io.trivet.server.view.ClientDirectory;
 import io.trivet.server.view.ClientFacts;
 import io.trivet.server.view.ClientKind;
 import io.trivet.server.view.ClientLoad;
+import io.trivet.server.view.NodeMembers;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.storage.value.Bytes;
 import java.util.Comparator;
@@ -52,7 +53,13 @@ public final class ClientRegistry implements ClientDirectory {
   /// In the node port's registry: those of the running members, by shard.
   private final Map<Integer, ClientRegistry> members = new ConcurrentHashMap<>();
 
+  private final NodeMembers nodeMembers = new NodeMembers();
+
   private volatile int homeShard;
+
+  /// This member, while the node port's [#members] has it.
+  @GuardedBy("this")
+  private @Nullable ServerAccess sharedServer;
 
   @GuardedBy("this")
   private boolean isClosed;
@@ -98,8 +105,9 @@ public final class ClientRegistry implements ClientDirectory {
     return session;
   }
 
-  /// The member of these clients, as they see it.
+  /// The member that owns the node port, as its clients see it. Call it once.
   public LocalMember member(ServerAccess server) {
+    nodeMembers.add(server);
     return new LocalMember(server, traffic);
   }
 
@@ -111,9 +119,11 @@ public final class ClientRegistry implements ClientDirectory {
     nodePort = port;
     monitors.showAlsoTo(port.monitors);
     server.scripts().cache().whenFlushed(portServer.scripts().cache()::flush);
-    LocalMember shared = member(ServerParts.withClients(server, port));
+    LocalMember shared = new LocalMember(ServerParts.withClients(server, port), traffic);
     if (!isClosed) {
       port.members.put(shared.shard(), this);
+      port.nodeMembers.add(server);
+      sharedServer = server;
     }
     return shared;
   }
@@ -129,6 +139,9 @@ public final class ClientRegistry implements ClientDirectory {
     ClientRegistry port = nodePort;
     if (port != null) {
       port.members.values().remove(this);
+      if (sharedServer != null) {
+        port.nodeMembers.remove(sharedServer);
+      }
     }
   }
 
@@ -192,6 +205,11 @@ public final class ClientRegistry implements ClientDirectory {
   public int nodeCount() {
     ClientRegistry partner = partner();
     return nodeCount.get() + (partner == null ? 0 : partner.nodeCount.get());
+  }
+
+  @Override
+  public NodeMembers members() {
+    return nodeMembers;
   }
 
   @Override

@@ -38,15 +38,18 @@ public final class CommandLog implements SlowCommands {
     trim();
   }
 
-  /// Adds a command, without its secrets.
+  /// Adds a command, without its secrets. What another node relays is logged there.
   ///
   /// @param amount see [SlowCommand]
-  public void add(CommandSpec spec, Session session, Request request, long amount, long nowMs) {
+  public void add(CommandSpec spec, Session session, Request request, long amount, long nowUs) {
+    if (session.isNodeRelay()) {
+      return;
+    }
     List<Bytes> words = words(spec, request);
     synchronized (this) {
       entries.addFirst(
           new SlowCommand(
-              nextId++, nowMs, amount, words, session.address(), session.traits().name()));
+              nextId++, nowUs, amount, words, session.address(), session.traits().name()));
       trim();
     }
   }

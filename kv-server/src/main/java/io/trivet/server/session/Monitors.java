@@ -1,11 +1,16 @@
 package io.trivet.server.session;
 
+import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.FlowHandler;
+import io.trivet.server.command.ScriptHandler;
 import io.trivet.server.resp.Request;
 import io.trivet.server.view.ConnectionType;
 import io.trivet.storage.value.Bytes;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -18,10 +23,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /// A line shows 1 MiB of a request, and then says how much more there was, as the slow log does:
 /// quoted, a large value would take several times its size of the heap.
 ///
+/// A shard port's monitors see what that member executes. The node port's monitors see a command on
+/// the node to which its client is connected, whether it is executed there or forwarded, and a
+/// script's calls where it runs. Other nodes are among them, and get each line as a push.
+///
 /// Threads: any; a line is handed over on the loop of the client that sees it. While nobody looks a
 /// command costs a few reads.
 public final class Monitors {
   private static final int MOST_SHOWN_BYTES = 1 << 20;
+
+  private static final byte[] PUSH_OF_ONE = ">1\r\n".getBytes(StandardCharsets.US_ASCII);
 
   private final List<Session> sessions = new CopyOnWriteArrayList<>();
 
@@ -45,26 +56,78 @@ public final class Monitors {
     return sessions.isEmpty() && ofNodePort.isEmpty();
   }
 
-  /// Shows a command.
+  /// Whether monitors see a command when it has been executed. They see a script when it begins.
+  public static boolean isShown(CommandSpec spec) {
+    return !spec.has(CommandFlag.ADMIN) && !spec.has(CommandFlag.SKIP_MONITOR);
+  }
+
+  /// Shows a command that this member executes for a client.
   ///
-  /// @param source the address of the client that gave it, or `lua`
   /// @param nowUs on the wall clock, in microseconds
-  public void show(CommandSpec spec, Request request, int database, String source, long nowUs) {
-    byte[] line = line(spec, request, database, source, nowUs);
-    for (Session each : sessions) {
-      each.buffers().show(line);
+  public void show(CommandSpec spec, Request request, int database, Session client, long nowUs) {
+    if (!client.isNodeRelay()) {
+      send(line(spec, request, database, origin(client), nowUs), true, !client.isOtherNode());
     }
-    for (Session each : ofNodePort) {
-      each.buffers().show(line);
+  }
+
+  /// The same for a command that a script has called.
+  public void showCall(CommandSpec spec, Request request, int database, long nowUs) {
+    send(line(spec, request, database, "lua", nowUs), true, true);
+  }
+
+  /// Notes the commands of a request before it follows a route, because forwarding an EXEC ends its
+  /// transaction.
+  ///
+  /// @return shows them if the route forwards them; to be run while the request is valid
+  public Runnable prepare(Route route, CommandSpec spec, Request request, Session client) {
+    if (isEmpty() || !(route instanceof Route.Forward || route instanceof Route.Scatter)) {
+      return () -> {};
     }
+    List<Transaction.Queued> commands = new ArrayList<>();
+    if (spec.handler() == FlowHandler.EXEC) {
+      commands.addAll(client.transaction().queued());
+    }
+    commands.add(new Transaction.Queued(spec, request));
+    long nowUs = client.server().clock().wallUs();
+    int database = client.databaseIndex();
+    List<Transaction.Queued> shown =
+        commands.stream()
+            .filter(each -> isShown(each.spec()) || each.spec().handler() instanceof ScriptHandler)
+            .toList();
+    return () ->
+        shown.forEach(each ->
+            send(line(each.spec(), each.request(), database, origin(client), nowUs), false, true));
+  }
+
+  private void send(byte[] line, boolean toShardPort, boolean toNodePort) {
+    for (List<Session> monitors : List.of(sessions, ofNodePort)) {
+      for (Session each : monitors) {
+        if (each.entrance() == Entrance.MEMBER ? toShardPort : toNodePort) {
+          each.buffers().show(each.isOtherNode() ? asPush(line) : line);
+        }
+      }
+    }
+  }
+
+  private static byte[] asPush(byte[] line) {
+    return ByteBuffer.allocate(PUSH_OF_ONE.length + line.length).put(PUSH_OF_ONE).put(line).array();
+  }
+
+  /// A line that tells a monitor something, in the form of a command.
+  ///
+  /// @param text without quotes or line breaks
+  public static byte[] notice(String source, String text, long nowUs) {
+    return (head(0, source, nowUs) + " \"" + text + "\"\r\n").getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  private static String head(int database, String source, long nowUs) {
+    return "+%d.%06d [%d %s]".formatted(nowUs / 1_000_000, nowUs % 1_000_000, database, source);
   }
 
   private static byte[] line(
       CommandSpec spec, Request request, int database, String source, long nowUs) {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
-    String head =
-        "+%d.%06d [%d %s]".formatted(nowUs / 1_000_000, nowUs % 1_000_000, database, source);
-    line.writeBytes(head.getBytes(StandardCharsets.ISO_8859_1));
+    line.writeBytes(head(database, source, nowUs).getBytes(StandardCharsets.ISO_8859_1));
     int left = MOST_SHOWN_BYTES;
     int word = 0;
     for (; word < request.count() && left > 0; word++) {

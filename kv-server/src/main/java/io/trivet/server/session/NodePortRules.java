@@ -62,7 +62,7 @@ final class NodePortRules {
 
   Route route(CommandSpec spec, Request request) {
     Reach reach = members.reach(spec);
-    if (reach == Reach.LANES) {
+    if (reach == Reach.LANES || reach == Reach.NODES) {
       return inFlight.isIdle() ? home() : Route.Wait.EARLIER;
     }
     if (reach == Reach.HERE && spec.isForAllShards(request)) {
@@ -326,7 +326,7 @@ final class NodePortRules {
   private boolean needsData(Transaction transaction) {
     return transaction.queued().stream()
         .map(queued -> members.reach(queued.spec()))
-        .filter(reach -> reach != Reach.LANES)
+        .filter(reach -> reach != Reach.LANES && reach != Reach.NODES)
         .anyMatch(
             reach -> reach != Reach.HERE && reach != Reach.LISTENERS && reach != Reach.WRITTEN);
   }

@@ -15,6 +15,8 @@ enum Reach {
   HERE,
   /// The session's own affair, after which its commands may go over other lanes.
   LANES,
+  /// This node, and then the others, which must see what the client has written.
+  NODES,
   /// Those who listen, who may then look for what the client has written.
   LISTENERS,
   /// Keys of one shard.
@@ -41,6 +43,9 @@ enum Reach {
     }
     if (spec.name().equals("client|tracking") || spec.name().equals("reset")) {
       return LANES;
+    }
+    if (spec.has(CommandFlag.ALL_NODES)) {
+      return NODES;
     }
     if (spec.has(CommandFlag.PUBSUB) && spec.has(CommandFlag.MAY_REPLICATE)) {
       return LISTENERS;

@@ -98,7 +98,7 @@ public final class SessionBuffers {
 
   /// Shows a line of MONITOR; from any thread. Commands do not wait for that: the client is closed
   /// if its loop is behind by half of the memory of all clients.
-  void show(byte[] line) {
+  public void show(byte[] line) {
     if (mayQueue(monitorLines.bytes())) {
       monitorLines.hand(link.loop(), line.length, () -> session.putMonitorLine(line));
     }

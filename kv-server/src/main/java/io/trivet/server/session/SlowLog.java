@@ -40,11 +40,11 @@ public final class SlowLog implements SlowCommands {
 
   /// Notes a slow command, if it may be shown.
   public void note(
-      CommandSpec spec, Session session, Request request, long durationNs, long nowMs) {
+      CommandSpec spec, Session session, Request request, long durationNs, long nowUs) {
     if (spec.has(CommandFlag.SKIP_SLOWLOG) || isConsolePoll(spec, session, request)) {
       return;
     }
-    log.add(spec, session, request, TimeUnit.NANOSECONDS.toMicros(durationNs), nowMs);
+    log.add(spec, session, request, TimeUnit.NANOSECONDS.toMicros(durationNs), nowUs);
   }
 
   private static boolean isConsolePoll(CommandSpec spec, Session session, Request request) {

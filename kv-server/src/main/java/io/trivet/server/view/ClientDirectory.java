@@ -38,6 +38,9 @@ public interface ClientDirectory {
   /// What they hold and wait for.
   ClientLoad load();
 
+  /// The members that these clients use, if they are the clients of a node port.
+  NodeMembers members();
+
   /// Who has read which keys.
   TrackingTable tracking();
 }

@@ -1,9 +1,10 @@
 package io.trivet.server.view;
 
-import io.trivet.raft.PeerVersions;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.PeerVersions;
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapShard;
 import java.util.Arrays;
 import java.util.List;
@@ -118,6 +119,13 @@ public final class ClusterFacts {
   public static boolean isMajority(ClusterMap map, Set<NodeId> nodes) {
     return 2 * map.nodes().stream().filter(node -> nodes.contains(node.id())).count()
         > map.nodes().size();
+  }
+
+  /// All nodes of the map but one.
+  public List<NodeId> otherNodes(NodeId self) {
+    return map == null
+        ? List.of()
+        : map.nodes().stream().map(MapNode::id).filter(id -> !id.equals(self)).toList();
   }
 
   /// Whether this node has heard that one lately.

@@ -21,6 +21,9 @@ public interface PauseControl {
   /// Ends the pause.
   void unpause();
 
+  /// Applies what is left of that pause to another member.
+  void extendTo(PauseControl other);
+
   /// Pauses for a hand-over. That pause and an operator's neither end nor prolong each other.
   void pauseForHandOver(Scope scope, long forMs);
 

@@ -11,6 +11,7 @@ import io.trivet.server.pubsub.Subscriptions;
 import io.trivet.server.tracking.Recipient;
 import io.trivet.server.tracking.Tracker;
 import io.trivet.storage.value.Bytes;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// What commands may see and change of the session that calls them.
@@ -65,6 +66,20 @@ public interface SessionAccess extends Recipient {
   default boolean isNodeRelay() {
     ClusterAccess cluster = server().cluster();
     return isOtherNode() && cluster != null && cluster.shard() == ClusterAccess.NO_SHARD;
+  }
+
+  /// Whether commands for all nodes concern all members of this node, and not just one.
+  default boolean spansNode() {
+    return spansCluster() || isNodeRelay();
+  }
+
+  /// Runs an action, which must not wait, for each member that a command for all nodes concerns.
+  default void forEachMember(Consumer<ServerAccess> action) {
+    if (spansNode()) {
+      server().clients().members().forEach(action);
+    } else {
+      action.accept(server());
+    }
   }
 
   /// Whether the client came to a node of a cluster that waits for its map or for its members. It

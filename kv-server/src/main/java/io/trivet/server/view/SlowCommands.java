@@ -11,14 +11,14 @@ public interface SlowCommands {
   /// One of them.
   ///
   /// @param id grows from entry to entry and is never used again
-  /// @param finishedAtMs on the wall clock
+  /// @param finishedAtUs on the wall clock
   /// @param amount microseconds in the slow log, bytes in the others
   /// @param words as received, long ones and long lists cut short, secrets left out
   /// @param address of the client
   /// @param clientName empty if it has none
   record SlowCommand(
       long id,
-      long finishedAtMs,
+      long finishedAtUs,
       long amount,
       List<Bytes> words,
       String address,

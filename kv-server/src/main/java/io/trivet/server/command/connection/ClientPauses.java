@@ -12,7 +12,7 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.view.PauseControl;
-import io.trivet.server.view.ServerAccess;
+import io.trivet.server.view.SessionAccess;
 
 /// CLIENT PAUSE and UNPAUSE: commands of all clients wait for some time.
 final class ClientPauses {
@@ -28,7 +28,7 @@ final class ClientPauses {
       Client.subcommand("PAUSE", "3.0.0")
           .summary("Holds back the commands of all clients.")
           .complexity("O(1)")
-          .flags(CommandFlag.ADMIN)
+          .flags(CommandFlag.ADMIN, CommandFlag.ALL_NODES)
           .history("6.2.0", "The mode, `WRITE` or `ALL`.")
           .arguments(TIMEOUT, MODE)
           .surplusError(ErrorText.CLIENT_PAUSE_MODE)
@@ -38,24 +38,27 @@ final class ClientPauses {
       Client.subcommand("UNPAUSE", "6.2.0")
           .summary("Lets the commands of all clients go on.")
           .complexity("O(N) where N is the number of clients held back")
-          .flags(CommandFlag.ADMIN)
+          .flags(CommandFlag.ADMIN, CommandFlag.ALL_NODES)
           .handler(ClientPauses::unpause);
 
   private ClientPauses() {}
 
-  private static Reply pause(Call call, ServerAccess server) {
+  private static Reply pause(Call call, SessionAccess session) {
+    if (session.spansCluster() && session.inTransaction()) {
+      throw new CommandError(ErrorText.PAUSE_IN_MULTI);
+    }
     long timeoutMs = call.get(TIMEOUT);
-    if (timeoutMs > Long.MAX_VALUE - server.clock().wallMs()) {
+    if (timeoutMs > Long.MAX_VALUE - session.server().clock().wallMs()) {
       throw new CommandError(ErrorText.TIMEOUT_OUT_OF_RANGE);
     }
     boolean isForWrites = call.get(MODE) == Mode.WRITE;
     PauseControl.Scope scope = isForWrites ? PauseControl.Scope.WRITE : PauseControl.Scope.ALL;
-    server.pauses().pause(scope, timeoutMs);
+    session.forEachMember(member -> member.pauses().pause(scope, timeoutMs));
     return Reply.OK;
   }
 
-  private static Reply unpause(Call call, ServerAccess server) {
-    server.pauses().unpause();
+  private static Reply unpause(Call call, SessionAccess session) {
+    session.forEachMember(member -> member.pauses().unpause());
     return Reply.OK;
   }
 }

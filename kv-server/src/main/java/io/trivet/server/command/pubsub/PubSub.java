@@ -4,6 +4,7 @@ import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.pattern;
 import static io.trivet.server.command.Arguments.repeated;
 
+import io.trivet.raft.NodeId;
 import io.trivet.server.bytes.GlobPattern;
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
@@ -14,19 +15,25 @@ import io.trivet.server.command.Help;
 import io.trivet.server.command.Patterns;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.pubsub.ChannelKind;
+import io.trivet.server.pubsub.RemoteSubscriptions;
 import io.trivet.server.pubsub.Subscriber;
+import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.SessionAccess;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /// PUBSUB: which channels somebody listens to.
 ///
 /// On the port of a shard's member only the clients of that member count: clients of a cluster add
-/// up what all members answer, and a node has several.
+/// up what all members answer, and a node has several. On the node port the subscribers of all
+/// reachable nodes count.
 final class PubSub {
   private static final BytesArg PATTERN = pattern("pattern").optional();
   private static final BytesArg SHARD_PATTERN = pattern("pattern").optional();
@@ -87,7 +94,8 @@ final class PubSub {
               NUMPAT,
               NUMSUB,
               SHARDCHANNELS,
-              SHARDNUMSUB)
+              SHARDNUMSUB,
+              RelayedSubscribers.SPEC)
           .container();
 
   private PubSub() {}
@@ -111,9 +119,25 @@ final class PubSub {
 
   private static Collection<Bytes> names(ChannelKind kind, SessionAccess session) {
     Collection<Bytes> all = session.server().channels().names(kind);
-    return session.isOnShardPort()
-        ? all.stream().filter(name -> count(kind, name, session) > 0).toList()
-        : all;
+    if (session.isOnShardPort()) {
+      return all.stream().filter(name -> count(kind, name, session) > 0).toList();
+    }
+    ClusterAccess cluster = session.server().cluster();
+    if (cluster == null) {
+      return all;
+    }
+    Set<Bytes> union = new LinkedHashSet<>(all);
+    remote(session, cluster).addNames(kind, cluster.facts()::isHeard, union);
+    return union;
+  }
+
+  private static RemoteSubscriptions remote(SessionAccess session, ClusterAccess cluster) {
+    RemoteSubscriptions remote = session.server().channels().remote();
+    NodeId incomplete = remote.incomplete(cluster.facts()::isHeard);
+    if (incomplete != null) {
+      throw new CommandError(ErrorText.TOO_MANY_SUBSCRIPTIONS, incomplete);
+    }
+    return remote;
   }
 
   private static Reply patterns(Call call, SessionAccess session) {
@@ -132,9 +156,13 @@ final class PubSub {
 
   private static long count(ChannelKind kind, Bytes name, SessionAccess session) {
     Collection<Subscriber> all = session.server().channels().subscribers(kind, name);
-    return session.isOnShardPort()
-        ? all.stream().filter(subscriber -> isOfSameMember(subscriber, session)).count()
-        : all.size();
+    if (session.isOnShardPort()) {
+      return all.stream().filter(subscriber -> isOfSameMember(subscriber, session)).count();
+    }
+    ClusterAccess cluster = session.server().cluster();
+    return cluster == null
+        ? all.size()
+        : all.size() + remote(session, cluster).subscribers(kind, name, cluster.facts()::isHeard);
   }
 
   private static boolean isOfSameMember(Subscriber subscriber, SessionAccess session) {

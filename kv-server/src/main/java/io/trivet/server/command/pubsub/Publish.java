@@ -11,9 +11,13 @@ import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.KeyFlag;
+import io.trivet.server.pubsub.ChannelKind;
 import io.trivet.server.pubsub.Publication;
+import io.trivet.server.pubsub.RemoteSubscriptions;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.SessionAccess;
+import io.trivet.storage.value.Bytes;
 
 /// PUBLISH and SPUBLISH: a message to all who listen.
 final class Publish {
@@ -53,17 +57,28 @@ final class Publish {
 
   /// Replies with the number of messages sent.
   private static Reply toChannel(Call call, SessionAccess session) {
-    return send(session.server().channels().publish(call.get(CHANNEL), call.get(MESSAGE)), session);
+    Bytes channel = call.get(CHANNEL);
+    Publication publication = session.server().channels().publish(channel, call.get(MESSAGE));
+    return send(publication, ChannelKind.CHANNEL, channel, session);
   }
 
   private static Reply toShard(Call call, SessionAccess session) {
-    return send(
-        session.server().channels().publishToShard(call.get(SHARD_CHANNEL), call.get(MESSAGE)),
-        session);
+    Bytes channel = call.get(SHARD_CHANNEL);
+    Publication publication =
+        session.server().channels().publishToShard(channel, call.get(MESSAGE));
+    return send(publication, ChannelKind.SHARD, channel, session);
   }
 
-  private static Reply send(Publication publication, SessionAccess session) {
+  /// A shard port counts only this node, as in Redis Cluster.
+  private static Reply send(
+      Publication publication, ChannelKind kind, Bytes channel, SessionAccess session) {
     session.publish(publication);
-    return Reply.integer(publication.count());
+    ClusterAccess cluster = session.server().cluster();
+    if (cluster == null || session.isOnShardPort() || session.isNodeRelay()) {
+      return Reply.integer(publication.count());
+    }
+    RemoteSubscriptions remote = session.server().channels().remote();
+    return Reply.integer(
+        publication.count() + remote.receivers(kind, channel, cluster.facts()::isHeard));
   }
 }

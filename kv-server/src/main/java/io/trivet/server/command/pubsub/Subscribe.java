@@ -64,6 +64,7 @@ final class Subscribe {
             CommandFlag.LOADING,
             CommandFlag.STALE,
             CommandFlag.SENTINEL,
+            CommandFlag.ALL_NODES,
             CommandFlag.WHILE_SUBSCRIBED);
   }
 

@@ -62,6 +62,7 @@ final class Unsubscribe {
             CommandFlag.LOADING,
             CommandFlag.STALE,
             CommandFlag.SENTINEL,
+            CommandFlag.ALL_NODES,
             CommandFlag.WHILE_SUBSCRIBED);
   }
 

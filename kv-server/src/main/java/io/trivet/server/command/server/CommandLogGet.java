@@ -15,6 +15,7 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.view.ServerAccess;
+import io.trivet.server.view.SessionAccess;
 import io.trivet.server.view.SlowCommands;
 import io.trivet.storage.value.Bytes;
 import java.util.Locale;
@@ -72,7 +73,8 @@ final class CommandLogGet {
     return CommandSpec.named("COMMANDLOG|" + name)
         .since("8.1.0")
         .group(CommandGroup.SERVER)
-        .flags(CommandFlag.ADMIN, CommandFlag.LOADING, CommandFlag.STALE);
+        .flags(CommandFlag.ADMIN, CommandFlag.LOADING, CommandFlag.STALE)
+        .flags(CommandFlag.ALL_NODES, CommandFlag.ANY_SESSION);
   }
 
   private static Type type(Bytes word) {
@@ -92,16 +94,16 @@ final class CommandLogGet {
     };
   }
 
-  private static Reply newest(Call call, ServerAccess server) {
-    return SlowLogGet.entries(log(call, server), call.get(COUNT));
+  private static Reply newest(Call call, SessionAccess session) {
+    return SlowLogGet.entries(session, member -> log(call, member), call.get(COUNT));
   }
 
-  private static Reply count(Call call, ServerAccess server) {
-    return Reply.integer(log(call, server).count());
+  private static Reply count(Call call, SessionAccess session) {
+    return SlowLogGet.length(session, member -> log(call, member));
   }
 
-  private static Reply reset(Call call, ServerAccess server) {
-    log(call, server).reset();
+  private static Reply reset(Call call, SessionAccess session) {
+    session.forEachMember(member -> log(call, member).reset());
     return Reply.OK;
   }
 }

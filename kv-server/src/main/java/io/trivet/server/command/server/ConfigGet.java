@@ -3,9 +3,6 @@ package io.trivet.server.command.server;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.repeated;
 
-import io.trivet.server.config.ClusterWideOptions;
-import io.trivet.server.view.ClusterSettings;
-import java.util.Objects;
 import io.trivet.server.command.Answer;
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
@@ -15,6 +12,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Help;
 import io.trivet.server.command.Patterns;
 import io.trivet.server.command.Repeated;
+import io.trivet.server.config.ClusterWideOptions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.ConfigAccess;
 import io.trivet.server.config.ConfigRewriteException;
@@ -26,12 +24,14 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
+import io.trivet.server.view.ClusterSettings;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.SessionAccess;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +70,7 @@ final class ConfigGet {
       subcommand("RESETSTAT", "2.0.0")
           .summary("Begins the statistics anew.")
           .complexity("O(1)")
+          .flags(CommandFlag.ALL_NODES, CommandFlag.ANY_SESSION)
           .hints("request_policy:all_nodes", "response_policy:all_succeeded")
           .handler(ConfigGet::resetStatistics);
 
@@ -228,8 +229,8 @@ final class ConfigGet {
     return settings;
   }
 
-  private static Reply resetStatistics(Call call, ServerAccess server) {
-    server.statistics().reset().run();
+  private static Reply resetStatistics(Call call, SessionAccess session) {
+    session.forEachMember(member -> member.statistics().reset().run());
     return Reply.OK;
   }
 

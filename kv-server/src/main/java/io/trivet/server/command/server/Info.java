@@ -79,7 +79,7 @@ final class Info {
           .group(CommandGroup.SERVER)
           .summary("Shows facts and figures of the server.")
           .complexity("O(1)")
-          .flags(CommandFlag.LOADING, CommandFlag.STALE)
+          .flags(CommandFlag.LOADING, CommandFlag.STALE, CommandFlag.ALL_NODES)
           .categories(AclCategory.DANGEROUS)
           .history("7.0.0", "More than one section at a time.")
           .hints("nondeterministic_output", "request_policy:all_shards", "response_policy:special")

@@ -1,9 +1,11 @@
 package io.trivet.server.command.server;
 
 import io.trivet.raft.NodeId;
+import io.trivet.raft.SlotRange;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
 import io.trivet.server.acl.PeerPasswords;
+import io.trivet.server.command.KeyCounts;
 import io.trivet.server.config.ClusterOptions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.GroupOptions;
@@ -16,8 +18,10 @@ import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.ServerFacts;
+import io.trivet.server.view.ServingState;
 import io.trivet.server.view.SessionAccess;
-import io.trivet.server.view.StorageFacts;
+import io.trivet.server.view.ShardFacts;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -131,7 +135,8 @@ final class InfoServer {
     text.section("Modules");
   }
 
-  static void cluster(InfoText text, ServerAccess server) {
+  static void cluster(InfoText text, SessionAccess session) {
+    ServerAccess server = session.server();
     text.section("Cluster");
     text.field("cluster_enabled", server.cluster() == null ? 0 : 1);
     if (server.cluster() != null && server.config().get(TlsOptions.TLS_PORT) != 0) {
@@ -147,6 +152,11 @@ final class InfoServer {
               .map(String::valueOf)
               .collect(Collectors.joining(",")));
     }
+    if (session.spansNode()) {
+      KeyCounts counts = new KeyCounts();
+      session.forEachMember(member -> addIfPrimary(member, counts));
+      text.field("cluster_primary_keys", counts.keys());
+    }
   }
 
   private static String heard(ClusterFacts facts) {
@@ -160,27 +170,32 @@ final class InfoServer {
             .collect(Collectors.joining(","));
   }
 
-  static void keyspace(InfoText text, ServerAccess server) {
-    StorageFacts storage = server.storage();
+  /// On the node port, the other nodes add their primaries afterwards (ADR 0090).
+  static void keyspace(InfoText text, SessionAccess session) {
     text.section("Keyspace");
-    for (int database = 0; database < storage.databases(); database++) {
-      long keys = storage.keys(database);
-      if (keys > 0) {
-        text.field("db" + database, "keys=" + keys + expiries(server, database));
-      }
+    KeyCounts counts = new KeyCounts();
+    if (session.spansNode()) {
+      session.forEachMember(member -> addIfPrimary(member, counts));
+    } else {
+      counts.add(session.server(), List.of(new SlotRange(0, SlotRange.SLOTS - 1)));
     }
+    counts.fields().forEach(text::field);
   }
 
-  /// Parsers that were written for Redis 7.2 count the parts: only who uses the expiry of fields,
-  /// which came with 7.4, gets the part that came with it.
-  private static String expiries(ServerAccess server, int database) {
-    StorageFacts storage = server.storage();
-    long averageMs = storage.averageTtlMs(database, server.clock().wallMs());
-    long hashes = storage.timedHashes(database);
-    return ",expires="
-        + storage.expiringKeys(database)
-        + ",avg_ttl="
-        + averageMs
-        + (hashes == 0 ? "" : ",subexpiry=" + hashes);
+  /// The group's committed range outranks the map (E9).
+  private static void addIfPrimary(ServerAccess member, KeyCounts counts) {
+    ClusterAccess cluster = Cluster.cluster(member);
+    ServingState state = member.group().serving();
+    if (cluster.shard() == ClusterAccess.NO_SHARD
+        || !(state instanceof ServingState.Serving || state instanceof ServingState.TooFewCopies)) {
+      return;
+    }
+    SlotRange range = member.group().range();
+    ShardFacts shard = cluster.facts().shard(cluster.shard());
+    if (range != null) {
+      counts.add(member, List.of(range));
+    } else if (shard != null) {
+      counts.add(member, shard.shard().slots());
+    }
   }
 }

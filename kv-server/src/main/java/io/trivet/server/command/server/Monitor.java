@@ -18,6 +18,7 @@ final class Monitor {
           .summary("Shows all commands as they are executed.")
           .complexity("O(1)")
           .flags(CommandFlag.ADMIN, CommandFlag.NOSCRIPT, CommandFlag.LOADING, CommandFlag.STALE)
+          .flags(CommandFlag.ALL_NODES)
           .handler(Monitor::execute);
 
   private Monitor() {}

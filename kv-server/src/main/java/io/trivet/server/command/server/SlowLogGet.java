@@ -11,10 +11,16 @@ import io.trivet.server.command.Int64Arg;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.view.ServerAccess;
+import io.trivet.server.view.SessionAccess;
 import io.trivet.server.view.SlowCommands;
 import io.trivet.server.view.SlowCommands.SlowCommand;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
 
 /// SLOWLOG: the commands that took long.
 final class SlowLogGet {
@@ -66,35 +72,54 @@ final class SlowLogGet {
     return CommandSpec.named("SLOWLOG|" + name)
         .since("2.2.12")
         .group(CommandGroup.SERVER)
-        .flags(CommandFlag.ADMIN, CommandFlag.LOADING, CommandFlag.STALE);
+        .flags(CommandFlag.ADMIN, CommandFlag.LOADING, CommandFlag.STALE)
+        .flags(CommandFlag.ALL_NODES, CommandFlag.ANY_SESSION);
   }
 
-  private static Reply newest(Call call, ServerAccess server) {
-    return entries(server.slowCommands(), call.get(COUNT, DEFAULT_COUNT));
+  private static Reply newest(Call call, SessionAccess session) {
+    return entries(session, ServerAccess::slowCommands, call.get(COUNT, DEFAULT_COUNT));
   }
 
-  /// The newest entries of a log; all for -1.
-  static Reply entries(SlowCommands log, long wanted) {
-    List<SlowCommand> newest = log.newest(wanted == ALL ? Long.MAX_VALUE : wanted);
-    return Reply.array(newest.stream().map(SlowLogGet::entry).toList());
-  }
-
-  private static Reply entry(SlowCommand command) {
+  /// The newest entries of a log; all for -1. Each member numbers its own entries, so those of
+  /// several have their time as their id.
+  static Reply entries(
+      SessionAccess session, Function<ServerAccess, SlowCommands> log, long wanted) {
+    long count = wanted == ALL ? Long.MAX_VALUE : wanted;
+    ToLongFunction<SlowCommand> id =
+        session.spansNode() ? SlowCommand::finishedAtUs : SlowCommand::id;
+    List<SlowCommand> all = new ArrayList<>();
+    session.forEachMember(member -> all.addAll(log.apply(member).newest(count)));
     return Reply.array(
-        Reply.integer(command.id()),
-        Reply.integer(TimeUnit.MILLISECONDS.toSeconds(command.finishedAtMs())),
+        all.stream()
+            .sorted(Comparator.comparingLong(id).reversed())
+            .limit(count)
+            .map(command -> entry(id.applyAsLong(command), command))
+            .toList());
+  }
+
+  private static Reply entry(long id, SlowCommand command) {
+    return Reply.array(
+        Reply.integer(id),
+        Reply.integer(TimeUnit.MICROSECONDS.toSeconds(command.finishedAtUs())),
         Reply.integer(command.amount()),
         Reply.bulks(command.words()),
         Reply.bulk(command.address()),
         Reply.bulk(command.clientName()));
   }
 
-  private static Reply count(Call call, ServerAccess server) {
-    return Reply.integer(server.slowCommands().count());
+  private static Reply count(Call call, SessionAccess session) {
+    return length(session, ServerAccess::slowCommands);
   }
 
-  private static Reply reset(Call call, ServerAccess server) {
-    server.slowCommands().reset();
+  /// The number of entries of a log.
+  static Reply length(SessionAccess session, Function<ServerAccess, SlowCommands> log) {
+    AtomicLong sum = new AtomicLong();
+    session.forEachMember(member -> sum.addAndGet(log.apply(member).count()));
+    return Reply.integer(sum.get());
+  }
+
+  private static Reply reset(Call call, SessionAccess session) {
+    session.forEachMember(member -> member.slowCommands().reset());
     return Reply.OK;
   }
 }
