@@ -5,6 +5,8 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
+import io.trivet.storage.reservation.Claims;
+import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.txn.ReadOnlyException;
 import io.trivet.storage.txn.SlotTakenException;
 import io.trivet.storage.txn.WrongTypeException;
@@ -17,6 +19,9 @@ sealed interface Abort {
 
   /// Memory has no room now, but eviction may make some.
   record NoRoom(NoRoomException need) implements Abort {}
+
+  /// Another transaction has reserved what the request needs.
+  record Reserved(Claims claims) implements Abort {}
 
   /// A long script or walk holds a slot, or the turn that the request needs.
   record SlotTaken() implements Abort {}
@@ -35,6 +40,7 @@ sealed interface Abort {
     return switch (e) {
       case ColdMissException miss -> new Cold(miss);
       case NoRoomException need when !need.isCollectionFull() -> new NoRoom(need);
+      case ReservedException conflict -> new Reserved(conflict.claims());
       case SlotTakenException _ -> new SlotTaken();
       case ReadOnlyException _ -> new ReadOnly();
       case CommandError _, WrongTypeException _, NoRoomException _ ->

@@ -16,6 +16,7 @@ import io.trivet.server.session.Transaction;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
+import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.txn.Libraries;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.ReadOnlyException;
@@ -193,7 +194,11 @@ final class Attempt {
     int changedBytes = txn.changedBytes();
     try {
       return command.get();
-    } catch (ColdMissException | FrameTooLargeException | ReadOnlyException | TakeBackException e) {
+    } catch (ColdMissException
+        | ReservedException
+        | FrameTooLargeException
+        | ReadOnlyException
+        | TakeBackException e) {
       throw e;
     } catch (RuntimeException e) {
       if (txn.changedBytes() != changedBytes) {
@@ -210,6 +215,9 @@ final class Attempt {
   Reply executeAlone(CommandSpec spec, ScriptHandler handler, Request request) {
     Call call = scratch.parseAlone(spec, request, session.databaseIndex());
     ScriptCall scope = new ScriptCall(this, call);
+    if (KeyedExecution.onlyReads(spec)) {
+      txn.expectOnlyReads();
+    }
     KeyLocks locks = scratch.keys(call, txn);
     if (spec.has(CommandFlag.USES_LIBRARIES)) {
       if (txn.isReadOnly()) {

@@ -13,6 +13,7 @@ import io.trivet.storage.Invariant;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
+import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.WrongTypeException;
 import io.trivet.storage.value.Bytes;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A waiter is served inside the transaction that fed it, before its commit: the push and the pop
 /// are one frame (I15), and nobody can come in between. If a slot that the waiter needs besides is
-/// not free at once, it attempts again on its own loop.
+/// not free at once, or one of its keys is reserved, it attempts again on its own loop.
 ///
 /// Threads: the event loop's, but for [#concernedBy].
 final class Blocking {
@@ -239,10 +240,10 @@ final class Blocking {
       blocked.waiter().retry(blocked);
       return null;
     }
-    txn.serveOthers();
     txn.useDatabase(blocked.databaseIndex());
     int changedBytes = txn.changedBytes();
     try {
+      txn.serveOthers();
       for (Bytes key : blocked.keys()) {
         txn.requireResident(key);
       }
@@ -257,7 +258,7 @@ final class Blocking {
       return e.reply();
     } catch (NoRoomException need) {
       return Reply.error(Failure.reason(need));
-    } catch (ColdMissException _) {
+    } catch (ColdMissException | ReservedException _) {
       // No undo separates its changes from those of the transaction, so half of it must not commit.
       Invariant.check(
           txn.changedBytes() == changedBytes,

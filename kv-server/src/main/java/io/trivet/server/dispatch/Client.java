@@ -38,7 +38,5 @@ public interface Client extends ClientLink {
   default void deferred(Answer answer) {}
 
   /// The command that the client waits for was not executed: `request` is routed in its place.
-  default void routeAgain(Request request) {
-    throw new IllegalStateException("only a client of the node port is routed again");
-  }
+  void routeAgain(Request request);
 }

@@ -31,6 +31,7 @@ import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.keyspace.Prefetcher;
+import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.SlotTakenException;
@@ -40,9 +41,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Executes the requests of one event loop: look-up, checks, locks, handler, commit, reply.
 ///
-/// Nothing here waits. A request whose keys are on disk, or that finds the log full, is left alone
-/// until its client is resumed; one that walks over the whole keyspace goes to a worker; one that
-/// blocks is registered with the keys it waits for.
+/// Nothing here waits. A request whose keys are on disk or reserved, or that finds the log full, is
+/// left alone until its client is resumed; one that walks over the whole keyspace goes to a worker;
+/// one that blocks is registered with the keys it waits for.
 ///
 /// Threads: the event loop's.
 public final class Dispatcher implements AutoCloseable {
@@ -55,6 +56,7 @@ public final class Dispatcher implements AutoCloseable {
   private final Refusals refusals;
   private final Backpressure backpressure;
   private final ColdWaits coldWaits;
+  private final ReservationWaits reservationWaits;
   private final Errands errands;
   private final Blocking blocking;
   private final KeyedExecution keyed;
@@ -76,6 +78,7 @@ public final class Dispatcher implements AutoCloseable {
     this.coldWaits =
         new ColdWaits(shared.coldLoader(), shared.memoryRoom(), residence, txn.random());
     this.backpressure = new Backpressure(shared, coldWaits);
+    this.reservationWaits = new ReservationWaits(txn.keyspace().reservations());
     this.errands = new Errands(shared);
     this.blocking = new Blocking(shared, this);
     QueueExecution exec = new QueueExecution(shared, blocking);
@@ -84,7 +87,7 @@ public final class Dispatcher implements AutoCloseable {
     TxnRunner runner = new TxnRunner(shared, txn);
     this.keyed = new KeyedExecution(runner, time, blocking, exec, errands);
     this.retries = new Retries(shared, txn, time, blocking, keyed, residence);
-    this.offload = new Offload(shared, exec, refusals, txn.random());
+    this.offload = new Offload(shared, exec, refusals, reservationWaits, txn.random());
     this.scripting = new Scripting(shared, runner, exec, offload, coldWaits);
     txn.impatient();
   }
@@ -123,15 +126,20 @@ public final class Dispatcher implements AutoCloseable {
 
   /// Executes one request. Its words need to be valid only during the call.
   public RequestState dispatch(Client client, Request request) {
-    if (errands.isAway(client)) {
+    if (errands.isAway(client) || reservationWaits.isQueued(client)) {
       return RequestState.AGAIN;
     }
     RequestState outcome = route(client, client.session().identity().admit(request));
     if (outcome != RequestState.AGAIN) {
-      coldWaits.end(client); // however it ended: what it waited for is not the next one's
-      errands.end(client);
+      endWaits(client); // however it ended: what it waited for is not the next one's
     }
     return outcome;
+  }
+
+  private void endWaits(Client client) {
+    coldWaits.end(client);
+    reservationWaits.end(client);
+    errands.end(client);
   }
 
   /// Checks that the session may run a request, and follows its route.
@@ -196,8 +204,7 @@ public final class Dispatcher implements AutoCloseable {
     if (route.shard() == client.session().member().shard()) {
       return this;
     }
-    coldWaits.end(client);
-    errands.end(client);
+    endWaits(client);
     return client.moveTo(route.shard());
   }
 
@@ -286,6 +293,10 @@ public final class Dispatcher implements AutoCloseable {
     return switch (abort) {
       case Abort.Cold(ColdMissException miss) -> load(client, spec, miss);
       case Abort.NoRoom(NoRoomException need) -> awaitRoom(client, need);
+      case Abort.Reserved(Claims claims) -> {
+        reservationWaits.park(client, claims);
+        yield RequestState.AGAIN;
+      }
       case Abort.SlotTaken _ -> awaitLongRun(client, spec);
       case Abort.ReadOnly _ -> {
         refusals.refuseLate(session, spec);
@@ -486,8 +497,7 @@ public final class Dispatcher implements AutoCloseable {
   /// The client is gone.
   public void disconnected(Client client) {
     var _ = blocking.cancel(client);
-    coldWaits.end(client);
-    errands.end(client);
+    endWaits(client);
   }
 
   private RequestState runFlow(Client client, FlowHandler flow, Call call) {

@@ -19,6 +19,7 @@ import io.trivet.server.session.Session;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.ScanLimitException;
@@ -72,7 +73,7 @@ final class KeyedExecution {
       if (!runner.runInPlace(handler, request, slot, session.outbox().open(), session.protocol())) {
         return false;
       }
-    } catch (ColdMissException | FrameTooLargeException _) {
+    } catch (ColdMissException | ReservedException | FrameTooLargeException _) {
       return false; // the plain way meets it again, and waits or refuses
     }
     session.outbox().replied(bytesBefore, txn.observedSequence());
@@ -183,6 +184,9 @@ final class KeyedExecution {
   private void begin(Client client, Call call) {
     call.spec().keys(call, positions);
     runner.begin(call.databaseIndex(), time.nowMs());
+    if (onlyReads(call.spec())) {
+      txn.expectOnlyReads();
+    }
     long wordBytes = (long) WORD_BYTES * call.request().count();
     txn.heap().hold(wordBytes + (long) KeyLocks.KEY_BYTES * positions.count());
     if (client.session().traits().leavesAccessClock()
@@ -221,6 +225,11 @@ final class KeyedExecution {
     return IntStream.range(0, positions.count())
         .mapToObj(i -> call.request().word(positions.word(i)))
         .toList();
+  }
+
+  /// Whether a command changes no key. PFCOUNT does, though it counts as a read.
+  static boolean onlyReads(CommandSpec spec) {
+    return spec.has(CommandFlag.READONLY) && !spec.has(CommandFlag.MAY_REPLICATE);
   }
 
   /// Whether a command uses what its keys hold, or only what is known of them.

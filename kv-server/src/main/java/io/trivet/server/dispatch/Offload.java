@@ -15,6 +15,9 @@ import io.trivet.server.session.Session;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
+import io.trivet.storage.reservation.Claims;
+import io.trivet.storage.reservation.Reservation;
+import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.txn.Draws;
 import io.trivet.storage.txn.OwnedTxn;
 import java.io.IOException;
@@ -52,10 +55,12 @@ final class Offload {
   private record Job(
       Client client,
       CommandSpec spec,
+      Request request,
       int database,
       long seed,
       Function<TxnRunner, Reply> work,
-      boolean hasTurn) {
+      boolean hasTurn,
+      @Nullable Reservation admission) {
 
     boolean needsTurn(ColdReads reads) {
       return !hasTurn && reads.isLong(1);
@@ -65,10 +70,17 @@ final class Offload {
   private final Shared shared;
   private final QueueExecution exec;
   private final Refusals refusals;
+  private final ReservationWaits reservationWaits;
   private final Draws draws;
 
   /// @param draws those of the event loop's transaction
-  Offload(Shared shared, QueueExecution exec, Refusals refusals, Draws draws) {
+  Offload(
+      Shared shared,
+      QueueExecution exec,
+      Refusals refusals,
+      ReservationWaits reservationWaits,
+      Draws draws) {
+    this.reservationWaits = reservationWaits;
     this.draws = draws;
     this.shared = shared;
     this.exec = exec;
@@ -88,6 +100,8 @@ final class Offload {
           OwnedTxn txn = worker.txn();
           if (spec.has(CommandFlag.WRITE)) {
             txn.lockAll();
+          } else if (KeyedExecution.onlyReads(spec)) {
+            txn.expectOnlyReads();
           }
           session.executes(spec, txn);
           return handler.executeAtOnce(call, session, txn);
@@ -113,32 +127,65 @@ final class Offload {
   /// @param work takes its locks itself, and is done again after a [ColdMissException]
   /// @param hasTurn whether the caller has taken the turn of the [LongRun], which ends with the
   ///   work
+  /// @throws ReservedException if the request must wait first; the turn has ended then
   RequestState submit(
       Client client,
       CommandSpec spec,
       Request request,
       Function<TxnRunner, Reply> work,
       boolean hasTurn) {
-    Job job = new Job(client, spec, client.session().databaseIndex(), draws.seed(), work, hasTurn);
-    LongRun turn = longRun(client);
+    Reservation admission;
+    try {
+      admission = reservationWaits.takeAdmission(client, isRepeatable(client.session(), spec));
+    } catch (ReservedException e) {
+      if (hasTurn) {
+        longRun(client).end();
+      }
+      throw e;
+    }
+    int database = client.session().databaseIndex();
+    Job job = new Job(client, spec, request, database, draws.seed(), work, hasTurn, admission);
     if (spec.handler() == FlowHandler.EXEC) {
       client.session().transaction().lend();
     }
-    shared
-        .workers()
-        .submit(txn -> {
-          long startedNs = shared.clock().monotonicNs();
-          Reply reply = execute(new TxnRunner(shared, txn), job);
-          if (hasTurn) {
-            turn.end();
-          }
-          long sequence = txn.observedSequence();
-          long durationNs = shared.clock().monotonicNs() - startedNs;
-          boolean isFailed = reply == null || reply instanceof Reply.Failure;
-          shared.observer().executed(spec, client.session(), request, durationNs, isFailed);
-          client.onLoop(() -> answer(client, spec, request, reply, sequence));
-        });
+    shared.workers().submit(txn -> execute(new TxnRunner(shared, txn), job));
     return RequestState.WAITING;
+  }
+
+  /// Whether nobody can tell that a request was begun and taken back.
+  static boolean isRepeatable(Session session, CommandSpec spec) {
+    return spec.handler() != FlowHandler.EXEC || QueueExecution.isRepeatable(session.transaction());
+  }
+
+  private void execute(TxnRunner worker, Job job) {
+    long startedNs = shared.clock().monotonicNs();
+    Attempts attempts = new Attempts(worker, job);
+    Reply reply;
+    try {
+      reply = attempts.run();
+    } finally {
+      attempts.end();
+    }
+    Claims conflict = attempts.conflict;
+    if (conflict != null) {
+      job.client.onLoop(() -> park(job, conflict));
+      return;
+    }
+    long sequence = worker.txn().observedSequence();
+    long durationNs = shared.clock().monotonicNs() - startedNs;
+    boolean isFailed = reply == null || reply instanceof Reply.Failure;
+    shared.observer().executed(job.spec, job.client.session(), job.request, durationNs, isFailed);
+    job.client.onLoop(() -> answer(job.client, job.spec, job.request, reply, sequence));
+  }
+
+  /// A worker must not wait for a reservation, whose holder may need a worker. The request comes
+  /// again from the start, because a pause or a failover may begin meanwhile.
+  private void park(Job job, Claims conflict) {
+    if (job.spec.handler() == FlowHandler.EXEC) {
+      job.client.session().transaction().takeBackOpen();
+    }
+    job.client.routeAgain(job.request);
+    reservationWaits.park(job.client, conflict);
   }
 
   private void answer(
@@ -153,16 +200,6 @@ final class Offload {
       shared.observer().answered(spec, client.session(), request);
     }
     client.resume();
-  }
-
-  /// Returns null if it would write, and the node may not any more.
-  private @Nullable Reply execute(TxnRunner worker, Job job) {
-    Attempts attempts = new Attempts(worker, job);
-    try {
-      return attempts.run();
-    } finally {
-      attempts.reads.end();
-    }
   }
 
   private static LongRun longRun(Client client) {
@@ -184,6 +221,7 @@ final class Offload {
     private final ColdReads reads;
     private int longAttempts;
     private int roomWaits;
+    private @Nullable Claims conflict;
 
     Attempts(TxnRunner runner, Job job) {
       this.runner = runner;
@@ -191,6 +229,17 @@ final class Offload {
       this.reads = new ColdReads(new Residence(runner.txn().keyspace()));
     }
 
+    void end() {
+      reads.end();
+      if (job.hasTurn) {
+        longRun(job.client).end();
+      }
+      if (job.admission != null) {
+        job.admission.release();
+      }
+    }
+
+    /// Returns null if it has met a `conflict`, or would write and the node may not any more.
     @Nullable Reply run() {
       while (true) {
         boolean takesTurn = job.needsTurn(reads);
@@ -207,6 +256,10 @@ final class Offload {
           case Abort.Rejected(Reply reply) -> refusal = reply;
           case Abort.Failed(Reply reply) -> refusal = reply;
           case Abort.SlotTaken _ -> throw new IllegalStateException("a worker waits for slots");
+          case Abort.Reserved(Claims claims) -> {
+            conflict = job.admission == null ? claims : job.admission.claims().addAll(claims);
+            return null;
+          }
           case Abort.ReadOnly _ -> {
             return null;
           }

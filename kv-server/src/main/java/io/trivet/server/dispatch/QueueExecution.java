@@ -13,6 +13,7 @@ import io.trivet.server.session.Transaction;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
+import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.txn.Libraries;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
@@ -56,7 +57,9 @@ final class QueueExecution {
     txn.heap().hold(transaction.heapBytes());
     KeyLocks locks = new KeyLocks();
     QueuedKeys keys = new QueuedKeys(locks, txn.keyspace().databaseCount(), txn.database());
+    boolean onlyReads = true;
     for (Transaction.Queued queued : transaction.queued()) {
+      onlyReads &= KeyedExecution.onlyReads(queued.spec());
       long before = locks.heapBytes();
       keys.add(queued);
       txn.heap().hold(locks.heapBytes() - before);
@@ -66,6 +69,9 @@ final class QueueExecution {
     }
     for (Transaction.Watched watched : transaction.watched()) {
       locks.add(watched.databaseIndex(), watched.key(), false);
+    }
+    if (onlyReads) {
+      txn.expectOnlyReads();
     }
     locks.lock(txn);
     locks.requireResident(txn);
@@ -148,7 +154,7 @@ final class QueueExecution {
       mayBeginAnew &= isRepeatable(queue.get(i).spec());
       try {
         replies.add(attempt.executeQueued(i, size));
-      } catch (ColdMissException miss) {
+      } catch (ColdMissException | ReservedException miss) {
         attempt.takeBack(database);
         if (mayBeginAnew || attempt.mode() != Attempt.Mode.DECLARED) {
           throw miss;
@@ -157,6 +163,11 @@ final class QueueExecution {
       }
     }
     return Reply.array(replies);
+  }
+
+  /// Whether nobody can tell that the queue was begun and taken back.
+  static boolean isRepeatable(Transaction transaction) {
+    return transaction.queued().stream().allMatch(queued -> isRepeatable(queued.spec()));
   }
 
   /// Whether the command may be taken back and repeated unnoticed.

@@ -10,12 +10,18 @@ import io.trivet.server.session.BlockedCall;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
+import io.trivet.storage.reservation.Claims;
+import io.trivet.storage.reservation.DatabaseKey;
+import io.trivet.storage.reservation.LockMode;
+import io.trivet.storage.reservation.Reservation;
 import io.trivet.storage.txn.OwnedTxn;
+import io.trivet.storage.value.Bytes;
 import java.io.IOException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Further attempts of blocking calls that no transaction could serve on its way: their keys were
-/// on disk or locked, or nothing could be written.
+/// on disk, locked or reserved, or nothing could be written.
 ///
 /// Threads: the event loop's.
 final class Retries {
@@ -86,6 +92,10 @@ final class Retries {
   private void aborted(Client client, BlockedCall waiting, ColdReads reads, Abort abort) {
     switch (abort) {
       case Abort.Cold(ColdMissException miss) -> loadAndRetry(client, waiting, reads, miss);
+      case Abort.Reserved(Claims claims) -> {
+        reads.end();
+        retryWhenAdmitted(client, waiting, claims);
+      }
       case Abort.ReadOnly _, Abort.SlotTaken _ -> {
         reads.end();
         blocking.postpone(client, waiting);
@@ -95,6 +105,22 @@ final class Retries {
       case Abort.Rejected(Reply reply) -> answer(client, reads, reply, txn.observedSequence());
       case Abort.Failed(Reply reply) -> answer(client, reads, reply, shared.endOfLog());
     }
+  }
+
+  private void retryWhenAdmitted(Client client, BlockedCall waiting, Claims claims) {
+    BlockedCall again =
+        blocking.suspended(client, waiting.call(), waiting.handler(), waiting.deadlineNs());
+    for (Bytes key : waiting.keys()) {
+      claims.add(new DatabaseKey(waiting.databaseIndex(), key), LockMode.EXCLUSIVE);
+    }
+    Consumer<Reservation> retry =
+        admission -> {
+          retry(client, again, new ColdReads(residence), null);
+          admission.release();
+        };
+    txn.keyspace()
+        .reservations()
+        .admit(claims, granted -> client.onLoop(() -> retry.accept(granted)));
   }
 
   private void loadAndRetry(

@@ -17,6 +17,7 @@ import io.trivet.server.script.ScriptFlag;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.txn.Libraries;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.SlotTakenException;
@@ -58,8 +59,7 @@ final class Scripting {
   /// @throws SlotTakenException if it needs the slots or the turn that a long run has
   RequestState run(Client client, CommandSpec spec, Request request, long nowMs) {
     Session session = client.session();
-    boolean isRepeatable =
-        spec.handler() != FlowHandler.EXEC || isRepeatable(session.transaction());
+    boolean isRepeatable = Offload.isRepeatable(session, spec);
     boolean foundNoRoom = coldWaits.foundNoRoom(client);
     if (isRepeatable
         && !coldWaits.needsWorker(client)
@@ -145,7 +145,11 @@ final class Scripting {
     runner.begin(session.databaseIndex(), nowMs);
     try {
       return runner.run(() -> script(session, spec, request, handler).has(ScriptFlag.NO_WRITES));
-    } catch (CommandError | ColdMissException | SlotTakenException | TakeBackException _) {
+    } catch (CommandError
+        | ColdMissException
+        | ReservedException
+        | SlotTakenException
+        | TakeBackException _) {
       return false;
     }
   }
@@ -164,13 +168,6 @@ final class Scripting {
     long bytes = writtenBytes;
     writtenBytes = 0;
     return bytes;
-  }
-
-  /// Whether nobody can tell that the queue was begun and taken back.
-  private static boolean isRepeatable(Transaction transaction) {
-    return transaction.queued().stream()
-        .map(Transaction.Queued::spec)
-        .allMatch(QueueExecution::isRepeatable);
   }
 
   private boolean isDoneHere(

@@ -7,6 +7,7 @@ import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.log.LogFailedException;
 import io.trivet.storage.member.Storage;
+import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.time.Clock;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.txn.OwnedTxn;
@@ -153,11 +154,11 @@ final class NodeDebug implements DebugControl {
     }
   }
 
-  /// A key that is on disk only is there.
+  /// A key that is on disk only is there, and a reserved one is left alone.
   private static boolean exists(KeyspaceTxn txn, Bytes name) {
     try {
       return txn.exists(name);
-    } catch (ColdMissException onDisk) {
+    } catch (ColdMissException | ReservedException _) {
       return true;
     }
   }

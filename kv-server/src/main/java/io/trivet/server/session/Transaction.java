@@ -226,9 +226,14 @@ public final class Transaction {
 
   /// The worker is done, and the transaction over.
   public void takeBack() {
+    close();
+    takeBackOpen();
+  }
+
+  /// The worker has executed nothing, and the transaction stays open for another attempt.
+  public void takeBackOpen() {
     Runnable next = onReturn;
     onReturn = null;
-    close();
     if (next != null) {
       next.run();
     }
@@ -242,7 +247,11 @@ public final class Transaction {
       close();
       next.run();
     } else {
-      onReturn = next;
+      onReturn =
+          () -> {
+            close();
+            next.run();
+          };
     }
   }
 

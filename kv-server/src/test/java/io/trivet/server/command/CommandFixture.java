@@ -7,6 +7,7 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.storage.disk.SimDisk;
+import io.trivet.storage.draft.Draft;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
@@ -14,6 +15,10 @@ import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogAppender;
 import io.trivet.storage.log.LogListener;
 import io.trivet.storage.log.LogOptions;
+import io.trivet.storage.reservation.Claims;
+import io.trivet.storage.reservation.DatabaseKey;
+import io.trivet.storage.reservation.LockMode;
+import io.trivet.storage.reservation.Reservation;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.WrongTypeException;
@@ -21,8 +26,10 @@ import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.EncodingLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +55,11 @@ public final class CommandFixture implements AutoCloseable {
   private final KeyPositions keys = new KeyPositions();
   private int database;
   private @Nullable SimPages pages;
+  private final Set<Bytes> evicted = new HashSet<>();
+  private @Nullable Reservation holder;
+  private @Nullable Draft draft;
+  private boolean isDrafted;
+  private long seed;
 
   /// An empty keyspace that is changed by `commands`, with these limits of packed encodings.
   public CommandFixture(List<CommandSpec> commands, EncodingLimits limits) {
@@ -88,6 +100,58 @@ public final class CommandFixture implements AutoCloseable {
     pages = new SimPages(keyspace);
   }
 
+  /// The next requests become steps of one draft, and must change nothing until [#finishDraft].
+  void beginDraft() {
+    text(); // deletes what is due, which the reservation would prevent
+    holder = keyspace.reservations().tryReserve(new Claims());
+    draft = new Draft(Long.MAX_VALUE);
+    isDrafted = true;
+  }
+
+  /// Applies the draft as a new primary would: from its bytes, and with its pages evicted.
+  void finishDraft() {
+    Draft decoded = Draft.decode(draft.encode());
+    if (pages != null) {
+      evicted.forEach(word -> pages.evict(txn, database, word, clock.wallMs()));
+    }
+    loading(() ->
+        inTransaction(() -> {
+          decoded.apply(txn, holder);
+          return Reply.OK;
+        }));
+    for (int number = 0; pages != null && number < DATABASES; number++) {
+      for (Bytes word : keyspace.size(number) == 0 ? Set.<Bytes>of() : evicted) {
+        pages.loadWhole(txn, number, word, clock.wallMs());
+      }
+    }
+    evicted.clear();
+    holder.release();
+    draft = null;
+    String after = text();
+    assertThat(comparable(mirror.text(clock.wallMs())))
+        .describedAs("replay of a draft")
+        .isEqualTo(after);
+  }
+
+  /// Everything that the keyspace holds.
+  String text() {
+    if (draft == null) {
+      return comparable(KeyspaceText.of(txn, clock.wallMs()));
+    }
+    try (OwnedTxn inspector = OwnedTxn.unlogged(keyspace)) {
+      return comparable(KeyspaceText.of(inspector, clock.wallMs()));
+    }
+  }
+
+  /// A text without what a rollback may leave changed, if this fixture uses drafts: whether a list
+  /// is packed, and whether an expanded hash has room for field times.
+  String comparable(String text) {
+    return isDrafted
+        ? text.replace("encoding=QUICKLIST ", "encoding=LISTPACK ")
+            .replace("encoding=HASHTABLE_EX ", "encoding=HASHTABLE ")
+        : text;
+  }
+
   /// Runs the requests from now on in this database.
   public void select(int number) {
     database = number;
@@ -100,13 +164,16 @@ public final class CommandFixture implements AutoCloseable {
 
   /// Runs a request and checks what it left behind.
   public Reply run(Request request) {
-    String before = KeyspaceText.of(txn, clock.wallMs());
+    seed++;
+    String before = text();
     Reply reply = pages == null ? answer(request) : answerCold(request, pages);
-    String after = KeyspaceText.of(txn, clock.wallMs());
-    if (reply instanceof Reply.Failure) {
-      assertThat(after).describedAs("after the error of %s", request).isEqualTo(before);
+    String after = text();
+    if (reply instanceof Reply.Failure || draft != null) {
+      assertThat(after).describedAs("after the error or step of %s", request).isEqualTo(before);
     }
-    assertThat(mirror.text(clock.wallMs())).describedAs("replay of %s", request).isEqualTo(after);
+    assertThat(comparable(mirror.text(clock.wallMs())))
+        .describedAs("replay of %s", request)
+        .isEqualTo(after);
     return reply;
   }
 
@@ -118,13 +185,20 @@ public final class CommandFixture implements AutoCloseable {
   private Reply answerCold(Request request, SimPages stored) {
     List<Bytes> words = request.words(1, request.count());
     words.forEach(word -> stored.evict(txn, database, word, clock.wallMs()));
+    if (draft != null) {
+      evicted.addAll(words);
+    }
+    Reply reply = loading(() -> answer(request));
+    words.forEach(word -> stored.loadWhole(txn, database, word, clock.wallMs()));
+    return reply;
+  }
+
+  private Reply loading(Supplier<Reply> attempt) {
     while (true) {
       try {
-        Reply reply = answer(request);
-        words.forEach(word -> stored.loadWhole(txn, database, word, clock.wallMs()));
-        return reply;
+        return attempt.get();
       } catch (ColdMissException miss) {
-        miss.keys().forEach(stored::load);
+        miss.keys().forEach(pages::load);
       }
     }
   }
@@ -154,13 +228,39 @@ public final class CommandFixture implements AutoCloseable {
   }
 
   private @Nullable Reply execute(Call call) {
+    if (draft == null) {
+      return inTransaction(() -> {
+        lock(call.spec(), call);
+        return reply(call);
+      });
+    }
+    Claims scope = scope(call);
+    assertThat(holder.tryExtend(scope)).isTrue();
+    return inTransaction(() -> draft.step(txn, holder, scope, () -> answer(() -> reply(call))));
+  }
+
+  private Claims scope(Call call) {
+    CommandSpec spec = call.spec();
+    LockMode mode = spec.has(CommandFlag.WRITE) ? LockMode.EXCLUSIVE : LockMode.SHARED;
+    if (spec.handler() instanceof WholeKeyspaceHandler || spec.databaseWord(call.request()) >= 0) {
+      return Claims.ofShard(mode);
+    }
+    spec.keys(call, keys);
+    Claims scope = new Claims();
+    for (int i = 0; i < keys.count(); i++) {
+      scope.add(new DatabaseKey(database, call.request().word(keys.word(i))), mode);
+    }
+    return scope;
+  }
+
+  private @Nullable Reply inTransaction(Supplier<@Nullable Reply> work) {
     txn.begin(database, clock.wallMs());
-    lock(call.spec(), call);
+    txn.random().seed(seed);
     try {
-      return reply(call);
+      return work.get();
     } catch (RuntimeException e) {
       txn.breakOff(e);
-      assertThat(log.failure()).describedAs("changes before the error of %s", call).isNull();
+      assertThat(log.failure()).describedAs("changes before %s", e).isNull();
       throw e;
     } finally {
       txn.commit();

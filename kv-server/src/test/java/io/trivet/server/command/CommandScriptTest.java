@@ -30,16 +30,7 @@ final class CommandScriptTest {
   }
 
   private static void run(CommandScript script, String limits) {
-    EncodingLimits used =
-        switch (limits) {
-          case "packed" -> EncodingLimits.defaults();
-          case "expanded" -> EXPANDED;
-          default -> PAGED;
-        };
-    try (CommandFixture fixture = new CommandFixture(CommandFamilies.all(), used)) {
-      if (used.equals(PAGED)) {
-        fixture.evictPages();
-      }
+    try (CommandFixture fixture = fixture(limits)) {
       for (CommandScript.Step step : script.steps()) {
         switch (step) {
           case CommandScript.Pause pause -> fixture.clock().advanceMs(pause.ms());
@@ -50,8 +41,23 @@ final class CommandScriptTest {
     }
   }
 
-  private static void check(
-      CommandScript script, CommandScript.Exchange exchange, CommandFixture fixture) {
+  /// All commands on a keyspace with limits of this name.
+  static CommandFixture fixture(String limits) {
+    EncodingLimits used =
+        switch (limits) {
+          case "packed" -> EncodingLimits.defaults();
+          case "expanded" -> EXPANDED;
+          default -> PAGED;
+        };
+    CommandFixture fixture = new CommandFixture(CommandFamilies.all(), used);
+    if (used.equals(PAGED)) {
+      fixture.evictPages();
+    }
+    return fixture;
+  }
+
+  /// Runs a request, and compares its reply with the script's.
+  static void check(CommandScript script, CommandScript.Exchange exchange, CommandFixture fixture) {
     String reply =
         ReplyNotation.of(fixture.run(exchange.request()), exchange.protocol(), exchange.order());
     assertThat(exchange.accepts(reply))

@@ -62,9 +62,10 @@ final class KeyspaceText {
       case StreamValue stream ->
           stream.allRows((row, value) -> parts.add(Arrays.toString(row) + Arrays.toString(value)));
       case HashValue hash ->
-          hash.forEach((field, fieldFrom, fieldTo, value, from, to) ->
-              parts.add(
-                  Bytes.copyOf(field, fieldFrom, fieldTo) + "=" + Bytes.copyOf(value, from, to)));
+          hash.forEach((field, fieldFrom, fieldTo, value, from, to) -> {
+            Bytes name = Bytes.copyOf(field, fieldFrom, fieldTo);
+            parts.add(name + "=" + Bytes.copyOf(value, from, to) + "@" + hash.expiresAtMs(name));
+          });
       case ZSetValue zset ->
           zset.forEach(
               0,

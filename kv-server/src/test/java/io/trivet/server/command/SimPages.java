@@ -55,8 +55,7 @@ public final class SimPages {
   private void inspect(OwnedTxn txn, int database, Bytes key, long nowMs, Runnable action) {
     while (true) {
       txn.begin(database, nowMs);
-      txn.readOnly();
-      txn.keepAccessClock();
+      txn.inspect();
       txn.lock(Slot.of(key.array()));
       List<ColdKey> missed;
       try {

@@ -106,6 +106,12 @@ public final class NodeClient implements Client, LocalLink, Outbox.Sender {
   }
 
   @Override
+  public void routeAgain(Request request) {
+    requests.addFirst(request);
+    onLoop(this::retry);
+  }
+
+  @Override
   public ScheduledExecutorService loop() {
     return node.loop();
   }

@@ -58,6 +58,7 @@ import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.log.SyncPolicy;
 import io.trivet.storage.memory.MemoryFullException;
+import io.trivet.storage.reservation.Reservations;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
@@ -396,6 +397,11 @@ public final class NodeFixture implements AutoCloseable {
     public boolean isGiven(long asked) {
       return mayAnswer;
     }
+  }
+
+  /// The reservations of its keyspace.
+  public Reservations reservations() {
+    return keyspace.reservations();
   }
 
   /// Keys that are not in memory.

@@ -159,8 +159,7 @@ public final class CacheWalk {
       return List.of();
     }
     txn.begin(database, nowMs);
-    txn.readOnly();
-    txn.keepAccessClock();
+    txn.inspect();
     txn.lock(key.slot);
     try {
       ColdPages.requireWhole(txn, key.key);

@@ -5,6 +5,7 @@ import io.trivet.storage.event.KeyEventClass;
 import io.trivet.storage.event.KeyEventListener;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.key.StoredKeys;
+import io.trivet.storage.reservation.Reservations;
 import io.trivet.storage.table.Databases;
 import io.trivet.storage.table.DeletionVersions;
 import io.trivet.storage.table.Departures;
@@ -48,6 +49,7 @@ public final class Keyspace {
   private final KeptKeys kept = new KeptKeys();
   private final DroppedSlots droppedSlots = new DroppedSlots(this);
   private final AccessClock accessClock = new AccessClock();
+  private final Reservations reservations;
   private final long hashSeed;
   private final LongAdder heapBytes = new LongAdder();
   private final LongAdder expiredKeys = new LongAdder();
@@ -100,6 +102,7 @@ public final class Keyspace {
   public Keyspace(int databaseCount, long hashSeed, List<Integer> spaces) {
     this.databases = new Databases(databaseCount, spaces);
     this.hashSeed = hashSeed;
+    this.reservations = new Reservations(hashSeed);
     Arrays.fill(tables, NONE);
   }
 
@@ -376,6 +379,10 @@ public final class Keyspace {
 
   public SlotLocks locks() {
     return locks;
+  }
+
+  public Reservations reservations() {
+    return reservations;
   }
 
   public Databases databases() {

@@ -20,7 +20,7 @@ public final class Space {
   public static final int LIBRARIES_ID = Integer.MAX_VALUE;
 
   /// What that has in place of the number of a database; part of digests.
-  static final int OF_LIBRARIES = -2;
+  public static final int OF_LIBRARIES = -2;
 
   private final int id;
   private final KeyCounts counts = new KeyCounts();

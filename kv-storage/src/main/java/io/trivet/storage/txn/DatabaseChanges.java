@@ -4,6 +4,7 @@ import io.trivet.storage.effect.ShardSplit;
 import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.keyspace.DroppedSlots;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.table.Databases;
 import io.trivet.storage.table.Space;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ public final class DatabaseChanges {
   /// Empties a numbered database at once: it gets a new space (I13), unless it is empty. Then the
   /// answer waits for whatever has emptied it (I21).
   public void flush(int database) {
+    txn.reserved.requireShard(LockMode.EXCLUSIVE);
     isFlushed = true;
     if (keyspace.size(database) > 0) {
       assign(database, keyspace.databases().fresh());
@@ -60,6 +62,7 @@ public final class DatabaseChanges {
 
   /// Exchanges the content of two numbered databases.
   public void swap(int one, int other) {
+    txn.reserved.requireShard(LockMode.EXCLUSIVE);
     isFlushed = true;
     Space first = keyspace.databases().space(one);
     assign(one, keyspace.databases().space(other));
@@ -87,7 +90,7 @@ public final class DatabaseChanges {
     }
   }
 
-  private void assign(int database, Space space) {
+  void assign(int database, Space space) {
     requireAllWritable();
     Databases databases = keyspace.databases();
     Space former = databases.space(database);
@@ -112,6 +115,15 @@ public final class DatabaseChanges {
     if (keptSlots != null) {
       keyspace.droppedSlots().apply(new DroppedSlots.Trim(sequence, keptSlots));
     }
+  }
+
+  boolean isChanged() {
+    return isChanged;
+  }
+
+  /// Tracking clients are told of a flush at the commit.
+  void noteFlush() {
+    isFlushed = true;
   }
 
   /// Whether a database was to be flushed or exchanged, even an empty one.

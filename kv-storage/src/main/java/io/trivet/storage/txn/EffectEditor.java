@@ -136,7 +136,8 @@ public final class EffectEditor {
     }
   }
 
-  private void apply(Entry entry, EffectRecord effect) {
+  /// Applies an effect whatever the entry's version. Outside of a replay the editors record it.
+  void apply(Entry entry, EffectRecord effect) {
     switch (effect) {
       case EffectRecord.PutString e -> putString(entry, e);
       case EffectRecord.PutCollection e ->

@@ -51,7 +51,7 @@ final class EntryChanges {
     int end = Math.addExact(offset, value.length());
     if (!txn.isReplay()) {
       int length = entry.isLive() ? entry.valueLength() : 0;
-      txn.keyspace().requireRoom((long) end - length, false);
+      txn.keyspace().requireRoom(txn.isApplyingDraft ? 0 : (long) end - length, false);
       txn.effects().putRange(entry, offset, value);
       keepRange(entry, offset, end);
     }
@@ -181,8 +181,12 @@ final class EntryChanges {
 
   /// The key holds this string from now on.
   void putString(Entry entry, Bytes value, long expiresAtMs) {
+    putString(entry, RecordKind.of(value), value, expiresAtMs);
+  }
+
+  /// The same with a given encoding.
+  void putString(Entry entry, RecordKind kind, Bytes value, long expiresAtMs) {
     int length = value.length();
-    RecordKind kind = RecordKind.of(value);
     txn.effects().putString(entry, replaced(entry), kind.encodingOrFail(), expiresAtMs, value);
     keep(entry);
     Native.copyIn(value.array(), 0, length, prepareString(entry, kind, length, expiresAtMs));

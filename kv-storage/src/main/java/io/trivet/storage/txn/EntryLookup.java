@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// Finds the entry of a key for a transaction. The first look notes the version that the answer
 /// depends on (I21), and deletes a key or the fields whose time has passed (I30).
 ///
-/// Each method throws [ColdMissException] if only the checkpoint store can tell.
+/// Each method throws [ColdMissException] if only the checkpoint store can tell, and
+/// `ReservedException` if another transaction has reserved the key.
 ///
 /// Threads: the transaction's, under the lock of the key's slot.
 final class EntryLookup implements Keyspace.ReadCounts {
@@ -34,6 +35,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
   private final EntrySet entries;
   private final KeyArena keys;
   private final EntryChanges changes;
+  private final ReservationCheck reserved;
   private int mostDueFields = Integer.MAX_VALUE;
   private int expectedSlot;
   private long expectedKey;
@@ -49,6 +51,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
     this.entries = entries;
     this.keys = keys;
     this.changes = changes;
+    this.reserved = txn.reserved;
   }
 
   /// A key that will be asked for lies in native memory too, until [#forget].
@@ -78,8 +81,8 @@ final class EntryLookup implements Keyspace.ReadCounts {
   /// Lets a waiting checkpoint into the slots of the lasting transaction, which is about to read
   /// pages, unless it has changed something.
   void lendSlots() {
-    if (!keyspace.locks().hasBorrowers() || txn.changedBytes() > 0) {
-      return;
+    if (!keyspace.locks().hasBorrowers() || txn.changedBytes() > 0 || txn.databases.isChanged()) {
+      return; // the frame of a step lacks the earlier flushes of its draft
     }
     long[] heapBytes = new long[entries.size()];
     for (int i = 0; i < heapBytes.length; i++) {
@@ -281,6 +284,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
     if (entry != null) {
       return again(entry, withValue);
     }
+    reserved.firstLook(space, key, keyLength, hash);
     txn.heap().addsEntry();
     entry = entries.add(table, key, keyLength, hash);
     txn.observe(space.assignedSequence());
@@ -327,8 +331,9 @@ final class EntryLookup implements Keyspace.ReadCounts {
         new ColdKey(entry.space(), slot, entry.key(), departures, withValue));
   }
 
-  private void meet(Entry entry) {
-    if (!RecordDescriptor.isDue(entry.record(), txn.nowMs())) {
+  /// Expires what is due of a live key.
+  void meet(Entry entry) {
+    if (!RecordDescriptor.isDue(entry.record(), txn.nowMs()) || txn.isApplyingDraft) {
       entry.announced(true);
       return;
     }
@@ -339,6 +344,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
     } else if (txn.isReadOnly()) {
       entry.hide();
     } else {
+      reserved.requireChangeable(entry);
       changes.expire(entry);
       keyspace.countExpired();
       txn.reads().shareAuthorship();
@@ -367,6 +373,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
     if (txn.isReadOnly()) {
       entry.hideDueFields(txn.nowMs());
     } else {
+      reserved.requireChangeable(entry);
       changes.expireFields(entry, mostDueFields);
       txn.reads().shareAuthorship();
       txn.events().raise(KeyEvent.HEXPIRED, entry);

@@ -1,8 +1,11 @@
 package io.trivet.storage.txn;
 
 import io.trivet.storage.effect.EffectWriter;
+import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.frame.FrameWriter;
 import io.trivet.storage.log.LogAppender;
+import io.trivet.storage.memory.Native;
+import io.trivet.storage.value.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// The frame that a transaction writes. An effect is written before memory is changed: so a change
@@ -57,6 +60,28 @@ final class FrameDraft implements AutoCloseable {
   /// The end of what is written, for [EffectWriter#takeBack].
   long mark() {
     return isBegun ? effects.mark() : 0;
+  }
+
+  /// A copy of the effects that are written.
+  Bytes payload() {
+    byte[] payload = new byte[payloadBytes()];
+    Native.copyOut(frame.address() + FrameDescriptor.HEADER_BYTES, payload, 0, payload.length);
+    return Bytes.of(payload);
+  }
+
+  /// Drops all effects, though memory keeps their changes: an undo must follow.
+  void clear(EntrySet entries) {
+    if (isBegun) {
+      effects.takeBack(0);
+      for (int i = 0; i < entries.size(); i++) {
+        effects.takeBack(0, entries.get(i));
+      }
+      disownedBytes = 0;
+    }
+  }
+
+  int maxBytes() {
+    return frame.maxBytes();
   }
 
   /// True if so many bytes more are much for a frame.

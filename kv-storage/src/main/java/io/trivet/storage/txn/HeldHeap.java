@@ -11,7 +11,8 @@ import java.util.List;
 /// It counts the request and its keys, an entry for each key that was met, the copies of packed
 /// collections, the undo with what was replaced, and by how much collections have grown. It looks
 /// at the sum wherever that grows, as long as a refusal leaves no trace: before the first change,
-/// and all the time where an undo covers all. A replay is never refused.
+/// and all the time where an undo covers all. Neither a replay nor a draft that is being applied is
+/// refused.
 ///
 /// Threads: the transaction's.
 public final class HeldHeap {
@@ -147,7 +148,10 @@ public final class HeldHeap {
   }
 
   private boolean mayRefuse() {
-    return !txn.isReplay() && !servesOthers && (txn.undoLog().coversAll() || frame.ownBytes() == 0);
+    return !txn.isReplay()
+        && !txn.isApplyingDraft
+        && !servesOthers
+        && (txn.undoLog().coversAll() || frame.ownBytes() == 0);
   }
 
   /// The part of `grownBytes` that the keyspace does not know of yet; never positive.

@@ -7,6 +7,8 @@ import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.log.LogAppender;
+import io.trivet.storage.reservation.LockMode;
+import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.table.KeyArena;
 import io.trivet.storage.table.RecordDescriptor;
 import io.trivet.storage.table.SlotLocks;
@@ -28,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// Keys whose expiry has passed are absent; meeting one records its deletion, so the answer waits
 /// until that is committed (I30). So it is with the fields of a hash. A key that may be on disk
 /// only raises [ColdMissException] before anything is changed, if the caller asked
-/// [#requireResident] for all keys first.
+/// [#requireResident] for all keys first. One that another transaction has reserved raises
+/// [ReservedException] in the same places.
 ///
 /// The methods that take an address work on native bytes without garbage, for the hottest commands;
 /// those bytes must stay valid until the commit.
@@ -55,6 +58,7 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
   final EntrySet entries = new EntrySet(pages);
   final KeyArena keys = new KeyArena();
   final EntryLookup lookup;
+  final ReservationCheck reserved;
   private final Keyspace keyspace;
   private final SplittableRandom random = new SplittableRandom();
   private final Draws draws = new Draws(random.nextLong());
@@ -69,6 +73,9 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
   boolean isReadOnly;
   boolean isReplay;
 
+  /// While true, nothing expires and nothing is refused for a lack of memory.
+  boolean isApplyingDraft;
+
   KeyspaceTxn(Keyspace keyspace, @Nullable LogAppender appender, SlotLocks locks) {
     this.keyspace = keyspace;
     this.frame = new FrameDraft(appender);
@@ -77,6 +84,7 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
     this.undoLog = new UndoLog(entries, frame, heap);
     this.events = new RaisedEvents(keyspace, undoLog);
     this.held = new HeldSlots(locks);
+    this.reserved = new ReservationCheck(keyspace.reservations(), appender != null);
     this.lookup = new EntryLookup(this, entries, keys, changes);
     this.databases = new DatabaseChanges(this);
     if (appender != null) {
@@ -409,7 +417,10 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
 
   /// A walk over the keys of the database, those in the checkpoint store included. It reads the
   /// disk and takes the locks that this transaction does not hold.
+  ///
+  /// @throws ReservedException if a key is reserved exclusively now; later grants do not matter
   public KeyspaceScan scan() {
+    reserved.requireShard(LockMode.SHARED);
     changes.writeBack(entries);
     return new KeyspaceScan(this, keyspace.coldKeys());
   }

@@ -144,6 +144,15 @@ public final class ListEditor {
     }
   }
 
+  /// Removes the element at `index`, which exists, and records that.
+  void removeRecorded(int index) {
+    require(needs -> needs.range(index, index + 1L));
+    Bytes element = Objects.requireNonNull(value.get(index));
+    txn.effects().listRemoveAt(entry, index);
+    undoBy(element.length(), list -> list.insertAt(index, element));
+    removeAt(index);
+  }
+
   /// Removes elements that equal this one: the first `count`, the last `-count` if that is
   /// negative, all if it is 0. Returns the number removed.
   public int remove(int count, Bytes element) {

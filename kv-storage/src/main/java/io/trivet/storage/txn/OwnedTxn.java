@@ -9,6 +9,8 @@ import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.log.LogAppender;
+import io.trivet.storage.reservation.Reservation;
+import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.table.SlotLocks;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.StateDigest;
@@ -55,6 +57,7 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
     isReplay = false;
     lookup.raiseMisses(false);
     reads.begin();
+    reserved.begin();
     heap.forget();
   }
 
@@ -74,6 +77,26 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
   /// but nothing is deleted or logged, which is for the primary alone (I30).
   public void readOnly() {
     isReadOnly = true;
+    reserved.onlyReads();
+  }
+
+  /// Its commands will change no key, so only exclusive reservations are in its way. Unlike a
+  /// [#readOnly] transaction, it still deletes what has expired.
+  public void expectOnlyReads() {
+    reserved.onlyReads();
+  }
+
+  /// [#readOnly], for digests and for loading: it leaves the access clocks alone, and shows no
+  /// client a value, so reservations do not concern it.
+  public void inspect() {
+    readOnly();
+    keepAccessClock();
+    reserved.exempt();
+  }
+
+  /// Until the next [#begin], this reservation is not in its way.
+  public void actFor(Reservation holder) {
+    reserved.actFor(holder);
   }
 
   @Override
@@ -88,8 +111,7 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
       unlock();
     }
     begin(databaseNumber, nowMs);
-    readOnly();
-    keepAccessClock();
+    inspect();
   }
 
   /// It works for a client that tracks keys, which keeps those that are looked at next, or does
@@ -99,7 +121,10 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
   }
 
   /// What follows is done for other clients.
+  ///
+  /// @throws ReservedException if it has only read so far, and may not change those keys
   public void serveOthers() {
+    reserved.beginWrites(entries);
     lookup.raiseMisses(false);
     heap.serveOthers();
     reads.stopNoting();
@@ -164,13 +189,15 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
 
   /// An exception has broken off what this transaction was for; its commit follows as always.
   ///
-  /// A lack of room or a cold page takes back all that an undo was kept for. If half of the changes
-  /// remain, the log fails, which ends the process: it cannot tell of them (I15, I19).
+  /// A lack of room, a cold page or a reservation takes back all that an undo was kept for. If half
+  /// of the changes remain, the log fails, which ends the process: it cannot tell of them (I15,
+  /// I19).
   public void breakOff(Throwable cause) {
     boolean lacksRoom = cause instanceof FrameTooLargeException || cause instanceof NoRoomException;
-    if (lacksRoom || (cause instanceof ColdMissException && frame.ownBytes() > 0)) {
+    boolean mustWait = cause instanceof ColdMissException || cause instanceof ReservedException;
+    if (lacksRoom || (mustWait && frame.ownBytes() > 0)) {
       takeBack();
-    } else if (cause instanceof ColdMissException) {
+    } else if (mustWait) {
       events.forgetMisses();
     }
     if (frame.ownBytes() > 0) {

@@ -131,10 +131,33 @@ final class RaisedEvents {
     }
     bytes += EVENT_BYTES + entry.keyLength();
     if (bytes <= MOST_BYTES) {
-      events.add(
-          new Raised(event, entry.table().space().database(), entry.key(), takeFields(event)));
-      if (undoLog.isKept()) {
-        undoLog.add(takeBackLast);
+      add(new Raised(event, entry.table().space().database(), entry.key(), takeFields(event)));
+    }
+  }
+
+  private void add(Raised raised) {
+    events.add(raised);
+    if (undoLog.isKept()) {
+      undoLog.add(takeBackLast);
+    }
+  }
+
+  /// The events so far, for a draft; none if they [#areLost].
+  List<Raised> saved() {
+    return areLost() ? List.of() : List.copyOf(events);
+  }
+
+  boolean areLost() {
+    return bytes > MOST_BYTES;
+  }
+
+  /// Adds the events of a draft, as far as their classes are still wanted.
+  void addSaved(List<Raised> saved, boolean wereLost) {
+    bytes += wereLost ? MOST_BYTES + 1 : 0;
+    for (Raised raised : saved) {
+      if (isWanted(raised.event().eventClass())) {
+        bytes += EVENT_BYTES + raised.key().length();
+        add(raised);
       }
     }
   }
@@ -163,7 +186,7 @@ final class RaisedEvents {
       return;
     }
     KeyEventListener listener = keyspace.eventListener();
-    if (listener != null && bytes > MOST_BYTES) {
+    if (listener != null && areLost()) {
       listener.lost();
     } else if (listener != null && !events.isEmpty()) {
       listener.raised(List.copyOf(events), sequence);

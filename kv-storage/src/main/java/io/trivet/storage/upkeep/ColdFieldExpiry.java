@@ -5,6 +5,7 @@ import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.log.GroupLog;
+import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.txn.OwnedTxn;
 import java.util.List;
@@ -70,7 +71,7 @@ final class ColdFieldExpiry {
       } catch (ColdMissException e) {
         txn.commit();
         missed = e.keys();
-      } catch (SlotDroppedException _) {
+      } catch (SlotDroppedException | ReservedException _) {
         txn.commit();
         return false;
       } finally {

@@ -6,6 +6,7 @@ import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.log.GroupLog;
+import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
@@ -134,12 +135,13 @@ final class ExpirySweep {
     }
   }
 
-  /// Returns false if the key was dropped meanwhile, or evicted: then the store lists it.
+  /// Returns false if the key was dropped meanwhile, is reserved, or was evicted: then the store
+  /// lists it.
   private boolean meet(Bytes key) {
     try {
       var _ = txn.expireSome(key, FIELDS_AT_ONCE);
       return true;
-    } catch (ColdMissException | SlotDroppedException _) {
+    } catch (ColdMissException | SlotDroppedException | ReservedException _) {
       return false;
     }
   }
@@ -172,9 +174,9 @@ final class ExpirySweep {
         return Outcome.NONE;
       }
       return hasMore ? Outcome.SOME : Outcome.ALL;
-    } catch (ColdMissException | SlotDroppedException e) {
+    } catch (ColdMissException | SlotDroppedException | ReservedException e) {
       txn.commit();
-      return Outcome.NONE; // dropped meanwhile, or evicted at least in part: the store lists it
+      return Outcome.NONE; // dropped, reserved, or evicted at least in part: the store lists it
     } finally {
       txn.unlock();
     }

@@ -5,6 +5,7 @@ import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.log.GroupLog;
+import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.upkeep.EvictionSource.Victim;
@@ -89,6 +90,8 @@ final class KeyDeleter {
       return isRemoved;
     } catch (ColdMissException | SlotDroppedException _) {
       return false; // it is gone by other means
+    } catch (ReservedException _) {
+      return false; // another key goes in its place
     }
   }
 }

@@ -7,6 +7,10 @@ import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.memory.MemoryBudget;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.reservation.Claims;
+import io.trivet.storage.reservation.DatabaseKey;
+import io.trivet.storage.reservation.LockMode;
+import io.trivet.storage.reservation.Reservation;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.txn.OwnedTxn;
@@ -38,6 +42,21 @@ class DeletionsTest {
       assertThat(present(node, 0, KEYS / 2)).isGreaterThan(KEYS / 2 - 20);
       assertThat(present(node, KEYS / 2, KEYS)).isBetween(KEYS / 5, KEYS * 2 / 5);
       assertThat(keyspace(node).evictedKeys()).isEqualTo(KEYS - keyspace(node).size(0));
+    }
+  }
+
+  @Test
+  void sparesReservedKeys() throws IOException {
+    try (SimCheckpoint node = filled()) {
+      Claims claims = new Claims();
+      for (int i = 0; i < 100; i++) {
+        claims.add(new DatabaseKey(0, key(i)), LockMode.SHARED);
+      }
+      Reservation reservation = keyspace(node).reservations().tryReserve(claims);
+      evict(node, EvictionPolicy.ALLKEYS_RANDOM, 5, KEYS / 4);
+      reservation.release();
+      assertThat(present(node, 0, 100)).isEqualTo(100);
+      assertThat(keyspace(node).evictedKeys()).isGreaterThan(KEYS / 5);
     }
   }
 

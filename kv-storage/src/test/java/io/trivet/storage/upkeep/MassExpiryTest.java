@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.checkpoint.SimCheckpoint;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.reservation.Claims;
+import io.trivet.storage.reservation.DatabaseKey;
+import io.trivet.storage.reservation.LockMode;
+import io.trivet.storage.reservation.Reservation;
+import io.trivet.storage.txn.CollectionType;
+import io.trivet.storage.txn.HashEditor;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
@@ -57,6 +63,29 @@ class MassExpiryTest {
     node.evictAll();
     assertThat(cycle.stepInStore(dueMs)).isBetween(1_000, 1_099);
     cycle.stepInStore(dueMs);
+    assertThat(keyspace.size(0)).isZero();
+  }
+
+  @Test
+  void reservedKeysExpireOnlyAfterTheirRelease() throws IOException {
+    fill(3);
+    Bytes hash = Bytes.utf8("{t}hash");
+    node.change(
+        "{t}hash",
+        writer -> {
+          HashEditor editor = writer.edit(CollectionType.HASH, hash);
+          editor.put(hash, hash);
+          editor.expireAt(hash, dueMs);
+        });
+    Claims claims = Claims.of(new DatabaseKey(0, Bytes.utf8("{t}1")), LockMode.SHARED);
+    claims.add(new DatabaseKey(0, hash), LockMode.SHARED);
+    Reservation reservation = keyspace.reservations().tryReserve(claims);
+    cycle.stepInMemory(dueMs);
+    node.checkpoint();
+    cycle.stepInStore(dueMs);
+    assertThat(keyspace.size(0)).isEqualTo(2);
+    reservation.release();
+    cycle.stepInMemory(dueMs);
     assertThat(keyspace.size(0)).isZero();
   }
 

@@ -1,0 +1,97 @@
+package io.trivet.server.dispatch;
+
+import io.trivet.storage.reservation.Claims;
+import io.trivet.storage.reservation.LockMode;
+import io.trivet.storage.reservation.Reservation;
+import io.trivet.storage.reservation.Reservations;
+import io.trivet.storage.reservation.ReservedException;
+import java.util.IdentityHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// Clients of one event loop whose request has met a reservation (ADR 0088).
+///
+/// The client queues for an admission to all that its request has been kept from so far, and gives
+/// the request again when that is granted. The admission ends with this attempt, so that a client
+/// which then waits for anything else keeps no reservation out.
+///
+/// Threads: the event loop's.
+final class ReservationWaits {
+  /// The request of one client.
+  private static final class Wait {
+    private final Claims claims = new Claims();
+    private @Nullable Reservation admission;
+    private boolean isQueued;
+  }
+
+  private final Reservations reservations;
+  private final IdentityHashMap<Client, Wait> waits = new IdentityHashMap<>();
+
+  ReservationWaits(Reservations reservations) {
+    this.reservations = reservations;
+  }
+
+  /// Whether the client's admission is yet to be granted.
+  boolean isQueued(Client client) {
+    Wait wait = waits.isEmpty() ? null : waits.get(client);
+    return wait != null && wait.isQueued;
+  }
+
+  /// Resumes the client when no reservation is in the way of these claims, or of its earlier ones.
+  void park(Client client, Claims claims) {
+    Wait wait = waits.computeIfAbsent(client, _ -> new Wait());
+    release(wait);
+    wait.isQueued = true;
+    wait.admission =
+        reservations.admit(
+            wait.claims.addAll(claims), granted -> client.onLoop(() -> resume(client, wait)));
+  }
+
+  private void resume(Client client, Wait wait) {
+    if (waits.get(client) != wait) {
+      return; // the client is gone
+    }
+    wait.isQueued = false;
+    client.retry();
+    if (waits.get(client) == wait && !wait.isQueued) {
+      end(client); // it waits for something else now
+    }
+  }
+
+  /// Takes the client's admission over, for a worker that runs its request and then releases it.
+  ///
+  /// @param isRepeatable whether the request can be rolled back unnoticed. If not, it must meet no
+  ///   reservation half-way, and gets an admission to the whole shard
+  /// @throws ReservedException if it has to wait for that
+  @Nullable Reservation takeAdmission(Client client, boolean isRepeatable) {
+    Wait wait = waits.isEmpty() ? null : waits.get(client);
+    Reservation admission = wait == null ? null : wait.admission;
+    Claims shard = Claims.ofShard(LockMode.EXCLUSIVE);
+    if (isRepeatable || (admission != null && admission.holds(shard))) {
+      if (wait != null) {
+        wait.admission = null;
+      }
+      return admission;
+    }
+    Reservation whole = reservations.tryAdmit(shard);
+    if (whole == null) {
+      throw new ReservedException(shard);
+    }
+    return whole;
+  }
+
+  /// The client's request has been answered or accepted, or the client is gone.
+  void end(Client client) {
+    Wait wait = waits.isEmpty() ? null : waits.remove(client);
+    if (wait != null) {
+      release(wait);
+    }
+  }
+
+  private static void release(Wait wait) {
+    Reservation admission = wait.admission;
+    wait.admission = null;
+    if (admission != null) {
+      admission.release();
+    }
+  }
+}

@@ -1,0 +1,181 @@
+package io.trivet.storage.draft;
+
+import io.trivet.storage.Invariant;
+import io.trivet.storage.frame.FrameTooLargeException;
+import io.trivet.storage.key.Slot;
+import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.reservation.Claims;
+import io.trivet.storage.reservation.DatabaseKey;
+import io.trivet.storage.reservation.LockMode;
+import io.trivet.storage.reservation.Reservation;
+import io.trivet.storage.reservation.ReservedException;
+import io.trivet.storage.txn.DraftEditor;
+import io.trivet.storage.txn.DraftPart;
+import io.trivet.storage.txn.OwnedTxn;
+import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// The pending effects and events of one transaction on one shard (ADR 0088).
+///
+/// Each [#step] runs handlers on the data as the earlier steps have left it, saves what they have
+/// changed, and rolls all of it back. So no key holds an undecided change while its slot is free.
+/// [#apply] makes all changes in one frame. In between, a reservation keeps the keys as they are.
+///
+/// Both take a transaction that has begun and holds no slot, and lock what they need. Its owner
+/// ends it as always, also after an exception, which leaves the draft as it was. The reservation
+/// must not be released during a call.
+///
+/// Threads: one at a time.
+public final class Draft {
+  private final long maxBytes;
+  private final List<DraftPart> parts = new ArrayList<>();
+
+  /// The indexes of the parts that change each key, ascending.
+  private final Map<DatabaseKey, List<Integer>> partsOfKey = new HashMap<>();
+
+  private boolean changesDatabases;
+  private long bytes;
+
+  /// @param maxBytes up to which steps may let [#bytes] grow; never more than half of a frame
+  public Draft(long maxBytes) {
+    this.maxBytes = maxBytes;
+  }
+
+  /// A draft as [#encode] has left it, which takes no further changes.
+  ///
+  /// @throws io.trivet.storage.effect.CorruptEffectException if the bytes are none
+  public static Draft decode(Bytes encoded) {
+    Draft draft = new Draft(0);
+    DraftCodec.decode(encoded).forEach(part -> draft.add(part, changedBy(part)));
+    return draft;
+  }
+
+  /// The bytes for a prepare record. They name databases, so they fit any copy of the data.
+  public Bytes encode() {
+    return DraftCodec.encode(parts);
+  }
+
+  /// The size of its encoded parts.
+  public long bytes() {
+    return bytes;
+  }
+
+  /// False if [#apply] would append no frame; it may still raise events.
+  public boolean hasEffects() {
+    return changesDatabases || !partsOfKey.isEmpty();
+  }
+
+  /// The present state, for [#rollBackTo].
+  public int savepoint() {
+    return parts.size();
+  }
+
+  /// Discards the steps after a [#savepoint].
+  public void rollBackTo(int savepoint) {
+    List<DraftPart> kept = List.copyOf(parts.subList(0, savepoint));
+    parts.clear();
+    partsOfKey.clear();
+    changesDatabases = false;
+    bytes = 0;
+    kept.forEach(part -> add(part, changedBy(part)));
+  }
+
+  /// Runs work and saves its changes. If it changes what is only reserved as shared, as the expiry
+  /// of a key does, the reservation is extended.
+  ///
+  /// @param scope all that the work may look at, which `holder` must hold
+  /// @param work uses `txn` as a handler does. An error that it throws discards all its changes
+  /// @throws ColdMissException if something must be loaded first
+  /// @throws ReservedException if the reservation could not be extended
+  /// @throws FrameTooLargeException if the draft would become too large
+  public <R extends @Nullable Object> R step(
+      OwnedTxn txn, Reservation holder, Claims scope, Supplier<R> work) {
+    Claims used = changesDatabases ? Claims.ofShard(LockMode.EXCLUSIVE) : scope;
+    lock(txn, holder, used);
+    DraftEditor editor = new DraftEditor(txn);
+    long limit = Math.min(maxBytes, editor.maxDraftBytes());
+    return editor.step(used, partsIn(used), work, part -> save(part, holder, limit));
+  }
+
+  /// Makes all changes and raises all events, in the frame of this transaction. No key expires
+  /// meanwhile, and no lack of memory refuses it.
+  ///
+  /// @param alsoLocked further slots that the owner needs for the same frame
+  /// @throws ColdMissException if something must be loaded first
+  public void apply(OwnedTxn txn, Reservation holder, int... alsoLocked) {
+    Claims changed = changesDatabases ? Claims.ofShard(LockMode.EXCLUSIVE) : new Claims();
+    List<DatabaseKey> keys = changesDatabases ? List.of() : List.copyOf(partsOfKey.keySet());
+    keys.forEach(key -> changed.add(key, LockMode.EXCLUSIVE));
+    lock(txn, holder, changed, alsoLocked);
+    DraftEditor editor = new DraftEditor(txn);
+    editor.requireKnown(keys);
+    editor.apply(parts);
+  }
+
+  private static void lock(OwnedTxn txn, Reservation holder, Claims needed, int... more) {
+    Invariant.check(holder.holds(needed), "a draft uses unreserved keys", needed.keys().size(), 0);
+    txn.actFor(holder);
+    if (needed.shard() != null) {
+      txn.lockAll();
+      return;
+    }
+    IntStream ofKeys = needed.keys().keySet().stream().mapToInt(key -> Slot.of(key.key().array()));
+    int[] slots = IntStream.concat(ofKeys, IntStream.of(more)).toArray();
+    txn.lock(slots, slots.length);
+  }
+
+  private List<DraftPart> partsIn(Claims scope) {
+    if (scope.shard() != null) {
+      return parts;
+    }
+    return scope.keys().keySet().stream()
+        .flatMap(key -> partsOfKey.getOrDefault(key, List.of()).stream())
+        .distinct()
+        .sorted()
+        .map(parts::get)
+        .toList();
+  }
+
+  private void save(DraftPart part, Reservation holder, long limit) {
+    if (part.isEmpty()) {
+      return;
+    }
+    long after = bytes + DraftCodec.bytesOf(part);
+    if (after > limit) {
+      throw new FrameTooLargeException(after, (int) limit);
+    }
+    Claims changed = changedBy(part);
+    if (!holder.holds(changed) && !holder.tryExtend(changed)) {
+      throw new ReservedException(changed);
+    }
+    add(part, changed);
+  }
+
+  private static Claims changedBy(DraftPart part) {
+    Claims changed = new Claims();
+    part.forEachEffect(effect -> {
+      DatabaseKey key = part.keyOf(effect);
+      if (key == null) {
+        changed.addAll(Claims.ofShard(LockMode.EXCLUSIVE));
+      } else {
+        changed.add(key, LockMode.EXCLUSIVE);
+      }
+    });
+    return changed;
+  }
+
+  private void add(DraftPart part, Claims changed) {
+    for (DatabaseKey key : changed.keys().keySet()) {
+      partsOfKey.computeIfAbsent(key, _ -> new ArrayList<>(1)).add(parts.size());
+    }
+    changesDatabases |= changed.shard() != null;
+    bytes += DraftCodec.bytesOf(part);
+    parts.add(part);
+  }
+}

@@ -1,0 +1,75 @@
+package io.trivet.storage.reservation;
+
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// What one request needs of a shard: some keys, the whole shard, or both.
+///
+/// Threads: one at a time.
+public final class Claims {
+  private final Map<DatabaseKey, LockMode> keys = new LinkedHashMap<>();
+  private @Nullable LockMode shard;
+  private int exclusiveKeys;
+
+  /// A claim on all keys of all databases, and on the function libraries.
+  public static Claims ofShard(LockMode mode) {
+    Claims claims = new Claims();
+    claims.shard = mode;
+    return claims;
+  }
+
+  /// A claim on one key.
+  public static Claims of(DatabaseKey key, LockMode mode) {
+    return new Claims().add(key, mode);
+  }
+
+  /// Adds a key, or raises its mode; returns this.
+  public Claims add(DatabaseKey key, LockMode mode) {
+    if (!includes(keys.get(key), mode)) {
+      keys.put(key, mode);
+      exclusiveKeys += mode == LockMode.EXCLUSIVE ? 1 : 0;
+    }
+    return this;
+  }
+
+  /// Adds all that `other` claims; returns this.
+  public Claims addAll(Claims other) {
+    other.keys.forEach(this::add);
+    if (other.shard != null && !includes(shard, other.shard)) {
+      shard = other.shard;
+    }
+    return this;
+  }
+
+  /// The keys that are claimed by name.
+  public Map<DatabaseKey, LockMode> keys() {
+    return Collections.unmodifiableMap(keys);
+  }
+
+  /// How the whole shard is claimed; null if it is not.
+  public @Nullable LockMode shard() {
+    return shard;
+  }
+
+  /// Whether a key is claimed in at least this mode, by name or with the shard.
+  public boolean covers(DatabaseKey key, LockMode mode) {
+    return includes(shard, mode) || includes(keys.get(key), mode);
+  }
+
+  /// Whether all that `other` claims is claimed here too.
+  public boolean covers(Claims other) {
+    return (other.shard == null || includes(shard, other.shard))
+        && other.keys.entrySet().stream().allMatch(key -> covers(key.getKey(), key.getValue()));
+  }
+
+  /// How many keys are claimed by name in exactly this mode.
+  int keyCount(LockMode mode) {
+    return mode == LockMode.EXCLUSIVE ? exclusiveKeys : keys.size() - exclusiveKeys;
+  }
+
+  static boolean includes(@Nullable LockMode held, LockMode wanted) {
+    return held != null && held.includes(wanted);
+  }
+}

@@ -1,0 +1,57 @@
+package io.trivet.storage.reservation;
+
+import java.util.function.Consumer;
+
+/// A request in [Reservations]: waiting at first, then granted, until it is released.
+///
+/// Threads: any; its state is guarded by the monitor of its table.
+public final class Reservation {
+  enum State {
+    WAITING,
+    GRANTED,
+    RELEASED
+  }
+
+  final Claims claims;
+
+  /// Whether it comes from [Reservations#admit], and so excludes no command.
+  final boolean isAdmission;
+
+  final Consumer<Reservation> onGrant;
+  State state = State.WAITING;
+  private final Reservations table;
+
+  Reservation(
+      Reservations table, Claims claims, boolean isAdmission, Consumer<Reservation> onGrant) {
+    this.table = table;
+    this.claims = new Claims().addAll(claims);
+    this.isAdmission = isAdmission;
+    this.onGrant = onGrant;
+  }
+
+  /// Whether it is granted now, and includes all of `wanted`.
+  public boolean holds(Claims wanted) {
+    synchronized (table) {
+      return state == State.GRANTED && claims.covers(wanted);
+    }
+  }
+
+  /// A copy of all that it claims, with its extensions.
+  public Claims claims() {
+    synchronized (table) {
+      return new Claims().addAll(claims);
+    }
+  }
+
+  /// Adds claims to a granted reservation, ahead of all who wait, or does nothing and returns false
+  /// if another one holds any of them in conflict. It never waits, which could deadlock.
+  public boolean tryExtend(Claims more) {
+    return table.tryExtend(this, more);
+  }
+
+  /// Releases it, or takes it out of the queue; a second call does nothing. The callbacks of those
+  /// who are granted next run on this thread, so it must hold no slot lock.
+  public void release() {
+    table.release(this);
+  }
+}

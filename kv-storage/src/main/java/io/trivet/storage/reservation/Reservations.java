@@ -1,0 +1,215 @@
+package io.trivet.storage.reservation;
+
+import io.trivet.storage.Invariant;
+import io.trivet.storage.key.KeyHash;
+import io.trivet.storage.reservation.Reservation.State;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The reservations of one shard, and the queue of those who wait for them (ADR 0088).
+///
+/// A request is granted whole or not at all, when it conflicts with no granted request and no
+/// earlier one. So whoever waits here holds nothing here, and nobody starves.
+///
+/// A command that has met a reservation queues for an *admission*. That excludes reservations until
+/// the command has run again, but neither other commands nor other admissions.
+///
+/// A grant takes no slot lock. A transaction that looked at a key earlier may still change it, but
+/// it does so under the key's slot lock, which the holder takes for each of its own accesses.
+///
+/// Threads: any, also under slot locks unless a callback can run. Callbacks must not block. The
+/// queue is bounded by the connections and attempts, each of which waits once (I36).
+public final class Reservations {
+  private static final int BUCKETS = 1 << 12;
+
+  private final long hashSeed;
+  private final Set<Reservation> queue = new LinkedHashSet<>();
+  private final Group granted = new Group();
+  private Group waiting = new Group();
+
+  /// How many granted reservations name a key of each hash: other keys need no monitor.
+  private final AtomicIntegerArray buckets = new AtomicIntegerArray(BUCKETS);
+
+  private volatile int reservationCount;
+  private volatile int wholeShardCount;
+
+  /// @param hashSeed of the hashes that [#mayCover] is given
+  public Reservations(long hashSeed) {
+    this.hashSeed = hashSeed;
+  }
+
+  /// Whether no reservation is granted; one volatile read.
+  public boolean isEmpty() {
+    return reservationCount == 0;
+  }
+
+  /// False if no granted reservation covers a key with this [KeyHash]; takes no lock.
+  public boolean mayCover(long keyHash) {
+    return wholeShardCount > 0 || buckets.get(bucket(keyHash)) > 0;
+  }
+
+  /// Whether a granted reservation other than `holder` is in the way of a transaction.
+  public synchronized boolean excludes(Claims wanted, @Nullable Reservation holder) {
+    return (holder != null && holder.state == State.GRANTED && !holder.isAdmission)
+        ? granted.reservations.conflicts(wanted, holder.claims)
+        : granted.reservations.conflicts(wanted);
+  }
+
+  /// How many reservations and admissions wait.
+  public synchronized int waitingCount() {
+    return queue.size();
+  }
+
+  /// A granted reservation, or null if it would have to wait.
+  public @Nullable Reservation tryReserve(Claims claims) {
+    return tryGrant(new Reservation(this, claims, false, _ -> {}));
+  }
+
+  /// Queues for a reservation. `onGrant` runs once, on any thread, perhaps before this returns; it
+  /// may still run after a concurrent [Reservation#release].
+  public Reservation reserve(Claims claims, Consumer<Reservation> onGrant) {
+    return enqueue(new Reservation(this, claims, false, onGrant));
+  }
+
+  /// A granted admission, or null if it would have to wait.
+  public @Nullable Reservation tryAdmit(Claims claims) {
+    return tryGrant(new Reservation(this, claims, true, _ -> {}));
+  }
+
+  /// Queues for an admission, as [#reserve] does for a reservation.
+  public Reservation admit(Claims claims, Consumer<Reservation> onGrant) {
+    return enqueue(new Reservation(this, claims, true, onGrant));
+  }
+
+  private Reservation enqueue(Reservation request) {
+    synchronized (this) {
+      if (tryGrant(request) == null) {
+        queue.add(request);
+        waiting.add(request, 1);
+        return request;
+      }
+    }
+    request.onGrant.accept(request);
+    return request;
+  }
+
+  private synchronized @Nullable Reservation tryGrant(Reservation request) {
+    if (granted.blocks(request) || waiting.blocks(request)) {
+      return null;
+    }
+    request.state = State.GRANTED;
+    countGranted(request, 1);
+    return request;
+  }
+
+  synchronized boolean tryExtend(Reservation holder, Claims more) {
+    Invariant.check(
+        holder.state == State.GRANTED && !holder.isAdmission,
+        "only a granted reservation can be extended",
+        reservationCount,
+        queue.size());
+    if (excludes(more, holder) || granted.admissions.conflicts(more)) {
+      return false;
+    }
+    Claims before = heldPart(holder.claims, more);
+    holder.claims.addAll(more);
+    countReserved(
+        heldPart(holder.claims, more), 1); // first, for those who read without the monitor
+    countReserved(before, -1);
+    return true;
+  }
+
+  /// What is held of the shard and of the keys that `more` names.
+  private static Claims heldPart(Claims held, Claims more) {
+    LockMode shard = held.shard();
+    Claims part = shard == null ? new Claims() : Claims.ofShard(shard);
+    for (DatabaseKey key : more.keys().keySet()) {
+      LockMode mode = held.keys().get(key);
+      if (mode != null) {
+        part.add(key, mode);
+      }
+    }
+    return part;
+  }
+
+  void release(Reservation request) {
+    List<Reservation> next;
+    synchronized (this) {
+      State before = request.state;
+      request.state = State.RELEASED;
+      switch (before) {
+        case GRANTED -> countGranted(request, -1);
+        case WAITING -> queue.remove(request);
+        case RELEASED -> {
+          return;
+        }
+      }
+      if (before == State.GRANTED
+          && (queue.isEmpty() || (request.isAdmission && waiting.reservationCount == 0))) {
+        return;
+      }
+      next = grantWaiting();
+    }
+    next.forEach(each -> each.onGrant.accept(each));
+  }
+
+  /// One pass over the queue, which counts anew those that go on waiting.
+  private List<Reservation> grantWaiting() {
+    List<Reservation> next = new ArrayList<>();
+    waiting = new Group();
+    for (Reservation request : queue) {
+      if (tryGrant(request) == null) {
+        waiting.add(request, 1);
+      } else {
+        next.add(request);
+      }
+    }
+    next.forEach(queue::remove);
+    return next;
+  }
+
+  private void countGranted(Reservation request, int delta) {
+    if (request.isAdmission) {
+      granted.add(request, delta);
+    } else {
+      countReserved(request.claims, delta);
+      granted.reservationCount += delta;
+      reservationCount = granted.reservationCount;
+    }
+  }
+
+  @SuppressWarnings("NonAtomicVolatileUpdate") // written under the monitor only
+  private void countReserved(Claims claims, int delta) {
+    granted.reservations.add(claims, delta);
+    for (DatabaseKey key : claims.keys().keySet()) {
+      buckets.addAndGet(bucket(KeyHash.of(key.key().array(), hashSeed)), delta);
+    }
+    wholeShardCount += claims.shard() == null ? 0 : delta;
+  }
+
+  private static int bucket(long keyHash) {
+    return (int) keyHash & (BUCKETS - 1);
+  }
+
+  /// The claims of the requests that are in one state.
+  private static final class Group {
+    private final ClaimCounts reservations = new ClaimCounts();
+    private final ClaimCounts admissions = new ClaimCounts();
+    private int reservationCount;
+
+    void add(Reservation request, int delta) {
+      (request.isAdmission ? admissions : reservations).add(request.claims, delta);
+      reservationCount += request.isAdmission ? 0 : delta;
+    }
+
+    boolean blocks(Reservation request) {
+      return reservations.conflicts(request.claims)
+          || (!request.isAdmission && admissions.conflicts(request.claims));
+    }
+  }
+}

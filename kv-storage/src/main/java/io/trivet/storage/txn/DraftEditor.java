@@ -1,0 +1,248 @@
+package io.trivet.storage.txn;
+
+import io.trivet.storage.Invariant;
+import io.trivet.storage.effect.EffectRecord;
+import io.trivet.storage.key.StringEncoding;
+import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.reservation.Claims;
+import io.trivet.storage.reservation.DatabaseKey;
+import io.trivet.storage.table.Databases;
+import io.trivet.storage.table.Space;
+import io.trivet.storage.value.Bytes;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Applies the parts of a draft in one transaction, and saves a new part (ADR 0088).
+///
+/// Effects go through the same editors as the changes of a command, which record them anew and keep
+/// an undo. Copying their bytes instead would be wrong: a frame numbers its keys, and a string's
+/// effect says what it has replaced.
+///
+/// Threads: the transaction's, which holds the slots of all keys. Made for one transaction.
+public final class DraftEditor {
+  private record Name(Space space, Bytes key) {}
+
+  private final OwnedTxn txn;
+  private final Databases databases;
+  private final EffectEditor editor;
+
+  /// A second lookup would delete an emptied collection, which the next effect may fill again.
+  private final Map<Name, Entry> applied = new LinkedHashMap<>();
+
+  private @Nullable Entry previous;
+  private boolean wasEdited;
+
+  public DraftEditor(OwnedTxn txn) {
+    this.txn = txn;
+    this.databases = txn.keyspace().databases();
+    this.editor = new EffectEditor(txn, false);
+  }
+
+  /// The size up to which a draft surely fits into a frame, as a record or when it is applied.
+  public int maxDraftBytes() {
+    return txn.frame.maxBytes() / 2;
+  }
+
+  /// Looks up keys that are about to be changed, so that one miss names all that are on disk.
+  public void requireKnown(List<DatabaseKey> keys) {
+    applying(() ->
+        ColdPages.gather(
+            keys.size(), i -> entry(new Name(spaceOf(keys.get(i).database()), keys.get(i).key()))));
+  }
+
+  /// Applies parts with their events. Until the commit, the size of the transaction is not limited.
+  ///
+  /// @throws ColdMissException if something must be loaded first; an undo covers all of it
+  public void apply(List<DraftPart> parts) {
+    txn.keepUndo();
+    applying(() -> parts.forEach(part -> apply(part, _ -> true)));
+    for (DraftPart part : parts) {
+      txn.events.addSaved(part.events(), part.areEventsLost());
+      if (part.isFlush()) {
+        txn.databases.noteFlush();
+      }
+    }
+    applied.values().forEach(entry -> entry.announced(entry.isLive()));
+    txn.heap.serveOthers();
+  }
+
+  /// Runs work on the data as earlier parts have left it, and then rolls everything back.
+  ///
+  /// @param scope all keys that the work may look at
+  /// @param earlier of which only the effects on those keys are applied
+  /// @param save gets what the work has changed, and may still throw
+  public <R extends @Nullable Object> R step(
+      Claims scope, List<DraftPart> earlier, Supplier<R> work, Consumer<DraftPart> save) {
+    Invariant.check(!txn.frame.hasEffects(), "a step follows a change", txn.changedBytes(), 0);
+    txn.reserved.stepScope(scope);
+    txn.keepUndo();
+    try {
+      applying(
+          () -> earlier.forEach(part -> apply(part, effect -> isIn(scope, part.keyOf(effect)))));
+      txn.frame.clear(txn.entries);
+      txn.events.forget();
+      Map<Integer, Integer> labels = labels();
+      expireApplied();
+      R result = work.get();
+      save.accept(newPart(labels));
+      return result;
+    } finally {
+      txn.reserved.stepScope(null);
+      txn.takeBack();
+      txn.events.forget();
+      txn.databases.forget();
+    }
+  }
+
+  private static boolean isIn(Claims scope, @Nullable DatabaseKey key) {
+    return scope.shard() != null || (key != null && scope.keys().containsKey(key));
+  }
+
+  private void applying(Runnable work) {
+    txn.isApplyingDraft = true;
+    try {
+      work.run();
+      txn.changes.writeBack(txn.entries);
+    } finally {
+      txn.isApplyingDraft = false;
+    }
+  }
+
+  private void apply(DraftPart part, Predicate<EffectRecord> isWanted) {
+    Map<Integer, Space> spaces = new HashMap<>();
+    part.databases().forEach((label, database) -> spaces.put(label, spaceOf(database)));
+    Map<Name, Boolean> named = new LinkedHashMap<>();
+    part.forEachEffect(effect -> {
+      boolean isApplied = isWanted.test(effect);
+      Space space = spaces.computeIfAbsent(effect.space(), _ -> databases.fresh());
+      if (effect instanceof EffectRecord.AssignSpace assign) {
+        txn.databases().assign(assign.database(), space);
+        return;
+      }
+      Name name = new Name(space, effect.key());
+      named.put(name, isApplied);
+      if (isApplied) {
+        apply(entry(name), effect);
+      }
+    });
+    Iterator<Integer> accesses = part.accesses().iterator();
+    named.forEach(
+        (name, isApplied) -> restoreAccess(isApplied ? entry(name) : null, accesses.next()));
+  }
+
+  private void restoreAccess(@Nullable Entry entry, int access) {
+    if (entry != null) {
+      txn.changes.writeBack(entry);
+      if (entry.isLive()) {
+        entry.access(access);
+      }
+    }
+  }
+
+  private Space spaceOf(int database) {
+    return database == Space.OF_LIBRARIES ? databases.libraries() : databases.space(database);
+  }
+
+  private Entry entry(Name name) {
+    return applied.computeIfAbsent(name, _ -> txn.lookup.entryInSpace(name.space.id(), name.key));
+  }
+
+  private void apply(Entry entry, EffectRecord effect) {
+    EntryChanges changes = txn.changes();
+    if (previous != null && previous != entry) {
+      changes.settleUnlessEmptied(previous);
+      previous.releasePacked();
+      wasEdited = false;
+    }
+    previous = entry;
+    changes.settleUnlessEmptied(entry);
+    boolean isEdit = false;
+    switch (effect) {
+      case EffectRecord.PutString put ->
+          changes.putString(
+              entry, StringEncoding.kindOf(put.encoding()), put.value(), put.expiresAtMs());
+      case EffectRecord.Delete _ when entry.isEmptied() -> changes.writeBack(entry);
+      case EffectRecord.Delete _,
+          EffectRecord.SetExpiry _,
+          EffectRecord.PutRange _,
+          EffectRecord.PutCollection _ ->
+          editor.apply(entry, effect);
+      default -> {
+        edit(entry, effect);
+        isEdit = true;
+      }
+    }
+    wasEdited = isEdit;
+  }
+
+  private void edit(Entry entry, EffectRecord effect) {
+    if (!wasEdited && !entry.isEmptied()) {
+      txn.lookup.requireValue(entry);
+      txn.changes.keepEdited(entry);
+    }
+    if (effect instanceof EffectRecord.ListRemoveAt removal) {
+      new ListEditor(txn, entry).removeRecorded(Math.toIntExact(removal.index()));
+    } else {
+      editor.apply(entry, effect);
+    }
+  }
+
+  /// This is the work's first look at these keys: their lookup has expired nothing.
+  private void expireApplied() {
+    for (Entry entry : applied.values()) {
+      entry.announced(false);
+      if (entry.isLive()) {
+        txn.lookup.meet(entry);
+      }
+    }
+  }
+
+  /// The databases by the numbers of their present spaces.
+  private Map<Integer, Integer> labels() {
+    Map<Integer, Integer> labels = new HashMap<>();
+    labels.put(Space.LIBRARIES_ID, Space.OF_LIBRARIES);
+    for (int database = 0; database < databases.length(); database++) {
+      labels.put(databases.space(database).id(), database);
+    }
+    return labels;
+  }
+
+  private DraftPart newPart(Map<Integer, Integer> labels) {
+    txn.changes.writeBack(txn.entries);
+    Map<Integer, Integer> used = new TreeMap<>();
+    DraftPart part =
+        new DraftPart(
+            used,
+            txn.frame.payload(),
+            accesses(),
+            txn.events.saved(),
+            txn.events.areLost(),
+            txn.databases.isFlushed());
+    part.forEachEffect(effect -> {
+      Integer database = labels.get(effect.space());
+      if (database != null) {
+        used.put(effect.space(), database);
+      }
+    });
+    return part;
+  }
+
+  private List<Integer> accesses() {
+    return IntStream.range(0, txn.entries.size())
+        .mapToObj(txn.entries::get)
+        .filter(entry -> entry.numberInFrame() != 0)
+        .sorted(Comparator.comparingInt(Entry::numberInFrame))
+        .map(entry -> entry.isLive() ? entry.access() : 0)
+        .toList();
+  }
+}

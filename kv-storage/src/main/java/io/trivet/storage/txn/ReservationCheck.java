@@ -1,0 +1,112 @@
+package io.trivet.storage.txn;
+
+import io.trivet.storage.memory.Native;
+import io.trivet.storage.reservation.Claims;
+import io.trivet.storage.reservation.DatabaseKey;
+import io.trivet.storage.reservation.LockMode;
+import io.trivet.storage.reservation.Reservation;
+import io.trivet.storage.reservation.Reservations;
+import io.trivet.storage.reservation.ReservedException;
+import io.trivet.storage.table.Space;
+import io.trivet.storage.value.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps one transaction away from what others have reserved (ADR 0088).
+///
+/// A key is checked once, at the first look, because a command looks at all its keys before its
+/// first change. Whether it will change this key is not known then, so the transaction counts as a
+/// writer unless its owner has said otherwise.
+///
+/// Each check throws [ReservedException]. Threads: the transaction's.
+final class ReservationCheck {
+  private final Reservations table;
+  private final boolean isLogged;
+  private @Nullable Reservation holder;
+  private @Nullable Claims stepScope;
+  private boolean onlyReads;
+  private boolean isExempt;
+
+  /// @param isLogged false for a transaction that replays or inspects, and is never checked
+  ReservationCheck(Reservations table, boolean isLogged) {
+    this.table = table;
+    this.isLogged = isLogged;
+  }
+
+  /// A transaction begins, as a writer without a reservation.
+  void begin() {
+    if (holder != null) { // storing a reference costs the collector's fence
+      holder = null;
+    }
+    onlyReads = false;
+    isExempt = !isLogged;
+  }
+
+  void actFor(Reservation reservation) {
+    holder = reservation;
+  }
+
+  /// Sets the only keys that a step of a draft may look at, which are reserved; null after it.
+  void stepScope(@Nullable Claims scope) {
+    stepScope = scope;
+  }
+
+  void onlyReads() {
+    onlyReads = true;
+  }
+
+  void exempt() {
+    isExempt = true;
+  }
+
+  /// The transaction is about to look at a key for the first time.
+  void firstLook(Space space, long key, int keyLength, long hash) {
+    if (!table.isEmpty() && !isExempt && (stepScope != null || table.mayCover(hash))) {
+      byte[] name = new byte[keyLength];
+      Native.copyOut(key, name, 0, keyLength);
+      require(Claims.of(new DatabaseKey(space.database(), Bytes.of(name)), intent()));
+    }
+  }
+
+  private LockMode intent() {
+    return onlyReads ? LockMode.SHARED : LockMode.EXCLUSIVE;
+  }
+
+  /// The transaction is about to change a key that it has looked at, though it may be a reader.
+  void requireChangeable(Entry entry) {
+    if (onlyReads && !table.isEmpty() && !isExempt && table.mayCover(entry.hash())) {
+      require(Claims.of(keyOf(entry), LockMode.EXCLUSIVE));
+    }
+  }
+
+  private static DatabaseKey keyOf(Entry entry) {
+    return new DatabaseKey(entry.table().space().database(), entry.key());
+  }
+
+  /// A reader becomes a writer.
+  void beginWrites(EntrySet entries) {
+    for (int i = 0; onlyReads && i < entries.size(); i++) {
+      requireChangeable(entries.get(i));
+    }
+    onlyReads = false;
+  }
+
+  /// The transaction is about to list or to replace keys that it does not name.
+  void requireShard(LockMode mode) {
+    if (!table.isEmpty() && !isExempt) {
+      require(Claims.ofShard(mode));
+    }
+  }
+
+  /// A step is rolled back in any case, so its draft checks afterwards what it has changed.
+  private void require(Claims wanted) {
+    Claims scope = stepScope;
+    if (scope == null) {
+      if (table.excludes(wanted, holder)) {
+        throw new ReservedException(wanted);
+      }
+    } else if (scope.shard() == null
+        && (wanted.shard() != null || !scope.keys().keySet().containsAll(wanted.keys().keySet()))) {
+      throw new IllegalStateException("a step of a draft uses keys outside its scope");
+    }
+  }
+}
