@@ -40,6 +40,7 @@ import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -74,6 +75,7 @@ final class DraftTest {
   private Reservation holder = keyspace().reservations().tryReserve(new Claims());
   private final List<String> heard = new ArrayList<>();
   private int misses;
+  private boolean isLasting;
 
   DraftTest() throws IOException {}
 
@@ -127,6 +129,27 @@ final class DraftTest {
     node.commit();
     restart();
     assertThat(held(0, A).value()).isEqualTo(list.subList(20, 280));
+  }
+
+  @Test
+  void aLastingTransactionReadsThePagesOfADraftItself() throws IOException {
+    keyspace().limits(PAGED);
+    keyspace().room((_, _) -> true);
+    List<Bytes> members = IntStream.range(0, 300).mapToObj(i -> Bytes.utf8("m" + i)).toList();
+    node.change("a", txn -> members.forEach(txn.edit(CollectionType.SET, A)::add));
+    node.checkpoint();
+    isLasting = true;
+    for (List<Bytes> removed : List.of(members.subList(0, 100), members.subList(100, 200))) {
+      node.evictAll();
+      step(claim(A), txn -> removed.forEach(txn.edit(CollectionType.SET, A)::remove));
+    }
+    node.checkpoint();
+    node.evictAll();
+    long reads = keyspace().pageReads();
+    finish();
+    assertThat(misses).isZero();
+    assertThat(keyspace().pageReads()).isGreaterThan(reads);
+    assertThat(held(0, A).value()).isEqualTo(Set.copyOf(members.subList(200, 300)));
   }
 
   @Test
@@ -379,6 +402,9 @@ final class DraftTest {
     while (true) {
       List<ColdKey> missed;
       txn.begin(0, node.clock.wallMs());
+      if (isLasting) {
+        txn.lasting();
+      }
       try {
         work.accept(txn);
         return txn.commit();
