@@ -35,6 +35,8 @@ public record Anomaly(Kind kind, String key, String text) {
     REVIVED,
     /// No order of the requests explains the replies.
     NOT_LINEARIZABLE,
+    /// The dependencies between transactions form a cycle.
+    CYCLE,
     /// Acknowledged writes to a key that was never read afterwards: the run says nothing about it.
     UNREAD
   }

@@ -13,6 +13,16 @@ public record Call(Verb verb, String key, String value) {
     return new Call(verb, key, NONE);
   }
 
+  /// Whether its key names a [KeyGroup].
+  public boolean isOnGroup() {
+    return Workload.of(key).usesGroups();
+  }
+
+  /// A key in the slot to which a client of the shard ports sends it.
+  public String routingKey() {
+    return verb == Verb.TXN_COMMAND || verb == Verb.GET_MEMBER ? new KeyGroup(key).key(value) : key;
+  }
+
   @Override
   public String toString() {
     return verb.word() + " " + key + " " + value;

@@ -55,6 +55,9 @@ public record HistoryCheck(
       case QUEUE -> new QueueChecker();
       case ACCOUNTS -> new AccountsChecker();
       case SKETCH -> new SketchChecker();
+      case TXN -> new TxnChecker();
+      case MSET -> new MsetChecker(new LinearChecker(MAX_STEPS));
+      case BANK -> new BankChecker();
       case REGISTER, COUNTER, DELETE, FLUSH -> new LinearChecker(MAX_STEPS);
     };
   }

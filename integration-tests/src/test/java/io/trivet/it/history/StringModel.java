@@ -19,6 +19,7 @@ final class StringModel {
       case GET -> accepts(isKnown, operation, state) ? state : null;
       case DEL -> accepts(isKnown, operation, state.equals(NIL) ? "0" : "1") ? NIL : null;
       case FLUSH -> NIL;
+      case MSET -> operation.value();
       case INCR -> {
         String sum = Long.toString(state.equals(NIL) ? 1 : Long.parseLong(state) + 1);
         yield accepts(isKnown, operation, sum) ? sum : null;

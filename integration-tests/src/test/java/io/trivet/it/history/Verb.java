@@ -46,7 +46,28 @@ public enum Verb {
   /// PFADD of one element; `1` if the HyperLogLog has changed, else `0`.
   OBSERVE,
   /// PFADD of elements whose OBSERVE was acknowledged, `a,b,c`; the same.
-  OBSERVE_AGAIN;
+  OBSERVE_AGAIN,
+  /// MULTI/EXEC on the lists of a [KeyGroup]. The value `a+v1,b` appends v1 to a and reads b; the
+  /// reply is a's length and b's elements, `3|[v7,v8]`.
+  TXN_EXEC,
+  /// The same by EVAL.
+  TXN_SCRIPT,
+  /// The same by EVAL with only the first key declared.
+  TXN_UNDECLARED,
+  /// One such step as a plain RPUSH or LRANGE.
+  TXN_COMMAND,
+  /// MSET of all keys of a group to one value; `OK`.
+  MSET,
+  /// MGET of all keys of a group; `v1|v1|nil|v2`.
+  MGET,
+  /// DEL of all keys of a group; how many existed.
+  DEL_ALL,
+  /// GET of the member that the value names; its value, or `nil`.
+  GET_MEMBER,
+  /// A [Payment] by WATCH, GET and MULTI/EXEC; `1`, or `0` if EXEC answered nil.
+  PAY_WATCHED,
+  /// A [Payment] by EVAL; `1`.
+  PAY_SCRIPT;
 
   /// As the history writes it.
   String word() {

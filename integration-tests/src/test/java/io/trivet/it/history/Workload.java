@@ -25,7 +25,13 @@ public enum Workload {
   /// Two numbers between which scripts and functions move amounts, and a list of these.
   ACCOUNTS,
   /// A HyperLogLog.
-  SKETCH;
+  SKETCH,
+  /// A group of lists, appended to and read by transactions, scripts and single commands.
+  TXN,
+  /// A group of strings that MSET, MGET and DEL use together.
+  MSET,
+  /// A group of accounts, with transfers between them.
+  BANK;
 
   /// The kind of a key.
   ///
@@ -38,6 +44,15 @@ public enum Workload {
   ///
   /// @param number that no key of the run had before
   public String key(long number) {
-    return name().toLowerCase(Locale.ROOT) + ":" + number;
+    return prefix() + number;
+  }
+
+  String prefix() {
+    return name().toLowerCase(Locale.ROOT) + ":";
+  }
+
+  /// Whether its calls name a [KeyGroup] instead of a key.
+  public boolean usesGroups() {
+    return this == TXN || this == MSET || this == BANK;
   }
 }

@@ -1,6 +1,7 @@
 package io.trivet.it.nemesis;
 
 import io.trivet.it.history.Call;
+import io.trivet.it.history.KeyGroup;
 import io.trivet.it.history.Outcome;
 import io.trivet.it.history.Verb;
 import io.trivet.it.history.Workload;
@@ -30,9 +31,9 @@ final class KeyWindows {
   private static final int SHORTEST_TTL_MS = 100;
 
   private static final Set<Workload> LISTS =
-      Set.of(Workload.LIST, Workload.PAIR, Workload.ACCOUNTS);
+      Set.of(Workload.LIST, Workload.PAIR, Workload.ACCOUNTS, Workload.TXN);
 
-  /// Of 100 requests so many are of a workload.
+  /// The relative frequencies of the workloads.
   private static final Map<Workload, Integer> SHARES =
       new EnumMap<>(
           Map.ofEntries(
@@ -46,9 +47,16 @@ final class KeyWindows {
               Map.entry(Workload.FIELD, 5),
               Map.entry(Workload.QUEUE, 15),
               Map.entry(Workload.ACCOUNTS, 9),
-              Map.entry(Workload.SKETCH, 3)));
+              Map.entry(Workload.SKETCH, 3),
+              Map.entry(Workload.TXN, 20),
+              Map.entry(Workload.MSET, 7),
+              Map.entry(Workload.BANK, 8)));
+
+  private static final int ALL_SHARES = SHARES.values().stream().mapToInt(Integer::intValue).sum();
 
   private final Set<Workload> workloads;
+  private final boolean isTagged;
+  private final GroupCalls groupCalls = new GroupCalls();
   private final Map<Workload, Window[]> windows = new EnumMap<>(Workload.class);
   private final Map<Workload, Long> numbers = new EnumMap<>(Workload.class);
   private final Map<String, Window> byKey = new LinkedHashMap<>();
@@ -56,8 +64,10 @@ final class KeyWindows {
   private long values;
 
   /// @param workloads from which requests are chosen
-  KeyWindows(Set<Workload> workloads) {
+  /// @param isTagged whether the keys of a [KeyGroup] share a hash tag
+  KeyWindows(Set<Workload> workloads, boolean isTagged) {
     this.workloads = Set.copyOf(workloads);
+    this.isTagged = isTagged;
     for (Workload workload : Workload.values()) {
       windows.put(workload, new Window[LANES]);
     }
@@ -66,20 +76,29 @@ final class KeyWindows {
   /// The next request of a client.
   ///
   /// @param lane the client's number
-  synchronized Call next(int lane, Random random) {
+  /// @param usesShardPorts if so, it gets no request that spans slots
+  synchronized Call next(int lane, boolean usesShardPorts, Random random) {
+    boolean isSingleKey = usesShardPorts && !isTagged;
     Workload workload;
     do {
       workload = workload(random);
-    } while (!workloads.contains(workload));
+    } while (!workloads.contains(workload) || (isSingleKey && workload == Workload.BANK));
     Window[] lanes = windows.get(workload);
     int index = lane % LANES;
     Window window = lanes[index];
     if (window == null || window.isFull()) {
-      window = new Window(workload, workload.key(numbers.merge(workload, 1L, Long::sum)));
+      window = new Window(workload, newKey(workload));
       byKey.put(window.key, window);
       lanes[index] = window;
     }
-    return window.next(random);
+    return window.next(random, isSingleKey);
+  }
+
+  private String newKey(Workload workload) {
+    long number = numbers.merge(workload, 1L, Long::sum);
+    return workload.usesGroups()
+        ? KeyGroup.of(workload, number, isTagged).name()
+        : workload.key(number);
   }
 
   /// Tells what a request was answered.
@@ -108,20 +127,20 @@ final class KeyWindows {
     hasLibrary = isLoaded;
   }
 
-  /// Reads of all lists, streams and sketches that were ever written.
+  /// Reads of all lists, streams, sketches and groups that were ever written.
   synchronized List<Call> lastReads() {
     return byKey.values().stream().flatMap(Window::lastRead).toList();
   }
 
   private static Workload workload(Random random) {
-    int dice = random.nextInt(100);
+    int dice = random.nextInt(ALL_SHARES);
     for (Map.Entry<Workload, Integer> share : SHARES.entrySet()) {
       dice -= share.getValue();
       if (dice < 0) {
         return share.getKey();
       }
     }
-    throw new IllegalStateException("shares do not add up to 100");
+    throw new IllegalStateException("shares do not add up to " + ALL_SHARES);
   }
 
   /// One key in use.
@@ -150,7 +169,7 @@ final class KeyWindows {
       return isDone || isOver || operations >= limit;
     }
 
-    Call next(Random random) {
+    Call next(Random random, boolean isSingleKey) {
       operations++;
       int dice = random.nextInt(10);
       return switch (workload) {
@@ -164,6 +183,9 @@ final class KeyWindows {
         case QUEUE -> dice == 0 ? Call.of(Verb.READ_QUEUE, key) : ofQueue(dice);
         case ACCOUNTS -> dice < 2 ? Call.of(Verb.READ_ACCOUNTS, key) : transfer(dice);
         case SKETCH -> dice == 0 && !known.isEmpty() ? observeAgain() : write(Verb.OBSERVE);
+        case TXN -> groupCalls.txn(key, random, isSingleKey);
+        case MSET -> groupCalls.mset(key, random, isSingleKey);
+        case BANK -> GroupCalls.bank(key, random);
       };
     }
 
@@ -174,6 +196,8 @@ final class KeyWindows {
         case QUEUE -> Stream.of(Call.of(Verb.READ_QUEUE, key));
         case ACCOUNTS -> Stream.of(Call.of(Verb.READ_ACCOUNTS, key));
         case SKETCH -> known.isEmpty() ? Stream.of() : Stream.of(observeAgain());
+        case TXN -> Stream.of(GroupCalls.readLists(key));
+        case MSET, BANK -> Stream.of(Call.of(Verb.MGET, key));
         case REGISTER, COUNTER, DELETE, FLUSH, EXPIRY, FIELD -> Stream.of();
       };
     }

@@ -84,7 +84,7 @@ final class LoggedClient implements Runnable {
     while (!isStoppedWithin(isServed ? PACE_MS : RETRY_MS)) {
       turn.lock();
       try {
-        isServed = perform(keys.next(lane, random));
+        isServed = perform(keys.next(lane, knowsShards, random));
       } finally {
         turn.unlock();
       }
@@ -136,7 +136,7 @@ final class LoggedClient implements Runnable {
 
   /// Says whether the request was acknowledged.
   private boolean perform(Call call) {
-    int shard = target.shard(call.key());
+    int shard = target.shard(call.routingKey());
     Contact contact = contact(knowsShards ? shard : 0);
     if (!contact.isConnected()) {
       keys.ended(call, Outcome.FAIL);
@@ -149,7 +149,7 @@ final class LoggedClient implements Runnable {
       String reply = Requests.perform(contact.wire(), call);
       recorder.complete(name, call, Outcome.OK, reply, node);
       keys.acknowledged(call, reply);
-      pulse.acknowledged(contact.member(), shard, !READS.contains(call.verb()), invokedNs);
+      pulse.acknowledged(contact.member(), shard, provesWrite(call), invokedNs);
       return true;
     } catch (Refused e) {
       String text = String.valueOf(e.getMessage());
@@ -173,6 +173,11 @@ final class LoggedClient implements Runnable {
       contact.leave(null);
     }
     return false;
+  }
+
+  /// A call on a group may change nothing, or change keys of another shard than the routing key's.
+  private static boolean provesWrite(Call call) {
+    return !READS.contains(call.verb()) && !call.isOnGroup();
   }
 
   private void noteError(Contact contact, String text) {

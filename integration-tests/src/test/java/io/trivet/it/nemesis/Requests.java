@@ -53,6 +53,15 @@ final class Requests {
       case TRANSFER_BY_FUNCTION -> AccountRequests.byFunction(wire, call);
       case READ_ACCOUNTS -> AccountRequests.read(wire, key);
       case OBSERVE, OBSERVE_AGAIN -> text(wire, ("PFADD," + key + "," + call.value()).split(","));
+      case TXN_EXEC -> new GroupRequests(wire, call).txnExec();
+      case TXN_SCRIPT, TXN_UNDECLARED -> new GroupRequests(wire, call).txnScript();
+      case TXN_COMMAND -> new GroupRequests(wire, call).txnCommand();
+      case MSET -> new GroupRequests(wire, call).mset();
+      case MGET -> new GroupRequests(wire, call).mget();
+      case DEL_ALL -> new GroupRequests(wire, call).delAll();
+      case GET_MEMBER -> new GroupRequests(wire, call).getMember();
+      case PAY_WATCHED -> new GroupRequests(wire, call).payWatched();
+      case PAY_SCRIPT -> new GroupRequests(wire, call).payByScript();
     };
   }
 
@@ -107,15 +116,27 @@ final class Requests {
   /// The replies of requests in MULTI/EXEC, none of which is an error.
   static List<WireReply> transaction(Wire wire, List<List<String>> requests)
       throws IOException, Refused {
+    WireReply reply = watchedTransaction(wire, requests);
+    if (reply.isNil()) {
+      throw new StrangeReplyException("EXEC answered nil without WATCH");
+    }
+    return reply.children();
+  }
+
+  /// The reply of EXEC: nil, or the replies of the requests, none of which is an error.
+  static WireReply watchedTransaction(Wire wire, List<List<String>> requests)
+      throws IOException, Refused {
     ask(wire, "MULTI");
     for (List<String> request : requests) {
       ask(wire, request.toArray(String[]::new));
     }
-    List<WireReply> replies = ask(wire, "EXEC").children();
-    if (replies.size() != requests.size() || replies.stream().anyMatch(WireReply::isError)) {
+    WireReply reply = ask(wire, "EXEC");
+    List<WireReply> replies = reply.children();
+    if (!reply.isNil()
+        && (replies.size() != requests.size() || replies.stream().anyMatch(WireReply::isError))) {
       throw new StrangeReplyException("EXEC answered " + replies);
     }
-    return replies;
+    return reply;
   }
 
   /// Sends one request and reads its reply, which is no error.
