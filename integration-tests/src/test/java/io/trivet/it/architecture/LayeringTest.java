@@ -346,9 +346,8 @@ final class LayeringTest {
             .accessTargetWhere(describe("reads the world", LayeringTest::readsTheWorld)));
   }
 
-  /// So that none has another handler than the one that ends the process. The threads on which
-  /// [io.trivet.storage.member.Storage] loads, and that of a standby's digest, hand what is thrown
-  /// to whoever waits for them.
+  /// So that none has another handler than the one that ends the process. The threads that
+  /// [io.trivet.storage.member.Storage] makes pass exceptions to the caller that waits for them.
   @Test
   void onlyOneClassOfANodeMakesThreads() {
     check(
@@ -357,8 +356,6 @@ final class LayeringTest {
             .resideOutsideOfPackages("io.trivet.server.thread..", "io.trivet.cli..")
             .and()
             .doNotHaveFullyQualifiedName("io.trivet.storage.member.Storage")
-            .and()
-            .doNotHaveFullyQualifiedName("io.trivet.storage.digest.BackgroundDigest")
             .should()
             .accessTargetWhere(describe("makes a thread", LayeringTest::makesAThread)));
   }

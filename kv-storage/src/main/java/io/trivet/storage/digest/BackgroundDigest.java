@@ -5,6 +5,7 @@ import io.trivet.storage.value.StateDigest;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /// The rest of a digest, read on a thread of its own while the applier continues.
@@ -18,9 +19,9 @@ final class BackgroundDigest {
   private BackgroundDigest() {}
 
   /// Takes over `begun`, and closes it.
-  static BackgroundDigest start(SlotDigester.Begun begun) {
+  static BackgroundDigest start(SlotDigester.Begun begun, ThreadFactory threads) {
     BackgroundDigest started = new BackgroundDigest();
-    Thread.ofPlatform().daemon().name("digest").start(() -> started.run(begun));
+    threads.newThread(() -> started.run(begun)).start();
     return started;
   }
 

@@ -8,6 +8,7 @@ import io.trivet.storage.store.StoreException;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.StateDigest;
 import java.util.BitSet;
+import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /// Compares a standby's copy with the digests that the primary put into the log: at a mark it takes
@@ -28,11 +29,14 @@ public final class DigestComparison implements AutoCloseable {
 
   private final OwnedTxn txn;
   private final SlotDigester digester;
+  private final ThreadFactory threads;
   private final BitSet equalSlots = new BitSet();
   private @Nullable Taken taken;
   private @Nullable BackgroundDigest background;
 
-  public DigestComparison(Keyspace keyspace, CheckpointStore store) {
+  /// @param threads makes one thread for each range with a large collection
+  public DigestComparison(Keyspace keyspace, CheckpointStore store, ThreadFactory threads) {
+    this.threads = threads;
     this.txn = OwnedTxn.unlogged(keyspace);
     this.digester = new SlotDigester(keyspace, store);
   }
@@ -64,7 +68,7 @@ public final class DigestComparison implements AutoCloseable {
       if (digest != null) {
         return () -> digest;
       }
-      background = BackgroundDigest.start(begun);
+      background = BackgroundDigest.start(begun, threads);
       return background::await;
     } finally {
       if (background == null) {

@@ -147,8 +147,10 @@ public final class Storage implements AutoCloseable {
     recovery.keyspace().room(evictor::hasRoom);
     recovery.keyspace().excessBytes(evictor::excessBytes);
     this.standbyRoom = new StandbyRoom(evictor);
+    ThreadFactory digests = Thread.ofPlatform().daemon().name("digest").factory();
     this.standby =
-        new Standby(recovery, standbyRoom, clock, loaders, partitions("apply-"), this::committed);
+        new Standby(
+            recovery, standbyRoom, clock, loaders, partitions("apply-"), digests, this::committed);
   }
 
   /// Opens the data in a directory, made if need be, and replays the log. Nothing may be changed

@@ -12,6 +12,7 @@ import io.trivet.storage.thread.Partitions;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
 import java.util.Set;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ public final class Standby {
   private final Clock clock;
   private final BulkLoad.Loaders loaders;
   private final Partitions threads;
+  private final ThreadFactory digestThreads;
   private final long wholeSequence;
   private final Runnable onProgress;
   private volatile long appliedAtRest;
@@ -48,18 +50,21 @@ public final class Standby {
   /// @param room for what the applier reads
   /// @param loaders load cold keys side by side; closed with this
   /// @param threads share a backlog of frames; closed with this
+  /// @param digestThreads read large collections for a digest
   public Standby(
       Recovery recovery,
       ReadRoom room,
       Clock clock,
       BulkLoad.Loaders loaders,
       Partitions threads,
+      ThreadFactory digestThreads,
       Runnable onProgress) {
     this.keyspace = recovery.keyspace();
     this.store = recovery.store();
     this.log = recovery.log();
     this.loaders = loaders;
     this.threads = threads;
+    this.digestThreads = digestThreads;
     this.loads = new BulkLoad(keyspace, store, room, loaders, clock);
     this.clock = clock;
     this.wholeSequence = Math.max(recovery.storedSequence(), log.consistentFromSequence());
@@ -101,6 +106,7 @@ public final class Standby {
               log,
               store,
               loads,
+              digestThreads,
               from,
               wholeSequence,
               StandbyApplier.Options.defaults(threads),

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /// Brings a standby's keyspace up to its own log, batch by batch, whether what is there is
@@ -76,6 +77,7 @@ public final class StandbyApplier {
       GroupLog log,
       CheckpointStore store,
       BulkLoad loads,
+      ThreadFactory digestThreads,
       long fromSequence,
       long wholeSequence,
       Options options,
@@ -83,7 +85,7 @@ public final class StandbyApplier {
     this.keyspace = keyspace;
     this.log = log;
     this.loads = loads;
-    this.digests = new DigestComparison(keyspace, store);
+    this.digests = new DigestComparison(keyspace, store, digestThreads);
     this.wholeSequence = wholeSequence;
     this.options = options;
     this.prefetcher = new FramePrefetcher(keyspace);

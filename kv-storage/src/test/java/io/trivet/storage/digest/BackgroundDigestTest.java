@@ -19,6 +19,7 @@ import java.lang.reflect.Proxy;
 import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +32,7 @@ final class BackgroundDigestTest {
   private final Thread applier = Thread.currentThread();
   private final CompletableFuture<Void> mayRead = new CompletableFuture<>();
   private final AtomicInteger applierReads = new AtomicInteger();
+  private final AtomicInteger backgroundReads = new AtomicInteger();
   private final AtomicInteger openCursors = new AtomicInteger();
   private final SimCheckpoint node = new SimCheckpoint();
   private final DigestComparison comparison;
@@ -52,7 +54,8 @@ final class BackgroundDigestTest {
         SlotDigester.Begun begun = digester.begin(range)) {
       expected = begun.finish();
     }
-    comparison = new DigestComparison(keyspace, gated(CheckpointStore.class, node.store));
+    comparison =
+        new DigestComparison(keyspace, gated(CheckpointStore.class, node.store), Thread::new);
   }
 
   @AfterEach
@@ -98,6 +101,24 @@ final class BackgroundDigestTest {
     assertThat(comparison.comparedSlots()).isOne();
   }
 
+  @Test
+  void aCancelledDigestStopsAfterOnePart() throws IOException {
+    comparison.mark(MARK, mark);
+    new Thread(this::allowReadsOnceTheApplierWaits).start();
+
+    comparison.forget();
+
+    assertThat(backgroundReads).hasValueLessThan(applierReads.get() / 10);
+    assertThat(openCursors).hasValue(0);
+  }
+
+  private void allowReadsOnceTheApplierWaits() {
+    while (!mayRead.isDone() && applier.getState() != Thread.State.WAITING) {
+      LockSupport.parkNanos(100_000);
+    }
+    mayRead.complete(null);
+  }
+
   private void push(int count) throws IOException {
     Bytes element = Bytes.utf8("e".repeat(3_000));
     node.attempt(
@@ -116,6 +137,7 @@ final class BackgroundDigestTest {
           String name = method.getName();
           if (!Thread.currentThread().equals(applier)) {
             mayRead.join();
+            backgroundReads.addAndGet(name.equals("value") ? 1 : 0);
           } else if (name.equals("value")) {
             applierReads.incrementAndGet();
           }

@@ -118,6 +118,7 @@ public final class SimStandby {
             log(),
             store,
             loads,
+            Thread::new,
             from,
             recovery.storedSequence(),
             options(seed),
