@@ -49,7 +49,6 @@ final class OptionsAreReadTest {
         .allMatch(named::contains);
     assertThat(named)
         .as("options without effect that somebody could read")
-        .filteredOn(option -> !option.name().equals("appendonly")) // checked against persistence
         .allMatch(Option::hasEffect);
   }
 

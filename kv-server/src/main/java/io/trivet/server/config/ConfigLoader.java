@@ -89,10 +89,11 @@ public final class ConfigLoader {
     }
     Set<Option<?>> given = new HashSet<>(inFile);
     given.addAll(onCommandLine);
-    Option<Boolean> appendonly = DurabilityOptions.APPENDONLY;
-    if (DurabilityOptions.isAlwaysOff(appendonly, values) && !given.contains(appendonly)) {
-      values = values.with(appendonly, false);
-      unwritten = unwritten.with(appendonly, false);
+    for (Option<?> option : Options.all()) {
+      if (DurabilityOptions.isAlwaysOff(option, values) && !given.contains(option)) {
+        values = switchedOff(values, option);
+        unwritten = unwritten.with(option, values);
+      }
     }
     Options.all().forEach(this::check);
     FileNames.check(values, places, problems, warnings::add);
@@ -103,6 +104,14 @@ public final class ConfigLoader {
     warnings.addAll(ClusterOptions.warnings(values));
     warnings.addAll(Options.missed(given, withoutEffect, values));
     return new Config(values, unwritten, file, warnings, userPlaces);
+  }
+
+  private static ConfigValues switchedOff(ConfigValues values, Option<?> option) {
+    try {
+      return values.after(option, List.of("no"), false);
+    } catch (BadValueException e) {
+      throw new IllegalStateException(option + " does not accept no", e);
+    }
   }
 
   private void apply(Directive directive) {

@@ -9,7 +9,6 @@ import static io.trivet.server.config.OptionDraft.yesNo;
 
 import io.trivet.raft.PeerVersions;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Where the data lives on disk, and when it is there.
@@ -126,8 +125,7 @@ public final class DurabilityOptions {
   private static final String NO_AOF =
       "The WAL is always on, unless you set persistence none. It has its own format; checkpoints"
           + " prune it, so it is never rewritten. appendfsync controls when it is synced.";
-  static final Option<Boolean> APPENDONLY =
-      yesNo("appendonly").atRunTime().byDefault(true).hasNoEffect(NO_AOF);
+  private static final String APPENDONLY = "appendonly";
 
   private DurabilityOptions() {}
 
@@ -138,12 +136,12 @@ public final class DurabilityOptions {
 
   /// Whether the option is `appendonly` and `persistence` is `none`, so that only `no` is true.
   static boolean isAlwaysOff(Option<?> option, ConfigValues values) {
-    return option.equals(APPENDONLY) && values.get(PERSISTENCE) == Persistence.NONE;
+    return option.name().equals(APPENDONLY) && values.get(PERSISTENCE) == Persistence.NONE;
   }
 
   /// Refuses `appendonly yes` without persistence: in Redis it makes the data durable.
   static void checkAppendonly(Option<?> option, ConfigValues values) throws BadValueException {
-    if (isAlwaysOff(option, values) && values.get(APPENDONLY)) {
+    if (isAlwaysOff(option, values) && values.show(option).equals("yes")) {
       throw new BadValueException(
           "persistence is none, so nothing is written to disk. To keep data across restarts, start"
               + " with persistence disk");
@@ -210,27 +208,20 @@ public final class DurabilityOptions {
   }
 
   static OptionSection aofSectionWithoutEffect() {
-    OptionSection others =
-        OptionSection.withoutEffect(
-            "Append-only file",
-            NO_AOF,
-            List.of(
-                text("appendfilename").byDefault("appendonly.aof"),
-                text("appenddirname").byDefault("appendonlydir"),
-                yesNo("no-appendfsync-on-rewrite").atRunTime().byDefault(false),
-                integer("auto-aof-rewrite-percentage", 0, Integer.MAX_VALUE)
-                    .atRunTime()
-                    .byDefault(100),
-                memory("auto-aof-rewrite-min-size", 0, Long.MAX_VALUE)
-                    .atRunTime()
-                    .byDefault(64 * MIB),
-                yesNo("aof-load-truncated").atRunTime().byDefault(true),
-                yesNo("aof-use-rdb-preamble").atRunTime().byDefault(true),
-                yesNo("aof-timestamp-enabled").atRunTime().byDefault(false),
-                yesNo("aof-rewrite-incremental-fsync").atRunTime().byDefault(true),
-                yesNo("aof-disable-auto-gc").atRunTime().byDefault(false)));
-    List<Option<?>> options = new ArrayList<>(List.of(APPENDONLY));
-    options.addAll(others.options());
-    return new OptionSection(others.title(), List.copyOf(options));
+    return OptionSection.withoutEffect(
+        "Append-only file",
+        NO_AOF,
+        List.of(
+            yesNo(APPENDONLY).atRunTime().byDefault(true),
+            text("appendfilename").byDefault("appendonly.aof"),
+            text("appenddirname").byDefault("appendonlydir"),
+            yesNo("no-appendfsync-on-rewrite").atRunTime().byDefault(false),
+            integer("auto-aof-rewrite-percentage", 0, Integer.MAX_VALUE).atRunTime().byDefault(100),
+            memory("auto-aof-rewrite-min-size", 0, Long.MAX_VALUE).atRunTime().byDefault(64 * MIB),
+            yesNo("aof-load-truncated").atRunTime().byDefault(true),
+            yesNo("aof-use-rdb-preamble").atRunTime().byDefault(true),
+            yesNo("aof-timestamp-enabled").atRunTime().byDefault(false),
+            yesNo("aof-rewrite-incremental-fsync").atRunTime().byDefault(true),
+            yesNo("aof-disable-auto-gc").atRunTime().byDefault(false)));
   }
 }
