@@ -154,8 +154,8 @@ public final class Prefetcher {
     for (int i = 0; i < found; i++) {
       int key = keyOfRecord[i];
       int length = elements[key] == 0 ? 0 : RecordDescriptor.valueLength(records[i]);
-      long index = length < LEAST_BITMAP_BYTES ? -1 : bitOffset(key) >> 3;
-      if (0 <= index && index < length) {
+      long index = length < LEAST_BITMAP_BYTES ? -1 : byteIndex(bitOffset(key), length);
+      if (index >= 0) {
         records[bits++] = RecordDescriptor.valueAddress(records[i]) + index;
       }
     }
@@ -164,6 +164,12 @@ public final class Prefetcher {
       read += Native.getByte(records[i]);
     }
     sum += read;
+  }
+
+  /// The index of the byte that holds a bit, or -1 if a string of `length` bytes has no such bit.
+  static long byteIndex(long bitOffset, int length) {
+    long index = bitOffset >> 3;
+    return 0 <= index && index < length ? index : -1;
   }
 
   /// The word noted for a key as a number, or -1 if it is none.

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class PrefetcherTest {
@@ -29,6 +30,13 @@ class PrefetcherTest {
         assertThat(KeyHash.of(key, 4711)).isEqualTo(KeyHash.of(arena.copy(key), length, 4711));
       }
     }
+  }
+
+  /// A read just behind the last byte would stay inside the allocation, and go unnoticed.
+  @Test
+  void aBitmapEndsWithItsLastByte() {
+    assertThat(LongStream.of(-1, 0, 7, 8, 79, 80).map(bit -> Prefetcher.byteIndex(bit, 10)))
+        .containsExactly(-1L, 0L, 0L, 1L, 9L, -1L);
   }
 
   /// A read far behind it would end the process.
