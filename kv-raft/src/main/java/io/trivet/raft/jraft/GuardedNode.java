@@ -58,6 +58,9 @@ final class GuardedNode extends NodeImpl {
     }
   }
 
+  /// A leader grants no pre-vote; it steps down if it loses its majority. The library judges it by
+  /// the slowest follower that still counts as alive, so a follower could depose it after a pause.
+  ///
   /// The library refuses the pre-vote of a candidate that it does not know, so a member that missed
   /// an addition and the added member could never elect a leader together. A candidate with a
   /// longer log may know better. A pre-vote promises nothing, and the vote itself has no such
@@ -65,6 +68,9 @@ final class GuardedNode extends NodeImpl {
   @Override
   public Message handlePreVoteRequest(RequestVoteRequest request) {
     Message answer = super.handlePreVoteRequest(request);
+    if (answer instanceof RequestVoteResponse grant && grant.getGranted() && isLeader()) {
+      return grant.toBuilder().setGranted(false).build();
+    }
     LogId theirs = new LogId(request.getLastLogIndex(), request.getLastLogTerm());
     if (answer instanceof RequestVoteResponse refusal
         && !refusal.hasErrorResponse()

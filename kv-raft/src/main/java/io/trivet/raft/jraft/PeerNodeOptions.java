@@ -21,12 +21,17 @@ final class PeerNodeOptions extends NodeOptions {
   private static final int TIMER_THREADS = 2;
   private static final int QUEUE_ENTRIES = 1_024;
   private static final int HEARTBEATS_PER_TIMEOUT = 2;
+
+  /// Fixed by the library: how often a leader checks its majority in one election timeout.
+  private static final int CHECKS_PER_TIMEOUT = 2;
+
   private static final int SNAPSHOT_SECONDS = 600;
   private static final int POOL_THREADS = 400;
 
   private final PeerTransport transport;
   private final ElectionDelay delay;
   private final LeaderPatience patience;
+  private final OwnPause pause = new OwnPause(System.nanoTime());
   private final Object answerLock = new Object();
   private volatile boolean isStarted;
 
@@ -82,10 +87,12 @@ final class PeerNodeOptions extends NodeOptions {
     patience.term(term, System.nanoTime());
   }
 
-  /// {@inheritDoc} For so long a leader stays one without an answer from a majority.
+  /// {@inheritDoc} For so long a leader stays one without an answer from a majority. The library
+  /// asks at each periodic check, so a late call reveals a pause of this process.
   @Override
   public int getLeaderLeaseTimeoutMs() {
-    return super.getLeaderLeaseTimeoutMs() * slowness();
+    int pausedMs = pause.check(getElectionTimeoutMs() / CHECKS_PER_TIMEOUT, System.nanoTime());
+    return super.getLeaderLeaseTimeoutMs() * slowness() + pausedMs;
   }
 
   /// How many times as long as usual everything between the members may take now.
