@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.trivet.raft.Cadence;
@@ -34,6 +35,8 @@ final class LinkChannel {
   private final LinkCodec codec;
   private final Silence unheard;
   private final Silence untaken;
+  private boolean hasProgressed; // since the last look
+  private long unsentBytes; // at the last look
 
   LinkChannel(Channel channel, LinkSettings settings, Clock clock, LinkCodec codec) {
     this.channel = channel;
@@ -62,6 +65,7 @@ final class LinkChannel {
 
   /// Gives a message to the channel, which sends it with the next flush.
   void write(LinkMessage message) {
+    hasProgressed |= isWritable();
     try {
       var _ = channel.write(codec.encode(channel.alloc(), message), channel.voidPromise());
     } catch (OutOfMemoryError e) {
@@ -71,6 +75,7 @@ final class LinkChannel {
 
   /// Like [#write(LinkMessage)], with a payload that lies in native memory and is copied.
   void write(LinkMessage message, long address, int bytes) {
+    hasProgressed |= isWritable();
     try {
       ByteBuf encoded = codec.encode(channel.alloc(), message, address, bytes);
       var _ = channel.write(encoded, channel.voidPromise());
@@ -81,6 +86,7 @@ final class LinkChannel {
 
   /// Sends a chunk without copying its payload, which the channel owns from now on.
   void sendChunk(LinkMessage.Chunk chunk) {
+    hasProgressed |= isWritable();
     ByteBuf header;
     try {
       header = codec.encodeHeader(channel.alloc(), chunk);
@@ -127,6 +133,11 @@ final class LinkChannel {
     unheard.heard(clock.monotonicNs());
   }
 
+  /// The other end has acknowledged more. A large socket buffer can hide that for seconds.
+  void acknowledged() {
+    hasProgressed = true;
+  }
+
   /// Runs a task when this end has to say next that it is there.
   void atNextBeat(Runnable task) {
     long dueNs = Cadence.untilNextNs(clock.monotonicNs(), settings.beatMs() * Clock.NS_PER_MS);
@@ -142,12 +153,23 @@ final class LinkChannel {
   /// was busy asks before it reads what came meanwhile.
   @Nullable Fault fault() {
     long nowNs = clock.monotonicNs();
-    if (channel.isWritable()) {
+    if (takeProgress()) {
       untaken.heard(nowNs);
     }
     boolean isSilent = unheard.lookNs(nowNs) > TimeUnit.MILLISECONDS.toNanos(settings.silenceMs());
     boolean isStalled = untaken.lookNs(nowNs) > TimeUnit.MILLISECONDS.toNanos(settings.stallMs());
     return isSilent ? Fault.SAYS_NOTHING : isStalled ? Fault.TAKES_NOTHING : null;
+  }
+
+  /// Whether the other end has received anything since the last call. A sender with a backlog
+  /// refills the channel as soon as it is writable, so a look hardly ever finds it writable.
+  private boolean takeProgress() {
+    ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
+    long unsent = buffer == null ? 0 : buffer.totalPendingWriteBytes() - buffer.currentProgress();
+    boolean isReceiving = hasProgressed || isWritable() || unsent < unsentBytes;
+    hasProgressed = false;
+    unsentBytes = unsent;
+    return isReceiving;
   }
 
   /// Why the other end counts as gone.

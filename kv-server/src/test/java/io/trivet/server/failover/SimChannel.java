@@ -14,6 +14,7 @@ import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.channels.ClosedChannelException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// One end of a connection of the [SimNetwork].
@@ -21,9 +22,12 @@ public final class SimChannel extends AbstractChannel {
   private static final ChannelMetadata METADATA = new ChannelMetadata(false);
   private static final SocketAddress SOMEWHERE = InetSocketAddress.createUnresolved("sim", 1);
 
+  private static final int SLICE_MS = 10;
+
   private final ChannelConfig config = new Config(this);
   private SimNetwork.@Nullable End end;
   private boolean isOpen = true;
+  private int sliceBytes; // sent in the current slice of a limited connection
 
   /// For the bootstrap of a link, by reflection.
   public SimChannel() {
@@ -101,11 +105,37 @@ public final class SimChannel extends AbstractChannel {
       throw new ClosedChannelException();
     }
     while (out.current() instanceof ByteBuf bytes) {
-      byte[] copy = new byte[bytes.readableBytes()];
+      byte[] copy = new byte[takeBandwidth(bytes.readableBytes(), connected.machine())];
+      if (copy.length == 0 && bytes.isReadable()) {
+        return;
+      }
       bytes.getBytes(bytes.readerIndex(), copy);
       connected.send(copy);
-      out.remove();
+      if (copy.length == bytes.readableBytes()) {
+        out.remove();
+      } else {
+        out.removeBytes(copy.length);
+      }
     }
+  }
+
+  /// How many of the wanted bytes may be sent now. The next slice flushes the rest.
+  private int takeBandwidth(int wantedBytes, SimMachine sender) {
+    if (sender.sentBytesPerSecond == 0) {
+      return wantedBytes;
+    }
+    int limit = sender.sentBytesPerSecond / 1_000 * SLICE_MS;
+    int bytes = Math.clamp(limit - sliceBytes, 0, wantedBytes);
+    if (sliceBytes == 0 && bytes > 0) {
+      var _ = eventLoop().schedule(this::nextSlice, SLICE_MS, TimeUnit.MILLISECONDS);
+    }
+    sliceBytes += bytes;
+    return bytes;
+  }
+
+  private void nextSlice() {
+    sliceBytes = 0;
+    flush();
   }
 
   @Override

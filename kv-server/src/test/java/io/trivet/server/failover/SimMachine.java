@@ -21,6 +21,9 @@ final class SimMachine implements Clock {
   long stalledUntilNs;
   boolean isPowered = true;
 
+  /// How fast each of its connections sends; 0 for no limit.
+  int sentBytesPerSecond;
+
   /// Whether its process is stopping in good order.
   boolean isLeaving;
 
@@ -85,6 +88,7 @@ final class SimMachine implements Clock {
   /// No call of a disk will fail that has not.
   void heal() {
     stalledUntilNs = 0;
+    sentBytesPerSecond = 0;
     copies.forEach(SimCopy::heal);
   }
 

@@ -166,7 +166,7 @@ final class SimNetwork {
       }
     }
 
-    private SimMachine machine() {
+    SimMachine machine() {
       return owner.run().machine();
     }
 

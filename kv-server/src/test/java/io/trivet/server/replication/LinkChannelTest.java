@@ -8,6 +8,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.trivet.server.replication.LinkChannel.Fault;
 import io.trivet.storage.time.SettableClock;
+import io.trivet.storage.value.Bytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +22,7 @@ final class LinkChannelTest {
 
   @AfterEach
   void close() {
+    channel.flush();
     channel.finishAndReleaseAll();
   }
 
@@ -54,6 +56,40 @@ final class LinkChannelTest {
     assertThat(looksFor(SETTINGS.beatMs())).isEqualTo(Fault.TAKES_NOTHING);
   }
 
+  @Test
+  void channelThatIsRefilledBetweenTheLooksIsNotStalled() {
+    assertNoStallWhile(() -> {
+      link.flush();
+      link.write(new LinkMessage.ImageOffer(1, 1, Bytes.of(new byte[600_000])));
+      channel.releaseOutbound();
+    });
+  }
+
+  @Test
+  void otherEndThatTakesALargeMessageSlowlyIsNotStalled() {
+    link.write(new LinkMessage.ImageOffer(1, 1, Bytes.of(new byte[600_000])));
+    channel.unsafe().outboundBuffer().addFlush();
+
+    assertNoStallWhile(() -> channel.unsafe().outboundBuffer().removeBytes(1_000));
+  }
+
+  @Test
+  void otherEndThatAcknowledgesIsNotStalled() {
+    channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+
+    assertNoStallWhile(link::acknowledged);
+  }
+
+  @Test
+  void messagesThatOnlyPileUpAreNoProgress() {
+    channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+    looksFor(SETTINGS.stallMs());
+    link.heard();
+    link.write(new LinkMessage.ImageDone(1, 1));
+
+    assertThat(looksFor(SETTINGS.beatMs())).isEqualTo(Fault.TAKES_NOTHING);
+  }
+
   /// An event loop that was busy with one command looks before it reads what came meanwhile.
   @Test
   void timeInWhichNobodyLookedIsNoSilence() {
@@ -74,6 +110,15 @@ final class LinkChannelTest {
     refuseMemory("Java heap space");
     assertThatThrownBy(() -> link.send(new LinkMessage.ImageDone(1, 1)))
         .isInstanceOf(OutOfMemoryError.class);
+  }
+
+  private void assertNoStallWhile(Runnable betweenLooks) {
+    for (int ms = 0; ms < 2 * SETTINGS.stallMs(); ms += SETTINGS.beatMs()) {
+      betweenLooks.run();
+      link.heard();
+      assertThat(link.isWritable()).isFalse();
+      assertThat(looksFor(SETTINGS.beatMs())).isNull();
+    }
   }
 
   private void refuseMemory(String reason) {
