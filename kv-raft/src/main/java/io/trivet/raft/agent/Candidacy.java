@@ -275,8 +275,14 @@ final class Candidacy {
     if (successor != null) {
       return (isOver || silentNs >= AgentTimes.ns(times.handOverMs())) && failsOver(config);
     }
-    boolean isGone = isOver || silentNs >= AgentTimes.ns(patienceMs());
+    boolean isGone = isOver || silentNs >= AgentTimes.ns(patienceMs() + deferralMs(config));
     return config.isReleased() || (isGone && failsOver(config));
+  }
+
+  /// A standby with a backlog lets another in-sync standby go first, which could serve sooner.
+  private int deferralMs(GroupConfig config) {
+    boolean defers = config.inSync().size() > 2 && world.replica().isApplying();
+    return defers ? world.times().handOverMs() : 0;
   }
 
   /// Who has promised to take nothing more of this epoch goes on whatever the operator says since:

@@ -70,6 +70,16 @@ public interface LocalReplica {
     return true;
   }
 
+  /// On the primary: whether that standby needs more than about a second to apply its log.
+  default boolean hasBacklog(NodeId standby) {
+    return false;
+  }
+
+  /// On a standby: whether more than a negligible part of its log is still to be applied.
+  default boolean isApplying() {
+    return false;
+  }
+
   /// On the primary: asks the standbys to fsync through that sequence. Their acknowledgements show
   /// when they have.
   default void requestStandbySync(long sequence) {}

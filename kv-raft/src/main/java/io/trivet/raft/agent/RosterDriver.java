@@ -142,15 +142,19 @@ final class RosterDriver {
   private ShardProgress progress(ShardIntent wanted, long nowNs) {
     Roster roster = config.roster();
     Set<NodeId> archiveSources = new HashSet<>();
+    Set<NodeId> backlogged = new HashSet<>();
     if (roster != null) {
       for (NodeId copy : roster.copies()) {
         if (!wanted.copies().contains(copy) && world.replica().isArchiveSource(copy)) {
           archiveSources.add(copy);
         }
+        if (world.replica().hasBacklog(copy)) {
+          backlogged.add(copy);
+        }
       }
     }
     return new ShardProgress(
-        membership, archiveSources, isStalled(nowNs), nowNs - grantNotBeforeNs < 0);
+        membership, archiveSources, backlogged, isStalled(nowNs), nowNs - grantNotBeforeNs < 0);
   }
 
   private boolean isStalled(long nowNs) {

@@ -50,6 +50,7 @@ final class RosterStepText {
       case RAFT_MEMBERSHIP -> "the Raft membership to change";
       case MEMBER_BEHIND -> "a member's Raft log to catch up";
       case COPY_BEHIND -> "a copy to be in sync";
+      case UNAPPLIED_WAL -> "a copy to apply its WAL";
       case MIN_IN_SYNC -> "an operator to lower min-in-sync";
       case UNARCHIVED_WAL -> "a copy's WAL to be archived";
       case BACKOFF -> "the next attempt at the move";

@@ -303,7 +303,25 @@ public final class RosterRule {
       boolean isPolicy = roster.wantedCopies() < config.policy().minInSync();
       return new Wait(isPolicy ? Reason.MIN_IN_SYNC : Reason.COPY_BEHIND, null);
     }
-    return progress.archiveSources().contains(node) ? new Wait(Reason.UNARCHIVED_WAL, node) : null;
+    return progress.archiveSources().contains(node)
+        ? new Wait(Reason.UNARCHIVED_WAL, node)
+        : slowerSuccessor(node);
+  }
+
+  /// A copy that could serve at once stays while a wanted one would keep a failover waiting.
+  private @Nullable Wait slowerSuccessor(NodeId leaver) {
+    if (isReadyToServe(leaver)) {
+      for (NodeId node : intent.copies()) {
+        if (config.inSync().contains(node) && !isReadyToServe(node)) {
+          return new Wait(Reason.UNAPPLIED_WAL, node);
+        }
+      }
+    }
+    return null;
+  }
+
+  private boolean isReadyToServe(NodeId node) {
+    return config.inSync().contains(node) && !progress.backlogged().contains(node);
   }
 
   /// A wait for the first wanted copy of the roster that is not in sync; null if there is none.

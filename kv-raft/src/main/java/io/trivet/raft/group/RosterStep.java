@@ -41,6 +41,8 @@ public sealed interface RosterStep {
     MEMBER_BEHIND,
     /// The member's copy is not in sync.
     COPY_BEHIND,
+    /// The member's copy is in sync, but has a backlog to apply.
+    UNAPPLIED_WAL,
     /// The map wants fewer copies than `min-in-sync`, which only an operator lowers (E13).
     MIN_IN_SYNC,
     /// Only the member's copy has WAL that is not archived yet.

@@ -82,6 +82,22 @@ final class CandidacyTest {
     assertThat(waitsMs()).isEqualTo(AgentTimes.DEFAULT.lostPromiseMs());
   }
 
+  @Test
+  void standbyWithABacklogLetsAnotherStandbyGoFirst() {
+    copy.isApplying = true;
+    promises.observe(Shards.moving());
+    candidacy.heard();
+
+    assertThat(waitsMs(MOST_MS))
+        .isEqualTo(AgentTimes.DEFAULT.promiseMs() + AgentTimes.DEFAULT.handOverMs());
+  }
+
+  @Test
+  void onlyStandbyDoesNotWaitForItsBacklog() {
+    copy.isApplying = true;
+    assertThat(waitsMs()).isEqualTo(AgentTimes.DEFAULT.promiseMs());
+  }
+
   /// With write-policy primary a copy may be in the in-sync set before it has all of its image.
   @Test
   void copyThatIsNotWholeDoesNotStand() {
@@ -210,6 +226,12 @@ final class CandidacyTest {
 
   private static final class Copy extends BareReplica {
     boolean isWhole = true;
+    boolean isApplying;
+
+    @Override
+    public boolean isApplying() {
+      return isApplying;
+    }
 
     @Override
     public boolean isWhole() {

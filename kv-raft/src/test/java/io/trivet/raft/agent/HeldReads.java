@@ -4,6 +4,7 @@ import io.trivet.raft.ConfigQuorum;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.Outcome;
 import io.trivet.raft.Proposal;
+import io.trivet.raft.RaftMembership;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.Consumer;
@@ -12,6 +13,8 @@ import java.util.function.Consumer;
 final class HeldReads implements ConfigQuorum {
   final Queue<Consumer<Reading>> open = new ArrayDeque<>();
   final Queue<Proposal> proposals = new ArrayDeque<>();
+
+  RaftMembership membership = RaftMembership.UNKNOWN;
 
   void confirm(GroupConfig config) {
     open.remove().accept(new Reading.Confirmed(config));
@@ -25,6 +28,11 @@ final class HeldReads implements ConfigQuorum {
   @Override
   public void propose(Proposal proposal, Consumer<Outcome> decided) {
     proposals.add(proposal);
+  }
+
+  @Override
+  public RaftMembership membership() {
+    return membership;
   }
 
   @Override

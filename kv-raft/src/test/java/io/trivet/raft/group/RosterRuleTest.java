@@ -77,6 +77,17 @@ final class RosterRuleTest {
   }
 
   @Test
+  void copyThatIsReadyToServeStaysUntilItsSuccessorHasAppliedItsWal() {
+    Wait forY = new Wait(Reason.UNAPPLIED_WAL, Y);
+    Change grant = new Change(new GrantVote(Y));
+    assertThat(nextWithBacklog(moving(), B_TO_Y, Y)).isEqualTo(forY);
+    assertThat(nextWithBacklog(moving(), List.of(copy(B), copy(Y), voter(V)), Y)).isEqualTo(forY);
+    assertThat(nextWithBacklog(moving(), B_TO_Y, B, Y)).isEqualTo(grant);
+    assertThat(nextWithBacklog(shrinking(moving(), B), B_TO_Y, Y)).isEqualTo(grant);
+    assertThat(nextWithBacklog(moving(), AS_IT_IS, Y)).isEqualTo(new Change(new Retire(Y)));
+  }
+
+  @Test
   void reportAboutAnEarlierRosterProvesNothing() {
     ShardProgress earlier = progress(stable(moving()));
     assertThat(RosterRule.next(FOUR_VOTES, intent(PAIR, B_TO_Y), earlier))
@@ -90,7 +101,7 @@ final class RosterRuleTest {
     assertThat(next(PAIR, aToY)).isEqualTo(new MovePrimary(B));
     assertThat(next(shrinking(PAIR, B), aToY)).isEqualTo(enlist);
     assertThat(next(PAIR, List.of(copy(Y), copy(Z), voter(V)))).isEqualTo(enlist);
-    ShardProgress unarchived = new ShardProgress(stable(PAIR), Set.of(A), false, false);
+    ShardProgress unarchived = new ShardProgress(stable(PAIR), Set.of(A), Set.of(), false, false);
     assertThat(RosterRule.next(PAIR, intent(PAIR, aToY), unarchived)).isEqualTo(enlist);
   }
 
@@ -116,17 +127,18 @@ final class RosterRuleTest {
   @Test
   void revokesAStalledFourthVoteAndWaitsBeforeItGrantsItAgain() {
     ShardIntent intent = intent(PAIR, B_TO_Y);
-    ShardProgress stalled = new ShardProgress(stable(FOUR_VOTES, V), Set.of(), true, false);
+    ShardProgress stalled =
+        new ShardProgress(stable(FOUR_VOTES, V), Set.of(), Set.of(), true, false);
     assertThat(RosterRule.next(FOUR_VOTES, intent, stalled))
         .isEqualTo(new Change(new RevokeVote(Y)));
-    ShardProgress backingOff = new ShardProgress(stable(moving()), Set.of(), false, true);
+    ShardProgress backingOff = new ShardProgress(stable(moving()), Set.of(), Set.of(), false, true);
     assertThat(RosterRule.next(moving(), intent, backingOff))
         .isEqualTo(new Wait(Reason.BACKOFF, Y));
   }
 
   @Test
   void keepsTheOnlyCopyOfUnarchivedWal() {
-    ShardProgress progress = new ShardProgress(stable(moving()), Set.of(B), false, false);
+    ShardProgress progress = new ShardProgress(stable(moving()), Set.of(B), Set.of(), false, false);
     assertThat(RosterRule.next(moving(), intent(PAIR, B_TO_Y), progress))
         .isEqualTo(new Wait(Reason.UNARCHIVED_WAL, B));
   }
@@ -237,6 +249,12 @@ final class RosterRuleTest {
     return RosterRule.next(config, intent(config, wanted), progress(stable(config, behind)));
   }
 
+  private static RosterStep nextWithBacklog(
+      GroupConfig config, List<ShardMember> wanted, NodeId... backlogged) {
+    var progress = new ShardProgress(stable(config), Set.of(), Set.of(backlogged), false, false);
+    return RosterRule.next(config, intent(config, wanted), progress);
+  }
+
   private static RosterStep nextOfSplit(
       GroupConfig config, SlotRange range, @Nullable PendingSplit pending) {
     ShardIntent intent = new ShardIntent(5, AS_IT_IS, range, null, pending);
@@ -255,6 +273,6 @@ final class RosterRuleTest {
 
   /// The progress of a change that only Raft's membership can delay.
   private static ShardProgress progress(RaftMembership membership) {
-    return new ShardProgress(membership, Set.of(), false, false);
+    return new ShardProgress(membership, Set.of(), Set.of(), false, false);
   }
 }

@@ -106,7 +106,7 @@ final class SimShard {
       membership = new RaftMembership(config.roster().version(), true, caughtUp);
     }
     switch (RosterRule.next(
-        config, intent, new ShardProgress(membership, Set.of(), false, false))) {
+        config, intent, new ShardProgress(membership, Set.of(), Set.of(), false, false))) {
       case RosterStep.Change(RosterChange change) -> commit(intent, change);
       case RosterStep.MovePrimary(NodeId to) -> appoint(to, config.inSync().nodes());
       case RosterStep.PrepareSplit(int child, SlotRange range) -> {

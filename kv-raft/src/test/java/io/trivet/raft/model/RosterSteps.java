@@ -75,7 +75,8 @@ final class RosterSteps {
           RaftMembership membership =
               new RaftMembership(
                   config.roster().version(), isStable, Set.copyOf(Members.nodes(caughtUp)));
-          ShardProgress progress = new ShardProgress(membership, Set.of(), isStalled, false);
+          ShardProgress progress =
+              new ShardProgress(membership, Set.of(), Set.of(), isStalled, false);
           return model.rules.rosterStep(config, intentOf(primary), progress);
         },
         primary.view,

@@ -3,6 +3,7 @@ package io.trivet.server.failover;
 import io.trivet.raft.GroupConfig;
 import io.trivet.raft.NodeId;
 import io.trivet.server.replication.SessionProgress;
+import io.trivet.server.replication.SessionProgress.Backlog;
 import io.trivet.server.replication.StandbySessions;
 import io.trivet.storage.log.GroupLog;
 import java.util.HashMap;
@@ -22,11 +23,8 @@ record StandbyProgress(
     StandbySessions sessions,
     LongSupplier archivedSequence,
     Supplier<GroupConfig> config) {
-  /// A copy that is moved in may soon take over, and writes pause while it applies the rest.
-  private static final long MAX_UNAPPLIED_BYTES = 8 << 20;
-
-  /// Whether a standby of a shard is whole (I14). In a move it must have applied nearly all of its
-  /// WAL too; a repair does not wait for that.
+  /// Whether a standby of a shard is whole (I14). A repair is admitted with any backlog. In a move
+  /// the copy works it off first, unless it needs the throttle of an in-sync copy (ADR 0092).
   boolean hasApplied(NodeId standby) {
     GroupConfig now = config.get();
     if (now.roster() == null) {
@@ -35,8 +33,13 @@ record StandbyProgress(
     SessionProgress session = sessions.progress(standby);
     return session != null
         && session.status().isWhole()
-        && (ResyncRule.isRepair(now, standby)
-            || session.writtenSequence() - session.appliedSequence() <= MAX_UNAPPLIED_BYTES);
+        && (ResyncRule.isRepair(now, standby) || session.backlog() != Backlog.LARGE);
+  }
+
+  /// Whether a standby needs more than about a second to apply its WAL.
+  boolean hasBacklog(NodeId standby) {
+    SessionProgress session = sessions.progress(standby);
+    return session != null && session.backlog() != Backlog.SMALL;
   }
 
   /// Whether no other in-sync copy could continue the WAL archive.

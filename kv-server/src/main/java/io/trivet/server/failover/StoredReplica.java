@@ -6,6 +6,7 @@ import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.agent.LocalReplica;
 import io.trivet.raft.group.EpochFence;
 import io.trivet.raft.group.Lineage;
+import io.trivet.server.replication.SessionProgress.Backlog;
 import io.trivet.storage.member.Storage;
 import java.io.IOException;
 import java.util.List;
@@ -115,6 +116,16 @@ final class StoredReplica implements LocalReplica {
   @Override
   public boolean hasApplied(NodeId standby) {
     return standbys.hasApplied(standby);
+  }
+
+  @Override
+  public boolean hasBacklog(NodeId standby) {
+    return standbys.hasBacklog(standby);
+  }
+
+  @Override
+  public boolean isApplying() {
+    return writtenSequence() - appliedSequence() >= Backlog.NEGLIGIBLE_BYTES;
   }
 
   @Override

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param state what is going on
 /// @param sentSequence given to the socket
 /// @param writtenSequence acknowledged as written; likewise the next two
+/// @param backlog what it has written and not applied
 /// @param lagBytes of the primary's log that the standby has not written
 /// @param lagMs since the standby had written all there was; 0 if it has now
 /// @param ackAgeMs since the last acknowledgement
@@ -25,6 +26,7 @@ public record SessionProgress(
     long writtenSequence,
     long durableSequence,
     long appliedSequence,
+    Backlog backlog,
     long lagBytes,
     long lagMs,
     long ackAgeMs,
@@ -33,6 +35,19 @@ public record SessionProgress(
   /// Whether the standby receives the log into its WAL.
   public boolean follows() {
     return state == State.CATCH_UP || state == State.ONLINE;
+  }
+
+  /// How long a promotion of the standby would wait for its applier.
+  public enum Backlog {
+    /// Less than about a second.
+    SMALL,
+    /// Longer, but the standby may be catching up.
+    LARGE,
+    /// Longer, and the standby has stopped gaining on the primary.
+    PERSISTENT;
+
+    /// Fewer unapplied bytes never count as a backlog.
+    public static final int NEGLIGIBLE_BYTES = 32 << 10;
   }
 
   /// What a session is about.

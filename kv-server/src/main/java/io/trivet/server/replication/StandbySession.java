@@ -72,6 +72,7 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
   private final LinkChannel link;
   private final LinkDecoder decoder;
   private final AtomicBoolean isMarkDue = new AtomicBoolean();
+  private final BacklogWatch backlog = new BacklogWatch();
   private volatile State state = State.GREETING;
   private volatile @Nullable Greeted greeted;
   private volatile @Nullable Feed feed;
@@ -177,6 +178,7 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
         last.writtenSequence(),
         last.durableSequence(),
         last.appliedSequence(),
+        backlog.judge(last.writtenSequence(), last.appliedSequence()),
         lagBytes,
         lagBytes == 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(nowNs - levelNs),
         TimeUnit.NANOSECONDS.toMillis(nowNs - ackedNs),
@@ -468,6 +470,9 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
     if (!follows(ack, acked, fed.sentSequence())) {
       throw new MalformedMessageException(ack + " after " + acked);
     }
+    if (ack.writtenSequence() > acked.writtenSequence()) {
+      link.acknowledged();
+    }
     acked = ack;
     Greeted known = known();
     if (ack.writtenSequence() >= known.tenure().node().writtenSequence()) {
@@ -518,7 +523,19 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
     if (link.isWritable()) {
       beat();
     }
+    sampleBacklog();
     link.atNextBeat(this::tick);
+  }
+
+  private void sampleBacklog() {
+    Ack last = acked;
+    if (last.session() != 0) {
+      backlog.sample(
+          known().tenure().node().writtenSequence(),
+          last.writtenSequence(),
+          last.appliedSequence(),
+          link.clock().monotonicNs());
+    }
   }
 
   private void beat() {

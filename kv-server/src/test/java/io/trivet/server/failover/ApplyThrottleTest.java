@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Rates are in bytes per millisecond.
@@ -53,7 +54,65 @@ final class ApplyThrottleTest {
 
     run(10_000, 5_000, 1_000);
 
-    assertThat(appended - before).isBetween(7_400_000L, 7_600_000L);
+    assertThat(appended - before).isBetween(4_900_000L, 5_100_000L);
+  }
+
+  @Test
+  void backlogIsGoneAfterTwiceItsApplyTime() {
+    written = 20_000_000;
+    appended = written;
+
+    run(2 * (20_000 + 2_000), 5_000, 1_000); // the first 500 ms are not throttled
+
+    assertThat(appended - applied).isLessThan(1_000_000);
+  }
+
+  /// As one does that waits for checkpoints to free memory.
+  @ParameterizedTest
+  @CsvSource({"300, 600", "1000, 1000", "500, 3000", "4000, 4000"})
+  void applierThatStallsOftenDoesNotFallBehind(int workMs, int stallMs) {
+    run(1_000, 5_000, 1_000);
+
+    for (int ms = 0; ms < 120_000; ms += workMs + stallMs) {
+      run(stallMs, 5_000, 0);
+      run(workMs, 5_000, 1_000);
+    }
+
+    assertThat(appended - applied).isLessThan(1_500_000);
+  }
+
+  @Test
+  void writesContinueAtHalfTheUsualRateDuringAStall() {
+    run(5_000, 5_000, 1_000);
+    run(500, 5_000, 0);
+    long before = appended;
+
+    run(2_000, 5_000, 0);
+
+    assertThat(appended - before).isBetween(950_000L, 1_050_000L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {400, 1_000, 1_500})
+  void applierThatIsLateButFastIsNotStarved(int stepMs) {
+    run(5_000, 5_000, 1_000);
+    applyEveryMs = stepMs;
+
+    run(60_000, 5_000, 50_000);
+
+    assertThat(appended).isEqualTo(written);
+  }
+
+  /// As one does on a failing disk.
+  @Test
+  void applierThatCrawlsEndsTheThrottle() {
+    run(5_000, 5_000, 1_000);
+    run(10_000, 5_000, 1);
+    longestHoldMs = 0;
+
+    run(10_000, 5_000, 1);
+
+    assertThat(longestHoldMs).isZero();
   }
 
   /// As after a time outside the in-sync set.
@@ -67,7 +126,7 @@ final class ApplyThrottleTest {
 
     run(1_000, 5_000, 1_000);
 
-    assertThat(appended - before).isBetween(700_000L, 800_000L);
+    assertThat(appended - before).isBetween(450_000L, 550_000L);
   }
 
   @Test
@@ -91,7 +150,7 @@ final class ApplyThrottleTest {
     run(5_000, 5_000, 1_000);
     assertThat(appended).isLessThan(written);
 
-    run(501, 5_000, 0);
+    run(5_251, 5_000, 0);
     longestHoldMs = 0;
     run(5_000, 5_000, 0);
     assertThat(longestHoldMs).isZero();

@@ -16,6 +16,7 @@ import io.trivet.server.view.GroupFacts;
 import io.trivet.storage.image.PinnedImage;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -29,13 +30,7 @@ final class FourthCopyTest {
         4,
         scene -> {
           SimCopy moved = scene.standbys().getLast();
-          scene.leaveBehind(List.of(moved));
-          List<ShardMember> others =
-              scene.group.copies().stream()
-                  .filter(copy -> !copy.equals(moved))
-                  .map(FourthCopyTest::member)
-                  .toList();
-          commit(scene, new RosterChange.Initial(others, new SlotRange(0, 16_383)));
+          beginWithout(scene, moved);
           scene.group.transferImages(500);
           scene.group.machines.start(moved.machine);
           scene.simulation.pass(700 * MS);
@@ -44,6 +39,48 @@ final class FourthCopyTest {
           retireDuringItsTransfer(scene, moved);
           enlistAgain(scene, moved);
         });
+  }
+
+  /// Only an in-sync copy throttles the primary, so under load it would never catch up outside.
+  @Tag("controls")
+  @Test
+  void newCopyWithABacklogIsAdmittedOnlyWhenItStopsGaining() {
+    SimScene.play(
+        FourthCopyTest.class,
+        4,
+        SimulatedGroup::enlargeLogs,
+        scene -> {
+          SimCopy moved = scene.standbys().getLast();
+          SimServer primary = scene.primary();
+          beginWithout(scene, moved);
+          commit(scene, new RosterChange.Enlist(member(moved)));
+          moved.copyVersion = scene.config().roster().find(moved.id).copyVersion();
+          scene.group.machines.replace(moved);
+          scene.awaitAllInSync();
+          moved.appliesFromNs = scene.group.world.nowNs() + 7_000 * MS;
+          scene.simulation.pass(200 * MS); // a step that was due already
+          for (int i = 0; i < 20; i++) {
+            primary.laterOnLoop(0, () -> primary.service().appendAsRead("x".repeat(4_000)));
+          }
+          scene.simulation.pass(100 * MS);
+          moved.machine.pause(1_200 * MS);
+
+          scene.simulation.pass(3_000 * MS);
+          assertThat(scene.config().inSync().contains(moved.id)).isFalse();
+
+          scene.awaitAllInSync();
+          assertThat(scene.group.world.nowNs()).isLessThan(moved.appliesFromNs);
+        });
+  }
+
+  private static void beginWithout(SimScene scene, SimCopy moved) {
+    scene.leaveBehind(List.of(moved));
+    List<ShardMember> others =
+        scene.group.copies().stream()
+            .filter(copy -> !copy.equals(moved))
+            .map(FourthCopyTest::member)
+            .toList();
+    commit(scene, new RosterChange.Initial(others, new SlotRange(0, 16_383)));
   }
 
   private static void retireDuringItsTransfer(SimScene scene, SimCopy moved) {

@@ -7,8 +7,11 @@ import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.WritePolicy;
 import io.trivet.storage.log.GroupLog;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A simulated group whose standby applies more slowly than its primary writes (ADR 0086).
 @ExtendWith(SimSeeds.class)
@@ -31,7 +34,7 @@ final class SlowApplierTest {
   }
 
   @Test
-  void stalledApplierDoesNotHoldWritesBack() {
+  void stalledApplierSlowsWritesButDoesNotStopThem() {
     play(scene -> {
       SimCopy standby = scene.standbys().getFirst();
       standby.appliedBytesPerSecond = APPLIED_BYTES_PER_SECOND;
@@ -39,8 +42,31 @@ final class SlowApplierTest {
       standby.appliesFromNs = scene.group.world.nowNs() + 2_500 * MS;
       write(scene, 1_000);
 
-      assertThat(write(scene, 500)).isGreaterThan(APPLIED_BYTES_PER_SECOND);
+      assertThat(write(scene, 1_000))
+          .isBetween(APPLIED_BYTES_PER_SECOND / 4L, APPLIED_BYTES_PER_SECOND * 1L);
     });
+  }
+
+  @Tag("controls")
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void standbyWithoutABacklogIsPromoted(int slowIndex) {
+    SimScene.play(
+        SlowApplierTest.class,
+        3,
+        SimulatedGroup::enlargeLogs,
+        scene -> {
+          SimCopy primary = scene.primary().copy();
+          SimCopy prompt = scene.standbys().get(1 - slowIndex);
+          scene.standbys().get(slowIndex).appliesFromNs = scene.group.world.nowNs() + 2_000 * MS;
+          scene.simulation.pass(200 * MS); // a step that was due already
+          write(scene, 50);
+
+          scene.group.machines.stopFor(primary.machine, 1_000 * MS, primary.machine::killed);
+          scene.await("a promotion", () -> !scene.config().isPrimary(primary.id));
+
+          assertThat(scene.config().primary()).isEqualTo(prompt.id);
+        });
   }
 
   /// Holding frames would slow no writer, and a failover would lose them.
@@ -70,7 +96,7 @@ final class SlowApplierTest {
         primary.laterOnLoop(0, () -> primary.service().appendAsRead("x".repeat(VALUE_BYTES)));
       }
       scene.simulation.pass(2 * MS);
-      assertThat(scene.config().inSync().size()).isEqualTo(2);
+      assertThat(scene.config().inSync().size()).isEqualTo(scene.group.copies().size());
     }
     return primary.committed() - before;
   }
