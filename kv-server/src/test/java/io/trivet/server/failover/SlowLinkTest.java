@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.raft.CommitPolicy;
 import io.trivet.raft.WritePolicy;
+import io.trivet.storage.log.GroupLog;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -13,6 +14,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("controls")
 @ExtendWith(SimSeeds.class)
 final class SlowLinkTest {
+  /// More than the channel buffers, and less than the command cache, which refills it at once.
+  private static final int LAG_BYTES = 850_000;
+
   @Test
   void standbyKeepsItsSessionWhileTheLinkIsSaturated() {
     SimScene.play(
@@ -26,15 +30,18 @@ final class SlowLinkTest {
           scene.await("the policy", () -> scene.config().policy().equals(policy));
           long sessions = primary.access().joins().resumptions();
           primary.machine().sentBytesPerSecond = 900_000;
+          GroupLog sent = primary.storage().log();
+          GroupLog received = scene.standbys().getFirst().server().storage().log();
 
-          for (int i = 0; i < 800; i++) {
-            primary.laterOnLoop(0, () -> primary.service().appendAsRead("x".repeat(4_000)));
-            scene.simulation.pass(MS);
+          for (int ms = 0; ms < 3_200; ms += 2) {
+            if (sent.appendedSequence() - received.appendedSequence() < LAG_BYTES) {
+              primary.laterOnLoop(0, () -> primary.service().appendAsRead("x".repeat(4_000)));
+            }
+            scene.simulation.pass(2 * MS);
           }
-          long end = primary.storage().log().appendedSequence();
-          SimCopy standby = scene.standbys().getFirst();
-          scene.await("the standby", () -> standby.server().shows() >= end);
 
+          assertThat(sent.appendedSequence() - received.appendedSequence())
+              .isGreaterThan(LAG_BYTES / 2);
           assertThat(primary.access().joins().resumptions()).isEqualTo(sessions);
         });
   }
