@@ -29,6 +29,8 @@ public final class ForwardPort {
   private static final Logger LOG = LoggerFactory.getLogger(ForwardPort.class);
   private static final int GREETING_MS = 5_000;
   private static final AttributeKey<SlotRange> SLOTS = AttributeKey.valueOf("trivet.assumedSlots");
+  private static final AttributeKey<Boolean> MULTIPLEXED =
+      AttributeKey.valueOf("trivet.multiplexed");
 
   /// A member that executes commands for other nodes.
   @FunctionalInterface
@@ -76,6 +78,11 @@ public final class ForwardPort {
     return channel.hasAttr(SLOTS) ? channel.attr(SLOTS).get() : null;
   }
 
+  /// Whether the requests on a connection come in batches, each with a [BatchHeader].
+  public static boolean isMultiplexed(Channel channel) {
+    return channel.hasAttr(MULTIPLEXED);
+  }
+
   /// Waits for the greeting, and leaves the pipeline to the host. Nothing follows a greeting before
   /// it is answered.
   private final class Reception extends ByteToMessageDecoder {
@@ -119,6 +126,9 @@ public final class ForwardPort {
       SlotRange slots = greeting.slots();
       if (slots != null) {
         ctx.channel().attr(SLOTS).set(slots);
+      }
+      if (greeting.isMultiplexed()) {
+        ctx.channel().attr(MULTIPLEXED).set(true);
       }
       ctx.pipeline().remove(this);
       ctx.pipeline().addLast(new NativeInput(), new ReplyWatch());

@@ -12,32 +12,41 @@ import org.jspecify.annotations.Nullable;
 /// end; then both speak as a client and a server do.
 ///
 /// ```
-/// | magic 4 | version 1 | protocol 1 | shard 40 | first slot 2 | last slot 2 |     big-endian
+/// | magic 4 | version 1 | protocol 1 | shard 40 | first slot 2 | last slot 2 | mode 1 |  big-endian
 /// ```
 ///
 /// The version is the peer version that the talk of the two nodes has settled on. The protocol is
 /// that of the replies, 2 or 3; the shard is its id in hexadecimal digits, or zeros for the member
 /// that owns the node port. The slots, from version 3 on, are those that the sender assumes the
-/// shard to have; both are 0xFFFF if it assumes none. Between versions: never change, never reuse.
+/// shard to have; both are 0xFFFF if it assumes none. The mode, also from version 3 on, is 1 for a
+/// multiplexed connection ([BatchHeader], [ReplyMarker]) and 0 for plain RESP; others are refused.
+/// Between versions: never change, never reuse.
 ///
 /// @param version of all that follows
 /// @param shardId whose member is meant
 /// @param protocol of the replies
 /// @param slots null if none are assumed
-record Greeting(int version, String shardId, int protocol, @Nullable SlotRange slots) {
+/// @param isMultiplexed only if [#allowsMultiplexing]
+record Greeting(
+    int version, String shardId, int protocol, @Nullable SlotRange slots, boolean isMultiplexed) {
   static final int MAGIC = 0x54_52_56_46; // TRVF
   static final int BYTES = 46;
 
   private static final int ID_BYTES = 40;
-  private static final int SLOTS_BYTES = 4;
+  private static final int VERSION_3_BYTES = 5;
   private static final int NO_SLOT = 0xFFFF;
 
   /// In place of a shard.
   static final String NODE = "0".repeat(ID_BYTES);
 
+  /// Whether a peer of this version understands multiplexed connections.
+  static boolean allowsMultiplexing(int version) {
+    return version >= PeerVersions.WITH_ROSTER;
+  }
+
   ByteBuf encode() {
     ByteBuf out =
-        Unpooled.buffer(BYTES + SLOTS_BYTES)
+        Unpooled.buffer(BYTES + VERSION_3_BYTES)
             .writeInt(MAGIC)
             .writeByte(version)
             .writeByte(protocol)
@@ -45,19 +54,20 @@ record Greeting(int version, String shardId, int protocol, @Nullable SlotRange s
     if (version >= PeerVersions.WITH_ROSTER) {
       out.writeShort(slots == null ? NO_SLOT : slots.first());
       out.writeShort(slots == null ? NO_SLOT : slots.last());
+      out.writeBoolean(isMultiplexed);
     }
     return out;
   }
 
   /// Reads one; null if not all its bytes are there.
   ///
-  /// @throws IllegalArgumentException if its slots are no range
+  /// @throws IllegalArgumentException if its slots are no range, or its mode is unknown
   static @Nullable Greeting decode(ByteBuf in) {
     if (in.readableBytes() < BYTES) {
       return null;
     }
     boolean hasSlots = in.getByte(in.readerIndex() + Integer.BYTES) >= PeerVersions.WITH_ROSTER;
-    if (hasSlots && in.readableBytes() < BYTES + SLOTS_BYTES) {
+    if (hasSlots && in.readableBytes() < BYTES + VERSION_3_BYTES) {
       return null;
     }
     in.skipBytes(Integer.BYTES);
@@ -66,8 +76,12 @@ record Greeting(int version, String shardId, int protocol, @Nullable SlotRange s
     String shardId = in.readCharSequence(ID_BYTES, StandardCharsets.US_ASCII).toString();
     int first = hasSlots ? in.readUnsignedShort() : NO_SLOT;
     int last = hasSlots ? in.readUnsignedShort() : NO_SLOT;
+    int mode = hasSlots ? in.readUnsignedByte() : 0;
+    if (mode > 1) {
+      throw new IllegalArgumentException("unknown mode " + mode);
+    }
     boolean assumesNone = first == NO_SLOT && last == NO_SLOT;
     return new Greeting(
-        version, shardId, protocol, assumesNone ? null : new SlotRange(first, last));
+        version, shardId, protocol, assumesNone ? null : new SlotRange(first, last), mode == 1);
   }
 }

@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /// The way from an event loop to a [Target], as the primary of a shard, whoever that is: one
 /// connection at a time, in which the requests of many clients stand in the order in which they
-/// were given.
+/// were given. On a shared lane, a request that waits at the member is overtaken by those of other
+/// clients (ADR 0091).
 ///
 /// What a member refuses because of its role was not executed, nor was anything behind it: it goes
 /// to the next primary, in the same order, until its time is up: its own, or that of a shard which
@@ -53,6 +54,7 @@ final class Lane {
   private final LaneLoop loop;
   private final Target target;
   private final @Nullable Owner owner;
+  private final boolean isShared;
   private int protocol;
 
   /// What has not been sent on the present connection.
@@ -77,10 +79,25 @@ final class Lane {
 
   /// @param owner null unless it is private
   Lane(LaneLoop loop, Target target, int protocol, @Nullable Owner owner) {
+    this(loop, target, protocol, owner, false);
+  }
+
+  private Lane(
+      LaneLoop loop, Target target, int protocol, @Nullable Owner owner, boolean isShared) {
+    this.isShared = isShared;
     this.owner = owner;
     this.loop = loop;
     this.target = target;
     this.protocol = protocol;
+  }
+
+  /// A lane for many clients, whose requests keep no state in the session at the other end.
+  static Lane shared(LaneLoop loop, Target target, int protocol) {
+    return new Lane(loop, target, protocol, null, true);
+  }
+
+  boolean isShared() {
+    return isShared;
   }
 
   Target target() {
@@ -179,7 +196,7 @@ final class Lane {
   /// Sends all that waits, whose requests these are; false if it has to wait on for a connection.
   private boolean send(ByteBuf bytes) {
     LaneConnection open = connection;
-    if (open != null && open.isLeftBehind()) {
+    if (open != null && open.isOutdated()) {
       open.close();
     }
     if (open != null && open.isReady()) {
@@ -269,14 +286,10 @@ final class Lane {
   /// The connection has ended, or never began.
   ///
   /// @param sent what was sent and is not answered, in order
-  /// @param isRefused whether the other end said that it executed none of that
   /// @param servedNs until when there was somebody to wait for
-  void ended(Deque<Parcel> sent, boolean isRefused, long servedNs) {
+  void ended(Deque<Parcel> sent, long servedNs) {
     connection = null;
-
-    if (!isRefused) {
-      answerDoubtful(sent);
-    }
+    answerDoubtful(sent);
     for (Parcel parcel = sent.pollLast(); parcel != null; parcel = sent.pollLast()) {
       if (parcel.isAnswered()) {
         parcel.end();

@@ -13,6 +13,7 @@ import io.trivet.raft.peer.PeerLink;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.script.Script;
 import io.trivet.server.thread.BufferShortage;
+import io.trivet.storage.Invariant;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -54,8 +55,9 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
   private final LaneLoop loop;
   private final Lane lane;
   private final NodeId node;
+  private final NodeAddress address;
   private final PeerLink link;
-  private final ArrayDeque<Parcel> sent = new ArrayDeque<>();
+  private final SentParcels sent = new SentParcels(this::detach);
   private final ReplyScanner scanner = new ReplyScanner();
 
   /// The reply under way, as far as it came before what is being read.
@@ -63,7 +65,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
 
   private @Nullable Channel channel;
   private boolean isReady;
-  private boolean isRefused;
+  private boolean isMultiplexed;
   private boolean isOver;
   private boolean isWatched;
   private final long openedNs;
@@ -80,7 +82,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
   private long lastWordNs;
 
   private LaneConnection(LaneLoop loop, Lane lane, Target.Place place) {
-    NodeAddress address = place.node().peer();
+    this.address = place.node().peer();
     this.loop = loop;
     this.lane = lane;
     this.node = place.node().id();
@@ -118,33 +120,41 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
     }
     if (made == null) {
       LOG.debug("cannot connect for forwarding node={} target={}", node, lane.target(), failure);
-      isRefused = true;
       end();
       return;
     }
     channel = made;
-    // The gossip with that node may not have settled on a version yet.
-    ClusterMap map = loop.cluster().facts().map();
-    int talked = loop.transport().greetings().with(place.node().peer());
-    int version = map == null ? talked : Math.max(talked, map.peerVersion());
-    var _ =
-        made.writeAndFlush(
-            new Greeting(version, place.shardId(), lane.protocol(), lane.target().slots())
-                .encode());
+    int version = peerVersion();
+    isMultiplexed = lane.isShared() && Greeting.allowsMultiplexing(version);
+    Greeting greeting =
+        new Greeting(
+            version, place.shardId(), lane.protocol(), lane.target().slots(), isMultiplexed);
+    var _ = made.writeAndFlush(greeting.encode());
     watchLater();
   }
 
-  /// Whether the other end has said that it takes requests.
-  boolean isReady() {
-    return isReady;
+  /// The gossip with that node may not have settled on a version yet.
+  private int peerVersion() {
+    ClusterMap map = loop.cluster().facts().map();
+    int talked = loop.transport().greetings().with(address);
+    return map == null ? talked : Math.max(talked, map.peerVersion());
   }
 
-  /// Whether nothing is under way, and another node serves the target now. This one may have gone
-  /// without a word: a write that was sent there would be in doubt for nothing.
-  boolean isLeftBehind() {
-    Target.Place now =
-        isReady && sent.isEmpty() ? lane.target().find(loop.cluster().facts()) : null;
-    return now != null && !now.node().id().equals(node);
+  /// Whether the other end takes requests.
+  boolean isReady() {
+    return isReady && !sent.isEnding();
+  }
+
+  /// Whether nothing is in flight, and a new connection would be better. Either another node serves
+  /// the target now, and a write to this one, which may be gone, would be in doubt for nothing. Or
+  /// an upgrade has made multiplexing possible.
+  boolean isOutdated() {
+    if (!isReady || !sent.isEmpty()) {
+      return false;
+    }
+    Target.Place now = lane.target().find(loop.cluster().facts());
+    return (now != null && !now.node().id().equals(node))
+        || (lane.isShared() && !isMultiplexed && Greeting.allowsMultiplexing(peerVersion()));
   }
 
   /// Sends the requests of parcels, which it takes out of the queue.
@@ -165,10 +175,12 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void write(ByteBuf bytes, Queue<Parcel> parcels) {
+    if (isMultiplexed && !parcels.isEmpty()) {
+      writeHeader(parcels, bytes.readableBytes());
+    }
     long nowNs = loop.nowNs();
     for (Parcel parcel = parcels.poll(); parcel != null; parcel = parcels.poll()) {
-      parcel.leave(nowNs);
-      sent.add(parcel);
+      sent.add(parcel, nowNs);
     }
     Channel open = channel;
     if (open == null || !bytes.isReadable()) {
@@ -179,8 +191,37 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
     watchLater();
   }
 
+  /// Without memory for the header, the connection ends and nothing more is written to it.
+  private void writeHeader(Queue<Parcel> parcels, int requestBytes) {
+    Channel open = channel;
+    if (open == null) {
+      return;
+    }
+    try {
+      ByteBuf header = open.alloc().directBuffer(BatchHeader.bytes(parcels.size()));
+      long announced = BatchHeader.write(parcels, header);
+      Invariant.check(
+          announced == requestBytes, "a batch differs from its parcels", announced, requestBytes);
+      var _ = open.write(header, open.voidPromise());
+    } catch (OutOfMemoryError e) {
+      BufferShortage.require(e);
+      channel = null;
+      link.close();
+    }
+  }
+
+  /// A parcel that may wait for long must not keep the answered requests of others in memory (I36).
+  private void detach(Parcel parcel) {
+    try {
+      if (parcel.pinsOthers()) {
+        parcel.detach(loop.buffer(parcel.bytes()));
+      }
+    } catch (OutOfMemoryError e) {
+      BufferShortage.require(e); // it stays where it is
+    }
+  }
+
   void close() {
-    isRefused = false;
     link.close();
     end();
   }
@@ -207,12 +248,20 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
         next != ReplyScanner.UNFINISHED;
         next = scanner.scan(base + at, base + end)) {
       int replyEnd = (int) (next - base);
+      ReplyMarker marker = isMultiplexed ? scanner.marker() : null;
       if (!isReady) {
         greeted(text(in, at, replyEnd));
         start = replyEnd;
+      } else if (marker != null) {
+        handOn(in, start, at);
+        sent.mark(marker, scanner.number());
+        dropBegun();
+        start = replyEnd;
       } else if (scanner.isError() && CommandError.isOfRole(text(in, at, replyEnd))) {
         handOn(in, start, at);
-        refused();
+        sent.refused(); // the session does not serve the shard, and executes nothing more
+        dropBegun();
+        start = replyEnd;
       } else if (owner != null && scanner.isPush()) {
         handOn(in, start, at);
         owner.pushed(text(in, at, replyEnd));
@@ -222,6 +271,9 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
         start = replied(in, start, replyEnd);
       }
       at = replyEnd;
+      if (sent.isOver()) {
+        close();
+      }
       if (isOver) {
         return;
       }
@@ -236,7 +288,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
   ///
   /// @return from where on bytes have not been handed on
   private int replied(ByteBuf in, int start, int replyEnd) {
-    Parcel first = sent.element();
+    Parcel first = sent.first();
     if (!first.counts()) {
       dropBegun();
       return replyEnd;
@@ -245,17 +297,18 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
       first.receiver().put(piece);
     }
     if (!first.isAnswered()) {
+      sent.replied(first);
       return start;
     }
     handOn(in, start, replyEnd);
-    sent.remove();
+    sent.replied(first);
     first.end();
     return replyEnd;
   }
 
   private void handOn(ByteBuf in, int from, int to) {
     if (from < to) {
-      sent.element().receiver().put(piece(in, from, to));
+      sent.first().receiver().put(piece(in, from, to));
     }
   }
 
@@ -290,15 +343,8 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
       lane.ready(this);
     } else {
       LOG.debug("forwarding refused node={} target={} why={}", node, lane.target(), answer);
-      refused();
+      close();
     }
-  }
-
-  /// The other end does not serve the shard: it executed nothing from this request on, and closes.
-  private void refused() {
-    isRefused = true;
-    link.close();
-    end();
   }
 
   @Override
@@ -319,7 +365,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
       isOver = true;
       isReady = false;
       dropBegun();
-      lane.ended(sent, isRefused, isServing ? loop.nowNs() : servedNs);
+      lane.ended(sent.removeAll(), isServing ? loop.nowNs() : servedNs);
     }
   }
 
@@ -367,7 +413,6 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
             lane.target(),
             node);
       }
-      isRefused = !isReady;
       reset();
     } else {
       watchLater();

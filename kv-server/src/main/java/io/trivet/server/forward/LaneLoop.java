@@ -21,7 +21,7 @@ import java.util.function.IntSupplier;
 /// Threads: the event loop.
 final class LaneLoop {
   /// More than one to a shard, so that a client's large value does not hold up all others.
-  private static final int LANES = 2;
+  static final int LANES = 2;
 
   private static final int REPLY_BYTES = 16;
 
@@ -69,7 +69,7 @@ final class LaneLoop {
   }
 
   private Lane lane(Way way) {
-    return lanes.computeIfAbsent(way, _ -> new Lane(this, way.target(), way.protocol()));
+    return lanes.computeIfAbsent(way, _ -> Lane.shared(this, way.target(), way.protocol()));
   }
 
   /// The lanes for one client at a time.

@@ -50,9 +50,11 @@ final class Parcel {
   }
 
   private final Receiver receiver;
+  private final int clientId;
   private final int database;
   private long deadlineNs;
   private long sentNs;
+  private long number;
   private ByteBuf source = Unpooled.EMPTY_BUFFER;
   private int from;
   private int to;
@@ -65,15 +67,19 @@ final class Parcel {
   private List<Script> scripts = List.of();
   private @Nullable BiConsumer<Parcel, Lane> whenMisrouted;
   private boolean isTied;
+  private boolean isRefused;
+  private boolean isOvertaken;
 
-  /// For requests that use no database, or database 0.
+  /// For a node's own requests, which use no database and which no later request overtakes.
   Parcel(Receiver receiver, long deadlineNs) {
-    this(receiver, deadlineNs, 0);
+    this(receiver, deadlineNs, BatchHeader.ALL_CLIENTS, 0);
   }
 
   /// @param deadlineNs until when it may look for somebody who executes them
+  /// @param clientId equal for all parcels that must be executed in order
   /// @param database that each command names, so that it runs there on whichever connection
-  Parcel(Receiver receiver, long deadlineNs, int database) {
+  Parcel(Receiver receiver, long deadlineNs, int clientId, int database) {
+    this.clientId = clientId;
     this.receiver = receiver;
     this.database = database;
     this.deadlineNs = deadlineNs;
@@ -81,6 +87,10 @@ final class Parcel {
 
   Receiver receiver() {
     return receiver;
+  }
+
+  int clientId() {
+    return clientId;
   }
 
   int database() {
@@ -129,14 +139,38 @@ final class Parcel {
     return ((writes >>> command) & 1) != 0;
   }
 
+  boolean hasWrites() {
+    return writes != 0;
+  }
+
   /// Bytes of the requests.
   int bytes() {
     return to - from;
   }
 
   /// It goes to a member: the time that it is there does not count.
-  void leave(long nowNs) {
+  ///
+  /// @param position among the parcels of the connection, from 0
+  void leave(long position, long nowNs) {
+    number = position;
     sentNs = nowNs;
+    isRefused = false;
+    isOvertaken = false;
+  }
+
+  /// Its position on the connection.
+  long number() {
+    return number;
+  }
+
+  /// The member has said that it executes none of the unanswered commands.
+  void refuse() {
+    isRefused = true;
+  }
+
+  /// A later write of its client was answered first. A retry of its reads would see that write.
+  void overtake() {
+    isOvertaken = true;
   }
 
   /// It comes back, to look for somebody else.
@@ -263,6 +297,20 @@ final class Parcel {
     before.release();
   }
 
+  /// Whether its buffer is much larger than its own requests need.
+  boolean pinsOthers() {
+    return source.capacity() > Lane.FIRST_BYTES + 2L * bytes();
+  }
+
+  /// Moves its requests, which are in flight, to an empty buffer that it now owns.
+  void detach(ByteBuf own) {
+    own.writeBytes(source, from, bytes());
+    source.release();
+    source = own;
+    from = 0;
+    to = own.writerIndex();
+  }
+
   /// A reply has come; false if nobody wants it.
   boolean counts() {
     if (unheeded > 0) {
@@ -301,9 +349,13 @@ final class Parcel {
   /// @param isDoubtBehind whether there is such a command behind this parcel
   /// @return whether there is one in it, or behind it
   boolean doubt(boolean isDoubtBehind, String error) {
+    if (isRefused) {
+      return false;
+    }
+    boolean isAll = isDoubtBehind || isOvertaken;
     long open = writes & (-1L << answered);
-    failUntil(isDoubtBehind ? commands : Long.SIZE - Long.numberOfLeadingZeros(open), error);
-    return isDoubtBehind || open != 0;
+    failUntil(isAll ? commands : Long.SIZE - Long.numberOfLeadingZeros(open), error);
+    return isAll || open != 0;
   }
 
   private void failUntil(int end, String error) {

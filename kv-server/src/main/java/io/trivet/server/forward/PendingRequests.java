@@ -100,6 +100,11 @@ final class PendingRequests implements Asker {
     return bytes > 0 && shards.get(shard);
   }
 
+  /// Whether requests to any other shard may be in flight.
+  boolean includesOtherThan(int shard) {
+    return bytes > 0 && shards.cardinality() > (shards.get(shard) ? 1 : 0);
+  }
+
   /// A request is about to be forwarded to a shard, and the client will not wait for its reply.
   void forwardsBy(Route.Forward route) {
     if (bytes == 0) {
@@ -309,7 +314,13 @@ final class PendingRequests implements Asker {
 
   private Parcel question(int database, boolean isWrite, Consumer<WholeReply> answered) {
     Consumer<WholeReply> next = reply -> goOn(() -> answered.accept(reply));
-    return new Parcel(new Question(lanes, client, isWrite, next), lanes.deadlineNs(), database);
+    return parcel(new Question(lanes, client, isWrite, next), database);
+  }
+
+  /// Ids repeat after 2^31 connections. Two clients with the same one only wait for each other.
+  private Parcel parcel(Parcel.Receiver receiver, int database) {
+    int clientId = 1 + (int) (client.session().id() % Integer.MAX_VALUE);
+    return new Parcel(receiver, lanes.deadlineNs(), clientId, database);
   }
 
   /// Runs a later step of the client's command. Without memory for what that asks the client is
@@ -383,7 +394,7 @@ final class PendingRequests implements Asker {
 
   /// Requests that follow each other to the same shard: their replies have one place in the outbox.
   final class Run implements Parcel.Receiver {
-    final Parcel parcel = new Parcel(this, lanes.deadlineNs(), database());
+    final Parcel parcel = parcel(this, database());
     private final Lane lane;
     private final boolean isHeard;
     private final Outbox.Place place = client.session().outbox().reserve();

@@ -1,9 +1,10 @@
 package io.trivet.server.forward;
 
 import io.trivet.storage.memory.Native;
+import org.jspecify.annotations.Nullable;
 
 /// Finds where replies end in a stream of RESP2 or RESP3 whose bytes come in pieces of any size,
-/// and makes nothing of them.
+/// and makes nothing of them. A [ReplyMarker] ends as a reply does.
 ///
 /// A reply is over when no value is awaited any more: an aggregate awaits its elements in place of
 /// itself, and attributes come before the value that they belong to. So one counter does for any
@@ -65,6 +66,16 @@ final class ReplyScanner {
     return first == '>';
   }
 
+  /// The marker that ended last; null if that was a reply.
+  @Nullable ReplyMarker marker() {
+    return ReplyMarker.of(first);
+  }
+
+  /// The number in that marker.
+  long number() {
+    return number;
+  }
+
   /// Whether the bytes so far end with a whole reply.
   boolean isBetweenReplies() {
     return awaited == 0;
@@ -116,7 +127,12 @@ final class ReplyScanner {
         awaited += 2 * number;
         type = 0;
       }
-      default -> throw new IllegalStateException("no type of RESP: " + line);
+      default -> {
+        if (ReplyMarker.of(line) == null) {
+          throw new IllegalStateException("no type of RESP: " + line);
+        }
+        return valueEnds();
+      }
     }
     return false;
   }

@@ -22,7 +22,6 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.KeysAhead;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestDecoder;
-import io.trivet.server.resp.RequestEncoder;
 import io.trivet.server.session.BlockedCall;
 import io.trivet.server.session.ClientMemory;
 import io.trivet.server.session.Entrance;
@@ -55,7 +54,8 @@ import org.slf4j.LoggerFactory;
 /// A client that has sent its last byte still gets the replies to all that it asked; only then its
 /// connection ends. It does not wait for other clients any more.
 ///
-/// A client of the node port changes its member, see [MemberBinding].
+/// A client of the node port changes its member, see [MemberBinding]. The sessions of a multiplexed
+/// forwarding connection are connections that share one socket, see [Multiplexer].
 ///
 /// Threads: its event loop.
 final class Connection extends ChannelInboundHandlerAdapter implements Client, Outbox.Sender {
@@ -69,7 +69,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   private static final long LAST_ANSWER_MS = 5_000;
 
   /// How long another node may take to read the last word.
-  private static final long LAST_WORD_MS = 500;
+  static final long LAST_WORD_MS = 500;
 
   private final Channel channel;
   private final Entrance entrance;
@@ -77,7 +77,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   private final Supplier<ConnectionLimits> limits;
   private final RequestDecoder decoder;
   private final Outbox outbox;
-  private final SocketWriter writer;
+  private final ClientSocket socket;
+  private final RequestInput input;
   private final Session session;
   private final @Nullable Elsewhere elsewhere;
   private final SocketEnds ends;
@@ -87,8 +88,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
 
   private ConnectionLimits limitsSeen;
   private ConnectionLimits ownLimits;
-  private ByteBuf input = Unpooled.EMPTY_BUFFER;
-  private @Nullable LargeInput largeInput; // the memory of the input, if it is large
   private @Nullable Future<?> lastAnswerTimeout;
   private int prefetched; // requests at the front of the input
   private boolean hasArrived; // it waits among the loop's arrivals
@@ -105,6 +104,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   /// @param members the same
   Connection(
       Channel channel,
+      ClientSocket socket,
       SocketEnds ends,
       Entrance entrance,
       @Nullable Forwarding forwarding,
@@ -123,8 +123,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     this.ownLimits = own(limitsSeen, entrance);
     this.decoder = new RequestDecoder(ownLimits.requests());
     this.outbox = new Outbox(channel.alloc(), member.gate(), this);
-    this.writer =
-        new SocketWriter(channel, entrance != Entrance.PEER && ends.type() != ConnectionType.TLS);
+    this.socket = socket;
+    this.input = new RequestInput(channel.alloc());
     this.ends = ends;
     this.session = sessions.apply(this);
     if (forwarding == null || members == null || binding == null) {
@@ -208,12 +208,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
 
   @Override
   public int descriptor() {
-    return channel instanceof UnixChannel socket ? socket.fd().intValue() : -1;
+    return channel instanceof UnixChannel unix ? unix.fd().intValue() : -1;
   }
 
   @Override
   public long unsentBytes() {
-    return writer.unsentBytes();
+    return socket.unsentBytes();
   }
 
   @Override
@@ -223,12 +223,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
 
   @Override
   public int inputBytes() {
-    return input.readableBytes();
+    return input.length();
   }
 
   @Override
   public int inputRoomBytes() {
-    return input.writableBytes();
+    return input.roomBytes();
   }
 
   @Override
@@ -272,10 +272,42 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     loop.endLongTurn();
   }
 
+  /// Takes bytes from a shared socket, and executes them as far as it may. If it has to stop, it
+  /// keeps only the requests of the client at which it did.
+  ///
+  /// @return how many of the last bytes it has not kept
+  int offer(ByteBuf bytes) {
+    if (isClosing) {
+      bytes.release();
+      return 0;
+    }
+    append(bytes);
+    touch();
+    takeInput();
+    if (!isStopped() || isEnding()) {
+      return 0;
+    }
+    // A request that is being executed has left the input.
+    int others = socket.bytesOfOthers(input.length() + (isExecuting ? 1 : 0));
+    input.detach(others);
+    prefetched = 0;
+    return others;
+  }
+
+  /// Whether its next request has to wait, for an earlier one or until replies are sent.
+  boolean isStopped() {
+    return isParked || isSated;
+  }
+
+  /// Whether it will execute no more requests.
+  boolean isEnding() {
+    return isClosing || session.closesAfterReply();
+  }
+
   /// Executes what has arrived, as far as it may.
   void takeInput() {
     hasArrived = false;
-    if (isParked || isSated) {
+    if (isStopped()) {
       endRecalledWait();
       checkInput();
     } else {
@@ -288,25 +320,23 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     if (prefetched == 0
         && dispatcher.equals(member.dispatcher())
         && !isParked
-        && input.isReadable()) {
-      long address = input.memoryAddress() + input.readerIndex();
-      prefetched = dispatcher.noteKeys(this, address, input.readableBytes());
+        && !input.isEmpty()) {
+      prefetched = dispatcher.noteKeys(this, input.address(), input.length());
     }
   }
 
   @Override
   public void showRequestsBehind(KeysAhead glance, int mostRequests) {
-    int length = input.readableBytes() - decoder.consumedBytes();
+    int length = input.length() - decoder.consumedBytes() - socket.bytesOfOthers(input.length());
     if (length > 0) {
-      var _ =
-          glance.show(input.memoryAddress() + input.writerIndex() - length, length, mostRequests);
+      var _ = glance.show(input.address() + decoder.consumedBytes(), length, mostRequests);
     }
   }
 
   @Override
   public void resume() {
     if (isClosing) {
-      if (!channel.isActive()) {
+      if (!socket.isOpen()) {
         outbox.close(); // once more: the answer came after the client had gone
       }
       return;
@@ -370,7 +400,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-    writer.writable();
+    socket.writable();
     touch(); // what the client has read counts no more
   }
 
@@ -393,6 +423,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
 
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
+    closed();
+  }
+
+  /// The socket is closed.
+  void closed() {
     isClosing = true;
     member.dispatcher().disconnected(this);
     if (elsewhere != null) {
@@ -403,8 +438,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     }
     session.disconnected();
     outbox.close();
-    writer.close();
-    releaseInput();
+    socket.close();
+    input.release();
   }
 
   /// A socket that fails ends its connection, and so does a lack of memory for what goes in and out
@@ -428,7 +463,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   public void send(ByteBuf bytes) {
     session.traffic().sent(bytes.readableBytes());
     try {
-      writer.write(bytes);
+      socket.write(bytes);
     } catch (OutOfMemoryError e) {
       session.buffers().closeForBuffers(e);
     }
@@ -456,7 +491,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   @Override
   public void abort() {
     isClosing = true;
-    var _ = channel.close();
+    socket.abort();
   }
 
   @Override
@@ -469,7 +504,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   /// reply would take the push for the rest; it is reading, and notices the close.
   private void invalidateCache() {
     byte[] push = session.lastInvalidation();
-    if (push.length > 0 && channel.isActive() && !outbox.mayBeWithinReply()) {
+    if (push.length > 0 && socket.isOpen() && !outbox.mayBeWithinReply()) {
       send(Unpooled.wrappedBuffer(push));
     }
   }
@@ -484,27 +519,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
 
   private void append(ByteBuf bytes) {
     session.traffic().received(bytes.readableBytes());
-    if (!input.isReadable()) {
-      releaseInput();
-      input = bytes;
-      return;
-    }
-    try {
-      int present = input.readableBytes();
-      long least = (long) present + bytes.readableBytes();
-      if (least > LargeInput.MAX_BYTES) {
-        closeForInput(least);
-        return;
-      }
-      if (input.refCnt() > 1 || input.writableBytes() < bytes.readableBytes()) {
-        makeRoom(
-            isParked || isSated
-                ? LargeInput.roomBehindWait(present, least)
-                : LargeInput.roomForRequest(present, least, decoder.neededBytes()));
-      }
-      input.writeBytes(bytes);
-    } finally {
+    long total = (long) input.length() + bytes.readableBytes();
+    if (total > LargeInput.MAX_BYTES) {
       bytes.release();
+      closeForInput(total);
+    } else {
+      input.append(bytes, isStopped(), decoder.neededBytes());
     }
   }
 
@@ -514,35 +534,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
       process();
     } catch (OutOfMemoryError e) {
       session.buffers().closeForBuffers(e);
-    }
-  }
-
-  private void makeRoom(int capacity) {
-    int present = input.readableBytes();
-    LargeInput memory = largeInput;
-    if (memory != null && input.readerIndex() == 0) {
-      input.release();
-      memory.grow(capacity);
-      input = memory.buffer(present);
-    } else if (capacity >= LargeInput.MIN_BYTES) {
-      memory = new LargeInput(input, capacity);
-      releaseInput();
-      largeInput = memory;
-      input = memory.buffer(present);
-    } else {
-      ByteBuf larger = channel.alloc().directBuffer(capacity).writeBytes(input);
-      releaseInput();
-      input = larger;
-    }
-  }
-
-  private void releaseInput() {
-    input.release();
-    input = Unpooled.EMPTY_BUFFER;
-    LargeInput memory = largeInput;
-    if (memory != null) {
-      largeInput = null;
-      memory.free();
     }
   }
 
@@ -567,8 +558,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     if (hasInputEnded) {
       endAfterLastInput(isExhausted);
     }
-    if (!input.isReadable()) {
-      releaseInput();
+    if (input.isEmpty()) {
+      input.release();
       decoder.rest();
     } else {
       endRecalledWait();
@@ -622,12 +613,19 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
             SocketText.of(channel.remoteAddress()));
       }
       abort();
-    } else if (!isClosing) {
+    } else {
+      refuseRest();
+    }
+    return false;
+  }
+
+  /// Tells another node that none of its unanswered requests is executed, unless one is running.
+  void refuseRest() {
+    if (!isExecuting && !isEnding()) {
       session.reply(Reply.error(ErrorText.CLUSTER_DOWN), 0);
       session.closeAfterReply();
       touch();
     }
-    return false;
   }
 
   /// Closes behind the replies that the outbox, which has ended, may still send.
@@ -642,23 +640,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
 
   /// Has a request come again, before what waits in the input.
   private void putBack(Request request) {
-    int mostBytes = RequestEncoder.mostBytes(request);
-    ByteBuf all;
     try {
-      all = channel.alloc().directBuffer(mostBytes + input.readableBytes());
+      input.prepend(request);
     } catch (OutOfMemoryError e) {
       session.buffers().closeForBuffers(e);
-      return;
     }
-    RequestEncoder.write(request, mostBytes, all);
-    all.writeBytes(input);
-    releaseInput();
-    input = all;
   }
 
   /// Closes a client whose unfinished request, or transaction, has grown too large (I36).
   private void checkInput() {
-    long bytes = input.readableBytes() + session.transaction().queuedBytes();
+    long bytes = input.length() + session.transaction().queuedBytes();
     if (bytes > ownLimits.inputBytes() && !isClosing) {
       closeForInput(bytes);
     }
@@ -691,7 +682,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   /// Another node recalls a wait for keys by whatever it sends behind it.
   private void endRecalledWait() {
     BlockedCall wait = session.blockedCall();
-    if (wait != null && entrance == Entrance.PEER && input.isReadable()) {
+    if (wait != null && entrance == Entrance.PEER && !input.isEmpty()) {
       var _ = wait.end(true);
     }
   }
@@ -704,14 +695,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
 
   /// Executes one request; false if there is none.
   private boolean processOne() {
-    long address = input.isReadable() ? input.memoryAddress() + input.readerIndex() : 0;
-    switch (decoder.decode(address, input.readableBytes())) {
+    switch (decoder.decode(input.address(), input.length())) {
       case REQUEST -> {
         prefetch();
         execute();
       }
       case INCOMPLETE -> {
-        input.skipBytes(decoder.consumedBytes());
+        input.skip(decoder.consumedBytes());
         return false;
       }
       case VIOLATION -> {
@@ -727,7 +717,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   /// has their keys looked up early.
   private void prefetch() {
     if (prefetched == 0
-        && (input.readableBytes() > decoder.consumedBytes() || !loop.arrivals().isEmpty())) {
+        && (input.length() > decoder.consumedBytes() || !loop.arrivals().isEmpty())) {
       noteKeys(member.dispatcher());
       loop.arrivals().noteKeys(member.dispatcher());
       member.dispatcher().prefetch();
@@ -745,7 +735,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
       }
       decoder.authenticated(session.isAuthenticated());
     }
-    input.skipBytes(decoder.consumedBytes());
+    input.skip(decoder.consumedBytes());
   }
 
   /// Whether there is room for one more reply.
@@ -758,10 +748,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   }
 
   private void adjustReading() {
-    boolean reads =
-        !isParked || session.waitsForOthers() || input.readableBytes() < READ_AHEAD_BYTES;
-    if (!hasInputEnded && channel.config().isAutoRead() != reads) {
-      channel.config().setAutoRead(reads);
+    boolean reads = !isParked || session.waitsForOthers() || input.length() < READ_AHEAD_BYTES;
+    if (!hasInputEnded) {
+      socket.wantsInput(reads);
     }
   }
 
@@ -783,6 +772,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
       isNodeStopping = false; // each turn comes here until the client has read everything
       invalidateCache();
     }
-    writer.closeWhenSent();
+    socket.closeWhenSent();
   }
 }

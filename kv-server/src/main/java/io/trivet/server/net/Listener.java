@@ -21,6 +21,7 @@ import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.commit.ReplyGate;
 import io.trivet.server.dispatch.Client;
 import io.trivet.server.dispatch.Dispatcher;
+import io.trivet.server.forward.ForwardPort;
 import io.trivet.server.forward.Forwarding;
 import io.trivet.server.forward.KeepAlive;
 import io.trivet.server.session.Entrance;
@@ -271,11 +272,7 @@ public final class Listener implements AutoCloseable {
                     var _ = channel.close();
                     return;
                   }
-                  Connection opened =
-                      new Accept(Entrance.PEER, null, Listener::ofPeer).open(channel);
-                  if (opened != null) {
-                    opened.welcome(protocol);
-                  }
+                  new Accept(Entrance.PEER, null, Listener::ofPeer).openForNode(channel, protocol);
                 }));
   }
 
@@ -329,7 +326,10 @@ public final class Listener implements AutoCloseable {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     channel.closeFuture().addListener(_ -> done.complete(true));
     Connection client = channel.pipeline().get(Connection.class);
-    if (client == null
+    Multiplexer shared = channel.pipeline().get(Multiplexer.class);
+    if (shared != null) {
+      channel.eventLoop().execute(RootTask.of(() -> shared.endService(isAnswering)));
+    } else if (client == null
         || (client.entrance() == Entrance.MEMBER && client.session().tracker() == null)) {
       var _ = channel.close();
     } else if (client.entrance() == Entrance.MEMBER) {
@@ -458,31 +458,62 @@ public final class Listener implements AutoCloseable {
       // Not by the bootstrap, which warns each time that the JDK's Unix sockets lack it.
       channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
       HalfClosedWatch.keep(channel);
-      var _ = open(channel);
+      if (admit(channel)) {
+        var _ = open(channel);
+      }
     }
 
-    /// Serves a connection; null if it was accepted before the end, and nobody else closes it.
-    @Nullable Connection open(Channel channel) {
+    /// Serves another node, and answers its handshake.
+    void openForNode(Channel channel, int protocol) {
+      if (!admit(channel)) {
+        return;
+      }
+      if (ForwardPort.isMultiplexed(channel)) {
+        SocketEnds ends = prepare.apply(channel);
+        Function<ClientSocket, Connection> connections = socket -> connect(channel, socket, ends);
+        channel
+            .pipeline()
+            .addLast(new Multiplexer(channel, loopOf(channel), protocol, connections));
+      } else {
+        open(channel).welcome(protocol);
+      }
+    }
+
+    /// Closes a connection that was accepted just before the end, because nobody else would.
+    private boolean admit(Channel channel) {
       clients.add(channel);
       if (isClosed) {
         var _ = channel.close();
-        return null;
+        return false;
       }
-      CommandLoop loop = Objects.requireNonNull(commandLoops.get(channel.eventLoop()));
-      MemberLoops local =
-          forwarding == null ? null : Objects.requireNonNull(members).of(channel.eventLoop());
-      Connection opened =
-          new Connection(
-              channel,
-              prepare.apply(channel),
-              entrance,
-              forwarding,
-              local,
-              loop,
-              limits,
-              connection -> sessions.open(connection.outbox(), connection));
+      return true;
+    }
+
+    private Connection open(Channel channel) {
+      SocketEnds ends = prepare.apply(channel);
+      boolean isBare = entrance != Entrance.PEER && ends.type() != ConnectionType.TLS;
+      Connection opened = connect(channel, new SocketWriter(channel, isBare), ends);
       channel.pipeline().addLast(opened);
       return opened;
+    }
+
+    private Connection connect(Channel channel, ClientSocket socket, SocketEnds ends) {
+      MemberLoops local =
+          forwarding == null ? null : Objects.requireNonNull(members).of(channel.eventLoop());
+      return new Connection(
+          channel,
+          socket,
+          ends,
+          entrance,
+          forwarding,
+          local,
+          loopOf(channel),
+          limits,
+          connection -> sessions.open(connection.outbox(), connection));
+    }
+
+    private CommandLoop loopOf(Channel channel) {
+      return Objects.requireNonNull(commandLoops.get(channel.eventLoop()));
     }
   }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Not bounded here: the session says how much may wait (I36).
 ///
 /// Threads: the connection's event loop. It owns the buffers that it is given.
-final class SocketWriter {
+final class SocketWriter implements ClientSocket {
   private static final int BLOCK_BYTES = 1 << 16;
 
   private final Channel channel;
@@ -34,8 +34,8 @@ final class SocketWriter {
         isBare && channel instanceof EpollSocketChannel epoll ? (Socket) epoll.fd() : null;
   }
 
-  /// Sends bytes behind all that was given before.
-  void write(ByteBuf bytes) {
+  @Override
+  public void write(ByteBuf bytes) {
     if (isClosed) {
       bytes.release();
     } else if (waiting.isEmpty() && channel.isWritable()) {
@@ -45,8 +45,8 @@ final class SocketWriter {
     }
   }
 
-  /// The socket takes more.
-  void writable() {
+  @Override
+  public void writable() {
     while (channel.isWritable()) {
       ByteBuf next = waiting.poll();
       if (next == null) {
@@ -58,20 +58,37 @@ final class SocketWriter {
     closeIfSent();
   }
 
-  /// Bytes that were given and that the socket has not taken.
-  long unsentBytes() {
+  @Override
+  public long unsentBytes() {
     ChannelOutboundBuffer handedOver = channel.unsafe().outboundBuffer();
     return waitingBytes + (handedOver == null ? 0 : handedOver.totalPendingWriteBytes());
   }
 
-  /// Closes the connection behind all that was given.
-  void closeWhenSent() {
+  @Override
+  public boolean isOpen() {
+    return channel.isActive();
+  }
+
+  @Override
+  public void wantsInput(boolean isWanted) {
+    if (channel.config().isAutoRead() != isWanted) {
+      channel.config().setAutoRead(isWanted);
+    }
+  }
+
+  @Override
+  public void abort() {
+    var _ = channel.close();
+  }
+
+  @Override
+  public void closeWhenSent() {
     closesWhenSent = true;
     closeIfSent();
   }
 
-  /// The connection is gone: drops everything.
-  void close() {
+  @Override
+  public void close() {
     isClosed = true;
     waiting.forEach(ByteBuf::release);
     waiting.clear();

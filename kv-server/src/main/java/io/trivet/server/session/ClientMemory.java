@@ -180,6 +180,11 @@ public final class ClientMemory {
       return countedBytes.get() - mostBytes > mostBytes / 4 && 2 * bytes >= closedBytes;
     }
 
+    /// Whether all clients together take more than half of their memory.
+    boolean isShort() {
+      return countedBytes.get() > mostBytes / 2;
+    }
+
     /// Whether so many bytes are much for one client.
     boolean isLarge(long bytes) {
       return bytes > mostBytes / LARGE_PART;

@@ -86,6 +86,11 @@ public final class SessionBuffers {
     return hardBytes == 0 || !memoryPart.canHold(hardBytes);
   }
 
+  /// Whether the clients of the node take so much memory that no requests should be read ahead.
+  public boolean isClientMemoryShort() {
+    return memoryPart.isShort();
+  }
+
   /// The client is closed because what it sent, and what waits for EXEC, has grown too large.
   public void closedForInput(long bytes) {
     LOG.warn(

@@ -29,6 +29,7 @@ final class AbandonedWriteTest {
   void itDoesNotArriveBehindLaterWrites() throws Exception {
     try (LiveMembers members = new LiveMembers();
         RedisTalk client = members.talk()) {
+      members.raisePeerVersion();
       String key = members.key(2, 1);
       Listener primary = members.member(2, 2).listener();
       Cut cut = new Cut();

@@ -1,5 +1,6 @@
 package io.trivet.server.forward;
 
+import static io.trivet.server.forward.LiveMembers.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.server.node.NodeFixture;
@@ -7,7 +8,6 @@ import io.trivet.server.redis.RedisTalk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,6 +26,7 @@ final class EndOfServiceTest {
   @BeforeEach
   void open() throws IOException {
     members = new LiveMembers();
+    members.raisePeerVersion();
     client = members.talk();
     here = members.key(1, 1);
     list = members.key(1, 2);
@@ -195,13 +196,6 @@ final class EndOfServiceTest {
       while (!other.ask("GET", here).equals(value)) {
         assertThat(Thread.interrupted()).as("too late").isFalse();
       }
-    }
-  }
-
-  private static void await(BooleanSupplier condition) {
-    while (!condition.getAsBoolean()) {
-      assertThat(Thread.interrupted()).as("too late").isFalse();
-      Thread.onSpinWait();
     }
   }
 }

@@ -28,7 +28,7 @@ final class ForwardPortTest {
   void greetingInAVersionThatItDoesNotKnowIsRefusedInWords(int version, String answer) {
     EmbeddedChannel channel = new EmbeddedChannel();
     new ForwardPort(new PeerVersions(2, 3)).protocol().acceptor().accept(channel);
-    channel.writeInbound(new Greeting(version, Greeting.NODE, 2, null).encode());
+    channel.writeInbound(new Greeting(version, Greeting.NODE, 2, null, false).encode());
     ByteBuf said = channel.readOutbound();
     assertThat(said.toString(StandardCharsets.US_ASCII)).startsWith(answer);
     assertThat(channel.isOpen()).isFalse();
@@ -42,30 +42,32 @@ final class ForwardPortTest {
     port.close(Greeting.NODE, stopped);
     EmbeddedChannel channel = new EmbeddedChannel();
     port.protocol().acceptor().accept(channel);
-    channel.writeInbound(new Greeting(3, Greeting.NODE, 2, null).encode());
+    channel.writeInbound(new Greeting(3, Greeting.NODE, 2, null, false).encode());
     ByteBuf said = channel.readOutbound();
     assertThat(said.toString(StandardCharsets.US_ASCII)).startsWith("-CLUSTERDOWN");
   }
 
   @Test
-  void slotsAreDeclaredFromVersion3On() {
+  void slotsAndModeAreDeclaredFromVersion3On() {
     SlotRange slots = new SlotRange(5, 16_383);
-    ByteBuf old = new Greeting(2, Greeting.NODE, 2, slots).encode();
-    ByteBuf bytes = new Greeting(3, Greeting.NODE, 2, slots).encode();
+    ByteBuf old = new Greeting(2, Greeting.NODE, 2, slots, false).encode();
+    ByteBuf bytes = new Greeting(3, Greeting.NODE, 2, slots, true).encode();
 
     assertThat(old.readableBytes()).isEqualTo(46);
-    assertThat(Greeting.decode(old)).isEqualTo(new Greeting(2, Greeting.NODE, 2, null));
-    assertThat(ByteBufUtil.hexDump(bytes, 46, 4)).isEqualTo("00053fff");
-    assertThat(Greeting.decode(bytes.slice(0, 49))).isNull();
-    assertThat(Greeting.decode(bytes)).isEqualTo(new Greeting(3, Greeting.NODE, 2, slots));
+    assertThat(Greeting.decode(old)).isEqualTo(new Greeting(2, Greeting.NODE, 2, null, false));
+    assertThat(ByteBufUtil.hexDump(bytes, 46, 5)).isEqualTo("00053fff01");
+    assertThat(Greeting.decode(bytes.slice(0, 50))).isNull();
+    assertThat(Greeting.decode(bytes)).isEqualTo(new Greeting(3, Greeting.NODE, 2, slots, true));
   }
 
-  @Test
-  void slotsThatAreNoRangeAreRefused() {
+  @ParameterizedTest
+  @CsvSource({"48, 0", "50, 2"})
+  void slotsThatAreNoRangeAndUnknownModesAreRefused(int offset, int value) {
     EmbeddedChannel channel = new EmbeddedChannel();
     new ForwardPort(PeerVersions.KNOWN).protocol().acceptor().accept(channel);
 
-    channel.writeInbound(new Greeting(3, Greeting.NODE, 2, null).encode().setShort(48, 7));
+    channel.writeInbound(
+        new Greeting(3, Greeting.NODE, 2, null, false).encode().setByte(offset, value));
 
     ByteBuf said = channel.readOutbound();
     assertThat(said.toString(StandardCharsets.US_ASCII)).startsWith("-ERR invalid forwarding");

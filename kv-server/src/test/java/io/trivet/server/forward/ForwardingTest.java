@@ -41,6 +41,7 @@ final class ForwardingTest {
   @BeforeEach
   void open() throws IOException {
     members = new LiveMembers();
+    members.raisePeerVersion();
     client = members.talk();
   }
 
@@ -126,6 +127,7 @@ final class ForwardingTest {
   void nodesMayTalkInSecret() throws IOException {
     try (LiveMembers secured = new LiveMembers(new OwnTls());
         RedisTalk talk = secured.talk()) {
+      secured.raisePeerVersion();
       String key = secured.key(2, 1);
       String value = "0123456789".repeat(30_000);
       assertThat(talk.ask("SET", key, value)).isEqualTo("OK");

@@ -28,6 +28,7 @@ final class KnownScriptsTest {
   @BeforeEach
   void open() throws IOException {
     members = new LiveMembers();
+    members.raisePeerVersion();
     client = members.talk();
     here = members.key(1, 1);
     there = members.key(2, 1);

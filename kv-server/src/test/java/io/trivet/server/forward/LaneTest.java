@@ -105,7 +105,7 @@ final class LaneTest {
       lane.begin(parcel, RequestEncoder.mostBytes(MESSAGE));
       parcel.add(MESSAGE, RequestEncoder.mostBytes(MESSAGE), true);
 
-      lane.ended(new ArrayDeque<>(), true, loop.nowNs());
+      lane.ended(new ArrayDeque<>(), loop.nowNs());
       assertThat(cluster.waits).hasSize(1);
 
       turns.runPendingTasks();

@@ -24,6 +24,7 @@ import io.trivet.server.net.NodePortMembers;
 import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeFixture;
 import io.trivet.server.redis.RedisTalk;
+import io.trivet.server.session.Session;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.HexId;
 import io.trivet.server.view.ServingState;
@@ -46,6 +47,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -368,12 +371,47 @@ final class LiveMembers implements AutoCloseable {
         new Socket(
             InetAddress.getLoopbackAddress(), port.listener().addresses().getFirst().getPort());
     socket.setSoTimeout(4 * PATIENCE_MS);
+    socket.setTcpNoDelay(true); // else a request would wait for the reply to the one before
     return socket;
   }
 
   /// A client that knows nothing of the cluster.
   RedisTalk talk() throws IOException {
     return new RedisTalk(socket());
+  }
+
+  /// Clients whose requests share their forwarding connections.
+  List<RedisTalk> talkTogether(int count) throws IOException {
+    List<RedisTalk> talks = new ArrayList<>();
+    Session first = null;
+    while (talks.size() < count) {
+      RedisTalk talk = talk();
+      talk.ask("PING");
+      Session session = port.node().lastAccepted();
+      first = first == null ? session : first;
+      if (session.loop().equals(first.loop())
+          && (session.id() - first.id()) % LaneLoop.LANES == 0) {
+        talks.add(talk);
+      } else {
+        talk.close();
+      }
+    }
+    return talks;
+  }
+
+  /// A connection to a node's peer port.
+  Socket peerSocket(int node) throws IOException {
+    return new Socket(InetAddress.getLoopbackAddress(), nodes.get(node - 1).peer().port());
+  }
+
+  /// Waits until a condition holds, or the test's timeout interrupts.
+  static void await(BooleanSupplier condition) {
+    while (!condition.getAsBoolean()) {
+      if (Thread.interrupted()) {
+        throw new AssertionError("the condition never held");
+      }
+      LockSupport.parkNanos(100_000);
+    }
   }
 
   @Override

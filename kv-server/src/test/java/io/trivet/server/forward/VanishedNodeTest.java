@@ -101,6 +101,7 @@ final class VanishedNodeTest {
 
   /// The primary's end of the lane over which the client has set a key.
   private static Channel lane(LiveMembers members, RedisTalk client) throws Exception {
+    members.raisePeerVersion();
     Listener primary = members.member(2, 2).listener();
     CompletableFuture<Channel> taken = new CompletableFuture<>();
     members.replace(
