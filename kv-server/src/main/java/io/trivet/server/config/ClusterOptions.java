@@ -1,5 +1,6 @@
 package io.trivet.server.config;
 
+import static io.trivet.server.config.OptionDraft.choice;
 import static io.trivet.server.config.OptionDraft.integer;
 import static io.trivet.server.config.OptionDraft.text;
 import static io.trivet.server.config.OptionDraft.yesNo;
@@ -140,6 +141,14 @@ public final class ClusterOptions {
               "Milliseconds for which the node port holds commands for a shard without a"
                   + " primary before it returns an error. A higher value rides out a longer"
                   + " failover.");
+  public static final Option<ForwardOrdering> FORWARD_ORDERING =
+      choice("forward-ordering", ForwardOrdering.class)
+          .atRunTime()
+          .byDefault(ForwardOrdering.SHARD)
+          .means(
+              "Which pipelined commands on a node port take effect in order. shard: those"
+                  + " for the same shard. strict: all of them, which costs a round trip whenever"
+                  + " a pipeline leaves a shard on another node. Replies are always in order.");
 
   private ClusterOptions() {}
 
@@ -160,7 +169,8 @@ public final class ClusterOptions {
             CLUSTER_ANNOUNCE_TLS_PORT,
             CLUSTER_ANNOUNCE_BUS_PORT,
             CLUSTER_REPLICA_NO_FAILOVER,
-            FORWARD_TIMEOUT_MS));
+            FORWARD_TIMEOUT_MS,
+            FORWARD_ORDERING));
   }
 
   /// The host to which clients are sent for this node; empty if the configuration names none.

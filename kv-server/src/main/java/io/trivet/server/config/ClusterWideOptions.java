@@ -32,6 +32,7 @@ public final class ClusterWideOptions {
           MemoryOptions.LFU_DECAY_TIME,
           MemoryOptions.ACTIVE_EXPIRE_EFFORT,
           ScriptOptions.BUSY_REPLY_THRESHOLD,
+          ClusterOptions.FORWARD_ORDERING,
           NetworkOptions.TIMEOUT,
           NetworkOptions.PROTO_MAX_BULK_LEN,
           NetworkOptions.CLIENT_QUERY_BUFFER_LIMIT,

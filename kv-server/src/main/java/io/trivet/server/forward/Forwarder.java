@@ -199,6 +199,11 @@ final class Forwarder implements Elsewhere {
   }
 
   @Override
+  public boolean includesOtherThan(int shard) {
+    return pending.includesOtherThan(shard);
+  }
+
+  @Override
   public boolean mayBeOvertaken(ClusterFacts facts) {
     return pending.mayBeOvertaken(facts);
   }

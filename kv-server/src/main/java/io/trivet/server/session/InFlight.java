@@ -13,6 +13,9 @@ public interface InFlight {
   /// Whether requests to a shard may be unanswered.
   boolean includes(int shard);
 
+  /// Whether requests to any other shard may be unanswered.
+  boolean includesOtherThan(int shard);
+
   /// Whether a request routed by these facts would use other connections than the unanswered ones,
   /// and so could overtake them.
   boolean mayBeOvertaken(ClusterFacts facts);

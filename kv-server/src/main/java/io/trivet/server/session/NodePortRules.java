@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// Which member executes a request from the node port, whose clients see one server.
 ///
 /// Commands on the same keys take effect in their order (I29). Those of one client to one shard
-/// share a forwarding connection, and a request that needs another way waits for the earlier ones.
+/// share a forwarding connection, and a request that needs another way waits for the earlier ones,
+/// as [PipelineOrder] decides.
 ///
 /// Threads: the session's event loop. One for each client.
 final class NodePortRules {
@@ -34,6 +35,7 @@ final class NodePortRules {
   private final Session session;
   private final LocalShards members;
   private final InFlight inFlight;
+  private final PipelineOrder order;
   private final ClusterAccess cluster;
   private final KeySlot keySlot = new KeySlot();
   private final KeyPositions positions = new KeyPositions();
@@ -48,6 +50,7 @@ final class NodePortRules {
     this.session = session;
     this.members = members;
     this.inFlight = inFlight;
+    this.order = new PipelineOrder(inFlight, members.own().server().config());
     this.cluster = Objects.requireNonNull(members.own().server().cluster());
   }
 
@@ -63,7 +66,7 @@ final class NodePortRules {
   Route route(CommandSpec spec, Request request) {
     Reach reach = members.reach(spec);
     if (reach == Reach.LANES || reach == Reach.NODES) {
-      return inFlight.isIdle() ? home() : Route.Wait.EARLIER;
+      return order.holdsBarrier() ? Route.Wait.EARLIER : home();
     }
     if (reach == Reach.HERE && spec.isForAllShards(request)) {
       reach = Reach.EVERYTHING;
@@ -72,13 +75,13 @@ final class NodePortRules {
     if (reach == Reach.HERE
         || (session.inTransaction() && reach != Reach.TRANSACTION)
         || facts.map() == null) {
-      return home();
+      return !session.inTransaction() && order.holdsKeyless(spec) ? Route.Wait.EARLIER : home();
     }
     if (inFlight.mayBeOvertaken(facts)) {
       return Route.Wait.EARLIER;
     }
     if (reach == Reach.LISTENERS || reach == Reach.EVERYTHING || reach == Reach.WRITTEN) {
-      return inFlight.isIdle() ? withoutKeys(reach, spec, request, facts) : Route.Wait.EARLIER;
+      return order.holdsBarrier() ? Route.Wait.EARLIER : withoutKeys(reach, spec, request, facts);
     }
     return byKeys(reach, spec, request, facts);
   }
@@ -173,6 +176,9 @@ final class NodePortRules {
   }
 
   private Route parts(CommandSpec spec, Request request, ClusterFacts facts) {
+    if (order.holdsIfStrict()) {
+      return Route.Wait.EARLIER;
+    }
     // Older primaries do not know MSETEX, so only the upgraded shards would execute their parts.
     ClusterMap map = facts.map();
     if (spec.name().equals("msetex")
@@ -211,9 +217,11 @@ final class NodePortRules {
       return reach == Reach.WATCHED && watchesOtherThan(shard) ? crossShard() : toLocal(primary);
     }
     if (reach == Reach.SHARD || reach == Reach.PARTS) {
-      return new Route.Forward(Route.Forward.Kind.COMMAND, facts, shard);
+      return order.holdsForwarded(shard.number())
+          ? Route.Wait.EARLIER
+          : new Route.Forward(Route.Forward.Kind.COMMAND, facts, shard);
     }
-    if (!inFlight.isIdle()) {
+    if (order.holdsBarrier()) {
       return Route.Wait.EARLIER;
     }
     if (reach == Reach.WATCHED) {
@@ -240,9 +248,8 @@ final class NodePortRules {
     return range == null || range.equals(shard.range()) ? member : null;
   }
 
-  /// Requests that were forwarded before the member served must be executed first.
   private Route toLocal(LocalMember primary) {
-    return inFlight.includes(primary.shard()) ? Route.Wait.EARLIER : to(primary);
+    return order.holdsLocal(primary.shard()) ? Route.Wait.EARLIER : to(primary);
   }
 
   /// Whether another member on this node watches keys for the client.
@@ -267,7 +274,7 @@ final class NodePortRules {
     if (!reachesOthers(transaction)) {
       return toQueuedKeys(transaction, slot, facts);
     }
-    if (!inFlight.isIdle()) {
+    if (order.holdsBarrier()) {
       return Route.Wait.EARLIER;
     }
     Route route = toQueuedKeys(transaction, slot, facts);
@@ -279,7 +286,7 @@ final class NodePortRules {
   private Route toQueuedKeys(Transaction transaction, int slot, ClusterFacts facts) {
     int forwarded = inFlight.watchedShard();
     if (slot == KeySlot.NONE && forwarded == NO_SHARD && !needsData(transaction)) {
-      return withoutData(transaction);
+      return order.holdsIfStrict() ? Route.Wait.EARLIER : withoutData(transaction);
     }
     int watched = forwarded == NO_SHARD ? transaction.watchedShard() : forwarded;
     ShardFacts shard =
@@ -318,9 +325,11 @@ final class NodePortRules {
     if (bound != null) {
       return unroutable(new CommandError(ErrorText.NOT_FORWARDED_IN_MULTI, bound.name()));
     }
-    return forwarded == NO_SHARD || inFlight.isIdle()
-        ? new Route.Forward(Route.Forward.Kind.TRANSACTION, facts, shard)
-        : Route.Wait.EARLIER;
+    boolean isHeld =
+        forwarded == NO_SHARD ? order.holdsForwarded(shard.number()) : order.holdsBarrier();
+    return isHeld
+        ? Route.Wait.EARLIER
+        : new Route.Forward(Route.Forward.Kind.TRANSACTION, facts, shard);
   }
 
   private boolean needsData(Transaction transaction) {

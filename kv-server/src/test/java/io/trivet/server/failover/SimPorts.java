@@ -44,6 +44,11 @@ final class SimPorts {
         }
 
         @Override
+        public boolean includesOtherThan(int shard) {
+          return false;
+        }
+
+        @Override
         public boolean mayBeOvertaken(ClusterFacts facts) {
           return false;
         }

@@ -351,6 +351,11 @@ final class RouterTest {
     }
 
     @Override
+    public boolean includesOtherThan(int other) {
+      return shard != 0 && shard != other;
+    }
+
+    @Override
     public boolean mayBeOvertaken(ClusterFacts facts) {
       return false;
     }
