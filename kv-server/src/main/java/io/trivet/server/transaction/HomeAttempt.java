@@ -135,7 +135,7 @@ final class HomeAttempt implements Execution {
     Round round = new Round(id, ranges, steps);
     if (rounds++ == 0) {
       round.reserve(request.claims(), request.watches());
-      mayWait = request.hasConflicted();
+      mayWait = request.isRetrying();
     }
     steps.values().forEach(step -> request.learn(step.claims()));
     state = State.RUNNING;

@@ -10,22 +10,29 @@ import org.jspecify.annotations.Nullable;
 
 /// A request across its attempts: decides whether and how to retry.
 ///
-/// The first attempt never waits. After a conflict, attempts wait in shard order for every key that
-/// an earlier attempt has used. A request that keeps conflicting on new keys reserves all shards,
-/// which leaves nothing to conflict on.
+/// The first attempt never waits. Later ones wait in shard order for every key that an earlier
+/// attempt has used. They prepare only when all shards have granted, so retries during an outage
+/// write nothing. A request that keeps conflicting on new keys reserves all shards, which leaves
+/// nothing to conflict on.
 ///
 /// Threads: the shard's. Invariants: at most one attempt runs, and the request ends exactly once.
 final class RunningRequest {
   private static final int MOST_RESTARTS = 3;
-  private static final long RETRY_NS = MILLISECONDS.toNanos(20);
+
+  /// The pause after an unavailable shard doubles, because each attempt reserves keys on the
+  /// others.
+  private static final long FIRST_PAUSE_NS = MILLISECONDS.toNanos(20);
+
+  private static final long LONGEST_PAUSE_NS = MILLISECONDS.toNanos(160);
 
   private final ShardContext context;
   private final Coordinator coordinator;
   private final CrossShardRequest request;
   private final Set<Claim> claims;
   private @Nullable HomeAttempt attempt;
-  private boolean hasConflicted;
+  private boolean isRetrying;
   private int restarts;
+  private long pauseNs = FIRST_PAUSE_NS;
 
   /// Null until a shard has been unavailable.
   private @Nullable Long givesUpAtNs;
@@ -52,8 +59,8 @@ final class RunningRequest {
     return request.watches();
   }
 
-  boolean hasConflicted() {
-    return hasConflicted;
+  boolean isRetrying() {
+    return isRetrying;
   }
 
   boolean runs(CrossShardRequest other) {
@@ -71,16 +78,16 @@ final class RunningRequest {
   /// Aborts the current attempt, and retries or ends.
   void refused(Refusal refusal) {
     boolean isOnNewKey = attempt != null && attempt.isPastFirstRound();
+    isRetrying = true;
     abandonAttempt();
     switch (refusal) {
       case Outcome outcome -> end(outcome);
-      case Refusal.Conflict _ -> retryInOrder(isOnNewKey);
+      case Refusal.Conflict _ -> retryAtOnce(isOnNewKey);
       case Refusal.Unavailable(int shard) -> retryLater(shard);
     }
   }
 
-  private void retryInOrder(boolean isOnNewKey) {
-    hasConflicted = true;
+  private void retryAtOnce(boolean isOnNewKey) {
     boolean fallsBack = isOnNewKey && ++restarts > MOST_RESTARTS;
     if (fallsBack) {
       claims.clear();
@@ -97,7 +104,8 @@ final class RunningRequest {
     if (context.isDue(givesUpAtNs)) {
       end(new Outcome.ShardDown(shard));
     } else {
-      context.runAfter(RETRY_NS, this::startAttempt);
+      context.runAfter(pauseNs, this::startAttempt);
+      pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS);
     }
   }
 
