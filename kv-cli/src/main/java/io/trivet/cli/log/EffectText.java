@@ -24,6 +24,7 @@ record EffectText(int maxValueBytes) {
     return switch (effect) {
       case EffectRecord.PutString put -> putString(put);
       case EffectRecord.PutCollection put -> putCollection(put);
+      case EffectRecord.Transfer e -> transfer(e);
       case EffectRecord.Delete e -> named("delete", e);
       case EffectRecord.SetExpiry e -> named("set expiry", e) + ", " + expiry(e.expiresAtMs());
       case EffectRecord.PutRange e ->
@@ -135,6 +136,15 @@ record EffectText(int maxValueBytes) {
             bytes,
             put.encoding().wireName(),
             expiry(put.expiresAtMs()));
+  }
+
+  private static String transfer(EffectRecord.Transfer effect) {
+    return "%s from %s in space %d, %s"
+        .formatted(
+            named(effect.isMove() ? "move to" : "copy to", effect),
+            QuotedText.of(effect.source(), MAX_KEY_BYTES),
+            effect.sourceSpace(),
+            expiry(effect.expiresAtMs()));
   }
 
   private static String named(String what, EffectRecord effect) {

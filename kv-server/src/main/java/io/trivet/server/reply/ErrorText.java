@@ -78,6 +78,9 @@ public enum ErrorText {
   DISK_RESERVE(
       "MISCONF the disk has less free space than disk-reserve-size: writes are refused until there"
           + " is more"),
+  NO_DISK_SPACE_FOR_COPY(
+      "ERR renaming, moving or copying this collection needs free disk space of twice its size,"
+          + " beyond disk-reserve-size"),
   NO_REPLICAS("NOREPLICAS Not enough good replicas to write."),
   READ_ONLY("READONLY You can't write against a read only replica."),
   MASTER_DOWN("MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'."),

@@ -11,18 +11,22 @@ import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.PagedForm;
+import io.trivet.storage.value.RowLocation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.WeakHashMap;
 
 /// The stored pages of collections whose entries stay in memory.
 ///
 /// Threads: one at a time.
 public final class SimPages {
-  private record Row(int space, Bytes key, Bytes name) {}
 
   private final BlockResidence residence;
-  private final Map<Row, byte[]> rows = new HashMap<>();
+
+  /// Each version of a collection has a location of its own, so no transfer needs a copy.
+  private final Map<RowLocation, Map<Bytes, byte[]>> rows = new WeakHashMap<>();
+
   private long reads;
 
   /// No rows yet.
@@ -39,10 +43,11 @@ public final class SimPages {
     CollectionValue value = txn.collection(key);
     PagedForm form = value == null ? null : value.paged();
     if (form != null) {
-      int space = txn.space();
+      Map<Bytes, byte[]> stored = new HashMap<>(rows.getOrDefault(form.location(), Map.of()));
+      form.location(new RowLocation(txn.space(), Slot.of(key.array()), key));
+      rows.put(form.location(), stored);
       form.prepareRows(true, 0);
-      value.takeChangedRows(
-          Long.MAX_VALUE, (name, row) -> rows.put(new Row(space, key, Bytes.of(name)), row));
+      value.takeChangedRows(Long.MAX_VALUE, (name, row) -> stored.put(Bytes.of(name), row));
       var _ = form.pages().evict(Integer.MAX_VALUE, 0);
     }
   }
@@ -73,13 +78,15 @@ public final class SimPages {
 
   /// Reads the pages that a miss names.
   public void load(ColdKey key) {
-    List<BlockResidence.Lack> lacks = residence.lacks(key).blocks();
+    BlockResidence.Lacks all = residence.lacks(key);
+    List<BlockResidence.Lack> lacks = all.blocks();
     reads += lacks.size();
     residence.install(
         key,
+        all.location(),
         lacks,
         lacks.stream()
-            .map(lack -> rows.get(new Row(key.space(), key.key(), Bytes.of(lack.block().row()))))
+            .map(lack -> rows.get(all.location()).get(Bytes.of(lack.block().row())))
             .toList());
   }
 

@@ -29,7 +29,7 @@ final class PagedCommandsTest {
   private static final EncodingLimits LIMITS =
       new EncodingLimits(0, 0, 1, 0, 0, 0, 0, 0, 3000, 100, 4096).with(0, new PageLimits(48, 8));
   private static final int ELEMENTS = 400;
-  private static final String[] KEYS = {"h", "s", "t", "z", "y", "l", "m", "out"};
+  private static final String[] KEYS = {"h", "s", "t", "z", "y", "l", "m", "k", "u", "out"};
 
   /// More than a request needs, and less than a collection.
   private static final long ROOM_BYTES = 6_000;
@@ -50,6 +50,7 @@ final class PagedCommandsTest {
           LPUSH l # # #; RPOP l %; LMOVE l m LEFT RIGHT; BLMOVE m l RIGHT LEFT 0; LSET l # #
           LPOS l # COUNT 0; LREM l 0 #; LINSERT m BEFORE # #; LTRIM m 1 -3; LRANGE l % #
           SORT l LIMIT % %; SORT s DESC LIMIT 0 % STORE out; SORT m BY nosort LIMIT # %
+          COPY l m REPLACE; COPY z y REPLACE; COPY l k REPLACE; RENAME k m; COPY t u; RENAME u s
           COPY z out REPLACE; RENAME out out2; DUMP h; INCR n; PUBLISH c #\
           """
               .split("; |\n", -1));
@@ -75,7 +76,7 @@ final class PagedCommandsTest {
         warm.pass(100);
         node.evictPages(KEYS);
         for (String request : step(random)) {
-          assertThat(ask(client, request)).as(request).isEqualTo(ask(twin, request));
+          assertThat(ask(client, request)).as(request).isNotEmpty().isEqualTo(ask(twin, request));
           assertThat(events.take()).as("events of %s", request).isEqualTo(twinEvents.take());
         }
       }

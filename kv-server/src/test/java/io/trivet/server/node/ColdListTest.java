@@ -92,7 +92,8 @@ final class ColdListTest {
         RedisTalk client = node.talk()) {
       assertThat(client.ask("LREM", "queue", "1", "none")).isEqualTo("0");
       assertThat(client.ask("LPOS", "queue", 0 + job)).isEqualTo("" + (jobs - 1));
-      assertThat(client.ask("RENAME", "queue", "other")).contains("OOM");
+      assertThat(client.ask("RENAME", "queue", "other")).isEqualTo("OK");
+      assertThat(client.ask("COPY", "other", "queue")).isEqualTo("1");
       for (int i = 0; i < jobs; i++) {
         assertThat(client.ask("RPOPLPUSH", "queue", "working").equals(i + job)).isTrue();
         assertThat(client.ask("LTRIM", "working", "0", "1")).isEqualTo("OK");

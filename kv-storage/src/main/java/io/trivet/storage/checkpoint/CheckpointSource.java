@@ -4,10 +4,14 @@ import io.trivet.storage.Invariant;
 import io.trivet.storage.key.DatabaseMap;
 import io.trivet.storage.key.KeyHash;
 import io.trivet.storage.key.RecordKind;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.PendingTransfers;
+import io.trivet.storage.keyspace.PinnedRows;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.page.RowSnapshot;
 import io.trivet.storage.table.ChunkedStrings;
+import io.trivet.storage.table.KeyArena;
 import io.trivet.storage.table.Loan;
 import io.trivet.storage.table.RecordDescriptor;
 import io.trivet.storage.table.SlotTable;
@@ -15,6 +19,13 @@ import io.trivet.storage.table.StringChunks;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.PagedForm;
+import io.trivet.storage.value.RowLocation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// What a checkpoint takes from the keyspace, slot by slot.
@@ -31,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 /// tombstone, or another value, takes the rows of the parts back.
 ///
 /// A large string is not copied but lent ([Loan]).
+///
+/// The keys of [PendingTransfers] are skipped, and shown by [#drainTransfers].
 ///
 /// What was committed before a walk over all slots began is stored when it has ended: whoever
 /// stamps an entry holds the slot's lock until it is marked as dirty.
@@ -93,6 +106,33 @@ public final class CheckpointSource {
       return DONE;
     } finally {
       keyspace.locks().unlock(slot);
+    }
+  }
+
+  /// Shows the dirty ones among the keys of all pending [PendingTransfers], as they are at one
+  /// moment. They belong into one batch, before which the store has all earlier ones.
+  ///
+  /// @param rows of the store now, which [PendingTransfers] takes over
+  public void drainTransfers(PinnedRows rows, long lockBytes, DirtySink sink) {
+    Map<Integer, List<PendingTransfers.Name>> bySlot = new TreeMap<>();
+    keyspace.locks().lockOrBorrowAll();
+    try {
+      for (PendingTransfers.Name name : keyspace.transfers().beginBatch(rows)) {
+        bySlot.computeIfAbsent(name.slot(), _ -> new ArrayList<>()).add(name);
+      }
+    } finally {
+      IntStream.range(0, Slot.COUNT)
+          .filter(slot -> !bySlot.containsKey(slot))
+          .forEach(keyspace.locks()::unlock);
+    }
+    try {
+      bySlot.forEach((slot, names) -> {
+        for (SlotTable table : keyspace.tables(slot)) {
+          new Drain(table, sink, lockBytes).transferred(names);
+        }
+      });
+    } finally {
+      bySlot.keySet().forEach(keyspace.locks()::unlock);
     }
   }
 
@@ -199,18 +239,54 @@ public final class CheckpointSource {
     private final SlotTable table;
     private final DirtySink sink;
     private final long lockBytes;
+    private final boolean skipsKeys;
+    private boolean mayWritePages = !keyspace.hasOlderPeers();
 
     Drain(SlotTable table, DirtySink sink, long lockBytes) {
       this.table = table;
       this.sink = sink;
       this.lockBytes = lockBytes;
+      this.skipsKeys = keyspace.transfers().hasPendingIn(table.slot());
+    }
+
+    /// Shows those of these keys that are its own and dirty, each as a whole.
+    void transferred(List<PendingTransfers.Name> names) {
+      mayWritePages = true; // only a group of peer version 3 has transfers
+      try (KeyArena keys = new KeyArena()) {
+        for (PendingTransfers.Name name : names) {
+          long address = keys.copy(name.key().array());
+          int length = name.key().length();
+          int cell = table.find(address, length, KeyHash.of(address, length, keyspace.hashSeed()));
+          if (name.space() == table.space().id()
+              && cell != SlotTable.ABSENT
+              && table.isDirty(cell)) {
+            table.beingCheckpointed(true);
+            show(table.record(cell));
+            table.markClean(cell);
+          }
+        }
+      }
+      if (table.isBeingCheckpointed()) {
+        sink.storedKeys(table.space().id(), table.slot(), table.storedCount(), SlotTable.UNKNOWN);
+      }
+    }
+
+    /// Whether the walk is to show a cell: it leaves the keys of transfers to [#drainTransfers].
+    private boolean isDue(int cell) {
+      return table.isDirty(cell) && !(skipsKeys && isPending(keyOf(table.record(cell))));
+    }
+
+    private boolean isPending(Bytes key) {
+      return keyspace
+          .transfers()
+          .isPending(new PendingTransfers.Name(table.space().id(), table.slot(), key));
     }
 
     /// Returns the hash order to go on at, or [#DONE].
     long run(long fromOrder) {
       table.beingCheckpointed(true);
       changes += table.takeChanges();
-      boolean isFromStart = fromOrder == 0 && open == null;
+      boolean isFromStart = fromOrder == 0 && open == null && !skipsKeys;
       int cell = table.bucketOfOrder(fromOrder);
       if (open != null && !endOpenEntry(open)) {
         return fromOrder;
@@ -249,7 +325,7 @@ public final class CheckpointSource {
     /// opened by their hash order, and none that the walk has passed: two that change in turn would
     /// hold it for ever.
     private void drainInOrder(int cell, long fromOrder) {
-      if (!table.isDirty(cell)) {
+      if (!isDue(cell)) {
         return;
       }
       CollectionValue collection = collection(table.record(cell));
@@ -267,7 +343,7 @@ public final class CheckpointSource {
     private int firstDirty(int cell, long fromOrder) {
       int first = cell;
       for (int next = cell + 1; table.record(next) != 0; next++) {
-        if (table.isDirty(next) && order(next) >= fromOrder && order(next) < order(first)) {
+        if (isDue(next) && order(next) >= fromOrder && order(next) < order(first)) {
           first = next;
         }
       }
@@ -279,7 +355,15 @@ public final class CheckpointSource {
     }
 
     /// Goes on with the entry that was shown in part; returns whether it has been shown to its end.
+    ///
+    /// If its key has been part of a transfer meanwhile, its parts are dropped. That loses no
+    /// change: a stream has been replaced, and former rows become pages in [#transferred].
     private boolean endOpenEntry(OpenEntry entry) {
+      if (isPending(entry.key)) {
+        open = null;
+        sink.endParts(false);
+        return true;
+      }
       int cell = table.bucketOfOrder(entry.order);
       while (!table.isDirty(cell) || !entry.isRecord(table.record(cell))) {
         cell++;
@@ -326,6 +410,7 @@ public final class CheckpointSource {
         return false;
       }
       open = null;
+      sink.endParts(true);
       drainWhole(cell);
       return true;
     }
@@ -411,6 +496,9 @@ public final class CheckpointSource {
       long heapBytes = collection.heapBytes();
       DirtySink.Place place = place(record, keepsRows(record, collection));
       PagedForm form = collection.paged();
+      if (form != null && form.location() != null) {
+        relocate(record, place, form);
+      }
       RowSnapshot pages =
           form != null && collection.hasPageRows() && isLarge(record, collection)
               ? form.pages().snapshotRows(table.nextRound())
@@ -427,6 +515,16 @@ public final class CheckpointSource {
       }
       keyspace.pageShare().note(table, collection);
       keyspace.addHeapBytes(collection.heapBytes() - heapBytes);
+    }
+
+    /// Has the rows of a collection copied to its key, if they are under another.
+    private void relocate(long record, DirtySink.Place place, PagedForm form) {
+      RowLocation from = Objects.requireNonNull(form.location());
+      if (!from.isAt(place.space(), keyOf(record))) {
+        RowLocation to = new RowLocation(place.space(), place.slot(), keyOf(record));
+        sink.copyRows(place, from, to, form.pages().rowNames());
+        keyspace.transfers().relocate(form, to);
+      }
     }
 
     /// Rows may be there although the key was never stored: parts of a collection that was deleted
@@ -453,7 +551,7 @@ public final class CheckpointSource {
       PagedForm form = collection.paged();
       if (form != null) {
         long heapBytes = collection.heapBytes();
-        form.prepareRows(!keyspace.hasOlderPeers(), table.nextRound());
+        form.prepareRows(mayWritePages, table.nextRound());
         keyspace.addHeapBytes(collection.heapBytes() - heapBytes);
       }
       return collection;

@@ -6,6 +6,8 @@ import io.trivet.storage.key.DatabaseMap;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.DroppedSlots;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.PendingTransfers;
+import io.trivet.storage.keyspace.PinnedRows;
 import io.trivet.storage.store.CheckpointManifest;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
@@ -17,11 +19,11 @@ import io.trivet.storage.store.StoreFullException;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +37,9 @@ import org.slf4j.LoggerFactory;
 /// manifest, flush, and only then publish the redo sequence; (6) drop the rows of the dead spaces:
 /// no frame behind the redo sequence knows them. Dropped slots go the same way, but their rows are
 /// deleted in steps between checkpoints ([DroppedRows]).
+///
+/// The keys of [PendingTransfers] get a batch of their own: before (2), which may free their
+/// sources, and after (3), which skips them.
 ///
 /// Under `persistence none` (3) and (4) are left out: a checkpoint then only frees memory and
 /// prunes the WAL (ADR 0080).
@@ -65,6 +70,8 @@ public final class Checkpointer {
 
   private enum Phase {
     BETWEEN,
+    SETTLE,
+    COPY,
     DRAIN,
     WRITE,
     EXPIRIES,
@@ -92,11 +99,12 @@ public final class Checkpointer {
   private final CheckpointListener listener;
   private final Clock clock;
   private final boolean isVolatile;
-  private final DirtyBatch batch = new DirtyBatch();
+  private final DirtyBatch batch;
   private final SpilledBatch spilled;
   private final StaleExpiries staleExpiries;
   private final LargeStringWalk strings;
   private final DroppedSlots droppedSlots;
+  private final PendingTransfers transfers;
   private final DroppedRows droppedRows;
   private final CheckpointRequests requests = new CheckpointRequests();
   private final CheckpointMeter meter;
@@ -112,6 +120,10 @@ public final class Checkpointer {
   private volatile boolean isMemoryShort;
 
   private Phase phase = Phase.BETWEEN;
+
+  /// What follows the batch of the transfers; null during all other batches.
+  private @Nullable Phase afterTransfers;
+
   private long startedNs;
   private boolean isSettleAwaited;
   private long settleDueNs;
@@ -123,7 +135,6 @@ public final class Checkpointer {
   private int slot;
   private long position;
   private boolean hasMetCorruption;
-  private final List<Integer> slotsInBatch = new ArrayList<>();
 
   /// Slots whose rows the store may lose until its next flush.
   private final Set<Integer> unflushed = new TreeSet<>();
@@ -154,9 +165,11 @@ public final class Checkpointer {
     this.isVolatile = keyspace.isVolatile();
     this.listener = listener;
     this.spilled = new SpilledBatch(this.store);
+    this.batch = new DirtyBatch(spilled);
     this.staleExpiries = new StaleExpiries(this.store, residence);
     this.strings = new LargeStringWalk(this.store, residence);
     this.droppedSlots = keyspace.droppedSlots();
+    this.transfers = keyspace.transfers();
     this.droppedRows = new DroppedRows(this.store);
     this.meter = new CheckpointMeter(clock);
     this.startedNs = clock.monotonicNs();
@@ -174,6 +187,8 @@ public final class Checkpointer {
     }
     return switch (phase) {
       case BETWEEN -> between();
+      case SETTLE -> settle();
+      case COPY -> copyRows();
       case DRAIN -> drain();
       case WRITE -> isStable(batch.version()) ? write() : Step.AWAITS_COMMIT;
       case EXPIRIES -> dropStaleExpiries();
@@ -208,6 +223,7 @@ public final class Checkpointer {
     if (bytes == 0) {
       reclaimUntilNs = clock.monotonicNs() + RECLAIM_NS;
     }
+    transfers.spareDiskBytes(bytes);
   }
 
   /// Whether a checkpoint is under way, and waits for nothing but a disk that has space.
@@ -235,17 +251,19 @@ public final class Checkpointer {
   ///
   /// @return slots in which memory takes for stored what was in that batch
   public Set<Integer> giveUp() {
-    Set<Integer> unwritten = new TreeSet<>(slotsInBatch);
+    Set<Integer> unwritten = new TreeSet<>(batch.slots());
     if (slot < Slot.COUNT) {
       source.stored(slot);
       unflushed.add(slot);
     }
-    slotsInBatch.forEach(source::stored);
-    unflushed.addAll(slotsInBatch);
+    batch.slots().forEach(source::stored);
+    unflushed.addAll(batch.slots());
     spilled.giveUp();
+    transfers.abortBatch();
+    afterTransfers = null;
+    batch.endPages();
     giveBack();
     batch.clear();
-    slotsInBatch.clear();
     dying = List.of(); // some may have died in frames that are taken back
     buried = List.of();
     requests.startOver();
@@ -340,6 +358,30 @@ public final class Checkpointer {
     log.makeDurable();
     // Before the databases: every change of them below it must show.
     nextRedo = Math.max(redoSequence(), log.stableSequence());
+    return transfers.hasPending() ? drainTransfers(Phase.SETTLE) : settle();
+  }
+
+  private Step drainTransfers(Phase then) throws StoreException {
+    byte[] rows = {StoreKey.ROW};
+    PinnedRows pinned = new PinnedRows(store.cursor(rows, StoreKey.behind(rows)));
+    source.drainTransfers(pinned, options.lockBytes(), batch);
+    afterTransfers = then;
+    return next(Phase.COPY);
+  }
+
+  private Step copyRows() throws StoreException {
+    if (batch.copies().isEmpty()) {
+      addPages(options);
+      batch.end();
+      return next(Phase.WRITE);
+    }
+    StoreBatch part = batch.copies().nextPart(store, options.batchBytes());
+    spilled.add(part);
+    meter.count(part);
+    return Step.WORKED;
+  }
+
+  private Step settle() {
     settleDroppedSlots();
     databases = source.databases();
     buryDeadSpaces();
@@ -372,15 +414,10 @@ public final class Checkpointer {
   private Step drain() throws StoreException {
     CheckpointOptions now = options;
     while (source.isInEntry() || (slot < Slot.COUNT && hasRoom(now))) {
-      long before = batch.entries();
       position = source.drain(slot, position, now.lockBytes(), batch);
-      boolean isNew = slotsInBatch.isEmpty() || slotsInBatch.getLast() != slot;
-      if (batch.entries() > before && isNew) {
-        slotsInBatch.add(slot);
-      }
       addPages(now);
-      if (source.isInEntry() && batch.rows().size() >= now.batchBytes()) {
-        spill();
+      if (source.isInEntry() && batch.rows().size() + batch.parts().bytes() >= now.batchBytes()) {
+        spillParts();
       }
       if (position == CheckpointSource.DONE) {
         slot++;
@@ -413,6 +450,14 @@ public final class Checkpointer {
     }
   }
 
+  private void spillParts() throws StoreException {
+    if (!batch.rows().isEmpty()) {
+      spill();
+    }
+    meter.count(batch.parts().rows());
+    batch.parts().spill();
+  }
+
   /// Puts the rows so far aside: the entry that they belong to does not end soon.
   private void spill() throws StoreException {
     spilled.add(batch.rows());
@@ -436,16 +481,26 @@ public final class Checkpointer {
     } else if (!batch.rows().isEmpty()) {
       store.write(batch.rows());
     }
-    for (int each : slotsInBatch) {
-      source.stored(each);
-    }
-    unflushed.addAll(slotsInBatch);
+    transfers.endBatch();
+    batch.slots().forEach(source::stored);
+    unflushed.addAll(batch.slots());
     meter.countEntries(batch);
     meter.count(batch.rows());
     giveBack();
     batch.clear();
-    slotsInBatch.clear();
-    return next(slot == Slot.COUNT ? Phase.EXPIRIES : Phase.DRAIN);
+    return afterBatch();
+  }
+
+  private Step afterBatch() throws StoreException {
+    Phase then = afterTransfers;
+    afterTransfers = null;
+    if (then != null) {
+      return next(then);
+    }
+    if (slot < Slot.COUNT) {
+      return next(Phase.DRAIN);
+    }
+    return transfers.hasPending() ? drainTransfers(Phase.EXPIRIES) : next(Phase.EXPIRIES);
   }
 
   /// In a batch of its own, because a start reads the manifest before it finishes a spilled batch.

@@ -7,21 +7,25 @@ import io.trivet.storage.page.RowSink;
 import io.trivet.storage.page.RowSnapshot;
 import io.trivet.storage.store.EntryRow;
 import io.trivet.storage.store.SlotCount;
+import io.trivet.storage.store.SpilledBatch;
 import io.trivet.storage.store.StoreBatch;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.table.Loan;
 import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.RowLocation;
 import java.util.ArrayDeque;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Queue;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Turns dirty entries into the rows of a batch, and notes the version that must be committed
 /// before the batch may be written (I9).
 ///
 /// All rows of an entry and the count of its slot are in one batch, of which the first rows may be
-/// [io.trivet.storage.store.SpilledBatch] already. Only [#shadowPages] are written ahead of it.
+/// [SpilledBatch] already. Only [#shadowPages] are written ahead of it.
 ///
 /// Threads: the checkpoint's; its methods as a sink run under a slot lock.
 final class DirtyBatch implements DirtySink {
@@ -33,6 +37,9 @@ final class DirtyBatch implements DirtySink {
 
   private final StoreBatch expiries = new StoreBatch();
   private final LargeStrings strings = new LargeStrings();
+  private final RowCopies copies = new RowCopies();
+  private final EntryParts parts;
+  private final Set<Integer> slots = new LinkedHashSet<>();
   private final Queue<Pages> pages = new ArrayDeque<>();
   private final StoreBatch shadowPages = new StoreBatch();
 
@@ -57,6 +64,11 @@ final class DirtyBatch implements DirtySink {
     }
   }
 
+  /// @param spilled has the first rows of the batch
+  DirtyBatch(SpilledBatch spilled) {
+    this.parts = new EntryParts(spilled);
+  }
+
   StoreBatch rows() {
     return rows;
   }
@@ -67,6 +79,21 @@ final class DirtyBatch implements DirtySink {
     rows.take(counts);
   }
 
+  /// The rows that must be copied before all others.
+  RowCopies copies() {
+    return copies;
+  }
+
+  /// The rows of an unfinished entry, which are not among the rows yet.
+  EntryParts parts() {
+    return parts;
+  }
+
+  /// The slots of all tables that were drained into it.
+  Set<Integer> slots() {
+    return slots;
+  }
+
   /// The chunks of large strings, which are not among the rows yet.
   LargeStrings strings() {
     return strings;
@@ -74,7 +101,12 @@ final class DirtyBatch implements DirtySink {
 
   @Override
   public long bytes() {
-    return (long) rows.size() + expiries.size() + counts.size() + strings.bytes() + pageBytes;
+    return parts.bytes()
+        + rows.size()
+        + expiries.size()
+        + counts.size()
+        + strings.bytes()
+        + pageBytes;
   }
 
   /// The highest version of what was taken.
@@ -102,6 +134,9 @@ final class DirtyBatch implements DirtySink {
     expiries.clear();
     counts.clear();
     collections.clear();
+    copies.clear();
+    parts.drop();
+    slots.clear();
     version = 0;
     entries = 0;
     deletions = 0;
@@ -113,7 +148,7 @@ final class DirtyBatch implements DirtySink {
       Place place, long entryVersion, RecordKind kind, long expiresAtMs, Content content) {
     note(entryVersion);
     if (place.hasRows()) {
-      deleteRows(place);
+      deleteRows(rows, place);
     }
     key.entry(place.space(), place.slot(), place.order(), place.keyAddress(), place.keyLength());
     CollectionValue collection = content.collection();
@@ -125,9 +160,15 @@ final class DirtyBatch implements DirtySink {
       isLastCollectionStored =
           collections.add(place.order()) && collection.hasStoredRows() && !place.hasRows();
       EntryRow.writeElements(rows.array(), at, collection);
-      putRows(place, collection, Long.MAX_VALUE);
+      putRows(rows, place, collection, Long.MAX_VALUE);
     }
     list(place);
+  }
+
+  @Override
+  public void copyRows(Place place, RowLocation from, RowLocation to, Stream<byte[]> names) {
+    copies.add(from, to, names);
+    collections.add(place.order()); // no shadow pages: the batch replaces all rows of the key
   }
 
   @Override
@@ -135,7 +176,7 @@ final class DirtyBatch implements DirtySink {
       Place place, long entryVersion, RecordKind kind, long expiresAtMs, Loan value) {
     note(entryVersion);
     if (place.hasRows()) {
-      deleteRows(place);
+      deleteRows(rows, place);
     }
     long chunksVersion = value.chunksVersion();
     boolean isWhole = chunksVersion == entryVersion;
@@ -197,9 +238,18 @@ final class DirtyBatch implements DirtySink {
   @Override
   public boolean part(Place place, CollectionValue collection, long bytes) {
     if (place.hasRows()) {
-      deleteRows(place);
+      deleteRows(parts.rows(), place);
     }
-    return putRows(place, collection, bytes);
+    return putRows(parts.rows(), place, collection, bytes);
+  }
+
+  @Override
+  public void endParts(boolean isEntryNext) {
+    if (isEntryNext) {
+      parts.moveTo(rows);
+    } else {
+      parts.drop();
+    }
   }
 
   @Override
@@ -207,7 +257,7 @@ final class DirtyBatch implements DirtySink {
     note(entryVersion);
     deletions++;
     if (place.hasRows()) {
-      deleteRows(place);
+      deleteRows(rows, place);
     }
     key.entry(place.space(), place.slot(), place.order(), place.keyAddress(), place.keyLength());
     rows.delete(key.array(), key.length());
@@ -222,6 +272,7 @@ final class DirtyBatch implements DirtySink {
   @Override
   public void storedKeys(int space, int slot, StoredKeys keys, long sequence) {
     version = Math.max(version, sequence);
+    slots.add(slot);
     key.count(space, slot);
     if (keys.all() == 0) {
       counts.delete(key.array(), key.length());
@@ -256,18 +307,18 @@ final class DirtyBatch implements DirtySink {
     key.expiry(atMs, place.space(), place.slot(), place.keyAddress(), place.keyLength());
   }
 
-  private void deleteRows(Place place) {
+  private void deleteRows(StoreBatch target, Place place) {
     byte[] prefix =
         key.rows(place.space(), place.slot(), place.keyAddress(), place.keyLength()).copy();
-    rows.deleteRange(prefix, StoreKey.behind(prefix));
+    target.deleteRange(prefix, StoreKey.behind(prefix));
   }
 
-  private boolean putRows(Place place, CollectionValue collection, long bytes) {
+  private boolean putRows(StoreBatch target, Place place, CollectionValue collection, long bytes) {
     key.rows(place.space(), place.slot(), place.keyAddress(), place.keyLength());
     int prefixLength = key.length();
     long withoutKeys = Math.max(1, bytes / (1 + prefixLength / RowSink.ROW_BYTES));
     return collection.takeChangedRows(
-        withoutKeys, (name, value) -> putRow(rows, key.row(prefixLength, name), value));
+        withoutKeys, (name, value) -> putRow(target, key.row(prefixLength, name), value));
   }
 
   private static void putRow(StoreBatch rows, StoreKey name, byte @Nullable [] value) {

@@ -5,6 +5,8 @@ import io.trivet.storage.key.StoredKeys;
 import io.trivet.storage.page.RowSnapshot;
 import io.trivet.storage.table.Loan;
 import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.RowLocation;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Takes the entries that changed since they were last stored, one after another.
@@ -20,6 +22,11 @@ public interface DirtySink {
   /// and its bytes are those that the entry's row has already.
   void put(Place place, long version, RecordKind kind, long expiresAtMs, Content content);
 
+  /// The stored rows of the collection that is put next replace those of its key.
+  ///
+  /// @param names all that those rows can have, in order
+  void copyRows(Place place, RowLocation from, RowLocation to, Stream<byte[]> names);
+
   /// A live entry with a string that is stored in chunks; those that the store lacks are lent.
   void putLent(Place place, long version, RecordKind kind, long expiresAtMs, Loan value);
 
@@ -32,6 +39,11 @@ public interface DirtySink {
   ///
   /// @return whether no changed row is left
   boolean part(Place place, CollectionValue collection, long bytes);
+
+  /// No further part of that collection follows.
+  ///
+  /// @param isEntryNext if not, its key stays in the store as it is, and no part may be written
+  void endParts(boolean isEntryNext);
 
   /// A deleted key whose row is to go.
   void delete(Place place, long version);

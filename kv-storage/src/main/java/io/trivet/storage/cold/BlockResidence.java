@@ -3,6 +3,7 @@ package io.trivet.storage.cold;
 import io.trivet.storage.key.KeyHash;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.PageAddress;
 import io.trivet.storage.keyspace.PageShare;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.page.Page;
@@ -14,9 +15,11 @@ import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.CorruptValueException;
 import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.value.Paging;
+import io.trivet.storage.value.RowLocation;
 import io.trivet.storage.value.StreamValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -44,32 +47,56 @@ public final class BlockResidence {
   /// What memory lacks of the blocks of a key, which are pinned.
   ///
   /// @param bytes of all these blocks, cold or not
-  public record Lacks(List<Lack> blocks, long bytes) {}
+  /// @param address of their rows, which the receiver closes; null if the key has no blocks now
+  /// @param location of those rows when they were named
+  public record Lacks(
+      List<Lack> blocks,
+      long bytes,
+      @Nullable PageAddress address,
+      @Nullable RowLocation location) {}
 
   /// Looks which of the blocks that a key names are to be read.
   public Lacks lacks(ColdKey key) {
-    List<Lack> lacks = new ArrayList<>();
-    long[] bytes = new long[1];
+    Lacks[] found = {new Lacks(List.of(), 0, null, null)};
     withCollection(
         key,
         (collection, paging) -> {
+          List<Lack> lacks = new ArrayList<>();
+          long bytes = 0;
           for (Page block : key.blocks()) {
-            bytes[0] += block.bytes();
+            bytes += block.bytes();
             if (paging.lacks(block)) {
               lacks.add(new Lack(block, block.bytes()));
             }
           }
+          RowLocation location = location(collection);
+          PageAddress address =
+              keyspace.transfers().address(location, key.space(), key.slot(), key.key());
+          found[0] = new Lacks(lacks, bytes, address, location);
         });
-    return new Lacks(lacks, bytes[0]);
+    return found[0];
   }
 
-  /// Gives the blocks that are still lacking the values of their rows.
+  private static @Nullable RowLocation location(CollectionValue collection) {
+    PagedForm form = collection.paged();
+    return form == null ? null : form.location();
+  }
+
+  /// Gives the blocks that are still lacking the values of their rows, unless those are not at
+  /// `location` any more: what was read there may be another collection's.
   ///
   /// @throws CorruptValueException if one of those has no row, or not the one that it had
-  public void install(ColdKey key, List<Lack> lacks, List<byte @Nullable []> values) {
+  public void install(
+      ColdKey key,
+      @Nullable RowLocation location,
+      List<Lack> lacks,
+      List<byte @Nullable []> values) {
     withCollection(
         key,
         (collection, paging) -> {
+          if (!Objects.equals(location, location(collection))) {
+            return;
+          }
           long before = collection.heapBytes();
           try {
             for (int i = 0; i < lacks.size(); i++) {

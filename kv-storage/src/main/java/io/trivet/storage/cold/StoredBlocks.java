@@ -2,12 +2,15 @@ package io.trivet.storage.cold;
 
 import io.trivet.storage.cold.BlockResidence.Lack;
 import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.keyspace.PageAddress;
+import io.trivet.storage.keyspace.PinnedRows;
 import io.trivet.storage.page.Page;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.StoreException;
-import io.trivet.storage.store.StoreKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Blocks of streams and pages of other collections as the store has them.
 ///
@@ -31,16 +34,16 @@ final class StoredBlocks {
   long load(ColdKey key) throws StoreException {
     room.beginKey();
     key.blocks().forEach(Page::pin);
-    try {
-      BlockResidence.Lacks lacks = residence.lacks(key);
+    BlockResidence.Lacks lacks = residence.lacks(key);
+    try (PageAddress _ = lacks.address()) {
       if (lacks.bytes() < ReadRoom.Part.BYTES_AT_ONCE) {
         room.goOn(); // a command may miss any number of times, and keeps all that it has missed
-        return load(key, lacks.blocks());
+        return load(key, lacks);
       }
       room.expect(lacks.bytes());
       room.beginLarge();
       try {
-        return load(key, lacks.blocks());
+        return load(key, lacks);
       } finally {
         room.endLarge();
       }
@@ -49,7 +52,8 @@ final class StoredBlocks {
     }
   }
 
-  private long load(ColdKey key, List<Lack> lacks) throws StoreException {
+  private long load(ColdKey key, BlockResidence.Lacks all) throws StoreException {
+    List<Lack> lacks = all.blocks();
     long allBytes = 0;
     for (int from = 0, to = 0; from < lacks.size(); from = to) {
       long bytes = 0;
@@ -59,18 +63,25 @@ final class StoredBlocks {
       try (ReadRoom.Part part = new ReadRoom.Part(room)) {
         part.add(bytes);
         List<Lack> some = lacks.subList(from, to);
-        residence.install(key, some, store.getAll(rows(key, some)));
+        residence.install(
+            key, all.location(), some, read(Objects.requireNonNull(all.address()), some));
       }
       allBytes += bytes;
     }
     return allBytes;
   }
 
-  private static List<byte[]> rows(ColdKey key, List<Lack> lacks) {
-    StoreKey name = new StoreKey().rows(key.space(), key.slot(), key.key().array());
-    int prefixLength = name.length();
-    List<byte[]> rows = new ArrayList<>(lacks.size());
-    lacks.forEach(lack -> rows.add(name.row(prefixLength, lack.block().row()).copy()));
-    return rows;
+  private List<byte @Nullable []> read(PageAddress address, List<Lack> lacks)
+      throws StoreException {
+    List<byte[]> rows = lacks.stream().map(lack -> address.row(lack.block().row())).toList();
+    PinnedRows pinned = address.pinned();
+    if (pinned == null) {
+      return store.getAll(rows);
+    }
+    List<byte @Nullable []> values = new ArrayList<>(rows.size());
+    for (byte[] row : rows) {
+      values.add(pinned.read(row));
+    }
+    return values;
   }
 }

@@ -4,6 +4,7 @@ import io.trivet.storage.effect.DigestRange;
 import io.trivet.storage.key.KeyHash;
 import io.trivet.storage.key.RecordKind;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.PageAddress;
 import io.trivet.storage.memory.Native;
 import io.trivet.storage.table.KeyArena;
 import io.trivet.storage.table.RecordDescriptor;
@@ -59,7 +60,8 @@ public final class DigestSource implements AutoCloseable {
     public void close() {
       for (ColdCollection each : collections) {
         if (each.paged != null) {
-          each.paged.close();
+          each.paged.snapshot.close();
+          each.paged.address.close();
         }
       }
     }
@@ -69,11 +71,10 @@ public final class DigestSource implements AutoCloseable {
   ///
   /// @param paged the collection, if it is in memory at least in part; the receiver closes it
   public record ColdCollection(
-      Bytes key,
-      RecordKind kind,
-      long expiresAtMs,
-      Bytes value,
-      @Nullable CollectionSnapshot paged) {}
+      Bytes key, RecordKind kind, long expiresAtMs, Bytes value, @Nullable Paged paged) {}
+
+  /// The pages of a collection that are in memory, and where the others are.
+  public record Paged(CollectionSnapshot snapshot, PageAddress address) {}
 
   /// A range that begins at `fromOrder` and is as large as a digest should be at once. A single
   /// value may be larger.
@@ -136,7 +137,7 @@ public final class DigestSource implements AutoCloseable {
     keys.close();
   }
 
-  private static void add(SlotTable table, long record, Rest rest, StateDigest digest) {
+  private void add(SlotTable table, long record, Rest rest, StateDigest digest) {
     byte[] key = copy(RecordDescriptor.keyAddress(record), RecordDescriptor.keyLength(record));
     if (rest.known != null) {
       rest.known.add(Bytes.of(key));
@@ -146,7 +147,7 @@ public final class DigestSource implements AutoCloseable {
     }
     long expiresAtMs = RecordDescriptor.expiresAtMs(record);
     RecordKind kind = RecordDescriptor.kind(record);
-    CollectionSnapshot paged = null;
+    Paged paged = null;
     if (RecordDescriptor.isExpanded(record)) {
       CollectionValue collection = expanded(table, record);
       PagedForm form = collection.paged();
@@ -154,7 +155,9 @@ public final class DigestSource implements AutoCloseable {
         digest.addCollection(rest.database, key, expiresAtMs, collection);
         return;
       }
-      paged = new CollectionSnapshot(form);
+      PageAddress address =
+          keyspace.transfers().address(form.location(), rest.space, table.slot(), Bytes.of(key));
+      paged = new Paged(new CollectionSnapshot(form), address);
     }
     if (kind.isString() && valueLength(record) > MOST_BYTES) {
       digest.addString(rest.database, key, expiresAtMs, hash(record));

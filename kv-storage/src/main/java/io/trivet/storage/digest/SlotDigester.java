@@ -1,9 +1,12 @@
 package io.trivet.storage.digest;
 
+import io.trivet.storage.digest.DigestSource.Paged;
 import io.trivet.storage.digest.DigestSource.Rest;
 import io.trivet.storage.effect.DigestRange;
 import io.trivet.storage.key.RecordKind;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.PinnedRows;
+import io.trivet.storage.page.RowSource;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.CorruptStoreException;
 import io.trivet.storage.store.CursorRows;
@@ -86,13 +89,14 @@ final class SlotDigester implements AutoCloseable {
   ///
   /// @param paged the value, if it is in memory at least in part
   private record InRows(
-      int database,
-      Bytes key,
-      Bytes rowPrefix,
-      EntryRow entry,
-      @Nullable CollectionSnapshot paged) {
-    InRows(Rest rest, int slot, Bytes key, EntryRow entry, @Nullable CollectionSnapshot paged) {
-      this(rest.database(), key, rowPrefix(rest.space(), slot, key, entry), entry, paged);
+      int database, Bytes key, Bytes rowPrefix, EntryRow entry, @Nullable Paged paged) {
+    InRows(Rest rest, int slot, Bytes key, EntryRow entry, @Nullable Paged paged) {
+      this(
+          rest.database(),
+          key,
+          paged == null ? rowPrefix(rest.space(), slot, key, entry) : paged.address().prefix(),
+          entry,
+          paged);
     }
 
     private static Bytes rowPrefix(int space, int slot, Bytes key, EntryRow entry) {
@@ -271,11 +275,11 @@ final class SlotDigester implements AutoCloseable {
         throws StoreException {
       RecordKind kind = each.entry.kind();
       ValueType type = Objects.requireNonNull(kind.type());
-      CursorRows rows = new CursorRows(cursor, each.rowPrefix.array());
+      RowSource<StoreException> rows = rows(each, cursor);
       if (walk == null) {
         CollectionSnapshot parts =
             each.paged != null
-                ? each.paged
+                ? each.paged.snapshot()
                 : CollectionSnapshot.ofStored(type, kind.hasFieldTimes(), rows);
         walk = new Walk(parts, new StateDigest.CollectionHash());
       }
@@ -294,6 +298,14 @@ final class SlotDigester implements AutoCloseable {
       }
       digest.addCollection(each.database, each.key.array(), each.entry.expiresAtMs(), type, hash);
       return true;
+    }
+
+    private static RowSource<StoreException> rows(InRows each, StoreCursor cursor) {
+      Paged paged = each.paged;
+      PinnedRows pinned = paged == null ? null : paged.address().pinned();
+      return paged == null || pinned == null
+          ? new CursorRows(cursor, each.rowPrefix.array())
+          : name -> pinned.read(paged.address().row(name));
     }
 
     private void requireElements(InRows each, int found) throws StoreException {

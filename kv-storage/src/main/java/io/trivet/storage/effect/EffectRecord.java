@@ -40,6 +40,14 @@ public sealed interface EffectRecord {
       Collection<Row> rows)
       implements EffectRecord {}
 
+  /// The key holds the collection that `source` holds, whatever it held before. This is the only
+  /// effect that depends on another key (ADR 0077).
+  ///
+  /// @param isMove whether the next effect deletes `source`, so that no copy is needed
+  record Transfer(
+      int space, Bytes key, boolean isMove, long expiresAtMs, int sourceSpace, Bytes source)
+      implements EffectRecord {}
+
   /// A part of a collection: the packed whole (empty `row`), or one row of an expanded one.
   record Row(Bytes row, Bytes value) {}
 

@@ -20,6 +20,8 @@ package io.trivet.storage.effect;
 ///  LIST_SET        index varlong | element    LIST_INSERT   index varlong | element
 ///  LIST_REMOVE     count zigzag | element     LIST_TRIM     from varlong | to varlong
 ///  LIST_REMOVE_AT  index varlong              (from peer version 3 on)
+///  TRANSFER        move u8 | expiry varlong | source's space varlong | source's key
+///                                             (from peer version 3 on)
 ///  STREAM_CHANGE   see StreamChanges
 ///  ASSIGN_SPACE    database varlong           (its space is the one of the effect, its key empty)
 ///  DIGEST_MARK     slot varlong | hash seed u64 | from order varlong | to order varlong
@@ -69,7 +71,8 @@ public enum EffectType {
   HASH_EXPIRE(22),
   STREAM_CHANGE(23),
   KEEP_SLOTS(24),
-  LIST_REMOVE_AT(25);
+  LIST_REMOVE_AT(25),
+  TRANSFER(26);
 
   /// Is added to the code where the key is one that the frame has named before.
   static final int NAMED_BEFORE = 0x80;

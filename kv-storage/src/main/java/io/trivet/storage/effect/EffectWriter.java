@@ -124,6 +124,18 @@ public final class EffectWriter {
     put(value);
   }
 
+  /// The key gets the collection of `source`.
+  public void transfer(FrameKey key, boolean isMove, long expiresAtMs, FrameKey source) {
+    start(EffectType.TRANSFER, key, source.keyLength());
+    frame.putByte(isMove ? 1 : 0);
+    frame.putVarLong(expiresAtMs);
+    frame.putVarLong(source.space());
+    frame.putVarLong(source.keyLength());
+    if (source.keyLength() > 0) {
+      frame.putNative(source.keyAddress(), source.keyLength());
+    }
+  }
+
   public void hashPut(FrameKey key, Bytes field, Bytes value) {
     start(EffectType.HASH_PUT, key, (long) field.length() + value.length());
     put(field);

@@ -45,6 +45,7 @@ public final class Keyspace {
   private final Databases databases;
   private final NativePages nativePages = new NativePages(this);
   private final PageShare pageShare = new PageShare(this);
+  private final PendingTransfers transfers = new PendingTransfers();
   private final Departures departures = new Departures();
   private final KeptKeys kept = new KeptKeys();
   private final DroppedSlots droppedSlots = new DroppedSlots(this);
@@ -216,6 +217,10 @@ public final class Keyspace {
 
   public PageShare pageShare() {
     return pageShare;
+  }
+
+  public PendingTransfers transfers() {
+    return transfers;
   }
 
   public NativePages nativePages() {

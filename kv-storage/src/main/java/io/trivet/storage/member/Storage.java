@@ -686,6 +686,7 @@ public final class Storage implements AutoCloseable {
         GroupLog _ = log()) {
       coldReader.close();
       standby.close();
+      keyspace().transfers().abortBatch(); // it has a cursor
       closeUpkeepThreads();
       VerificationStep digests = verification;
       if (digests != null) {

@@ -2,6 +2,7 @@ package io.trivet.storage.page;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A page with children, on the heap. It has the number of cells below each child, and a separator
@@ -218,6 +219,37 @@ final class Branch extends Node {
     addNameBytes(-bytes);
     addCount(-cells);
     changed();
+  }
+
+  @Override
+  Node forkContent(PageTree target) {
+    Branch fork = new Branch(target, height);
+    fork.resize(width);
+    fork.width = width;
+    fork.addNameBytes(nameBytes);
+    for (int child = 0; child < width; child++) {
+      PageRef ref = ref(child);
+      fork.keys[child] = keys[child];
+      fork.names[child] = names[child];
+      fork.counts[child] = counts[child];
+      fork.ids[child] = ref.id();
+      fork.sizes[child] = ref.bytes();
+      fork.checksums[child] = ref.checksum();
+      Node below = resident(child);
+      if (below != null) {
+        fork.adopt(child, below.fork(target));
+      }
+    }
+    return fork;
+  }
+
+  /// Adds the cold children that have one of these ids.
+  void findCold(Set<Long> wantedIds, List<Page> found) {
+    for (int child = 0; child < width; child++) {
+      if (resident(child) == null && wantedIds.contains(ref(child).id())) {
+        found.add(node(child));
+      }
+    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.trivet.storage.page;
 
+import io.trivet.storage.Invariant;
 import io.trivet.storage.memory.Native;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -466,6 +467,19 @@ final class Cells {
     Cells view = alias(unmetered);
     view.array = array == null ? null : array.clone();
     return view;
+  }
+
+  /// The same native cells for a leaf of another tree. Whichever leaf changes copies them first.
+  Cells shareWith(PageMemory other) {
+    Invariant.check(array == null, "cells on the heap are shared by two trees", count, 0);
+    other.addHeap(OBJECT_BYTES);
+    other.addOwnNative(Native.blockBytes(capacity));
+    return share(other);
+  }
+
+  /// The bytes of its native block if others use that too; else 0.
+  long sharedBytes() {
+    return owners != null && owners.count.get() > 1 ? Native.blockBytes(capacity) : 0;
   }
 
   /// Has the allocator move a native block where that frees memory, unless a snapshot reads it.

@@ -79,6 +79,16 @@ public final class Leaf extends Node {
   }
 
   @Override
+  Node forkContent(PageTree target) {
+    Leaf fork = new Leaf(target);
+    fork.cells = cells().shareWith(target.memory());
+    if (isQueued) {
+      target.repair().queue(fork);
+    }
+    return fork;
+  }
+
+  @Override
   void load(byte[] row) {
     cells = Cells.ofRow(tree.memory(), tree.keyBytes(), row, count);
   }

@@ -69,6 +69,24 @@ abstract sealed class Node implements Page permits Branch, Leaf {
     return node;
   }
 
+  /// The same node, with all below it, for a fork of its tree. Pages that the store may not keep
+  /// yet count as changed there.
+  final Node fork(PageTree target) {
+    if (isCold()) {
+      return cold(target, height(), ref());
+    }
+    Node fork = forkContent(target);
+    fork.id = id;
+    fork.count = count;
+    fork.storedBytes = storedBytes;
+    fork.checksum = checksum;
+    target.cache().enter(fork, state == State.CLEAN ? State.CLEAN : State.CHANGED);
+    return fork;
+  }
+
+  /// A node of another tree with its content, which is in memory.
+  abstract Node forkContent(PageTree target);
+
   /// The levels between it and the leaves, itself included; 0 for a leaf.
   abstract int height();
 

@@ -72,6 +72,14 @@ final class PageCache {
     return evictableCount;
   }
 
+  /// Counts the nodes that a later round than this one has taken as changed again.
+  void retake(int durableRound) {
+    var _ = evictableCount(durableRound);
+    while (taken != null) {
+      taken.changed();
+    }
+  }
+
   /// Evicts nodes until the memory is down to so many bytes, or none is left that may go.
   void evictDownTo(PageMemory memory, long bytes, int durableRound) {
     // One turn clears the references, one evicts the leaves, and one the branches above them.

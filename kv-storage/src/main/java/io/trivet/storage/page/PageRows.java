@@ -38,6 +38,13 @@ final class PageRows {
     }
   }
 
+  /// Has the rows deleted that another's next checkpoint deletes.
+  void deleteLike(PageRows other) {
+    for (int i = 0; i < other.deletedCount; i++) {
+      deleted(other.deletedIds[i]);
+    }
+  }
+
   /// No row is stored any more.
   void forget() {
     deletedCount = 0;

@@ -6,6 +6,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The trees of one collection, with their memory and their rows.
@@ -68,6 +71,34 @@ public final class PageSet {
     } while (!cold.isEmpty());
   }
 
+  /// An independent copy of a native set, which its owner must [#free]. It reads no page: the two
+  /// share their leaves until one changes, and the copy has the same cold pages, in the same rows.
+  ///
+  /// @param durableRound as [#evict] has it
+  public PageSet fork(PageMeter meter, int durableRound) {
+    var _ = cache.evictableCount(durableRound);
+    PageSet fork = new PageSet(limits(), seed, rows.nextId());
+    fork.memory.useNative(meter);
+    fork.note = note;
+    fork.isHeaderChanged = isHeaderChanged;
+    fork.rows.deleteLike(rows);
+    fork.cache.addCold(cache.coldCount());
+    trees.forEach(tree -> fork.trees.add(new PageTree(fork, tree)));
+    return fork;
+  }
+
+  /// Its own cold pages that have the same rows as these pages of a [#fork].
+  public List<Page> coldLike(List<Page> forked) {
+    Set<Long> ids = forked.stream().map(page -> ((Node) page).id).collect(Collectors.toSet());
+    List<Page> found = new ArrayList<>();
+    forEachNode(node -> {
+      if (node instanceof Branch branch) {
+        branch.findCold(ids, found);
+      }
+    });
+    return found;
+  }
+
   /// Adds an empty tree whose sort keys have 0, 4 or 8 bytes.
   public PageTree addTree(int keyBytes) {
     trees.add(new PageTree(this, keyBytes));
@@ -118,6 +149,14 @@ public final class PageSet {
   /// The native memory that it takes.
   public long nativeBytes() {
     return memory.nativeBytes();
+  }
+
+  /// The part of [#nativeBytes] that a fork or a snapshot has too, which the meter counts once.
+  public long sharedBytes() {
+    long[] bytes = {0};
+    forEachNode(node ->
+        bytes[0] += node instanceof Leaf leaf && !leaf.isCold() ? leaf.cells().sharedBytes() : 0);
+    return bytes[0];
   }
 
   /// The bytes of all cells, in memory or not.
@@ -300,6 +339,19 @@ public final class PageSet {
     trees.forEach(tree -> snapshot.addTree(tree.root()));
     snapshot.addHeader(header());
     return snapshot;
+  }
+
+  /// The name of every row that it may have in the store now, in order.
+  public Stream<byte[]> rowNames() {
+    Stream<byte[]> pages =
+        LongStream.range(2, 2 * rows.nextId())
+            .mapToObj(i -> PageRef.row(i % 2 == 0 ? i / 2 : PageRef.otherRow(i / 2)));
+    return Stream.concat(Stream.of(Cell.NO_BYTES), pages);
+  }
+
+  /// The rounds of another slot count from now on, so what is not durable yet is written again.
+  public void leaveRounds(int durableRound) {
+    cache.retake(durableRound);
   }
 
   /// Notes that none of its rows is stored any more. All pages must be in memory.

@@ -39,6 +39,15 @@ public final class PageTree {
     pages.cache().addCold(1);
   }
 
+  /// A fork of another tree.
+  PageTree(PageSet pages, PageTree source) {
+    this.pages = pages;
+    this.keyBytes = source.keyBytes;
+    this.bytes = source.bytes;
+    this.root = source.root.fork(this);
+    source.repair.detachedNodes().forEach(node -> repair.detached(node.fork(this)));
+  }
+
   /// The number of cells.
   public int size() {
     return root.count;

@@ -20,9 +20,14 @@ final class TreeRepair {
   /// A leaf has lost a cell.
   void shrunk(Leaf leaf) {
     if (!leaf.isQueued && (isSmall(leaf) || leaf.cells().isSparse()) && !isDraining(leaf)) {
-      leaf.isQueued = true;
-      shrunk.add(leaf);
+      queue(leaf);
     }
+  }
+
+  /// The next repair looks at this leaf.
+  void queue(Leaf leaf) {
+    leaf.isQueued = true;
+    shrunk.add(leaf);
   }
 
   /// Pops soon empty the leaf at an end of a long queue, which is not worth merging or moving.

@@ -67,6 +67,7 @@ public final class EffectApplier {
           EffectRecord.PutString _,
           EffectRecord.PutCollection _,
           EffectRecord.Delete _,
+          EffectRecord.Transfer _,
           EffectRecord.SetExpiry _ ->
           false;
       default -> true;
@@ -147,6 +148,10 @@ public final class EffectApplier {
         slots[count++] = Slot.of(effect.key().array());
         last = effect;
       }
+      if (effect instanceof EffectRecord.Transfer transfer) {
+        slots = count == slots.length ? Arrays.copyOf(slots, 2 * count) : slots;
+        slots[count++] = Slot.of(transfer.source().array());
+      }
     }
     if (count == 1) {
       txn.lock(slots[0]);
@@ -170,7 +175,10 @@ public final class EffectApplier {
       if (!needsNothing && !isMet(effect, met)) {
         try {
           entry = editor.find(effect);
-          if (needsValue(effect) && editor.isNews(entry) && !replaced.contains(entry)) {
+          if (needsValue(effect)
+              && editor.isNews(entry)
+              && !replaced.contains(entry)
+              && !pages.has(entry)) {
             editor.requireValue(entry);
           }
         } catch (ColdMissException e) {
@@ -179,12 +187,16 @@ public final class EffectApplier {
         }
         met = effect;
       }
+      if (effect instanceof EffectRecord.Transfer transfer && entry != null) {
+        requireSource(transfer, entry, replaced);
+        continue;
+      }
       if (needsNothing || entry == null || replaced.contains(entry)) {
         continue;
       }
       if (effect instanceof EffectRecord.OfStream ofStream) {
         requireBlocks(entry, ofStream.change(), thinned);
-      } else if (replacesValue(effect) && entry.kind().isExpanded()) {
+      } else if (replacesValue(effect) && (entry.kind().isExpanded() || pages.has(entry))) {
         replaced.add(entry);
       } else {
         pages.add(entry, effect);
@@ -194,6 +206,26 @@ public final class EffectApplier {
     if (!missing.isEmpty()) {
       throw new ColdMissException(List.copyOf(missing));
     }
+  }
+
+  /// Later effects on the target meet the collection of the source.
+  private void requireSource(EffectRecord.Transfer transfer, Entry target, Set<Entry> replaced) {
+    if (!editor.isNews(target)) {
+      return;
+    }
+    boolean hasColdPages = false;
+    try {
+      Entry source = editor.findSource(transfer);
+      if (source != null && !replaced.contains(source)) {
+        if (!pages.has(source)) {
+          editor.requireValue(source);
+        }
+        hasColdPages = pages.transfer(source, target);
+      }
+    } catch (ColdMissException e) {
+      missing.addAll(e.keys());
+    }
+    var _ = hasColdPages ? replaced.remove(target) : replaced.add(target);
   }
 
   private void requireBlocks(Entry entry, StreamChange change, Set<IndexedBlock> thinned) {

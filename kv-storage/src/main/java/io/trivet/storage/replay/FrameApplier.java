@@ -91,6 +91,7 @@ public final class FrameApplier implements AutoCloseable {
     if (space == null
         || EffectApplier.isOfAllSlots(effect)
         || effect instanceof EffectRecord.OfNothing
+        || effect instanceof EffectRecord.Transfer
         || Slot.of(effect.key().array()) != slot) {
       return false;
     }

@@ -11,6 +11,7 @@ import io.trivet.storage.value.ListNeeds;
 import io.trivet.storage.value.ListValue;
 import io.trivet.storage.value.SetValue;
 import io.trivet.storage.value.ZSetValue;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -28,19 +29,32 @@ import org.jspecify.annotations.Nullable;
 final class ReplayedPages {
   /// What the effects so far do to one collection.
   private static final class Changes {
+    /// Has the collection before the frame.
+    final Entry owner;
+
     final CollectionValue value;
     final @Nullable ListNeeds list;
     long fields;
     boolean expiresFields;
 
-    Changes(CollectionValue value) {
-      this.value = value;
+    Changes(Entry owner) {
+      this.owner = owner;
+      this.value = owner.value(Objects.requireNonNull(owner.kind().type()));
       this.list = value instanceof ListValue elements ? new ListNeeds(elements) : null;
+    }
+
+    Changes(Changes other) {
+      this.owner = other.owner;
+      this.value = other.value;
+      this.list = other.list == null ? null : new ListNeeds(other.list);
+      this.fields = other.fields;
+      this.expiresFields = other.expiresFields;
     }
   }
 
   private final EffectEditor editor;
   private final Map<Entry, Changes> collections = new HashMap<>();
+  private final List<Changes> all = new ArrayList<>();
 
   ReplayedPages(EffectEditor editor) {
     this.editor = editor;
@@ -49,12 +63,10 @@ final class ReplayedPages {
   /// Takes the next effect into account, which no earlier one of the frame has replaced the key's
   /// value for.
   void add(Entry entry, EffectRecord effect) {
-    if (!editor.isNews(entry) || !entry.hasColdPages()) {
+    Changes changes = changes(entry);
+    if (changes == null) {
       return;
     }
-    Changes changes =
-        collections.computeIfAbsent(
-            entry, _ -> new Changes(entry.value(Objects.requireNonNull(entry.kind().type()))));
     if (changes.list != null) {
       add(changes.list, effect);
     } else if (effect instanceof EffectRecord.HashExpire expire) {
@@ -64,6 +76,30 @@ final class ReplayedPages {
       changes.fields++;
       wantByName(changes.value, effect);
     }
+  }
+
+  /// The next effects on `target` change the collection of `source`; returns whether that has cold
+  /// pages.
+  boolean transfer(Entry source, Entry target) {
+    Changes changes = changes(source);
+    if (changes != null) {
+      all.add(new Changes(changes));
+      collections.put(target, all.getLast());
+    }
+    return changes != null;
+  }
+
+  /// Whether the effects so far leave a collection with cold pages at this key, or replace one.
+  boolean has(Entry entry) {
+    return collections.containsKey(entry);
+  }
+
+  private @Nullable Changes changes(Entry entry) {
+    if (!has(entry) && editor.isNews(entry) && entry.hasColdPages()) {
+      all.add(new Changes(entry));
+      collections.put(entry, all.getLast());
+    }
+    return collections.get(entry);
   }
 
   /// Notes the cold pages of the element that an effect names, if it names one.
@@ -98,7 +134,8 @@ final class ReplayedPages {
 
   /// Names what must be read.
   void addMissing(Collection<ColdKey> missing) {
-    collections.forEach((entry, changes) -> {
+    all.forEach(changes -> {
+      Entry entry = changes.owner;
       int fields = (int) Math.min(changes.fields, Integer.MAX_VALUE - 1);
       if (changes.value instanceof HashValue hash && changes.expiresFields) {
         hash.wantFirstToExpire(fields);
@@ -115,5 +152,6 @@ final class ReplayedPages {
   /// The frame has ended.
   void clear() {
     collections.clear();
+    all.clear();
   }
 }

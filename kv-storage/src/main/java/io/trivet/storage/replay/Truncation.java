@@ -46,6 +46,8 @@ final class Truncation {
    * as stored in memory although they are not: their slots are forgotten as a whole, in (3), and made
    * anew in (5); but not in spaces that it had freed in order to drop them.
    *
+   * Keys whose transfers the store does not have yet depend on each other, so all of them are noted in (1).
+   *
    * Why not a new start: what is in memory of all other keys is right, and may be large.
    */
 
@@ -90,6 +92,7 @@ final class Truncation {
         sequence,
         appliedSequence,
         (end, epoch, wallTimeMs, address, bytes) -> note(end, new EffectSequence(address, bytes)));
+    keyspace.transfers().discard().forEach(name -> named.add(new Name(name.space(), name.key())));
     String cut = log.truncateAfter(sequence);
     keyspace.nativePages().freeDeferred(); // the housekeeping stands still
     keyspace.droppedSlots().beginTruncation();

@@ -52,6 +52,16 @@ public final class SpilledBatch {
     parts++;
   }
 
+  /// The number of parts so far.
+  public int parts() {
+    return parts;
+  }
+
+  /// Only the first `kept` parts will be visible; the next ones follow those.
+  public void truncate(int kept) {
+    parts = kept;
+  }
+
   /// Makes all parts visible, in their order.
   public void complete() throws StoreException {
     rows.put(COUNT, ByteBuffer.allocate(Integer.BYTES).putInt(parts).array());

@@ -76,6 +76,18 @@ public final class SlotLocks {
     }
   }
 
+  /// [#lockOrBorrow] of all slots. It waits for the lasting transaction before it holds any.
+  public void lockOrBorrowAll() {
+    turn.lock();
+    try {
+      for (int slot = 0; slot < Slot.COUNT; slot++) {
+        lockOrBorrow(slot);
+      }
+    } finally {
+      turn.unlock();
+    }
+  }
+
   /// Whether the caller, who has the slot, has borrowed it.
   public boolean isBorrowed(int slot) {
     return state(slot) == BORROWED;

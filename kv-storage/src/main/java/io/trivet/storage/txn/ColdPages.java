@@ -110,6 +110,8 @@ public final class ColdPages {
       }
     }
     long passingBytes = value.paged() == null ? 0 : pages.stream().mapToLong(Page::bytes).sum();
-    throw new ColdMissException(List.of(missed), passingBytes);
+    ColdKey named =
+        txn.isReadOnly() ? missed : txn.changes().transfers().afterRollback(value, missed);
+    throw new ColdMissException(List.of(named), passingBytes);
   }
 }

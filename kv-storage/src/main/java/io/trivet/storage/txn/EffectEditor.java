@@ -3,6 +3,7 @@ package io.trivet.storage.txn;
 import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.effect.StringPutReader;
 import io.trivet.storage.key.RecordKind;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.key.StringEncoding;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.memory.Native;
@@ -45,6 +46,18 @@ public final class EffectEditor {
   /// @throws io.trivet.storage.keyspace.ColdMissException if it must be loaded first
   public Entry find(EffectRecord effect) {
     return txn.lookup().entryInSpace(effect.space(), effect.key());
+  }
+
+  /// The entry of a transfer's source, if the frame is newer. Its slot may have been dropped only
+  /// after the store got the target.
+  ///
+  /// @throws io.trivet.storage.keyspace.ColdMissException if it must be loaded first
+  public @Nullable Entry findSource(EffectRecord.Transfer effect) {
+    if (keyspace.droppedSlots().has(effect.sourceSpace(), Slot.of(effect.source().array()))) {
+      return null;
+    }
+    Entry source = txn.lookup().entryInSpace(effect.sourceSpace(), effect.source());
+    return isNews(source) ? source : null;
   }
 
   /// Whether the frame is newer than this entry.
@@ -142,6 +155,7 @@ public final class EffectEditor {
       case EffectRecord.PutString e -> putString(entry, e);
       case EffectRecord.PutCollection e ->
           txn.changes().putCollection(entry, CollectionEffect.read(e, keyspace), e.expiresAtMs());
+      case EffectRecord.Transfer e -> transfer(entry, e);
       case EffectRecord.Delete _ -> txn.changes().remove(entry);
       case EffectRecord.SetExpiry e -> txn.changes().expireAt(entry, e.expiresAtMs());
       case EffectRecord.PutRange e ->
@@ -170,6 +184,15 @@ public final class EffectEditor {
           trim(new ListEditor(txn, entry), Math.toIntExact(e.from()), Math.toIntExact(e.to()));
       case EffectRecord.AssignSpace _, EffectRecord.KeepSlots _, EffectRecord.OfNothing _ ->
           throw new IllegalStateException("has no entry");
+    }
+  }
+
+  private void transfer(Entry entry, EffectRecord.Transfer effect) {
+    Entry source = findSource(effect);
+    if (source == null) {
+      txn.changes().delete(entry);
+    } else {
+      txn.changes().transfers().replay(source, entry, effect.isMove(), effect.expiresAtMs());
     }
   }
 

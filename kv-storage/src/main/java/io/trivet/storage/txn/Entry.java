@@ -15,6 +15,7 @@ import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.PagedForm;
 import io.trivet.storage.value.ValueType;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// One key as a transaction sees it: where it is, and what was done to it.
@@ -415,16 +416,27 @@ public final class Entry implements FrameKey {
       loaded = isLive() ? load(type) : CollectionValue.create(type);
       heapBytesSeen = isExpanded() ? loaded.heapBytes() : 0;
       value = loaded;
-      PagedForm form = loaded.paged();
-      pageBytesSeen = form == null ? 0 : form.pages().meteredBytes();
-      if (form != null && form.pages().hasColdPages()) {
-        form.pages().reader(pages.readerOf(this, loaded));
-      }
+      usePages(loaded);
     }
     if (loaded.type() != type) {
       throw new WrongTypeException();
     }
     return loaded;
+  }
+
+  private void usePages(CollectionValue loaded) {
+    PagedForm form = loaded.paged();
+    pageBytesSeen = form == null ? 0 : form.pages().meteredBytes();
+    if (form != null && form.pages().hasColdPages()) {
+      form.pages().reader(pages.readerOf(this, loaded));
+    }
+  }
+
+  /// The collection that it has just adopted comes from another key, so its pages are no growth.
+  void transferred() {
+    CollectionValue adopted = Objects.requireNonNull(value);
+    RecordDescriptor.flag(record, RecordDescriptor.ROWS_CURRENT, adopted.hasStoredRows());
+    usePages(adopted);
   }
 
   /// What the expanded collection of a live key counts for on the heap so far: changes that are not

@@ -30,6 +30,7 @@ final class EntryChanges {
   private final KeyspaceTxn txn;
   private final FrameDraft frame;
   private final KeyArena arena;
+  private final CollectionTransfers transfers;
 
   /// Of all [FormerBytes] that the undo holds.
   private long formerBytes;
@@ -39,6 +40,12 @@ final class EntryChanges {
     this.arena = arena;
     this.txn = txn;
     this.frame = frame;
+    this.transfers = new CollectionTransfers(txn);
+  }
+
+  /// The collections that the transaction moves or copies by reference.
+  CollectionTransfers transfers() {
+    return transfers;
   }
 
   /// Writes bytes into a string from `offset` on, which grows as far as needed.
@@ -77,7 +84,8 @@ final class EntryChanges {
     }
   }
 
-  private void requireRoom(long bytes, boolean isCollection) {
+  /// Makes sure that memory and the transaction have room for a new value of so many bytes.
+  void requireRoom(long bytes, boolean isCollection) {
     txn.keyspace().requireRoom(bytes, isCollection);
     txn.heap().requireRoom(isCollection ? bytes : 0);
   }
@@ -100,7 +108,8 @@ final class EntryChanges {
     place(entry, value, expiresAtMs);
   }
 
-  private void place(Entry entry, CollectionValue value, long expiresAtMs) {
+  /// The key holds this collection, whose rows stay as they are. Nothing is recorded.
+  void place(Entry entry, CollectionValue value, long expiresAtMs) {
     txn.events().replacing(entry, value.type());
     discardHeap(entry);
     entry.adopt(value, expiresAtMs);
@@ -109,6 +118,9 @@ final class EntryChanges {
 
   /// `to` holds what the existing `from` holds, with its expiry.
   void copy(Entry from, Entry to) {
+    if (transfers.tryRun(from, to, false)) {
+      return;
+    }
     ColdPages.requireWhole(txn, from);
     requireRoom(from.contentBytes(), from.isExpanded());
     ValueType type = from.kind().type();
@@ -121,6 +133,9 @@ final class EntryChanges {
 
   /// `to` holds what the existing `from` held, with its expiry, and `from` is gone.
   void move(Entry from, Entry to) {
+    if (transfers.tryRun(from, to, true)) {
+      return;
+    }
     if (from.pagedForm() != null) {
       txn.keyspace().requireRoom(from.contentBytes(), true); // all of it goes into the frame
     }
@@ -330,6 +345,7 @@ final class EntryChanges {
 
   /// The same at the commit, from which on nothing is taken back.
   void finish(EntrySet entries) {
+    transfers.commit();
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
       if (entry.hasLoadedValue()) {
@@ -354,7 +370,7 @@ final class EntryChanges {
 
   /// Notes what the key holds, all of which is about to be replaced. No other change of the key
   /// needs to be followed then.
-  private void keep(Entry entry) {
+  void keep(Entry entry) {
     if (!mustFollow(entry)) {
       return;
     }

@@ -50,6 +50,11 @@ final class ReservationCheck {
     stepScope = scope;
   }
 
+  /// Whether the transaction makes a step of a draft.
+  boolean isInStep() {
+    return stepScope != null;
+  }
+
   void onlyReads() {
     onlyReads = true;
   }

@@ -40,6 +40,18 @@ public final class ListNeeds {
     this.head = new Piece(NEW, 0, new Piece(0, size, null));
   }
 
+  /// The same changes so far, for a copy of the list.
+  public ListNeeds(ListNeeds other) {
+    this.tree = other.tree;
+    this.size = other.size;
+    this.head = new Piece(NEW, other.head.length, null);
+    Piece last = head;
+    for (Piece piece = other.head.next; piece != null; piece = piece.next) {
+      last.next = new Piece(piece.first, piece.length, null);
+      last = last.next;
+    }
+  }
+
   /// To read or replace the elements `[from, to)`, as far as the list has them.
   public void range(long from, long to) {
     want(from, to, false);

@@ -4,6 +4,7 @@ import io.trivet.storage.page.CorruptPageException;
 import io.trivet.storage.page.OrderedLeafRows;
 import io.trivet.storage.page.Page;
 import io.trivet.storage.page.PageLimits;
+import io.trivet.storage.page.PageMeter;
 import io.trivet.storage.page.PageSet;
 import io.trivet.storage.page.PageTree;
 import io.trivet.storage.page.RowSink;
@@ -44,6 +45,7 @@ public final class PagedForm {
   private boolean hasStoredRows;
   private int round;
   private @Nullable ElementRows elementRows;
+  private @Nullable RowLocation location;
 
   private PagedForm(ValueType type, PageSet pages) {
     this.type = type;
@@ -119,6 +121,17 @@ public final class PagedForm {
     PagedForm form = new PagedForm(type, pages);
     form.hasStoredRows = true;
     return form;
+  }
+
+  /// A copy that shares its pages and its stored rows ([PageSet#fork]).
+  public CollectionValue fork(PageMeter meter, int durableRound) {
+    PagedForm fork = new PagedForm(type, pages.fork(meter, durableRound));
+    fork.hasStoredRows = isStoredInPages();
+    fork.location = location;
+    if (!fork.hasStoredRows) {
+      fork.forgetStoredRows();
+    }
+    return fork.value();
   }
 
   /// A new value over it.
@@ -201,6 +214,16 @@ public final class PagedForm {
     }
   }
 
+  /// Where its stored rows are; null if they have always been under its own key.
+  public @Nullable RowLocation location() {
+    return location;
+  }
+
+  /// Sets [#location()].
+  public void location(RowLocation next) {
+    location = next;
+  }
+
   /// Whether its rows, once taken, are pages.
   boolean hasPageRows() {
     return layout == Layout.PAGES;
@@ -238,6 +261,7 @@ public final class PagedForm {
     pages.forgetRows();
     hasStoredRows = false;
     elementRows = null;
+    location = null;
   }
 
   /// Notes that it was built from one row for each element, which the store has.

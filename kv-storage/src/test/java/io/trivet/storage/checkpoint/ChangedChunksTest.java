@@ -181,7 +181,7 @@ class ChangedChunksTest {
       write(node, 0, 2 * CHUNK); // the frame's buffer grows
       node.checkpoint();
       CheckpointSource source = new CheckpointSource(node.recovery.keyspace());
-      DirtyBatch batch = new DirtyBatch();
+      DirtyBatch batch = new DirtyBatch(new SpilledBatch(node.store));
       long allocated = Native.allocatedBytes();
       for (int round = 0; round < 2; round++) {
         write(node, CHUNK - 4, 8 + round * CHUNK);

@@ -6,6 +6,7 @@ import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.page.RowSink;
 import io.trivet.storage.store.EntryRow;
+import io.trivet.storage.store.SpilledBatch;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.value.Bytes;
@@ -57,10 +58,9 @@ class CollectionPartsTest {
                   n.change(
                       KEY.toString(),
                       txn -> {
+                        txn.edit(CollectionType.HASH, KEY).remove(field(rowCount(batch) % FIELDS));
                         txn.edit(CollectionType.HASH, KEY)
-                            .remove(field(batch.rows().count() % FIELDS));
-                        txn.edit(CollectionType.HASH, KEY)
-                            .put(field(FIELDS + batch.rows().count()), KEY);
+                            .put(field(FIELDS + rowCount(batch)), KEY);
                       }));
       assertThat(drains).isGreaterThan(7);
       assertThat(loadedAfresh(node)).isEqualTo(FIELDS);
@@ -142,7 +142,7 @@ class CollectionPartsTest {
   void aCollectionThatNeverRestsHoldsNothingUp() throws IOException {
     try (SimCheckpoint node = node()) {
       CheckpointSource source = new CheckpointSource(node.recovery.keyspace());
-      DirtyBatch batch = new DirtyBatch();
+      DirtyBatch batch = new DirtyBatch(new SpilledBatch(node.store));
       long position = 0;
       int drains = 0;
       while (position != CheckpointSource.DONE) {
@@ -168,7 +168,7 @@ class CollectionPartsTest {
         node.set("{slot}quiet" + i, "text");
       }
       CheckpointSource source = new CheckpointSource(node.recovery.keyspace());
-      DirtyBatch batch = new DirtyBatch();
+      DirtyBatch batch = new DirtyBatch(new SpilledBatch(node.store));
       long position = 0;
       for (int drains = 0; position != CheckpointSource.DONE; drains++) {
         assertThat(drains).isLessThan(1000);
@@ -192,11 +192,11 @@ class CollectionPartsTest {
         Bytes key = Bytes.utf8("{" + tag + "}hash");
         fill(node, key, FIELDS);
         CheckpointSource source = new CheckpointSource(node.recovery.keyspace());
-        DirtyBatch batch = new DirtyBatch();
+        DirtyBatch batch = new DirtyBatch(new SpilledBatch(node.store));
         for (long position = 0; position != CheckpointSource.DONE; ) {
-          int before = batch.rows().count();
+          int before = rowCount(batch);
           position = source.drain(Slot.of(key.array()), position, PART_BYTES, batch);
-          assertThat(batch.rows().count() - before).as("rows at once").isLessThan(FIELDS / 2);
+          assertThat(rowCount(batch) - before).as("rows at once").isLessThan(FIELDS / 2);
         }
         node.store.write(batch.rows());
         assertThat(node.rows(StoreKey.ENTRY)).isEqualTo(4);
@@ -210,14 +210,14 @@ class CollectionPartsTest {
     try (SimCheckpoint node = node()) {
       fill(node, FIELDS / 2);
       CheckpointSource source = new CheckpointSource(node.recovery.keyspace());
-      DirtyBatch batch = new DirtyBatch();
+      DirtyBatch batch = new DirtyBatch(new SpilledBatch(node.store));
       long position = source.drain(Slot.of(KEY.array()), 0, PART_BYTES, batch);
       assertThat(source.isInEntry()).isTrue();
       fill(node, 20 * FIELDS);
       while (position != CheckpointSource.DONE) {
-        int before = batch.rows().count();
+        int before = rowCount(batch);
         position = source.drain(Slot.of(KEY.array()), position, PART_BYTES, batch);
-        assertThat(batch.rows().count() - before).as("rows at once").isLessThan(FIELDS / 2);
+        assertThat(rowCount(batch) - before).as("rows at once").isLessThan(FIELDS / 2);
       }
     }
   }
@@ -228,11 +228,11 @@ class CollectionPartsTest {
     try (SimCheckpoint node = node()) {
       Bytes key = Bytes.utf8("{slot}" + "k".repeat(PART_BYTES / 4));
       fill(node, key, FIELDS);
-      DirtyBatch batch = new DirtyBatch();
-      int before = batch.rows().size();
+      DirtyBatch batch = new DirtyBatch(new SpilledBatch(node.store));
+      long before = batch.bytes();
       new CheckpointSource(node.recovery.keyspace())
           .drain(Slot.of(KEY.array()), 0, PART_BYTES, batch);
-      assertThat(batch.rows().size() - before).isLessThan(2 * PART_BYTES);
+      assertThat(batch.bytes() - before).isLessThan(2 * PART_BYTES);
     }
   }
 
@@ -249,17 +249,21 @@ class CollectionPartsTest {
               txn.edit(CollectionType.HASH, KEY).put(field(i), value);
             }
           });
-      int[] taken = {0};
+      long[] taken = {0};
       int drains =
           drain(
               node,
               (n, batch) -> {
-                assertThat(batch.rows().size() - taken[0]).isLessThan(2 * PART_BYTES);
-                taken[0] = batch.rows().size();
+                assertThat(batch.bytes() - taken[0]).isLessThan(2 * PART_BYTES);
+                taken[0] = batch.bytes();
               });
       assertThat(drains).isGreaterThan(fields / 4);
-      assertThat(taken[0]).isGreaterThan((fields - 4) * value.length());
+      assertThat(taken[0]).isGreaterThan((fields - 4L) * value.length());
     }
+  }
+
+  private static int rowCount(DirtyBatch batch) {
+    return batch.rows().count() + batch.parts().rows().count();
   }
 
   private static SimCheckpoint node() throws IOException {
@@ -274,7 +278,7 @@ class CollectionPartsTest {
   /// them; returns how many drains that were.
   private static int drain(SimCheckpoint node, Between between) throws IOException {
     CheckpointSource source = new CheckpointSource(node.recovery.keyspace());
-    DirtyBatch batch = new DirtyBatch();
+    DirtyBatch batch = new DirtyBatch(new SpilledBatch(node.store));
     int slot = Slot.of(KEY.array());
     long position = 0;
     int drains = 0;

@@ -6,6 +6,7 @@ import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.TableAudit;
 import io.trivet.storage.page.RowSource;
 import io.trivet.storage.store.ModelStore;
+import io.trivet.storage.store.SpilledBatch;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.txn.CollectionType;
@@ -120,7 +121,7 @@ final class SharedPagesTest {
     node.change("hash", fill(0));
     node.checkpoint();
     CheckpointSource source = new CheckpointSource(node.recovery.keyspace());
-    DirtyBatch batch = new DirtyBatch();
+    DirtyBatch batch = new DirtyBatch(new SpilledBatch(node.store));
     for (int round = 1; round <= 2; round++) {
       node.change("hash", fill(round));
       var _ = source.drain(Slot.of(KEY.array()), 0, BATCH_BYTES, batch);

@@ -60,6 +60,14 @@ class PayloadGoldenTest {
     assertThat(written).isEqualTo(golden().getLast().payload);
   }
 
+  @Test
+  void aTransferNamesItsSource() throws IOException {
+    String written =
+        written((effects, keys) -> effects.transfer(keys.get(0), true, 7, keys.get(1)));
+
+    assertThat(golden()).extracting(Golden::payload).contains(written);
+  }
+
   /// What is taken back has named no key: the next effect does.
   @Test
   void aKeyThatWasTakenBackIsNamedAgain() {

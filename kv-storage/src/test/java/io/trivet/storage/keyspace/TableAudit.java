@@ -49,6 +49,7 @@ public final class TableAudit {
     keyspace.nativePages().freeDeferred();
     TableAudit audit = new TableAudit(keyspace);
     long heapBytes = 0;
+    long sharedBytes = 0;
     for (int slot = 0; slot < Slot.COUNT; slot++) {
       for (SlotTable table : keyspace.tables(slot)) {
         audit.check(table);
@@ -56,6 +57,7 @@ public final class TableAudit {
           PagedForm form = value.paged();
           long nativeBytes = form == null ? 0 : form.pages().nativeBytes();
           audit.nativeBytes += nativeBytes;
+          sharedBytes += form == null ? 0 : form.pages().sharedBytes();
           heapBytes += value.residentBytes() - nativeBytes;
         }
       }
@@ -63,7 +65,11 @@ public final class TableAudit {
     assertThat(keyspace.heapBytes()).as("heap bytes").isEqualTo(heapBytes);
     assertThat(keyspace.nativeBytes())
         .as("native bytes")
-        .isBetween(audit.nativeBytes, isCheckpointWriting ? Long.MAX_VALUE : audit.nativeBytes);
+        .isBetween(
+            audit.nativeBytes - sharedBytes,
+            isCheckpointWriting || keyspace.transfers().isBatchOpen()
+                ? Long.MAX_VALUE
+                : audit.nativeBytes);
     audit.checkDatabases();
   }
 

@@ -22,6 +22,7 @@ import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.Workload;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.RowLocation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -294,6 +296,12 @@ class EvictionTest {
 
   /// Takes entries and does nothing with them.
   private static final class Deaf implements DirtySink {
+    @Override
+    public void copyRows(Place place, RowLocation from, RowLocation to, Stream<byte[]> names) {}
+
+    @Override
+    public void endParts(boolean isEntryNext) {}
+
     @Override
     public long bytes() {
       return 0;

@@ -71,7 +71,7 @@ class ImageRoundTripTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void anImageAndTheLogBehindItGiveTheData(long seed) throws IOException {
-    Workload workload = new Workload(new SplittableRandom(seed), 60, 400);
+    Workload workload = new Workload(new SplittableRandom(seed), 60, 400).withTransfers();
     try (TestNode primary = start("primary")) {
       work(primary, workload, 400);
       prepareStandby();
@@ -109,7 +109,7 @@ class ImageRoundTripTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void aStandbyThatRunsAppliesTheLogBehindAnImage(long seed) throws IOException {
-    Workload workload = new Workload(new SplittableRandom(seed), 60, 400);
+    Workload workload = new Workload(new SplittableRandom(seed), 60, 400).withTransfers();
     try (TestNode primary = start("primary")) {
       work(primary, workload, 400);
       primary.storage().checkpointNow(TestNode.TIMEOUT_MS);

@@ -11,6 +11,8 @@ import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.image.ImageManifest;
 import io.trivet.storage.image.ImageSource;
 import io.trivet.storage.key.Slot;
+import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogReader;
@@ -22,8 +24,12 @@ import io.trivet.storage.snapshot.SnapshotSettings;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.time.SystemClock;
+import io.trivet.storage.txn.CollectionType;
+import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.txn.OwnedTxn;
+import io.trivet.storage.txn.Workload;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.ListValue;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -36,6 +42,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -106,6 +113,66 @@ final class SplitTest {
     assertThatThrownBy(() -> SlotTrim.append(parent.storage(), SlotSpan.ALL, null, 1))
         .hasMessageContaining("cannot serve");
     assertThat(crashed).isDirectoryNotContaining("glob:**/clone*");
+  }
+
+  /// The child has the rows only under a key of a slot that it drops.
+  @Test
+  void childKeepsACollectionThatWasRenamedIntoItsSlotsDuringTheClone() throws IOException {
+    Bytes source = keysIn(LOWER).iterator().next();
+    Bytes target = keysIn(UPPER).iterator().next();
+    List<Bytes> elements = IntStream.range(0, 200).mapToObj(SplitTest::key).toList();
+    ListValue list = ListValue.create();
+    elements.forEach(element -> list.pushLast(element, Workload.SMALL));
+    change(parent, txn -> txn.putCollection(source, list, KeyspaceTxn.NEVER));
+    committed.set(parent.storage().log().flush());
+    parent.storage().checkpointNow(TestNode.TIMEOUT_MS);
+    Path crashed = root.resolve("crashed");
+    try (RunningClone clone = beginClone()) {
+      change(parent, txn -> txn.move(source, 0, target));
+      assertThat(parent.storage().keyspace().transfers().hasPending()).isTrue();
+      committed.set(parent.storage().log().flush());
+      assertThat(clone.syncThrough(committed.get())).isTrue();
+      copyAsItIs(CloneInstall.clonePath(child), CloneInstall.clonePath(crashed));
+    }
+    Files.move(CloneInstall.clonePath(crashed), crashed.resolve(CloneInstall.ADOPTED));
+    CloneInstall.recover(crashed);
+    try (TestNode node = TestNode.start(crashed, OPTIONS)) {
+      SlotTrim.append(node.storage(), UPPER, null, 1);
+      node.stop();
+    }
+
+    try (TestNode node = TestNode.start(crashed, OPTIONS)) {
+      assertThat(node.storage().startReport().replayedBytes()).isZero();
+      change(
+          node,
+          txn ->
+              assertThat(
+                      IntStream.range(0, 200)
+                          .mapToObj(txn.view(CollectionType.LIST, target)::get)
+                          .toList())
+                  .isEqualTo(elements));
+    }
+  }
+
+  /// Runs a transaction under all slot locks, again after each miss.
+  private static void change(TestNode node, Consumer<KeyspaceTxn> work) throws IOException {
+    try (OwnedTxn txn = node.storage().transaction()) {
+      while (true) {
+        txn.begin(0, node.nowMs());
+        txn.lockAll();
+        List<ColdKey> missed;
+        try {
+          work.accept(txn);
+          return;
+        } catch (ColdMissException e) {
+          missed = e.keys();
+        } finally {
+          txn.commit();
+          txn.unlock();
+        }
+        node.storage().coldReader().loadNow(missed);
+      }
+    }
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.trivet.storage.checkpoint.Checkpointer;
 import io.trivet.storage.checkpoint.LogProgress;
 import io.trivet.storage.cold.BulkLoad;
 import io.trivet.storage.cold.ColdReader;
+import io.trivet.storage.cold.PageEviction;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.effect.SlotSpan;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /// A storage on a simulated disk that runs a workload, drops slots, rolls frames back and restarts,
@@ -54,10 +56,14 @@ final class SimTrimNode implements AutoCloseable {
   private long committed;
 
   SimTrimNode(long seed) throws IOException {
+    this(seed, random -> new Workload(random, KEYS, 60));
+  }
+
+  SimTrimNode(long seed, Function<SplittableRandom, Workload> workloads) throws IOException {
     random = new SplittableRandom(seed);
     disk = new SimDisk(random.split());
     store = new ModelStore(random.split());
-    workload = new Workload(random, KEYS, 60);
+    workload = workloads.apply(random);
     start();
   }
 
@@ -86,6 +92,7 @@ final class SimTrimNode implements AutoCloseable {
           }
         } else {
           new Residence(keyspace()).evictSome(random, clock.wallMs());
+          new PageEviction().evict(keyspace());
         }
       }
     }
@@ -100,6 +107,18 @@ final class SimTrimNode implements AutoCloseable {
       assertThat(txn.commit()).as("a frame of a refused transaction").isZero();
     }
     log().flush();
+  }
+
+  /// Commits everything, and makes one step of a checkpoint.
+  void checkpointStep() throws IOException {
+    committed = log().flush();
+    checkpointer.hurry();
+    checkpointer.step();
+  }
+
+  /// Whether the store lacks a transfer.
+  boolean hasPendingTransfers() {
+    return keyspace().transfers().hasPending();
   }
 
   /// Drops some slots at one end; returns the frame's sequence.

@@ -16,6 +16,10 @@ import org.junit.jupiter.api.Test;
 class StorageTruncationTest {
 
   private static final int SEEDS = Integer.getInteger("trivet.seeds", 1);
+
+  /// Transfers may leave one seed without a cold collection of some type.
+  private static final int MOST_SEEDS = 5;
+
   private static final int LIVES = 4;
   private static final int CUTS = 8;
 
@@ -25,7 +29,7 @@ class StorageTruncationTest {
 
   @Test
   void memoryAfterACutIsWhatAStartWouldMakeOfIt() {
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed = 1; seed <= SEEDS || (seed <= MOST_SEEDS && !pages.hasMetAll()); seed++) {
       long each = seed;
       assertThatCode(() -> liveAndCut(each)).as("seed %d", seed).doesNotThrowAnyException();
     }

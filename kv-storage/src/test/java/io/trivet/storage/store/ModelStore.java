@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -75,6 +76,7 @@ public final class ModelStore implements CheckpointStore, StoreHome {
   private Hook beforeWrite = NOTHING;
   private Hook meanwhile = NOTHING;
   private final Set<byte[]> unreadable = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Set<Bytes> inCorruptBlock = new HashSet<>();
   private @Nullable Rot rot;
   private boolean isCompacting;
   private long faultAt = -1;
@@ -176,6 +178,11 @@ public final class ModelStore implements CheckpointStore, StoreHome {
     });
   }
 
+  /// No read gets this row from now on, and no cursor passes it.
+  public void corrupt(Bytes key) {
+    inCorruptBlock.add(key);
+  }
+
   public boolean isRotten() {
     return rot != null;
   }
@@ -222,7 +229,7 @@ public final class ModelStore implements CheckpointStore, StoreHome {
   public byte @Nullable [] get(byte[] key) throws StoreException {
     finish(call(false));
     byte[] value = visible.get(Bytes.of(key));
-    failIfRotten(unreadable.contains(value));
+    failIfRotten(unreadable.contains(value) || inCorruptBlock.contains(Bytes.of(key)));
     letOthersWork();
     return value == null ? null : value.clone();
   }
@@ -233,7 +240,7 @@ public final class ModelStore implements CheckpointStore, StoreHome {
     List<byte @Nullable []> values = new ArrayList<>();
     for (byte[] key : keys) {
       byte[] value = visible.get(Bytes.of(key));
-      failIfRotten(unreadable.contains(value));
+      failIfRotten(unreadable.contains(value) || inCorruptBlock.contains(Bytes.of(key)));
       values.add(value == null ? null : value.clone());
     }
     letOthersWork();
@@ -400,14 +407,20 @@ public final class ModelStore implements CheckpointStore, StoreHome {
     @Override
     public boolean next() throws StoreException {
       letOthersWork();
+      return advance();
+    }
+
+    private boolean advance() throws StoreException {
       current = rest.hasNext() ? rest.next() : null;
+      failIfRotten(current != null && inCorruptBlock.contains(current.getKey()));
       return current != null;
     }
 
     @Override
     public boolean seek(byte[] key) throws StoreException {
+      letOthersWork(); // first: they may share the cursor
       rest = rows.tailMap(Bytes.of(key), true).entrySet().iterator();
-      return next();
+      return advance();
     }
 
     @Override

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Random transactions on a few large collections, made on a keyspace and on a model.
 ///
@@ -38,9 +39,13 @@ public final class PagedEdits {
       List.of(ValueType.LIST, ValueType.HASH, ValueType.SET, ValueType.ZSET);
   private static final long LATE_MS = 4_000_000_000_000L;
 
+  /// One transaction in so many has transfers for most of its commands.
+  private static final int TRANSFERS_EVERY = Integer.getInteger("trivet.transfersEvery", 12);
+
   private final SplittableRandom random;
   private final int elements;
   private boolean mayLast;
+  private int transfersEvery = TRANSFERS_EVERY;
   private int rolledBackMisses;
 
   /// @param elements about the size of each collection
@@ -52,6 +57,12 @@ public final class PagedEdits {
   /// Some transactions read their pages themselves, and walk over whole collections.
   public PagedEdits withLasting() {
     mayLast = true;
+    return this;
+  }
+
+  /// Many commands rename, move or copy a collection, also between the databases.
+  public PagedEdits withManyTransfers() {
+    transfersEvery = 1;
     return this;
   }
 
@@ -70,6 +81,13 @@ public final class PagedEdits {
       throws IOException {
     long seed = random.nextLong();
     boolean isLasting = mayLast && random.nextInt(4) == 0;
+    List<Bytes> keys =
+        KEYS.stream()
+            .filter(key -> txn.keyspace().droppedSlots().kept().contains(Slot.of(key.array())))
+            .toList();
+    if (keys.isEmpty()) {
+      return 0;
+    }
     while (true) {
       KeyspaceModel before = model.copy();
       txn.begin(0, nowMs);
@@ -80,7 +98,7 @@ public final class PagedEdits {
       List<ColdKey> missed = List.of();
       try {
         try {
-          new Attempt(txn, model, new SplittableRandom(seed)).run();
+          new Attempt(txn, model, keys, new SplittableRandom(seed)).run();
         } catch (ColdMissException | FrameTooLargeException e) {
           missed = e instanceof ColdMissException miss ? miss.keys() : missed;
           rolledBackMisses += !missed.isEmpty() && txn.changedBytes() > 0 ? 1 : 0;
@@ -102,12 +120,16 @@ public final class PagedEdits {
   private final class Attempt {
     private final OwnedTxn txn;
     private final KeyspaceModel model;
+    private final List<Bytes> keys;
     private final SplittableRandom choices;
+    private final boolean hasManyTransfers;
 
-    Attempt(OwnedTxn txn, KeyspaceModel model, SplittableRandom choices) {
+    Attempt(OwnedTxn txn, KeyspaceModel model, List<Bytes> keys, SplittableRandom choices) {
+      this.keys = keys;
       this.txn = txn;
       this.model = model;
       this.choices = choices;
+      this.hasManyTransfers = choices.nextInt(transfersEvery) == 0;
     }
 
     /// A single command, which has an undo only if its lookup keeps one, or else several.
@@ -131,13 +153,17 @@ public final class PagedEdits {
     }
 
     private Bytes key() {
-      return KEYS.get(choices.nextInt(KEYS.size()));
+      return keys.get(choices.nextInt(keys.size()));
     }
 
     /// @param isBold whether it will be rolled back, and so may destroy much
     private void command(Bytes key, boolean isBold) {
       txn.heap().nextCommand();
       Held held = model.get(0, key);
+      if (hasManyTransfers && choices.nextInt(3) > 0) {
+        rearrange(key, held);
+        return;
+      }
       switch (held == null ? -1 : choices.nextInt(isBold ? 10 : 70)) {
         case 0 -> {
           txn.remove(key);
@@ -168,12 +194,52 @@ public final class PagedEdits {
       if (source.equals(target)) {
         return;
       }
-      model.put(0, target, held.value(), held.expiresAtMs());
-      if (choices.nextInt(3) == 0) {
+      if (choices.nextInt(hasManyTransfers ? 2 : 3) == 0) {
         txn.copy(source, 0, target);
+        model.put(0, target, held.value(), held.expiresAtMs());
       } else {
+        move(source, target);
+      }
+    }
+
+    private void rearrange(Bytes key, @Nullable Held held) {
+      switch (held == null ? 0 : choices.nextInt(10)) {
+        case 0, 1 -> changeDatabase(key);
+        case 2 -> swap(key, key(), key());
+        case 3 -> {
+          txn.putString(key, key);
+          txn.remove(key);
+          model.remove(0, key);
+        }
+        default -> transfer(key, Objects.requireNonNull(held), key());
+      }
+    }
+
+    private void swap(Bytes one, Bytes other, Bytes spare) {
+      move(one, spare);
+      move(other, one);
+      move(spare, other);
+    }
+
+    private void move(Bytes source, Bytes target) {
+      Held held = model.get(0, source);
+      if (held != null && !source.equals(target)) {
         txn.move(source, 0, target);
+        model.put(0, target, held.value(), held.expiresAtMs());
         model.remove(0, source);
+      }
+    }
+
+    /// Moves a key to database 1, or back from there.
+    private void changeDatabase(Bytes key) {
+      int from = model.get(1, key) == null ? 0 : 1;
+      Held held = model.get(from, key);
+      if (held != null) {
+        txn.useDatabase(from);
+        txn.move(key, 1 - from, key);
+        txn.useDatabase(0);
+        model.put(1 - from, key, held.value(), held.expiresAtMs());
+        model.remove(from, key);
       }
     }
 

@@ -18,9 +18,11 @@ import io.trivet.storage.log.LogListener;
 import io.trivet.storage.log.LogOptions;
 import io.trivet.storage.log.LogReader;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.page.PageLimits;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CorruptValueException;
 import io.trivet.storage.value.Encoding;
+import io.trivet.storage.value.EncodingLimits;
 import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.ListValue;
 import java.io.IOException;
@@ -42,6 +44,10 @@ class WholeFrameTest {
   private static final Bytes A = Bytes.utf8("a");
   private static final Bytes B = Bytes.utf8("b");
   private static final Bytes LONG = Bytes.of(new byte[MAX_FRAME_BYTES * 2 / 3]);
+
+  /// Under these a hash of some KB has pages, but is not copied by reference.
+  private static final EncodingLimits WHOLE_COPIES =
+      Workload.SMALL.with(96, new PageLimits(48, 64));
 
   private final List<LogFailedException> failures = new ArrayList<>();
   private final Keyspace keyspace = new Keyspace(2, 1);
@@ -89,7 +95,7 @@ class WholeFrameTest {
   @Test
   void aResultOrCopyTakesRoomBeforeTheCommit() {
     HashValue hash = HashValue.create();
-    hash.put(A, Bytes.of(new byte[1000]), Workload.SMALL);
+    hash.put(A, Bytes.of(new byte[1000]), WHOLE_COPIES);
     attempt(t -> {
       t.putCollection(A, hash, KeyspaceTxn.NEVER);
       long bytes = usedBytes();
@@ -102,7 +108,7 @@ class WholeFrameTest {
   @Test
   void whatAnUndoHoldsOfReplacedCollectionsNeedsRoom() {
     HashValue hash = HashValue.create();
-    hash.put(A, Bytes.of(new byte[4000]), Workload.SMALL);
+    hash.put(A, Bytes.of(new byte[4000]), WHOLE_COPIES);
     Consumer<OwnedTxn> first = t -> t.putCollection(A, hash.copy(), KeyspaceTxn.NEVER);
     attempt(first.andThen(t -> t.copy(A, 0, B)));
     long usedBytes = usedBytes();

@@ -100,6 +100,12 @@ public final class Workload {
     return this;
   }
 
+  /// The same with many renames, moves and copies.
+  public Workload withTransfers() {
+    pagedEdits = new PagedEdits(new SplittableRandom(random.nextLong()), 36).withManyTransfers();
+    return this;
+  }
+
   /// Transactions that did not fit into a frame.
   public int refused() {
     return refused;

@@ -31,7 +31,7 @@ public final class Move {
           .since("1.0.0")
           .group(GENERIC)
           .summary("Takes a key into another database.")
-          .complexity("O(N), N being the size of the value, all of which goes into the log")
+          .complexity("O(1) for a large collection; else O(N), N being the size of the value")
           .flags(WRITE, FAST)
           .arguments(KEY, DATABASE)
           .database(DATABASE)

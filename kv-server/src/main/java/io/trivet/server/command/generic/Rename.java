@@ -33,7 +33,7 @@ public final class Rename {
           .since("1.0.0")
           .group(GENERIC)
           .summary("Gives a value another key; what that key held is gone.")
-          .complexity("O(N), N being the size of the value, all of which goes into the log")
+          .complexity("O(1) for a large collection; else O(N), N being the size of the value")
           .flags(WRITE)
           .arguments(KEY, TARGET)
           .handler(Rename::rename);
@@ -44,7 +44,7 @@ public final class Rename {
           .since("1.0.0")
           .group(GENERIC)
           .summary("Gives a value another key if that key does not exist.")
-          .complexity("O(N), N being the size of the value, all of which goes into the log")
+          .complexity("O(1) for a large collection; else O(N), N being the size of the value")
           .history("3.2.0", "Source and target may be the same.")
           .flags(WRITE, FAST)
           .arguments(KEY, NEW_TARGET)
