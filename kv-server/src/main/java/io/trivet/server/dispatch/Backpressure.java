@@ -46,7 +46,8 @@ final class Backpressure {
       var _ = awaitDelivery(client);
       return true;
     }
-    return awaitsMemory(client, spec, frameBytes);
+    // It has passed before it read them, and they cannot leave memory until it has run.
+    return !coldWaits.keepsManyPages(client) && awaitsMemory(client, spec, frameBytes);
   }
 
   /// So many bytes were written that no request has shown.

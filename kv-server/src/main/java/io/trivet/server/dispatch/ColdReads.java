@@ -25,6 +25,7 @@ final class ColdReads {
   private static final long MOST_PASSING_BYTES = 2 << 20;
 
   private static final int FEW_PAGES = 8;
+  private static final int MANY_PAGES = 256;
 
   private final Residence residence;
   private final Set<ColdKey> reads = new HashSet<>();
@@ -64,6 +65,11 @@ final class ColdReads {
   /// How many of the misses were of pages.
   int pageMisses() {
     return pageMisses;
+  }
+
+  /// Whether the pages that it keeps may be what fills memory.
+  boolean keepsManyPages() {
+    return pages > MANY_PAGES && !reads.isEmpty();
   }
 
   /// Whether the command had better read its pages itself, in a lasting transaction.

@@ -95,6 +95,12 @@ final class ColdWaits {
     return wait == null ? 0 : wait.count - wait.reads.pageMisses();
   }
 
+  /// [ColdReads#keepsManyPages] of the request that the client gives now.
+  boolean keepsManyPages(Client client) {
+    Wait wait = waits.isEmpty() ? null : waits.get(client);
+    return wait != null && wait.reads.keepsManyPages();
+  }
+
   /// Whether the request that the client gives now misses too many pages for an event loop.
   boolean needsWorker(Client client) {
     Wait wait = waits.isEmpty() ? null : waits.get(client);

@@ -50,8 +50,9 @@ final class Failure {
 
   /// What a command answers that cannot have its keys from disk (I35), or memory for them.
   static CommandError coldRead(IOException e) {
-    if (e instanceof MemoryFullException || e.getCause() instanceof MemoryFullException) {
-      return new CommandError(ErrorText.OUT_OF_MEMORY);
+    if ((e instanceof MemoryFullException ? e : e.getCause()) instanceof MemoryFullException full) {
+      return new CommandError(
+          full.isRequestTooLarge() ? ErrorText.TOO_MANY_PAGES : ErrorText.OUT_OF_MEMORY);
     }
     return coldRead(String.valueOf(e.getMessage()));
   }

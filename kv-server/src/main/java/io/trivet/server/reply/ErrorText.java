@@ -47,6 +47,9 @@ public enum ErrorText {
           + " to loopback only, or set protected-mode to no if the network is trusted."),
   MAX_CLIENTS("ERR max number of clients reached"),
   OUT_OF_MEMORY("OOM command not allowed when used memory > 'maxmemory'."),
+  TOO_MANY_PAGES(
+      "OOM command not allowed when it needs more of a collection in memory than fits at once:"
+          + " read or change fewer elements per command, or give the node more memory."),
   COLLECTION_FULL(
       "OOM command not allowed when a collection has reached its memory limit: remove elements"
           + " from it, or give the node more memory."),

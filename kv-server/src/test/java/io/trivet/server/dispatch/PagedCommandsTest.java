@@ -204,6 +204,22 @@ final class PagedCommandsTest {
   }
 
   @Test
+  void aWriteDoesNotWaitForTheMemoryThatItsOwnPagesFill() {
+    IntFunction<String> member = i -> i + "m".repeat(100);
+    ask(client, "SADD big " + words(3000, member));
+    node.evictPages("big");
+    node.disk()
+        .afterLoading(() -> {
+          if (node.disk().pages().reads() > 1_000) {
+            node.memoryRoom(0);
+          }
+        });
+
+    assertThat(ask(client, "SADD big new " + words(3000, member))).isEqualTo(":1\r\n");
+    assertThat(ask(client, "SADD other " + words(3000, member))).startsWith("-OOM");
+  }
+
+  @Test
   void aWalkKeepsItsPagesIfMemoryIsAmple() {
     node.evictPages(KEYS);
     String all = ask(client, "HGETALL h");

@@ -115,11 +115,21 @@ final class PartialLoads {
     /// A request that has a permit keeps it, so a refusal comes before any room was taken.
     @Override
     public void take(long bytes, boolean isCollection) throws StoreException {
+      requirePermit();
+      room.take(bytes, isCollection);
+    }
+
+    @Override
+    public boolean admitsPages(long bytes) throws StoreException {
+      requirePermit();
+      return room.admitsPages(bytes);
+    }
+
+    private void requirePermit() throws StoreException {
       if (!share.mayRead(true)) {
         hasRefused = true;
         throw new StoreException("a large value waits for other requests", null);
       }
-      room.take(bytes, isCollection);
     }
 
     @Override

@@ -41,6 +41,15 @@ public interface ReadRoom {
   /// @throws StoreException if they can never be, with a cause that says so
   default void expect(long bytes) throws StoreException {}
 
+  /// Pages of another collection, of so many bytes, are needed together.
+  ///
+  /// @return true if they need only [#goOn] between their parts; false if each part must [#take]
+  ///   its room
+  /// @throws StoreException if they can never be, with a cause that says so
+  default boolean admitsPages(long bytes) throws StoreException {
+    return false;
+  }
+
   /// Keys that are needed together have come to much, and more of them follow. May wait until
   /// others have left memory.
   ///

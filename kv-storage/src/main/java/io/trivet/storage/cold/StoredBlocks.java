@@ -7,6 +7,7 @@ import io.trivet.storage.keyspace.PinnedRows;
 import io.trivet.storage.page.Page;
 import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.StoreException;
+import io.trivet.storage.value.IndexedBlock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -38,12 +39,12 @@ final class StoredBlocks {
     try (PageAddress _ = lacks.address()) {
       if (lacks.bytes() < ReadRoom.Part.BYTES_AT_ONCE) {
         room.goOn(); // a command may miss any number of times, and keeps all that it has missed
-        return load(key, lacks);
+        return load(key, lacks, false);
       }
-      room.expect(lacks.bytes());
+      boolean isAdmitted = isAdmitted(key, lacks.bytes());
       room.beginLarge();
       try {
-        return load(key, lacks);
+        return load(key, lacks, isAdmitted);
       } finally {
         room.endLarge();
       }
@@ -52,7 +53,17 @@ final class StoredBlocks {
     }
   }
 
-  private long load(ColdKey key, BlockResidence.Lacks all) throws StoreException {
+  /// Whether blocks of so many bytes need not take their room part by part.
+  private boolean isAdmitted(ColdKey key, long bytes) throws StoreException {
+    if (key.blocks().getFirst() instanceof IndexedBlock) {
+      room.expect(bytes);
+      return false;
+    }
+    return room.admitsPages(bytes);
+  }
+
+  private long load(ColdKey key, BlockResidence.Lacks all, boolean isAdmitted)
+      throws StoreException {
     List<Lack> lacks = all.blocks();
     long allBytes = 0;
     for (int from = 0, to = 0; from < lacks.size(); from = to) {
@@ -61,7 +72,11 @@ final class StoredBlocks {
         bytes += lacks.get(to).bytes();
       }
       try (ReadRoom.Part part = new ReadRoom.Part(room)) {
-        part.add(bytes);
+        if (isAdmitted) {
+          room.goOn();
+        } else {
+          part.add(bytes);
+        }
         List<Lack> some = lacks.subList(from, to);
         residence.install(
             key, all.location(), some, read(Objects.requireNonNull(all.address()), some));

@@ -58,7 +58,8 @@ public final class Evictor implements ReadRoom {
   private static final long SPARING_MS = 250;
 
   /// Reads of collections have no answer but their data, so they are refused only if the store
-  /// takes nothing. A string is refused sooner: a command may keep others that it needs as well.
+  /// takes none of the changed entries. A string is refused sooner: a command may keep others that
+  /// it needs as well.
   private static final long READ_PATIENCE_MS = 30_000;
 
   /// What others read and write may leave memory all the time, and yet make no room for a read
@@ -99,6 +100,7 @@ public final class Evictor implements ReadRoom {
   private long hopeMs = UNKNOWN;
   private boolean isSparing = true;
   private long lookedMs;
+  private long seenPageReads;
   private MemoryWaits.@Nullable Wait firstWait;
   private long firstSinceMs;
   private long firstWaitedMs;
@@ -270,6 +272,9 @@ public final class Evictor implements ReadRoom {
   public void take(long bytes, boolean isCollection) throws StoreException {
     LongAdder taken = read(isCollection);
     taken.add(bytes);
+    if (isCollection && taken.sum() > collections.admissionBytes(READ_SLACK_SHIFT)) {
+      throw tooLarge(taken.sum());
+    }
     CompletableFuture<@Nullable MemoryFullException> end = new CompletableFuture<>();
     long missing = isCollection ? 0 : bytes; // of a string nothing is there before it has room
     MemoryWaits.Wait wait =
@@ -303,8 +308,24 @@ public final class Evictor implements ReadRoom {
   @Override
   public void expect(long bytes) throws StoreException {
     if (!isWithin(bytes, collectionLimitBytes(), SLACK_SHIFT)) {
-      throw new StoreException("blocks do not fit into memory", new MemoryFullException(bytes));
+      throw tooLarge(bytes);
     }
+  }
+
+  /// {@inheritDoc} A range of a sorted set may have each of its members on another page. So pages
+  /// may be more than the operator allows, as keys may in [#goOn], unless that would delete keys.
+  @Override
+  public boolean admitsPages(long bytes) throws StoreException {
+    if (policy.deletes() || bytes > memory.limitBytes(0, collectionBytes()) >> COMMAND_SHIFT) {
+      expect(bytes);
+      return false;
+    }
+    return true;
+  }
+
+  private static StoreException tooLarge(long bytes) {
+    return new StoreException(
+        "a request needs too much of a collection at once", MemoryFullException.ofRequest(bytes));
   }
 
   /// {@inheritDoc} They may be more than the operator allows, but not more than the machine has.
@@ -350,13 +371,17 @@ public final class Evictor implements ReadRoom {
     if (count > 0 || goneMs == UNKNOWN || nowMs < goneMs || !isShort) {
       goneMs = nowMs;
     }
-    if (isCheckpointing || goneMs == nowMs) {
+    long pageReads = keyspace.pageReads(); // they can go when their command has run
+    if (isCheckpointing || goneMs == nowMs || pageReads != seenPageReads) {
       hopeMs = nowMs;
     }
+    seenPageReads = pageReads;
     isSparing = nowMs - goneMs < SPARING_MS && (isSparing || !isShort);
     long stuckMs = nowMs - hopeMs;
     boolean isStuck = keyspace.isVolatile() ? !keyspace.hasFlushedKeys() : stuckMs >= PATIENCE_MS;
-    settle(isStuck, wait -> !wait.isPatient() || stuckMs >= READ_PATIENCE_MS);
+    settle(
+        isStuck,
+        wait -> !wait.isPatient() || stuckMs >= READ_PATIENCE_MS || keyspace.dirtyEntries() == 0);
     return count >= ENTRIES_AT_ONCE;
   }
 
