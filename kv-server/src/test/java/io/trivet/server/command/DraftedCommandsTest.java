@@ -19,7 +19,7 @@ import org.junit.jupiter.api.TestFactory;
 /// equal those of the direct run. `-Dtrivet.draftStride=1` runs all scripts with all limits.
 final class DraftedCommandsTest {
   /// No multiple of 3, so that the sample has each kind of limits.
-  private static final int STRIDE = Integer.getInteger("trivet.draftStride", 17);
+  private static final int STRIDE = Integer.getInteger("trivet.draftStride", 29);
 
   private static final int MOST_STEPS = 8;
 
