@@ -70,6 +70,8 @@
     <nullaway.version>0.14.3</nullaway.version>
     <!-- Fields that picocli sets before a command runs. -->
     <nullaway.injected>picocli.CommandLine.Spec,picocli.CommandLine.ParentCommand,picocli.CommandLine.Mixin,picocli.CommandLine.ArgGroup,picocli.CommandLine.Option,picocli.CommandLine.Parameters</nullaway.injected>
+    <!-- The highest JIT tier of the javac that lints. C2 pays off only for a large module. -->
+    <lint.jit.level>1</lint.jit.level>
 
     <!-- RocksDB's loader would leave a copy of its library in the temp folder of every killed JVM. -->
     <native.directory>${maven.multiModuleProjectDirectory}/kv-storage/target/native</native.directory>
@@ -597,6 +599,7 @@
                     <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
                     <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
                     <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                    <arg>-J-XX:TieredStopAtLevel=${lint.jit.level}</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>

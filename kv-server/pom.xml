@@ -14,6 +14,7 @@
   <description>RESP, commands, sessions, replication, cluster: the server process.</description>
 
   <properties>
+    <lint.jit.level>4</lint.jit.level>
     <!-- Most tests run on one thread. -->
     <forkCount>2</forkCount>
     <jvm.test.flags>${jvm.simulation.flags} ${jvm.throughput.flags}</jvm.test.flags>
