@@ -431,7 +431,6 @@ public enum ErrorText {
   NODE_DOWN(
       "NODEDOWN A node did not answer, and only the others are sure to have executed this command."
           + " Shard ports answer for single members"),
-  PAUSE_IN_MULTI("ERR CLIENT PAUSE covers all nodes, so it cannot run in a transaction here"),
   MONITOR_IN_MULTI("ERR MONITOR isn't allowed for DENY BLOCKING client"),
   MONITOR_KEYSPACE("ERR Replica can't interact with the keyspace"),
   CACHING_NOT_ALLOWED(

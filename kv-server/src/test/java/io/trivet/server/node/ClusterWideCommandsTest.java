@@ -196,7 +196,7 @@ final class ClusterWideCommandsTest {
     assertThat(ask(3, "CLIENT", "UNPAUSE")).isEqualTo("OK");
     RunningServer.await(() -> client.ask("EXISTS", "a", "b", "c").equals("3"));
     assertThat(client.askAll(List.of("MULTI", "CLIENT PAUSE 1", "EXEC")).getLast())
-        .contains("cannot run in a transaction");
+        .isEqualTo("[OK]");
   }
 
   @Test

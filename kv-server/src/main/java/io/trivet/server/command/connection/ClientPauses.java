@@ -44,9 +44,6 @@ final class ClientPauses {
   private ClientPauses() {}
 
   private static Reply pause(Call call, SessionAccess session) {
-    if (session.spansCluster() && session.inTransaction()) {
-      throw new CommandError(ErrorText.PAUSE_IN_MULTI);
-    }
     long timeoutMs = call.get(TIMEOUT);
     if (timeoutMs > Long.MAX_VALUE - session.server().clock().wallMs()) {
       throw new CommandError(ErrorText.TIMEOUT_OUT_OF_RANGE);
