@@ -95,7 +95,7 @@ public class KeyspaceBenchmark {
     int slot = Slot.of(key, KEY_BYTES);
     txn.begin(0, 0);
     txn.lock(slot);
-    txn.putString(slot, key, KEY_BYTES, value, VALUE_BYTES);
+    txn.putString(slot, key, KEY_BYTES, value, VALUE_BYTES, OwnedTxn.NEVER);
     long sequence = txn.commit();
     txn.unlock();
     scratch.appended(++written);

@@ -15,6 +15,8 @@ public final class NativeCommands {
   private static final int MAX_DIGITS = 11;
   private static final byte[] ABSENT_2 = {'$', '-', '1', '\r', '\n'};
   private static final byte[] ABSENT_3 = {'_', '\r', '\n'};
+  private static final byte[] EX = {'E', 'X'};
+  private static final byte[] PX = {'P', 'X'};
 
   private static final Map<String, NativeHandler> HANDLERS =
       Map.of("get", NativeCommands::get, "set", NativeCommands::set);
@@ -55,16 +57,38 @@ public final class NativeCommands {
 
   private static boolean set(
       Request request, int slot, KeyspaceTxn txn, ByteBuf out, int protocol) {
+    long expiresAtMs = KeyspaceTxn.NEVER;
     if (request.count() != 3) {
-      return false;
+      long spanMs = expirySpanMs(request);
+      if (spanMs == 0) {
+        return false;
+      }
+      expiresAtMs = txn.nowMs() + spanMs;
     }
     out.ensureWritable(5); // first: what is thrown behind a change ends the process
-    txn.putString(slot, request.place(1), request.length(1), request.place(2), request.length(2));
+    txn.putString(
+        slot,
+        request.place(1),
+        request.length(1),
+        request.place(2),
+        request.length(2),
+        expiresAtMs);
     long at = out.memoryAddress() + out.writerIndex();
     Native.putInt(at, '+' | ('O' << 8) | ('K' << 16) | ('\r' << 24));
     Native.putByte(at + 4, (byte) '\n');
     out.writerIndex(out.writerIndex() + 5);
     return true;
+  }
+
+  /// The time to live of a SET whose only option is EX or PX. It is 0 for anything else, including
+  /// a time that is invalid or could overflow.
+  private static long expirySpanMs(Request request) {
+    if (request.count() != 5 || !request.isInt64(4)) {
+      return 0;
+    }
+    long unitMs = request.isWord(3, EX) ? 1000 : request.isWord(3, PX) ? 1 : 0;
+    long amount = request.int64(4);
+    return amount > 0 && amount <= Integer.MAX_VALUE ? amount * unitMs : 0;
   }
 
   private static long putDigits(long address, int value) {

@@ -491,14 +491,19 @@ public abstract sealed class KeyspaceTxn permits OwnedTxn {
     return current().expiresAtMs();
   }
 
-  /// The key holds this string from now on and for ever; raises [KeyEvent#SET].
+  /// Stores a string; raises [KeyEvent#SET], and [KeyEvent#EXPIRE] if it expires.
   ///
   /// @param slot of the key
-  public void putString(int slot, long key, int keyLength, long value, int valueLength) {
+  /// @param expiresAtMs after [#nowMs], or [#NEVER]
+  public void putString(
+      int slot, long key, int keyLength, long value, int valueLength, long expiresAtMs) {
     Entry entry = lookup.entry(slot, key, keyLength);
-    changes().putString(entry, value, valueLength, NEVER);
+    changes().putString(entry, value, valueLength, expiresAtMs);
     if (events.areWanted()) {
       events.raise(KeyEvent.SET, entry);
+      if (expiresAtMs != NEVER) {
+        events.raise(KeyEvent.EXPIRE, entry);
+      }
     }
   }
 
