@@ -39,7 +39,7 @@ sealed interface Abort {
   static Abort of(RuntimeException e, CommandSpec spec) {
     return switch (e) {
       case ColdMissException miss -> new Cold(miss);
-      case NoRoomException need when !need.isCollectionFull() -> new NoRoom(need);
+      case NoRoomException need when need.isWorthWaiting() -> new NoRoom(need);
       case ReservedException conflict -> new Reserved(conflict.claims());
       case SlotTakenException _ -> new SlotTaken();
       case ReadOnlyException _ -> new ReadOnly();

@@ -7,7 +7,6 @@ import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.keyspace.SlotDroppedException;
 import io.trivet.storage.memory.MemoryFullException;
-import io.trivet.storage.txn.NoDiskSpaceException;
 import io.trivet.storage.txn.StringTooLargeException;
 import io.trivet.storage.txn.WrongTypeException;
 import java.io.IOException;
@@ -30,7 +29,6 @@ final class Failure {
       case WrongTypeException _ -> Reply.error(ErrorText.WRONG_TYPE);
       case SlotDroppedException _ -> Reply.error(ErrorText.SLOT_NOT_SERVED);
       case NoRoomException need -> Reply.error(reason(need));
-      case NoDiskSpaceException _ -> Reply.error(ErrorText.NO_DISK_SPACE_FOR_COPY);
       case StringTooLargeException _ -> Reply.error(ErrorText.REPLY_TOO_LARGE);
       case FrameTooLargeException _ -> Reply.error(ErrorText.CHANGE_TOO_LARGE);
       case TakeBackException given when given.answer() != null ->
@@ -45,6 +43,9 @@ final class Failure {
 
   /// The error for a command that has no room.
   static ErrorText reason(NoRoomException need) {
+    if (need.isDiskShort()) {
+      return ErrorText.NO_DISK_SPACE_FOR_COPY;
+    }
     return need.isCollectionFull() ? ErrorText.COLLECTION_FULL : ErrorText.OUT_OF_MEMORY;
   }
 

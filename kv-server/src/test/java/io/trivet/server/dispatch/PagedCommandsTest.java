@@ -299,6 +299,22 @@ final class PagedCommandsTest {
     assertThat(ask(client, "LLEN l")).isEqualTo(":" + 3 * ELEMENTS + "\r\n");
   }
 
+  @Test
+  void aCopyWithoutDiskSpaceRollsBackItsTransactionOrScript() {
+    node.evictPages("z");
+    node.spareDiskBytes(0);
+
+    assertThat(ask(client, "COPY z backup")).contains("needs free disk space");
+    for (String request : List.of("MULTI", "DEL y", "COPY z backup", "DEL z")) {
+      ask(client, request);
+    }
+    assertThat(ask(client, "EXEC")).startsWith("-EXECABORT").contains("needs free disk space");
+    String script = "redis.call('del', 'y'); redis.pcall('copy', 'z', 'b'); redis.call('del', 'z')";
+    assertThat(client.ask("EVAL", script, "3", "y", "z", "b")).contains("needs free disk space");
+
+    assertThat(ask(client, "EXISTS y z")).isEqualTo(":2\r\n");
+  }
+
   private static NodeFixture filled() {
     NodeFixture filled = new NodeFixture(AllCommands.declared(), "--enable-debug-command", "yes");
     filled.limits(LIMITS);

@@ -375,6 +375,11 @@ public final class NodeFixture implements AutoCloseable {
     isDiskShort = isShort;
   }
 
+  /// Leaves the disk so much space for copies of collections.
+  public void spareDiskBytes(long bytes) {
+    keyspace.transfers().spareDiskBytes(bytes);
+  }
+
   /// Lets transactions change nothing, as on a primary without its lease, or change keys again.
   public void mayWrite(boolean isTrue) {
     mayWrite = isTrue;

@@ -1,7 +1,7 @@
 package io.trivet.storage.keyspace;
 
 /// Memory has no room for what a command would make of what is there already: a copy, or a string
-/// that grows by more than the request brings.
+/// that grows by more than the request brings. Or the disk has none for a copy.
 ///
 /// Thrown before the command has changed anything, or where an undo takes that back. Its owner
 /// waits for room and executes it anew, or refuses it.
@@ -13,7 +13,8 @@ public final class NoRoomException extends RuntimeException {
   private enum Scope {
     COMMAND,
     TRANSACTION,
-    COLLECTION
+    COLLECTION,
+    DISK
   }
 
   private final long bytes;
@@ -41,7 +42,20 @@ public final class NoRoomException extends RuntimeException {
     return new NoRoomException(bytes, true, Scope.COLLECTION);
   }
 
-  /// Whether a collection is full. Eviction does not change that, so the command must not wait.
+  /// For the checkpoint's copy of a collection's rows (`CollectionTransfers`).
+  public static NoRoomException ofDisk(long bytes) {
+    return new NoRoomException(bytes, true, Scope.DISK);
+  }
+
+  /// Whether eviction can make the room; otherwise the command must not wait.
+  public boolean isWorthWaiting() {
+    return !isCollectionFull() && !isDiskShort();
+  }
+
+  public boolean isDiskShort() {
+    return scope == Scope.DISK;
+  }
+
   public boolean isCollectionFull() {
     return scope == Scope.COLLECTION;
   }

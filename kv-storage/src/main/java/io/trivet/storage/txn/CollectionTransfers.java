@@ -2,6 +2,7 @@ package io.trivet.storage.txn;
 
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.Keyspace;
+import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.keyspace.PendingTransfers;
 import io.trivet.storage.keyspace.PendingTransfers.Transfer;
 import io.trivet.storage.page.Page;
@@ -42,7 +43,7 @@ final class CollectionTransfers {
   /// Without persistence it must: a full resync dumps the two keys at different times. So it must
   /// in a draft, whose effects are applied key by key and in other spaces.
   ///
-  /// @throws NoDiskSpaceException if there is no space for the checkpoint's copy
+  /// @throws NoRoomException if the disk has no space for the checkpoint's copy
   boolean tryRun(Entry from, Entry to, boolean isMove) {
     Keyspace keyspace = txn.keyspace();
     PagedForm form = from.pagedForm();
@@ -56,7 +57,7 @@ final class CollectionTransfers {
     }
     Transfer transfer = describe(from, to, isMove);
     if (!keyspace.transfers().hasDiskSpace(made, transfer)) {
-      throw new NoDiskSpaceException();
+      throw NoRoomException.ofDisk(form.pages().contentBytes());
     }
     if (!isMove) {
       long nodeBytes = form.pages().meteredBytes() - form.pages().nativeBytes();

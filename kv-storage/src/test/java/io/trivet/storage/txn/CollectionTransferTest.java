@@ -287,7 +287,7 @@ final class CollectionTransferTest {
     attempt(txn -> txn.move(B, 0, SPARE));
 
     assertThatThrownBy(() -> attempt(txn -> txn.copy(SPARE, 0, A)))
-        .isInstanceOf(NoDiskSpaceException.class);
+        .isInstanceOfSatisfying(NoRoomException.class, e -> assertThat(e.isDiskShort()).isTrue());
   }
 
   @Test
@@ -295,7 +295,7 @@ final class CollectionTransferTest {
     node.checkpointer.spareDiskBytes(ELEMENTS);
 
     assertThatThrownBy(() -> attempt(txn -> transfer(txn, true)))
-        .isInstanceOf(NoDiskSpaceException.class);
+        .isInstanceOfSatisfying(NoRoomException.class, e -> assertThat(e.isDiskShort()).isTrue());
 
     compare();
   }
