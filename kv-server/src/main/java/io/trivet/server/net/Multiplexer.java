@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /// Threads: the connection's event loop. Invariants: between calls, a session's input holds
 /// requests of one client at most, and no other session's input holds any of that client (I29).
 /// Bounded by [#MOST_SESSIONS] and by the memory of all clients; at either bound the socket is not
-/// read until a wait ends (I36).
+/// read until there is room again (I36).
 final class Multiplexer extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(Multiplexer.class);
 
@@ -43,6 +43,8 @@ final class Multiplexer extends ChannelInboundHandlerAdapter {
 
   /// A spare session is closed when it was not used for one such period.
   private static final int SWEEP_MS = 1_000;
+
+  private static final int RETRY_MS = 50;
 
   private final Channel channel;
   private final CommandLoop loop;
@@ -59,6 +61,7 @@ final class Multiplexer extends ChannelInboundHandlerAdapter {
   private long nextNumber;
   private int offeredBytes; // while the receiver executes them
   private boolean isSweepDue;
+  private boolean isRetryDue;
   private boolean isEnding;
 
   /// Answers the handshake.
@@ -106,9 +109,25 @@ final class Multiplexer extends ChannelInboundHandlerAdapter {
       if (channel.config().isAutoRead() == isStalled) {
         channel.config().setAutoRead(!isStalled);
       }
+      if (isStalled) {
+        retryLater();
+      }
     } catch (OutOfMemoryError e) {
       BufferShortage.require(e);
       abort("no memory is left for its buffers");
+    }
+  }
+
+  /// Nothing announces that clients of other connections have freed memory.
+  private void retryLater() {
+    if (!isRetryDue) {
+      isRetryDue = true;
+      schedule(
+          () -> {
+            isRetryDue = false;
+            deliver();
+          },
+          RETRY_MS);
     }
   }
 

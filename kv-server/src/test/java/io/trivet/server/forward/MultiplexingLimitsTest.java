@@ -117,6 +117,29 @@ final class MultiplexingLimitsTest {
 
   @Tag("servers")
   @Test
+  void readingResumesWhenOtherClientsFreeTheirMemory() throws IOException {
+    try (Socket other = members.peerSocket(2)) {
+      ByteBuf start =
+          new Greeting(PeerVersions.KNOWN.newest(), members.shard(2).id(), 2, null, true).encode();
+      other.getOutputStream().write(ByteBufUtil.getBytes(start));
+      assertThat(other.getInputStream().read()).isEqualTo(':');
+      ByteBuf unfinished = Unpooled.buffer().writeInt(1).writeInt(1).writeInt(50 << 20);
+      unfinished.writeCharSequence("*2\r\n$4\r\nECHO\r\n$36000000\r\n", StandardCharsets.US_ASCII);
+      other.getOutputStream().write(ByteBufUtil.getBytes(unfinished.writeZero(35_000_000)));
+      await(() -> primary.lastAccepted().buffers().isClientMemoryShort());
+
+      send(new Sent(1, "INCR " + key), new Sent(2, "PING"));
+      await(this::isStalled);
+      for (int task = 0; task < 3; task++) { // the end of that turn would try again by itself
+        taken.join().eventLoop().submit(() -> {}).syncUninterruptibly();
+      }
+    }
+
+    assertThat(replies(1)).containsExactly("+PONG");
+  }
+
+  @Tag("servers")
+  @Test
   void sessionsAreLimitedAndClosedWhenUnused() throws IOException {
     send(
         IntStream.rangeClosed(1, 4_200)
