@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -62,6 +63,7 @@ final class GroupSimulationTest {
 
   /// A slow disk makes a group slower; it does not get stuck, and nobody takes a primary for dead
   /// that has work to do.
+  @Tag("simulations")
   @Test
   void slowDisksCostNobodyTheRole() {
     Long only = Long.getLong("trivet.seed");

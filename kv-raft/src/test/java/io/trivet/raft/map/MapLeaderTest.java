@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `-Dtrivet.seeds=N` runs more histories.
@@ -82,6 +83,7 @@ final class MapLeaderTest {
     return true;
   }
 
+  @Tag("simulations")
   @Test
   void convergesAfterRandomRequestsCancellationsAndOutages() throws Exception {
     for (int seed = 0; seed < SEEDS; seed++) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class RepairsTest {
@@ -117,6 +118,7 @@ final class RepairsTest {
 
   /// With three zones there is no place for the lost zone's votes: every shard regains two copies
   /// and keeps a dead voter.
+  @Tag("simulations")
   @Test
   void aHundredNodesInThreeZonesRegainAllCopiesAfterLosingOne() throws PlacementException {
     SimCluster cluster = hundredNodesWithoutZone0(3);
@@ -129,6 +131,7 @@ final class RepairsTest {
   }
 
   /// With more zones nothing at all stays in the lost one.
+  @Tag("simulations")
   @Test
   void aHundredNodesInFiveZonesRegainAllMembersAfterLosingOne() throws PlacementException {
     SimCluster cluster = hundredNodesWithoutZone0(5);

@@ -9,6 +9,7 @@ import io.trivet.server.node.NodeFixture;
 import java.util.Arrays;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /// Inside a transaction a command meets a key that the one before it has emptied, and fails: that
@@ -80,6 +81,7 @@ final class EmptiedInTransactionTest {
     "DEL k"
   };
 
+  @Tag("simulations")
   @TestFactory
   Stream<DynamicTest> theNextCommandAnswersAsItDoesOutside() {
     return Arrays.stream(EMPTIED)

@@ -46,6 +46,7 @@ final class ClusterSplitTest {
         });
   }
 
+  @Tag("simulations")
   @Test
   void splitsConvergeUnderFaultsAndCancellations() {
     SimScene.seeds(SEEDS)

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// By default each kind of file meets each corruption in one of the start orders.
 /// `-Dtrivet.corruption.trials=N` runs the first N trials, which cycle through all combinations.
 @ExtendWith(SimSeeds.class)
+@Tag("simulations")
 final class CorruptionSweepTest {
   /// In real time; a trial takes about a second. Simulated time stands still while one blocks.
   private static final Duration TRIAL_LIMIT = Duration.ofMinutes(1);

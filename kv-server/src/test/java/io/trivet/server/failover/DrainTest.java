@@ -15,11 +15,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// A member gives up its roles under writes, in a simulated group.
 @ExtendWith(SimSeeds.class)
+@Tag("simulations")
 final class DrainTest {
   private static final int SEEDS = Integer.getInteger("trivet.seeds", 2);
   private static final int TIMEOUT_MS = 10_000;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// The data path follows the committed roster while a fourth copy is moved in (I36, I37).
 @ExtendWith(SimSeeds.class)
 final class FourthCopyTest {
+  @Tag("simulations")
   @Test
   void retiredCopyIsReleasedAtOnceAndOnlyItsSuccessorIsAdmitted() {
     SimScene.play(

@@ -5,11 +5,13 @@ import static io.trivet.raft.agent.SimWorld.MS;
 import io.trivet.server.view.ServingState;
 import java.io.IOException;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// A primary that does all it should keeps its role, whatever its standby has to do.
 @ExtendWith(SimSeeds.class)
+@Tag("simulations")
 final class KeptRoleTest {
   private static final int SEEDS = Integer.getInteger("trivet.seeds", 6);
 

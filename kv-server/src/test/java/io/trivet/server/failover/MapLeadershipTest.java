@@ -13,11 +13,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// The real control plane in the cluster simulation: requests of operators, and repairs.
 @ExtendWith(SimSeeds.class)
+@Tag("simulations")
 final class MapLeadershipTest {
   private static final long SEED = Long.getLong("trivet.seed", 0);
 

@@ -20,6 +20,7 @@ final class SlowApplierTest {
   private static final int VALUE_BYTES = 4_000;
   private static final int IN_FLIGHT_BYTES = 128 << 10;
 
+  @Tag("simulations")
   @Test
   void backlogStaysBelowOneSecondAndTheStandbyStaysInSync() {
     play(scene -> {
@@ -33,6 +34,7 @@ final class SlowApplierTest {
     });
   }
 
+  @Tag("simulations")
   @Test
   void stalledApplierSlowsWritesButDoesNotStopThem() {
     play(scene -> {
@@ -70,6 +72,7 @@ final class SlowApplierTest {
   }
 
   /// Holding frames would slow no writer, and a failover would lose them.
+  @Tag("simulations")
   @Test
   void standbyThatThePrimaryDoesNotWaitForTakesEveryFrame() {
     play(scene -> {

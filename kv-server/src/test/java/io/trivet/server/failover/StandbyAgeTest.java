@@ -6,11 +6,13 @@ import io.trivet.server.view.ServingState;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// What a standby says of the age of its answers.
 @ExtendWith(SimSeeds.class)
+@Tag("simulations")
 final class StandbyAgeTest {
   private static final int SEEDS = Integer.getInteger("trivet.seeds", 10);
 

@@ -46,6 +46,7 @@ final class WholeClusterTest {
     assertThat(recovered).isGreaterThan(end - first);
   }
 
+  @Tag("simulations")
   @Test
   void changedMapMovesMembersAndLeavesNothingBehind() {
     Long only = Long.getLong("trivet.seed");
@@ -70,6 +71,7 @@ final class WholeClusterTest {
         WholeClusterTest.class, seed, SimulatedCluster.upgraded(seed, plant, 4)::runMoves);
   }
 
+  @Tag("simulations")
   @Test
   void primaryReturnsAMinuteAfterItsPreferredNodeHasRestarted() throws IOException {
     SimulatedCluster cluster = SimulatedCluster.upgraded(0, SimPlant.NONE, 3);
@@ -84,6 +86,7 @@ final class WholeClusterTest {
     });
   }
 
+  @Tag("simulations")
   @Test
   void doesTheSameFromTheSameSeed() {
     assertThat(trace(run(1, SimPlant.NONE))).isEqualTo(trace(run(1, SimPlant.NONE)));

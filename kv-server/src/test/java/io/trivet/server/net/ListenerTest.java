@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -26,6 +27,7 @@ final class ListenerTest {
   private static final int AT_ONCE = 100;
 
   /// A member that gives up its role does so while clients come and go.
+  @Tag("servers")
   @Test
   void clientsMayConnectWhileAllAreClosed() throws Exception {
     IoTransport io = IoTransport.of(Transport.AUTO);

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ final class ArrivalsTest {
 
   @TempDir Path folder;
 
+  @Tag("servers")
   @ParameterizedTest
   @MethodSource(TRANSPORTS)
   void eachGetsItsOwnRepliesInOrderWhereverItsRequestsAreCut(String transport) throws IOException {

@@ -7,12 +7,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Commands on streams whose blocks are on disk.
 @Timeout(120)
+@Tag("servers")
 final class ColdStreamTest {
   private static final String VALUE = "v".repeat(15_000);
 

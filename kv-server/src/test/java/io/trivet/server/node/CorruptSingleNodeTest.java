@@ -12,12 +12,14 @@ import java.util.HexFormat;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A single node has no copy to repair from: it reports a corrupt table and serves the rest (I35).
 @Timeout(120)
+@Tag("servers")
 final class CorruptSingleNodeTest {
   private static final int KEYS = 200;
   private static final String CORRUPT = "\ntrivet_copy_corrupt 1";

@@ -37,6 +37,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,7 @@ import org.slf4j.LoggerFactory;
 
 /// Who gets through a handshake of the peer port, over real sockets.
 @Timeout(120)
+@Tag("servers")
 final class GroupTlsTest {
   private static final String HOST = "127.0.0.1";
 

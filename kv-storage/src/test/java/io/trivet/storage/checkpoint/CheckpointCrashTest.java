@@ -10,6 +10,7 @@ import io.trivet.storage.store.ModelStore;
 import io.trivet.storage.txn.History;
 import java.io.IOException;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -39,6 +40,7 @@ class CheckpointCrashTest {
     ANYTHING_UNSYNCED_IS_LOST
   }
 
+  @Tag("simulations")
   @ParameterizedTest
   @EnumSource(SyncPolicy.class)
   void aCrashAtAnyCallOfTheStoreLosesNothing(SyncPolicy policy) throws IOException {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -41,6 +42,7 @@ class DigestComparisonTest {
                 space, stray, Replaced.NOTHING, Encoding.RAW, 0, Bytes.utf8("value")));
   }
 
+  @Tag("simulations")
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void memberThatOnlyTheStandbyHasIsFoundInItsSlot(long seed) throws IOException {

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +63,7 @@ class CheckpointDamageTest {
     fill(whole);
   }
 
+  @Tag("simulations")
   @Test
   void aFlippedByteInADataFileIsNeverAMissingKey() throws IOException {
     SplittableRandom random = new SplittableRandom(5);

@@ -52,6 +52,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,6 +115,7 @@ class SnapshotTest {
     }
   }
 
+  @Tag("simulations")
   @ParameterizedTest
   @MethodSource("seeds")
   void aRunningStorageIsTakenAtOneSequenceWhileWritesGoOn(long seed) throws Exception {

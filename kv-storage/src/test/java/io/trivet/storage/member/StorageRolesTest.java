@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +77,7 @@ class StorageRolesTest {
   }
 
   /// Frames come, are applied, checkpointed and evicted at the same time, and somebody reads.
+  @Tag("simulations")
   @Test
   void aStandbyUnderLoadHasEverythingAndIsPromotedWithIt() throws Exception {
     StandbyApplier applier = storage.applier();

@@ -22,6 +22,7 @@ import java.lang.management.ManagementFactory;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -50,6 +51,7 @@ class LargeCollectionTest {
     target.free();
   }
 
+  @Tag("simulations")
   @ParameterizedTest
   @ValueSource(ints = {500_000, 2_000_000})
   void aStartTakesWhatTheListTakes(int elements) throws IOException {
@@ -68,6 +70,7 @@ class LargeCollectionTest {
     }
   }
 
+  @Tag("simulations")
   @ParameterizedTest
   @ValueSource(ints = {200_000, 2_000_000})
   void aStandbyTakesWhatTheListTakes(int elements) throws IOException {

@@ -9,10 +9,12 @@ import io.trivet.storage.store.ModelStore;
 import io.trivet.storage.txn.History;
 import java.io.IOException;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What is taken back in place leaves exactly what a start over the cut log would find, and the
 /// node can live on with it (I9 to I13, H24).
+@Tag("simulations")
 class StorageTruncationTest {
 
   private static final int SEEDS = Integer.getInteger("trivet.seeds", 1);
