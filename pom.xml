@@ -70,7 +70,7 @@
     <nullaway.version>0.14.3</nullaway.version>
     <!-- Fields that picocli sets before a command runs. -->
     <nullaway.injected>picocli.CommandLine.Spec,picocli.CommandLine.ParentCommand,picocli.CommandLine.Mixin,picocli.CommandLine.ArgGroup,picocli.CommandLine.Option,picocli.CommandLine.Parameters</nullaway.injected>
-    <!-- The highest JIT tier of the javac that lints. C2 pays off only for a large module. -->
+    <!-- The highest JIT tier of the javac that lints. The largest module raises it. -->
     <lint.jit.level>1</lint.jit.level>
 
     <!-- RocksDB's loader would leave a copy of its library in the temp folder of every killed JVM. -->
