@@ -19,6 +19,7 @@ final class Branch extends Node {
 
   private final int height;
   private int width;
+  private int firstPosition;
   private long nameBytes;
   private long[] keys = NO_LONGS;
   private byte[][] names = {};
@@ -50,6 +51,12 @@ final class Branch extends Node {
   /// The number of children.
   int width() {
     return width;
+  }
+
+  /// The [Node#position] of the first child. It changes instead of all children's when a queue
+  /// gains or loses a page at the front.
+  int firstPosition() {
+    return firstPosition;
   }
 
   /// The sort key of a separator.
@@ -101,10 +108,11 @@ final class Branch extends Node {
 
   /// Keeps only the [PageRef] of a child that is stored as it is.
   void forgetNode(Node node) {
-    ids[node.index] = node.id;
-    sizes[node.index] = node.storedBytes;
-    checksums[node.index] = node.checksum;
-    children[node.index] = null;
+    int child = node.index();
+    ids[child] = node.id;
+    sizes[child] = node.storedBytes;
+    checksums[child] = node.checksum;
+    children[child] = null;
   }
 
   /// The child below which a cell belongs.
@@ -170,6 +178,7 @@ final class Branch extends Node {
     reserve(width + 1);
     move(this, child, this, child + 1, width - child);
     width++;
+    renumber(child, child + 1, 1);
     names[child] = Cell.NO_BYTES;
     separate(child, key, name);
     counts[child] = node.count;
@@ -180,11 +189,12 @@ final class Branch extends Node {
 
   /// Takes a child out, which has no parent then.
   void remove(Node node) {
-    int child = node.index;
+    int child = node.index();
     separate(child, 0, Cell.NO_BYTES);
     addCount(-counts[child]);
     move(this, child + 1, this, child, width - child - 1);
     width--;
+    renumber(child, child, -1);
     children[width] = null;
     names[width] = Cell.NO_BYTES;
     node.parent = null;
@@ -210,6 +220,12 @@ final class Branch extends Node {
     }
     other.reserve(other.width + width - from);
     move(this, from, other, other.width, width - from);
+    for (int child = other.width; child < other.width + width - from; child++) {
+      Node node = other.children[child];
+      if (node != null) {
+        other.adopt(child, node);
+      }
+    }
     other.width += width - from;
     other.addNameBytes(bytes);
     other.addCount(cells);
@@ -278,7 +294,20 @@ final class Branch extends Node {
   private void adopt(int child, Node node) {
     children[child] = node;
     node.parent = this;
-    node.index = child;
+    node.position = firstPosition + child;
+  }
+
+  /// The children from `shifted` on have moved by `distance`, and those before `kept` have not.
+  /// Only the fewer of the two are visited.
+  private void renumber(int kept, int shifted, int distance) {
+    boolean isFront = kept < width - shifted;
+    firstPosition -= isFront ? distance : 0;
+    for (int child = isFront ? 0 : shifted; child < (isFront ? kept : width); child++) {
+      Node node = children[child];
+      if (node != null) {
+        node.position = firstPosition + child;
+      }
+    }
   }
 
   private static long bytesOf(byte[] name) {
@@ -315,14 +344,5 @@ final class Branch extends Node {
     System.arraycopy(source.ids, from, target.ids, to, length);
     System.arraycopy(source.sizes, from, target.sizes, to, length);
     System.arraycopy(source.checksums, from, target.checksums, to, length);
-    for (int child = to; child < to + length; child++) {
-      Node node = target.children[child];
-      if (node != null) {
-        node.index = child;
-        if (!target.equals(source)) {
-          node.parent = target;
-        }
-      }
-    }
   }
 }

@@ -54,6 +54,7 @@ public final class Leaf extends Node {
     if (above == null) {
       return isHashed ? (int) ((key * count) >>> Integer.SIZE) : -1;
     }
+    int index = index();
     boolean isLast = index == above.width() - 1;
     if ((index == 0 || isLast) && (!isHashed || above.parent != null)) {
       return -1;
@@ -68,7 +69,7 @@ public final class Leaf extends Node {
     int rank = 0;
     Node node = this;
     for (Branch above = parent; above != null; node = above, above = above.parent) {
-      rank += above.rankOf(node.index);
+      rank += above.rankOf(node.index());
     }
     return rank;
   }

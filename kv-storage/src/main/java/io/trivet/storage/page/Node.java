@@ -32,7 +32,9 @@ abstract sealed class Node implements Page permits Branch, Leaf {
 
   final PageTree tree;
   @Nullable Branch parent;
-  int index;
+
+  /// Its [#index] plus its parent's [Branch#firstPosition]; it may overflow.
+  int position;
 
   /// The cells in and below it.
   int count;
@@ -105,6 +107,11 @@ abstract sealed class Node implements Page permits Branch, Leaf {
     tree.memory().addHeap(-OBJECT_BYTES);
   }
 
+  /// Which of its parent's children it is; 0 without a parent.
+  final int index() {
+    return parent == null ? 0 : position - parent.firstPosition();
+  }
+
   final PageRef ref() {
     return new PageRef(id, count, storedBytes, checksum);
   }
@@ -125,7 +132,7 @@ abstract sealed class Node implements Page permits Branch, Leaf {
     count += cells;
     Node node = this;
     for (Branch above = parent; above != null; node = above, above = above.parent) {
-      above.addCount(node.index, cells);
+      above.addCount(node.index(), cells);
     }
   }
 
@@ -133,7 +140,7 @@ abstract sealed class Node implements Page permits Branch, Leaf {
   final boolean isAtEdge(boolean isFirst) {
     Node node = this;
     for (Branch above = parent; above != null; node = above, above = above.parent) {
-      if (node.index != (isFirst ? 0 : above.width() - 1)) {
+      if (node.index() != (isFirst ? 0 : above.width() - 1)) {
         return false;
       }
     }

@@ -84,7 +84,7 @@ public final class RowSnapshot implements AutoCloseable {
     byte[] value = BranchRow.encode(branch, branch.tree.keyBytes(), checksumsAt);
     source.taken(branch, value.length, round);
     List<Gap> gaps =
-        changed.stream().map(child -> new Gap(checksumsAt[child.index], child)).toList();
+        changed.stream().map(child -> new Gap(checksumsAt[child.index()], child)).toList();
     rows.add(new ParentRow(branch.id, branch, value, gaps));
   }
 

@@ -46,14 +46,14 @@ final class TreeGrowth {
   private static Leaf addBefore(Leaf leaf, long key, byte[] name, int bytes) {
     Leaf added = Leaf.empty(leaf.tree, roomFor(leaf, bytes));
     Branch parent = parentOf(leaf);
-    long formerKey = parent.key(leaf.index);
-    byte[] formerName = parent.name(leaf.index);
+    long formerKey = parent.key(leaf.index());
+    byte[] formerName = parent.name(leaf.index());
     long firstKey = leaf.cells().key(0);
     parent.separate(
-        leaf.index,
+        leaf.index(),
         firstKey,
         isTied(leaf, key, firstKey) ? separator(name, leaf.cells().name(0)) : Cell.NO_BYTES);
-    link(parent, leaf.index, added, formerKey, formerName);
+    link(parent, leaf.index(), added, formerKey, formerName);
     return added;
   }
 
@@ -64,7 +64,7 @@ final class TreeGrowth {
         isTied(leaf, leaf.cells().key(last), key)
             ? separator(leaf.cells().name(last), name)
             : Cell.NO_BYTES;
-    link(parentOf(leaf), leaf.index + 1, added, key, separator);
+    link(parentOf(leaf), leaf.index() + 1, added, key, separator);
     return added;
   }
 
@@ -87,7 +87,7 @@ final class TreeGrowth {
     Leaf right = Leaf.of(leaf.tree, cells.split(point));
     leaf.addCount(-right.count);
     leaf.changed();
-    link(parent, leaf.index + 1, right, key, separator);
+    link(parent, leaf.index() + 1, right, key, separator);
     return right;
   }
 
@@ -123,7 +123,7 @@ final class TreeGrowth {
       long rightKey = right.key(0);
       byte[] rightName = right.name(0);
       right.separate(0, 0, Cell.NO_BYTES);
-      link(above, parent.index + 1, right, rightKey, rightName);
+      link(above, parent.index() + 1, right, rightKey, rightName);
     }
   }
 

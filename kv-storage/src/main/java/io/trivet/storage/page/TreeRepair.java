@@ -35,7 +35,7 @@ final class TreeRepair {
     return leaf.count > 0
         && tree.keyBytes() != Integer.BYTES
         && tree.bytes() > (long) QUEUE_LEAVES * tree.memory().limits().leafBytes()
-        && leaf.isAtEdge(leaf.index == 0);
+        && leaf.isAtEdge(leaf.index() == 0);
   }
 
   /// A node has been cut off, all of whose branches are in memory.
@@ -83,7 +83,7 @@ final class TreeRepair {
       parent.remove(node);
       delete(node);
       repair(parent);
-    } else if (isSmall(node) && (merge(parent, node.index) || merge(parent, node.index + 1))) {
+    } else if (isSmall(node) && (merge(parent, node.index()) || merge(parent, node.index() + 1))) {
       repair(parent);
     }
   }

@@ -43,7 +43,7 @@ final class TreeAudit {
   private void checkChild(Branch branch, int child) {
     Node node = branch.nodeIfAny(child);
     if (node != null) {
-      require(node.parent == branch && node.index == child, "link to the parent");
+      require(node.parent == branch && node.index() == child, "link to the parent");
       require(node.count == branch.count(child), "count in the parent");
       require(node.height() == branch.height() - 1, "height");
       require(node.state != State.CHANGED || branch.state == State.CHANGED, "unchanged parent");
