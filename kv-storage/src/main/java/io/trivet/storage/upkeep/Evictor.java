@@ -253,7 +253,7 @@ public final class Evictor implements ReadRoom {
         || (isCollection && bytes > memory.collectionBytes() >> COMMAND_SHIFT)) {
       end.accept(new MemoryFullException(bytes));
     } else {
-      waits.add(new MemoryWaits.Wait(bytes, isCollection, false, false, end));
+      waits.add(new MemoryWaits.Wait(bytes, isCollection, false, false, false, end));
       memoryIsShort.run();
     }
   }
@@ -283,6 +283,7 @@ public final class Evictor implements ReadRoom {
             isCollection,
             true,
             isCollection,
+            false,
             refusal -> {
               taken.add(missing);
               end.complete(refusal);
@@ -331,7 +332,7 @@ public final class Evictor implements ReadRoom {
   /// {@inheritDoc} They may be more than the operator allows, but not more than the machine has.
   @Override
   public void goOn() throws StoreException {
-    if (!hasRoom(0, true, READ_SLACK_SHIFT, 0) && !awaitRoomToRead()) {
+    if (!hasRoom(0, true, READ_SLACK_SHIFT, 0) && !awaitRoomToRead(false)) {
       throw new StoreException("keys do not fit into memory together", new MemoryFullException(0));
     }
   }
@@ -342,9 +343,11 @@ public final class Evictor implements ReadRoom {
   }
 
   /// Waits until [#hasRoomToRead]; false if nothing can go any more.
-  boolean awaitRoomToRead() {
+  ///
+  /// @param isReplay whether a standby's applier waits
+  boolean awaitRoomToRead(boolean isReplay) {
     CompletableFuture<@Nullable MemoryFullException> end = new CompletableFuture<>();
-    waits.add(new MemoryWaits.Wait(0, true, true, false, end::complete));
+    waits.add(new MemoryWaits.Wait(0, true, true, false, isReplay, end::complete));
     memoryIsShort.run();
     return end.join() == null;
   }
@@ -432,7 +435,7 @@ public final class Evictor implements ReadRoom {
   void look(long nowMs) {
     keyspace.nativePages().freeDeferred();
     MemoryWaits.Wait next = waits.first();
-    if (next == null || !next.equals(firstWait) || nowMs < firstSinceMs) {
+    if (next == null || !next.equals(firstWait) || nowMs < firstSinceMs || awaitsCopy(next)) {
       firstWait = next;
       firstSinceMs = nowMs;
     }
@@ -442,6 +445,14 @@ public final class Evictor implements ReadRoom {
       memory.look(usedBytes.getAsLong(), keyspace.heapBytes());
     }
     collections.update(policy, nowMs);
+  }
+
+  /// Nothing becomes clean while a checkpoint copies a renamed collection, which can take minutes
+  /// (ADR 0077). A standby that stopped waiting would apply frames until it ran out of memory.
+  private boolean awaitsCopy(MemoryWaits.Wait wait) {
+    return wait.isReplay()
+        && isCheckpointing
+        && (keyspace.transfers().hasPending() || keyspace.transfers().isBatchOpen());
   }
 
   /// Returns how many entries went. Other entries go even if no large collection can.

@@ -33,12 +33,14 @@ final class MemoryWaits {
   /// @param isCollection whether they come to the heap
   /// @param isRead whether they are read back from the store
   /// @param isPatient whether it is refused only if the store takes nothing
+  /// @param isReplay whether a standby applies frames, which it does even if it is refused
   /// @param end hears null if there is room, or that there will be none; must not block
   record Wait(
       long bytes,
       boolean isCollection,
       boolean isRead,
       boolean isPatient,
+      boolean isReplay,
       Consumer<@Nullable MemoryFullException> end) {}
 
   void add(Wait wait) {

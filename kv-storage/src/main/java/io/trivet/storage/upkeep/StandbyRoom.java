@@ -36,7 +36,7 @@ public final class StandbyRoom implements ReadRoom {
     if (evictor.hasRoomToRead()) {
       isInVain = false;
     } else if (isStarted && !isInVain) {
-      isInVain = !evictor.awaitRoomToRead();
+      isInVain = !evictor.awaitRoomToRead(true);
     }
     evictor.read(isCollection).add(bytes);
   }
