@@ -31,6 +31,10 @@ public final class VerificationStep implements AutoCloseable {
   private final SlotDigester digester;
   private final Queue<Verification> wanted = new ConcurrentLinkedQueue<>();
   private final AtomicLong progress = new AtomicLong();
+  private @Nullable OpenRange open;
+
+  /// A range whose mark is in the log, and whose sum is not yet.
+  private record OpenRange(Verification owner, long toOrder, long mark, SlotDigester.Begun begun) {}
 
   public VerificationStep(
       Keyspace keyspace, OwnedTxn txn, GroupLog log, CheckpointStore store, Clock clock) {
@@ -58,9 +62,10 @@ public final class VerificationStep implements AutoCloseable {
   /// Digests some ranges, if there is something to do.
   ///
   /// @param goesOn is asked between the parts of a large collection, and may use the transaction.
-  ///   If it says no, a later step begins that range again
+  ///   If it says no, a later step resumes there
   public void step(long nowMs, BooleanSupplier goesOn) {
     Verification current = current();
+    discardCancelled();
     if (current == null) {
       return;
     }
@@ -73,13 +78,31 @@ public final class VerificationStep implements AutoCloseable {
           return;
         }
       } catch (StoreException e) {
+        discardRange();
         current.fail(String.valueOf(e.getMessage()));
       }
     }
   }
 
+  /// Releases the snapshot of a paused range if its verification was cancelled. Writes nothing.
+  public void discardCancelled() {
+    if (open != null && !open.owner.isActive()) {
+      discardRange();
+    }
+  }
+
+  /// Releases the snapshot of a paused range; a later step starts that range again. Required before
+  /// the log is truncated, which may remove the mark. Call it between two steps.
+  public void discardRange() {
+    if (open != null) {
+      open.begun.close();
+      open = null;
+    }
+  }
+
   @Override
   public void close() {
+    discardRange();
     digester.close();
   }
 
@@ -91,12 +114,36 @@ public final class VerificationStep implements AutoCloseable {
   /// Returns false if the range has to wait.
   private boolean digest(Verification current, long nowMs, BooleanSupplier goesOn)
       throws StoreException {
+    OpenRange range = open == null ? mark(current, nowMs) : open;
+    if (range == null) {
+      return false;
+    }
+    StateDigest digest =
+        range.begun.finish(() -> {
+          progress.incrementAndGet();
+          return current.isActive() && goesOn.getAsBoolean();
+        });
+    if (digest == null) {
+      return false;
+    }
+    discardRange();
+    txn.begin(0, nowMs);
+    txn.digestSum(range.mark, digest);
+    long end = txn.commit();
+    txn.unlock();
+    progress.incrementAndGet();
+    current.digested(range.toOrder, range.toOrder == DigestRange.ORDER_END, digest.keys(), end);
+    return true;
+  }
+
+  /// Opens the next range and logs its mark; returns null if a long transaction holds its slot.
+  private @Nullable OpenRange mark(Verification current, long nowMs) throws StoreException {
     DigestRange range;
     SlotDigester.Begun begun;
     long mark;
     txn.begin(0, nowMs);
     if (!txn.lockUnlessLasting(current.slot())) {
-      return false;
+      return null;
     }
     try {
       range = digester.range(current.slot(), current.fromOrder());
@@ -106,23 +153,7 @@ public final class VerificationStep implements AutoCloseable {
       mark = txn.commit();
       txn.unlock();
     }
-    StateDigest digest;
-    try (begun) {
-      digest =
-          begun.finish(() -> {
-            progress.incrementAndGet();
-            return current.isActive() && goesOn.getAsBoolean();
-          });
-    }
-    if (digest == null) {
-      return false;
-    }
-    txn.begin(0, nowMs);
-    txn.digestSum(mark, digest);
-    long end = txn.commit();
-    txn.unlock();
-    progress.incrementAndGet();
-    current.digested(range.toOrder(), range.toOrder() == DigestRange.ORDER_END, digest.keys(), end);
-    return true;
+    open = new OpenRange(current, range.toOrder(), mark, begun);
+    return open;
   }
 }

@@ -366,7 +366,7 @@ public final class Storage implements AutoCloseable {
     if (turns == null) {
       standby.demote();
     } else {
-      turns.between(standby::demote);
+      turns.demote(standby::demote);
     }
     return standby.follow();
   }
@@ -687,18 +687,18 @@ public final class Storage implements AutoCloseable {
       coldReader.close();
       standby.close();
       keyspace().transfers().abortBatch(); // it has a cursor
-      closeUpkeepThreads();
-      VerificationStep digests = verification;
-      if (digests != null) {
-        digests.close();
-      }
+      closeUpkeep();
     }
     freeKeyspace();
   }
 
-  private void closeUpkeepThreads() {
+  private void closeUpkeep() {
     if (upkeepThreads != null) {
       upkeepThreads.close();
+    }
+    VerificationStep digests = verification;
+    if (digests != null) {
+      digests.close();
     }
   }
 
@@ -715,7 +715,7 @@ public final class Storage implements AutoCloseable {
   synchronized void abandon() throws IOException {
     isClosed = true;
     standby.close();
-    closeUpkeepThreads();
+    closeUpkeep();
     log().abandon();
     freeKeyspace();
   }

@@ -113,6 +113,7 @@ public final class Housekeeping {
       coldEviction.stop();
     }
     if (!isPrimary) {
+      verification.discardCancelled();
       return hasMore;
     }
     sweptKeys = isRegular || sweptKeys >= WORTH_A_SWEEP ? expiry.stepInMemory(nowMs) : 0;
@@ -179,6 +180,11 @@ public final class Housekeeping {
       nextLookNs = endNs + Math.min(RESTS_A_LOOK * (endNs - startNs), LONGEST_REST_NS);
     }
     return expired;
+  }
+
+  /// The node follows from now on, so its log may be truncated.
+  void demoted() {
+    verification.discardRange();
   }
 
   long nowNs() {

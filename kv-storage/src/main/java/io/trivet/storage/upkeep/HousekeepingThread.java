@@ -66,6 +66,14 @@ public final class HousekeepingThread implements Runnable {
     }
   }
 
+  /// Runs the node's demotion between two turns, and discards the work that only a primary resumes.
+  public void demote(Runnable demotion) {
+    between(() -> {
+      demotion.run();
+      housekeeping.demoted();
+    });
+  }
+
   /// Ends after the turn that runs; returns when it has.
   public void stop() throws InterruptedException {
     isStopped = true;

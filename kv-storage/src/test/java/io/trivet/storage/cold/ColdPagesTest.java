@@ -198,7 +198,7 @@ final class ColdPagesTest {
   }
 
   @Test
-  void theDigestOfALargeCollectionPausesBetweenItsPartsAndCanBeAborted() throws IOException {
+  void theDigestOfALargeCollectionPausesBetweenItsParts() throws IOException {
     fillAndRestart(1_000, 1_000);
     int slot = Slot.of(KEY.array());
     Verification verification = new Verification(slot, slot);
