@@ -1,6 +1,7 @@
 package io.trivet.server.config;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -52,6 +53,21 @@ public final class ClusterWideOptions {
   /// Whether an option is cluster-wide.
   static boolean includes(Option<?> option) {
     return ALL.contains(option);
+  }
+
+  /// Their values in a loaded configuration.
+  ///
+  /// @param given the options that have a directive
+  static ConfiguredValues configured(ConfigValues values, Set<Option<?>> given) {
+    Map<String, String> all = new TreeMap<>();
+    Map<String, String> explicit = new TreeMap<>();
+    for (Option<?> option : ALL) {
+      all.put(option.name(), values.show(option));
+      if (given.contains(option)) {
+        explicit.put(option.name(), values.show(option));
+      }
+    }
+    return new ConfiguredValues(Map.copyOf(all), Map.copyOf(explicit));
   }
 
   /// The values that settings give to cluster-wide options, by name, as CONFIG GET shows them.

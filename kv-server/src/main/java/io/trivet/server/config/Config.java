@@ -48,6 +48,8 @@ public final class Config {
   /// Values that CONFIG REWRITE need not write, because they hold without it.
   private final ConfigValues unwritten;
 
+  private final ConfigSource source;
+  private final ConfiguredValues configured;
   private final @Nullable Path file;
   private final List<String> warnings;
   private final Map<String, String> userPlaces;
@@ -60,12 +62,16 @@ public final class Config {
   Config(
       ConfigValues values,
       ConfigValues unwritten,
-      @Nullable Path file,
+      ConfigSource source,
+      ConfiguredValues configured,
       List<String> warnings,
       Map<String, String> userPlaces) {
     this.values = values;
     this.unwritten = unwritten;
-    this.file = file == null ? null : file.toAbsolutePath().normalize();
+    this.source = source;
+    this.configured = configured;
+    Path named = source.file();
+    this.file = named == null ? null : named.toAbsolutePath().normalize();
     this.warnings = List.copyOf(warnings);
     this.userPlaces = Map.copyOf(userPlaces);
     this.node = this;
@@ -78,6 +84,8 @@ public final class Config {
     this.values = values;
     this.own = own;
     this.unwritten = node.unwritten;
+    this.source = node.source;
+    this.configured = node.configured;
     this.file = node.file;
     this.warnings = List.of();
     this.userPlaces = node.userPlaces;
@@ -174,6 +182,18 @@ public final class Config {
   /// The full path of the configuration file, empty if there is none.
   public String fileName() {
     return file == null ? "" : file.toString();
+  }
+
+  /// The cluster-wide options as the node loaded them at its start.
+  public ConfiguredValues configured() {
+    return configured;
+  }
+
+  /// The cluster-wide options as a start would load them now. Reads the files.
+  ///
+  /// @throws ConfigException if a start would refuse the configuration
+  public ConfiguredValues readConfigured() throws ConfigException {
+    return ConfigLoader.load(source).configured;
   }
 
   /// What the operator should know about this configuration, one sentence each, to be logged at the

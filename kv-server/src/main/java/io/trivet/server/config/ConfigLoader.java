@@ -73,10 +73,10 @@ public final class ConfigLoader {
       reader.read(source.input(), STANDARD_INPUT).forEach(loader::apply);
     }
     new ConfigArguments(loader.problems).read(source.directives()).forEach(loader::apply);
-    return loader.finish(source.file());
+    return loader.finish(source);
   }
 
-  private Config finish(@Nullable Path file) throws ConfigException {
+  private Config finish(ConfigSource source) throws ConfigException {
     ConfigValues unwritten = ConfigValues.defaults();
     String password = passwordOfFile();
     if (values.get(SecurityOptions.REQUIREPASS).isEmpty() && !password.isEmpty()) {
@@ -103,7 +103,8 @@ public final class ConfigLoader {
     warnings.addAll(ConfigRelations.warnings(values));
     warnings.addAll(ClusterOptions.warnings(values));
     warnings.addAll(Options.missed(given, withoutEffect, values));
-    return new Config(values, unwritten, file, warnings, userPlaces);
+    ConfiguredValues configured = ClusterWideOptions.configured(values, given);
+    return new Config(values, unwritten, source, configured, warnings, userPlaces);
   }
 
   private static ConfigValues switchedOff(ConfigValues values, Option<?> option) {

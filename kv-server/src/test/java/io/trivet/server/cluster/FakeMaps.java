@@ -4,8 +4,10 @@ import io.trivet.server.view.ClusterChanges;
 import io.trivet.server.view.ClusterSettings;
 import io.trivet.server.view.MapAccess;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A node that takes its first map, and no other one.
@@ -43,10 +45,16 @@ public final class FakeMaps implements MapAccess {
 
   @Override
   public ClusterSettings settings() {
-    return (_, done) -> {
-      if (done != null) {
-        done.accept(true);
+    return new ClusterSettings() {
+      @Override
+      public void change(Map<String, String> values, @Nullable Consumer<Boolean> done) {
+        if (done != null) {
+          done.accept(true);
+        }
       }
+
+      @Override
+      public void configurationRewritten() {}
     };
   }
 

@@ -11,12 +11,17 @@ import io.trivet.raft.map.MapText;
 import io.trivet.server.config.ClusterWideOptions;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.ConfigAccess;
+import io.trivet.server.config.ConfigException;
+import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.ConfigSetException;
 import io.trivet.server.config.Setting;
 import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;
 import io.trivet.storage.time.SettableClock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +29,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// How cluster-wide options get into the map, and from there into a node's configuration.
 final class MapSettingsTest {
@@ -31,20 +40,20 @@ final class MapSettingsTest {
 
   private final SettableClock clock = new SettableClock(0);
   private final NodeFixture node = new NodeFixture(AllCommands.declared(), null, clock);
-  private final Config config = node.access().config();
   private final NodeClient client = node.connect();
-  private final List<ClusterMap> proposals = new ArrayList<>();
+  private List<ClusterMap> proposals = new ArrayList<>();
   private final List<Boolean> outcomes = new ArrayList<>();
   private final ClusterMap first =
       Maps.of(Maps.CLUSTER, 1, IntStream.of(1, 2, 3).mapToObj(MapSettingsTest::node).toList(), 1);
   private long spreadVersion = Long.MAX_VALUE;
-  private final MapSettings settings =
-      new MapSettings(
-          config, proposals::add, version -> version <= spreadVersion, client.loop(), clock);
+  @TempDir Path directory;
+  private List<String> arguments = List.of();
+  private Config config;
+  private MapSettings settings;
 
   @BeforeEach
-  void follow() {
-    settings.follow(first);
+  void follow() throws Exception {
+    start(first);
   }
 
   @AfterEach
@@ -107,10 +116,10 @@ final class MapSettingsTest {
   }
 
   @Test
-  void valueOfOneNodeStaysUntilTheOptionIsSetAgain() {
+  void valueOfOneNodeStaysUntilTheOptionIsSetAgain() throws ConfigSetException {
     ClusterMap second = first.nextWith("config-" + SAMPLES, "2:7");
     settings.follow(second);
-    client.ask("CONFIG", "SET", SAMPLES, "9");
+    config.set(List.of(new Setting(SAMPLES, "9")), ConfigAccess.LOCAL);
     ClusterMap third = second.nextWith("config-timeout", "3:30");
     settings.follow(third);
     assertThat(value(SAMPLES)).isEqualTo("9");
@@ -141,6 +150,130 @@ final class MapSettingsTest {
     settings.follow(MapText.decode(MapText.encode(proposals.getLast())));
 
     assertThat(config.show(List.copyOf(values.keySet()), ConfigAccess.LOCAL)).isEqualTo(values);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "maxmemory-samples 5, maxmemory-samples 9, 9",
+    "'', maxmemory-samples 9, 9",
+    "'', maxmemory-samples 16, 16",
+    "maxmemory-samples 5, '', 16"
+  })
+  void editOfTheFileReplacesTheMapsValueOnce(String before, String after, String expected)
+      throws Exception {
+    start(withSeven(), before);
+    assertThat(value(SAMPLES)).isEqualTo("7");
+    assertThat(proposals).isEmpty();
+
+    start(withSeven(), after);
+    assertThat(value(SAMPLES)).isEqualTo(expected);
+    ClusterMap edited = proposals.getLast();
+    assertThat(edited.settings()).containsEntry("config-" + SAMPLES, "3:" + expected);
+    settings.follow(edited);
+
+    start(edited.nextWith("config-" + SAMPLES, "4:8"), after);
+    assertThat(value(SAMPLES)).isEqualTo("8");
+    assertThat(proposals).isEmpty();
+  }
+
+  @Test
+  void editWaitsForTheVotersThroughRestartsAndOtherChanges() throws Exception {
+    settings.follow(withSeven());
+    start(withSeven(), SAMPLES + " 9");
+    start(withSeven(), SAMPLES + " 9");
+    node.pass(11_000);
+    settings.follow(withSeven().nextWith("config-" + SAMPLES, "3:8"));
+    assertThat(value(SAMPLES)).isEqualTo("9");
+    assertThat(proposals.getLast().settings()).containsEntry("config-" + SAMPLES, "4:9");
+  }
+
+  @Test
+  void editOfADirectiveThatTheMapLacksStaysOnItsNode() throws Exception {
+    settings.follow(withSeven());
+    start(withSeven(), "timeout 30");
+    assertThat(List.of(value(SAMPLES), value("timeout"))).containsExactly("7", "30");
+    assertThat(proposals).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void configRewriteIsNotAnEdit(boolean isOnCommandLine) throws Exception {
+    arguments = isOnCommandLine ? List.of("--" + SAMPLES, "5") : List.of();
+    start(withSeven());
+    config.rewrite();
+    settings.configurationRewritten();
+    restart(withSeven().nextWith("config-" + SAMPLES, "3:8"));
+    assertThat(value(SAMPLES)).isEqualTo("8");
+    assertThat(proposals).isEmpty();
+  }
+
+  @Test
+  void undoingAConfigRewriteIsAnEdit() throws Exception {
+    start(withSeven(), SAMPLES + " 5");
+    config.rewrite();
+    settings.configurationRewritten();
+    start(withSeven(), SAMPLES + " 5");
+    assertThat(value(SAMPLES)).isEqualTo("5");
+  }
+
+  @Test
+  void corruptRecordKeepsTheMapsValueAndIsReplaced() throws Exception {
+    settings.follow(withSeven());
+    Files.writeString(directory.resolve("configured-options"), "garbage");
+    start(withSeven(), SAMPLES + " 5");
+    assertThat(value(SAMPLES)).isEqualTo("7");
+    start(withSeven(), SAMPLES + " 9");
+    assertThat(value(SAMPLES)).isEqualTo("9");
+  }
+
+  @Test
+  void valueInForceNeedsNoVotersAndDoesNotUndoALaterChange() throws Exception {
+    start(withSeven(), "timeout 30");
+    settings.change(Map.of(SAMPLES, "7", "timeout", "30"), outcomes::add);
+    node.pass(1_000);
+    assertThat(outcomes).containsExactly(true);
+    proposals.clear();
+    settings.follow(withSeven().nextWith("config-" + SAMPLES, "3:8"));
+    assertThat(proposals).isEmpty();
+  }
+
+  @Test
+  void valueInForceDoesNotWaitBehindAnotherChange() {
+    settings.change(Map.of("timeout", "30"), outcomes::add);
+    settings.change(Map.of(SAMPLES, "16"), outcomes::add);
+    node.pass(1_000);
+    assertThat(outcomes).containsExactly(true);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"7", "16"})
+  void noValueIsInForceAfterAChangeInDoubt(String next) throws ConfigSetException {
+    config.set(List.of(new Setting(SAMPLES, "7")), ConfigAccess.LOCAL);
+    settings.change(Map.of(SAMPLES, "7"), outcomes::add);
+    node.pass(10_000);
+    settings.change(Map.of(SAMPLES, next), outcomes::add);
+    node.pass(10_000);
+    assertThat(outcomes).containsExactly(false, false);
+  }
+
+  private ClusterMap withSeven() {
+    return first.nextWith("config-" + SAMPLES, "2:7");
+  }
+
+  /// Starts the node with a stored map and a new configuration file.
+  private void start(ClusterMap map, String... lines) throws IOException, ConfigException {
+    Files.writeString(
+        directory.resolve("kv.conf"), "dir " + directory + "\n" + String.join("\n", lines));
+    restart(map);
+  }
+
+  private void restart(ClusterMap map) throws ConfigException {
+    config = ConfigLoader.load(directory.resolve("kv.conf"), arguments);
+    proposals = new ArrayList<>();
+    settings =
+        new MapSettings(
+            config, proposals::add, version -> version <= spreadVersion, client.loop(), clock);
+    settings.follow(map);
   }
 
   private String value(String name) {

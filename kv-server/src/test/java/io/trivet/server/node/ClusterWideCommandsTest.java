@@ -14,6 +14,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -307,8 +308,28 @@ final class ClusterWideCommandsTest {
     start(1);
     RunningServer.await(() -> !ask(1, "CONFIG", "GET", "maxmemory-policy").isEmpty());
     assertThat(ask(1, "CONFIG", "GET", "maxmemory-policy")).contains("volatile-lru");
+    assertThat(ask(1, "CONFIG", "SET", "maxmemory-policy", "volatile-lru")).isEqualTo("OK");
+
+    running.remove(1).close();
+    Files.writeString(
+        folder.resolve("n1/kv.conf"), "maxmemory-policy noeviction\n", StandardOpenOption.APPEND);
+    start(1);
+    RunningServer.await(() -> !ask(1, "CONFIG", "GET", "maxmemory-policy").isEmpty());
+    assertThat(ask(1, "CONFIG", "GET", "maxmemory-policy")).contains("noeviction");
     start(2);
     start(3);
+    RunningServer.await(() -> values("maxmemory-policy").stream().allMatch("noeviction"::equals));
+  }
+
+  @Test
+  void rewrittenFileDoesNotUndoALaterChangeAtTheNextStart() throws IOException {
+    client.ask("CONFIG", "SET", "lfu-decay-time", "2");
+    assertThat(ask(3, "CONFIG", "REWRITE")).isEqualTo("OK");
+    client.ask("CONFIG", "SET", "lfu-decay-time", "3");
+    running.remove(3).close();
+    start(3);
+    RunningServer.await(() -> !ask(3, "CONFIG", "GET", "lfu-decay-time").isEmpty());
+    assertThat(values("lfu-decay-time")).containsOnly("3");
   }
 
   private List<String> values(String option) {

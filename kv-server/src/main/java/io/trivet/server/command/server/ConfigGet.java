@@ -243,6 +243,9 @@ final class ConfigGet {
   private static Reply rewritten(ServerAccess server) {
     try {
       server.access().rewriteConfiguration();
+      if (server.cluster() != null) {
+        Cluster.cluster(server).maps().settings().configurationRewritten();
+      }
       return Reply.OK;
     } catch (ConfigRewriteException refused) {
       return Reply.error("ERR " + refused.getMessage());
