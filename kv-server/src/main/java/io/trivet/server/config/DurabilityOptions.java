@@ -48,7 +48,7 @@ public final class DurabilityOptions {
               "Size of the command cache: the newest WAL frames in memory, from which the disk"
                   + " and the standbys are fed. Writers wait when the disk falls this far behind."
                   + " Rounded up to a power of two. The default is at most a sixteenth of the"
-                  + " machine's memory.");
+                  + " machine's memory, and 8 MiB on a single node.");
   public static final Option<Long> WAL_SEGMENT_SIZE =
       memory("wal-segment-size", MIB, GIB)
           .byDefault(64 * MIB)

@@ -160,7 +160,7 @@ final class Settings {
     }
   }
 
-  private static boolean isMember(Config config) {
+  static boolean isMember(Config config) {
     return config.get(ClusterOptions.CLUSTER_ENABLED) || GroupSettings.of(config) != null;
   }
 

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Threads: any.
 final class Shares {
   private static final long LEAST_BYTES = 4 << 20;
+  private static final long SINGLE_NODE_RING_BYTES = 8 << 20;
 
   private final Config config;
   private final DescriptorLimit descriptors;
@@ -152,11 +153,21 @@ final class Shares {
         before == null ? cache.resizeIfUnused(cacheBytes(copies)) : before.cacheBytes();
     return new Share(
         copies,
-        Long.highestOneBit(part(DurabilityOptions.LOG_RING_SIZE, 16, copies)),
+        logRingBytes(copies),
         cache,
         cacheBytes,
         part(DurabilityOptions.ROCKSDB_WRITE_BUFFER_SIZE, 32, copies),
         descriptors.filesOfEachStore(copies));
+  }
+
+  /// A single node feeds no standby, so by default its command cache only buffers WAL writes.
+  private long logRingBytes(int copies) {
+    Option<Long> option = DurabilityOptions.LOG_RING_SIZE;
+    long bytes = Long.highestOneBit(part(option, 16, copies));
+    boolean isDefault = config.get(option).equals(option.defaultValue());
+    return isDefault && !Settings.isMember(config)
+        ? Math.min(bytes, SINGLE_NODE_RING_BYTES)
+        : bytes;
   }
 
   /// On a large machine the default grows: it holds the filters and indexes of all data on disk.

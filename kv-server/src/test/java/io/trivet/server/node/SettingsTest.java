@@ -58,6 +58,17 @@ class SettingsTest {
   }
 
   @Test
+  void onlyASingleNodeGetsASmallCommandCacheByDefault() throws Exception {
+    assertThat(ringBytes()).isEqualTo(8 << 20);
+    assertThat(ringBytes("--log-ring-size=128mb")).isEqualTo(128 << 20);
+    assertThat(ringBytes("--cluster-enabled=yes", "--node-id=n1")).isGreaterThan(8 << 20);
+  }
+
+  private static long ringBytes(String... arguments) throws Exception {
+    return new Shares(ConfigLoader.load(null, List.of(arguments))).share().logRingBytes();
+  }
+
+  @Test
   void configuredReadersAndBlockCacheAreTakenAsTheyAre() throws Exception {
     Config config =
         ConfigLoader.load(null, List.of("--cold-read-threads=3", "--rocksdb-block-cache-size=5mb"));
