@@ -53,6 +53,9 @@ record EffectText(int maxValueBytes) {
       case EffectRecord.AssignSpace e ->
           "database %d begins anew as space %d".formatted(e.database(), e.space());
       case EffectRecord.KeepSlots e -> "keep only slots " + e.slots() + cause(e.split());
+      case EffectRecord.DependsOn e ->
+          "depends on shard %d, epoch %d, sequence %d"
+              .formatted(e.shard(), e.epoch(), e.sequence());
       case EffectRecord.DigestMark e -> digestMark(e.range());
       case EffectRecord.DigestSum e ->
           "digest of the mark at %d: %016x of %d keys"

@@ -108,8 +108,14 @@ public sealed interface EffectRecord {
   /// @param markSequence of the mark's frame
   record DigestSum(long markSequence, long keys, long sum) implements OfNothing {}
 
+  /// Changes nothing: a restore omits this frame unless it has a frame of another shard (T13).
+  ///
+  /// @param epoch in which that frame was appended
+  /// @param sequence the end of that frame
+  record DependsOn(int shard, int epoch, long sequence) implements OfNothing {}
+
   /// An effect that changes nothing.
-  sealed interface OfNothing extends EffectRecord permits DigestMark, DigestSum {
+  sealed interface OfNothing extends EffectRecord permits DigestMark, DigestSum, DependsOn {
     @Override
     default int space() {
       return 0;

@@ -28,6 +28,7 @@ package io.trivet.storage.effect;
 ///  DIGEST_SUM      mark varlong | keys varlong | sum u64
 ///  KEEP_SLOTS      from varlong | to varlong | split u8, and if that is 1, all as varlong:
 ///                  parent | child | parent's from | child's from | child's to | sequence
+///  DEPENDS_ON      shard varlong | epoch varlong | sequence varlong    (from peer version 3 on)
 /// ```
 ///
 /// The second form is for a key that the frame has named before, with its space: the effects of a
@@ -40,6 +41,9 @@ package io.trivet.storage.effect;
 ///
 /// KEEP_SLOTS has the same form. It drops all keys outside the slots `[from, to)`, and only a split
 /// writes it ([ShardSplit]).
+///
+/// DEPENDS_ON has that form too, and changes nothing. It may be anywhere in a frame, and names a
+/// position in another shard's WAL without which a restore omits this frame (T13).
 ///
 /// Byte strings are a varlong length and the bytes; an expiry is milliseconds since 1970, 0 for
 /// none; scores are the bits of the double, little-endian. List indexes count from the head.
@@ -72,7 +76,8 @@ public enum EffectType {
   STREAM_CHANGE(23),
   KEEP_SLOTS(24),
   LIST_REMOVE_AT(25),
-  TRANSFER(26);
+  TRANSFER(26),
+  DEPENDS_ON(27);
 
   /// Is added to the code where the key is one that the frame has named before.
   static final int NAMED_BEFORE = 0x80;

@@ -255,6 +255,14 @@ public final class EffectWriter {
     frame.putLong(sum);
   }
 
+  /// Names the end of another shard's frame, without which a restore omits this one.
+  public void dependsOn(int shard, int epoch, long sequence) {
+    startWithoutKey(EffectType.DEPENDS_ON, 0);
+    frame.putVarLong(shard);
+    frame.putVarLong(epoch);
+    frame.putVarLong(sequence);
+  }
+
   /// Begins an effect for which there is room.
   private void start(EffectType type, FrameKey key, long contentBytes) {
     ensureRoom((key.numberInFrame() == 0 ? key.keyLength() : 0) + contentBytes);

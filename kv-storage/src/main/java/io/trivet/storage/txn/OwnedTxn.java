@@ -267,6 +267,13 @@ public final class OwnedTxn extends KeyspaceTxn implements AutoCloseable {
     entries.showChanged(visitor);
   }
 
+  /// Makes the frame depend on a durable frame of another shard, which ends at `sequence` (T13).
+  /// Call it last before the commit, when nothing can miss a cold key any more.
+  public void dependOn(int shard, int epoch, long sequence) {
+    requireWritable();
+    frame.effects().dependsOn(shard, epoch, sequence);
+  }
+
   // Background work
 
   /// Meets a key as every first look does, but of a hash removes only so many of the fields that

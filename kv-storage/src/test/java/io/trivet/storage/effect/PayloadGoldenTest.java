@@ -68,6 +68,13 @@ class PayloadGoldenTest {
     assertThat(golden()).extracting(Golden::payload).contains(written);
   }
 
+  @Test
+  void aDependencyNamesShardEpochAndSequence() throws IOException {
+    String written = written((effects, _) -> effects.dependsOn(2, 7, 300));
+
+    assertThat(golden()).extracting(Golden::payload).contains(written);
+  }
+
   /// What is taken back has named no key: the next effect does.
   @Test
   void aKeyThatWasTakenBackIsNamedAgain() {
