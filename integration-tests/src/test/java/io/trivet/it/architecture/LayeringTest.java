@@ -76,6 +76,7 @@ final class LayeringTest {
           "server.resp",
           "server.commit",
           "server.transaction",
+          "server.txnhost",
           "server.replication",
           "server.acl",
           "server.pubsub",

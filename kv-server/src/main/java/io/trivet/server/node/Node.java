@@ -8,6 +8,7 @@ import io.trivet.server.net.IoTransport;
 import io.trivet.server.pubsub.Channels;
 import io.trivet.server.session.ClientMemory;
 import io.trivet.server.tls.GroupTls;
+import io.trivet.server.txnhost.RunningShards;
 import io.trivet.server.view.StopControl;
 import io.trivet.storage.time.Clock;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param channels to which clients of all members listen
 /// @param clientMemory for the buffers of all their clients
 /// @param lastClientId given to a client of any member
+/// @param runningShards the primaries that take part in transactions across shards
 /// @param shares what a copy has of the machine
 /// @param stop stops the node
 /// @param fail stops it because it cannot go on; neither waits
@@ -36,6 +38,7 @@ record Node(
     Channels channels,
     ClientMemory clientMemory,
     AtomicLong lastClientId,
+    RunningShards runningShards,
     @Nullable GroupTls tls,
     Shares shares,
     StopControl stop,
@@ -67,6 +70,7 @@ record Node(
         channels,
         clientMemory,
         lastClientId,
+        runningShards,
         newTls,
         shares,
         stop,

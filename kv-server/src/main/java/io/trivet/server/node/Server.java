@@ -30,6 +30,7 @@ import io.trivet.server.process.Watchdog;
 import io.trivet.server.pubsub.Channels;
 import io.trivet.server.session.ClientMemory;
 import io.trivet.server.thread.ThreadRoots;
+import io.trivet.server.txnhost.RunningShards;
 import io.trivet.server.view.StopControl;
 import io.trivet.server.web.OwnNode;
 import io.trivet.server.web.Site;
@@ -166,6 +167,7 @@ public final class Server {
             new Channels(),
             new ClientMemory(Machine.clientBytes()),
             new AtomicLong(),
+            new RunningShards(),
             null,
             new Shares(config),
             new Stops(),

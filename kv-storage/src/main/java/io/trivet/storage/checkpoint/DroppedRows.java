@@ -9,7 +9,7 @@ import io.trivet.storage.store.StoreBatch;
 import io.trivet.storage.store.StoreCursor;
 import io.trivet.storage.store.StoreException;
 import io.trivet.storage.store.StoreKey;
-import io.trivet.storage.txn.Libraries;
+import io.trivet.storage.table.Space;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -93,7 +93,7 @@ final class DroppedRows {
     try (StoreCursor cursor = store.cursor(COUNTS, StoreKey.behind(COUNTS))) {
       while (cursor.next()) {
         SlotCount count = SlotCount.read(store, cursor.key(), cursor.value());
-        if (!kept.contains(count.slot()) && count.space() != Libraries.SPACE) {
+        if (!kept.contains(count.slot()) && !Space.isShardWide(count.space())) {
           spaces.add(count.space());
         }
       }

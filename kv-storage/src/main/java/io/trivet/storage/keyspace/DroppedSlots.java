@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /// Threads: changes take all slot locks, or are the checkpoint's; queries by any.
 ///
 /// Invariants: each frame keeps a part of what the one before kept. A slot outside [#kept] has no
-/// visible table but that of the `Libraries`.
+/// visible table but those of the [shard-wide][Space#isShardWide] spaces.
 public final class DroppedSlots {
 
   /// From the frame that ends at `sequence` on, the data covers only `slots`.
@@ -42,7 +42,7 @@ public final class DroppedSlots {
 
   /// Whether the keys of a slot in a space are gone.
   public boolean has(int space, int slot) {
-    return !kept.contains(slot) && space != Space.LIBRARIES_ID;
+    return !kept.contains(slot) && !Space.isShardWide(space);
   }
 
   /// Takes over the slots of a checkpoint, before any table exists.
@@ -98,7 +98,7 @@ public final class DroppedSlots {
     }
     for (int slot = before.slots.from(); slot < before.slots.to(); slot++) {
       if (!settled.slots.contains(slot)) {
-        keyspace.freeTables(slot, space -> space != Space.LIBRARIES_ID);
+        keyspace.freeTables(slot, space -> !Space.isShardWide(space));
       }
     }
     return settled;

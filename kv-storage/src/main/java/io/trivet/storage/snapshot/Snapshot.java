@@ -14,6 +14,7 @@ import io.trivet.storage.store.StoreCursor;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.txn.Libraries;
+import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CorruptValueException;
 import io.trivet.storage.value.HashValue;
@@ -21,6 +22,7 @@ import io.trivet.storage.value.ValueType;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -110,14 +112,9 @@ public final class Snapshot implements AutoCloseable {
 
   /// The code of each function library by its name.
   public SortedMap<Bytes, Bytes> libraries() throws IOException {
-    ByteArrayOutputStream all = new ByteArrayOutputStream();
-    walk(
-        -1,
-        Libraries.SPACE,
-        0,
-        _ -> true,
-        key -> ((StoredValue.Text) key.value()).pieces().forEach(all::write));
-    return all.size() == 0 ? new TreeMap<>() : Libraries.decode(Bytes.of(all.toByteArray()));
+    SortedMap<Bytes, Bytes> all = new TreeMap<>();
+    walk(-1, Libraries.SPACE, 0, _ -> true, key -> all.putAll(Libraries.decode(wholeString(key))));
+    return all;
   }
 
   /// The libraries of several snapshots together.
@@ -137,6 +134,20 @@ public final class Snapshot implements AutoCloseable {
       }
     }
     return all;
+  }
+
+  /// The values of the [TransactionRecords], in no particular order. Both halves of a split have
+  /// the decisions of the parent, until the child deletes them.
+  public List<Bytes> transactionRecords() throws IOException {
+    List<Bytes> records = new ArrayList<>();
+    walk(-1, TransactionRecords.SPACE, 0, _ -> true, key -> records.add(wholeString(key)));
+    return records;
+  }
+
+  private static Bytes wholeString(SnapshotKey key) throws IOException {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    ((StoredValue.Text) key.value()).pieces().forEach(all::write);
+    return Bytes.of(all.toByteArray());
   }
 
   /// The hashes that have a field which expires after `nowMs`. Looks at every key.
@@ -219,7 +230,8 @@ public final class Snapshot implements AutoCloseable {
 
   /// Rows of dropped slots may still be in the store.
   private StoreCursor rowsOf(byte kind, int space) throws IOException {
-    SlotSpan shown = space == Libraries.SPACE ? SlotSpan.ALL : slots;
+    SlotSpan shown =
+        space == Libraries.SPACE || space == TransactionRecords.SPACE ? SlotSpan.ALL : slots;
     return store.cursor(
         StoreKey.ofSlot(kind, space, shown.from()), StoreKey.ofSlot(kind, space, shown.to()));
   }

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// written with the rows of the checkpoint before the flush that makes them durable.
 ///
 /// @param spaces by the number of the database
-/// @param slots rows of other slots are not part of the data, except for the function libraries
+/// @param slots rows of other slots are not part of the data, except for function libraries and
+///   transaction records
 /// @param isExtended whether the store may have rows that need peer version 3. It is written before
 ///   the first such row, so that an older release refuses the store instead of misreading it
 public record CheckpointManifest(

@@ -27,6 +27,7 @@ public final class Databases {
   private boolean[] placed;
   private final Map<Integer, Space> spaces = new ConcurrentHashMap<>();
   private final Space libraries;
+  private final Space records;
   private final List<Space> changed = new ArrayList<>(2);
   private final LongAdder nativeBytes = new LongAdder();
   private final LongAdder dirtyEntries = new LongAdder();
@@ -43,6 +44,8 @@ public final class Databases {
     placed = new boolean[count];
     this.libraries = new Space(Space.LIBRARIES_ID, nativeBytes, dirtyEntries);
     spaces.put(Space.LIBRARIES_ID, libraries);
+    this.records = new Space(Space.RECORDS_ID, nativeBytes, dirtyEntries);
+    spaces.put(Space.RECORDS_ID, records);
     placeAll(numbered);
   }
 
@@ -105,6 +108,11 @@ public final class Databases {
     return libraries;
   }
 
+  /// The space of the transaction records, which is never dropped.
+  public Space records() {
+    return records;
+  }
+
   /// The space with this number, which it takes note of if it is new.
   public Space known(int id) {
     Space known = spaces.get(id);
@@ -163,6 +171,7 @@ public final class Databases {
   /// gives: any other may be, or become, that of a database which was flushed.
   private void placeAll(List<Integer> numbered) {
     libraries.database(Space.OF_LIBRARIES);
+    records.database(Space.OF_RECORDS);
     isAssumed = numbered.isEmpty();
     List<Integer> ids = isAssumed ? IntStream.range(0, count).boxed().toList() : numbered;
     for (int i = 0; i < byNumber.length; i++) {

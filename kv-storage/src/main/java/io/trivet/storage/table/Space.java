@@ -22,6 +22,12 @@ public final class Space {
   /// What that has in place of the number of a database; part of digests.
   public static final int OF_LIBRARIES = -2;
 
+  /// The space of the `TransactionRecords`, from peer version 3 on. Persistent: never change.
+  public static final int RECORDS_ID = Integer.MAX_VALUE - 1;
+
+  /// What that has in place of the number of a database; part of digests.
+  public static final int OF_RECORDS = -3;
+
   private final int id;
   private final KeyCounts counts = new KeyCounts();
   private final LongAdder expiringKeys = new LongAdder();
@@ -44,6 +50,11 @@ public final class Space {
     this.dirtyEntries = dirtyEntries;
     this.id = id;
     this.nativeBytes = nativeBytes;
+  }
+
+  /// Whether a space belongs to the whole shard, so that both halves of a split keep all its slots.
+  public static boolean isShardWide(int id) {
+    return id == LIBRARIES_ID || id == RECORDS_ID;
   }
 
   public int id() {

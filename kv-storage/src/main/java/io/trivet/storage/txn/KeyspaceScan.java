@@ -65,6 +65,7 @@ public final class KeyspaceScan {
   private final KeyspaceTxn txn;
   private final Keyspace keyspace;
   private final ColdKeys coldKeys;
+  private boolean isOfRecords;
   private boolean isBrief;
   private long cellsLeft = Long.MAX_VALUE;
 
@@ -72,6 +73,13 @@ public final class KeyspaceScan {
     this.txn = txn;
     this.keyspace = txn.keyspace();
     this.coldKeys = coldKeys;
+  }
+
+  /// A walk over the [TransactionRecords] instead of a database.
+  static KeyspaceScan ofRecords(KeyspaceTxn txn) {
+    KeyspaceScan scan = new KeyspaceScan(txn, txn.keyspace().coldKeys());
+    scan.isOfRecords = true;
+    return scan;
   }
 
   /// Makes this scan fit for an event loop: from now on it throws [ScanLimitException] instead of
@@ -230,7 +238,9 @@ public final class KeyspaceScan {
 
   /// Under any slot lock; without one only a hint, because a flush may be under way.
   private Space space() {
-    return keyspace.databases().space(txn.database());
+    return isOfRecords
+        ? keyspace.databases().records()
+        : keyspace.databases().space(txn.database());
   }
 
   /// The beginning of a slot is the same for all copies.

@@ -65,7 +65,10 @@ final class ReservationCheck {
 
   /// The transaction is about to look at a key for the first time.
   void firstLook(Space space, long key, int keyLength, long hash) {
-    if (!table.isEmpty() && !isExempt && (stepScope != null || table.mayCover(hash))) {
+    if (!table.isEmpty()
+        && !isExempt
+        && space.id() != Space.RECORDS_ID
+        && (stepScope != null || table.mayCover(hash))) {
       byte[] name = new byte[keyLength];
       Native.copyOut(key, name, 0, keyLength);
       require(Claims.of(new DatabaseKey(space.database(), Bytes.of(name)), intent()));
