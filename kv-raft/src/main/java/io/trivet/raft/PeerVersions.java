@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|
 /// | 1 | all that was there before nodes told their versions |
 /// | 2 | a group's configuration with a peer version, and with a lease of its own |
-/// | 3 | a handshake that authenticates and identifies peers; messages and records for unattended recovery; rosters, splits and a named successor |
+/// | 3 | a handshake that authenticates and identifies peers; messages and records for unattended recovery; rosters, splits and a named successor; transactions across shards |
 ///
 /// Persistent and on the wire: never change, never reuse.
 public record PeerVersions(int oldest, int newest) {
@@ -24,6 +24,9 @@ public record PeerVersions(int oldest, int newest) {
 
   /// From this one on a configuration may have a [ShardState] and name a successor.
   public static final int WITH_ROSTER = 3;
+
+  /// From this one on primaries run transactions across shards.
+  public static final int WITH_TRANSACTIONS = 3;
 
   /// What two nodes settle on that share no version.
   public static final int NONE = 0;

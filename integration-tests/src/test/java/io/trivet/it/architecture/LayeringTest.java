@@ -93,6 +93,7 @@ final class LayeringTest {
           "server.session",
           "server.dispatch",
           "server.forward",
+          "server.peer",
           "server.net",
           "server.process",
           "server.node",

@@ -13,6 +13,7 @@ import io.trivet.server.view.MapAccess;
 import io.trivet.server.view.NodeLinkFacts;
 import io.trivet.server.view.ShardFacts;
 import io.trivet.server.view.ShardMember;
+import io.trivet.server.view.TransactionNetwork;
 import io.trivet.storage.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -256,8 +257,12 @@ public final class ClusterTable {
   /// @param shard whose member the port belongs to; [ClusterAccess#NO_SHARD] for the node's own
   /// @param links to the other nodes
   /// @param maps answers those who make the cluster
-  public ClusterAccess seenFrom(int shard, Supplier<List<NodeLinkFacts>> links, MapAccess maps) {
-    return new PortView(this, waits, shard, links, maps);
+  public ClusterAccess seenFrom(
+      int shard,
+      Supplier<List<NodeLinkFacts>> links,
+      MapAccess maps,
+      TransactionNetwork transactions) {
+    return new PortView(this, waits, shard, links, maps, transactions);
   }
 
   private void changed() {

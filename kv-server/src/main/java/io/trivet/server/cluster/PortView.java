@@ -5,6 +5,7 @@ import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.MapAccess;
 import io.trivet.server.view.NodeLinkFacts;
+import io.trivet.server.view.TransactionNetwork;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
@@ -15,7 +16,8 @@ record PortView(
     ChangeWaits waits,
     int shard,
     Supplier<List<NodeLinkFacts>> linkFacts,
-    MapAccess maps)
+    MapAccess maps,
+    TransactionNetwork transactions)
     implements ClusterAccess {
 
   @Override

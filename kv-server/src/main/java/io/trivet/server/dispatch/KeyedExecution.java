@@ -15,6 +15,7 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
+import io.trivet.server.session.CrossShardGate;
 import io.trivet.server.session.Session;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.key.Slot;
@@ -155,6 +156,7 @@ final class KeyedExecution {
   }
 
   private Reply watchKeys(Session session, Call call) {
+    int epoch = CrossShardGate.epochOf(session); // first: it must not be newer than the versions
     lock(call);
     List<Bytes> keys = keys(call);
     txn.requireResident(keys); // what has expired is deleted now: it is no change later
@@ -162,7 +164,7 @@ final class KeyedExecution {
     for (Bytes key : keys) {
       session
           .transaction()
-          .watch(exec.watched(session.databaseIndex(), key, txn), session.member().shard());
+          .watch(exec.watched(session.databaseIndex(), key, epoch, txn), session.member().shard());
     }
     return Reply.OK;
   }

@@ -79,9 +79,9 @@ final class QueueExecution {
   }
 
   /// A key as it is now, for WATCH; its slot is locked and nothing is left to commit.
-  Transaction.Watched watched(int database, Bytes key, OwnedTxn txn) {
+  Transaction.Watched watched(int database, Bytes key, int epoch, OwnedTxn txn) {
     return new Transaction.Watched(
-        database, key, txn.space(), version(key, txn), shared.endOfLog());
+        database, key, txn.space(), version(key, txn), shared.endOfLog(), epoch);
   }
 
   /// Whether the key is not what it was at WATCH. One that was absent, and is, may have come and

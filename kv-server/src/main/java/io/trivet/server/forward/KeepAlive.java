@@ -31,7 +31,7 @@ public final class KeepAlive {
   /// Sets it for either end of a connection between nodes. What a machine that is gone has left
   /// waiting must end soon: its BLPOP would take an element for nobody. And if one end gives up the
   /// other has to find that out, or its clients would wait for ever.
-  static void setForLane(Channel channel) {
+  public static void setForLane(Channel channel) {
     try {
       set(channel, LANE_SECONDS);
     } catch (ChannelException e) {

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /// A write that waits there would else be executed long after its client was told of the doubt.
 ///
 /// Threads: the connection's event loop. No timer runs once all is acknowledged.
-final class ReplyWatch extends ChannelOutboundHandlerAdapter {
+public final class ReplyWatch extends ChannelOutboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(ReplyWatch.class);
   private static final int WATCH_MS = 250;
 

@@ -11,6 +11,7 @@ import io.trivet.server.config.GroupOptions;
 import io.trivet.server.failover.PeerSide;
 import io.trivet.server.forward.MessageRelay;
 import io.trivet.server.metrics.Health;
+import io.trivet.server.peer.TransactionPort;
 import io.trivet.server.process.Probe;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterChanges;
@@ -49,6 +50,7 @@ final class ClusterNode implements ServingPart, MapAccess {
   private final NodeAddresses addresses;
   private final ClusterPeers peers;
   private final MapKeeper keeper;
+  private final TransactionPort transactions;
   private final NodePort port;
   private final ShardMembers members;
   private final NodeControl control;
@@ -62,6 +64,7 @@ final class ClusterNode implements ServingPart, MapAccess {
     this.peers = new ClusterPeers(node, config, table, addresses);
     this.maps = new NodeMap(node, config, table, new Maps());
     this.keeper = new MapKeeper(config, table, peers.unlessRemoved(maps::follow));
+    this.transactions = new TransactionPort(table.self(), table::facts, node.clock()::monotonicNs);
     this.port = new NodePort(node, config, table, this::seenFrom);
     this.members = new ShardMembers(node, config, table, health, port, this::seenFrom, peers::tell);
     Joining joining = new Joining(node, config, table, addresses, maps);
@@ -122,7 +125,8 @@ final class ClusterNode implements ServingPart, MapAccess {
     table.adopt(map);
     slots.follow(map);
     control.stopJoining();
-    Peering peering = peers.open(map, port.protocol());
+    Peering peering = peers.open(map, port.protocol(), transactions.protocol());
+    transactions.begin(peering.side().transport());
     peering.introduce(maps.movedNodes());
     NodeTalk talk = peers.gossip(members, keeper, peers.unlessRemoved(maps::follow));
     new MessageRelay(
@@ -137,7 +141,7 @@ final class ClusterNode implements ServingPart, MapAccess {
   }
 
   private ClusterAccess seenFrom(int shard) {
-    return table.seenFrom(shard, peers::links, this);
+    return table.seenFrom(shard, peers::links, this, transactions);
   }
 
   @Override

@@ -56,9 +56,9 @@ final class ClusterPeers implements AutoCloseable {
 
   /// Opens the peer port.
   ///
-  /// @param forwards takes the connections over which other nodes forward commands
+  /// @param protocols for forwarded commands and for transactions
   /// @throws IOException if a certificate or the port is not available
-  Peering open(ClusterMap map, PeerProtocol forwards) throws IOException {
+  Peering open(ClusterMap map, PeerProtocol... protocols) throws IOException {
     addresses.warnOfOtherPeerPort(map);
     List<GroupMember> all =
         map.nodes().stream()
@@ -77,7 +77,7 @@ final class ClusterPeers implements AutoCloseable {
             all,
             map.shardsOf(table.self()).size(),
             bound,
-            forwards);
+            protocols);
 
     peering = opened;
     opened.follow(map, map.shardsOf(table.self()).size());

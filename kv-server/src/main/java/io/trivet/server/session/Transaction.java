@@ -2,7 +2,9 @@ package io.trivet.server.session;
 
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.resp.Request;
+import io.trivet.server.transaction.Watch;
 import io.trivet.storage.value.Bytes;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,9 +34,29 @@ public final class Transaction {
   /// @param space that the database had: one frame gives its version to keys of several
   /// @param version of the key, or [#ABSENT]
   /// @param sequence up to where the log had come
-  public record Watched(int databaseIndex, Bytes key, int space, long version, long sequence) {
+  /// @param epoch of the primary, if it takes part in transactions across shards; else 0
+  public record Watched(
+      int databaseIndex, Bytes key, int space, long version, long sequence, int epoch) {
     /// There was no such key, or its time had come.
     public static final long ABSENT = -1;
+
+    /// The length of [Watch#state]: space u32, version i64 and sequence u64, big-endian.
+    /// Persistent: never change, never reuse.
+    public static final int STATE_BYTES = Integer.BYTES + 2 * Long.BYTES;
+
+    /// Reverses [#toWatch].
+    public static Watched of(Watch watch) {
+      ByteBuffer in = ByteBuffer.wrap(watch.state().array());
+      return new Watched(
+          watch.database(), watch.key(), in.getInt(), in.getLong(), in.getLong(), watch.epoch());
+    }
+
+    /// The same for the commit protocol.
+    public Watch toWatch() {
+      ByteBuffer state = ByteBuffer.allocate(STATE_BYTES);
+      state.putInt(space).putLong(version).putLong(sequence);
+      return new Watch(databaseIndex, key, epoch, Bytes.of(state.array()));
+    }
   }
 
   private final Runnable whenWatchesChange;

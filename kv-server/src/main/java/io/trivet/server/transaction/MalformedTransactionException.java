@@ -5,7 +5,8 @@ package io.trivet.server.transaction;
 public final class MalformedTransactionException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  MalformedTransactionException(String message) {
+  /// @param message says what is wrong with the bytes
+  public MalformedTransactionException(String message) {
     super(message);
   }
 }

@@ -33,4 +33,7 @@ public interface ClusterAccess {
 
   /// The map itself, for those who make and change it.
   MapAccess maps();
+
+  /// The connections between primaries, for transactions across shards.
+  TransactionNetwork transactions();
 }

@@ -3,6 +3,7 @@ package io.trivet.server.failover;
 import static io.trivet.raft.agent.SimWorld.MS;
 
 import io.trivet.server.cluster.FakeMaps;
+import io.trivet.server.cluster.FakeTransactions;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.CommandTable;
 import io.trivet.server.node.AllCommands;
@@ -150,7 +151,8 @@ final class SimPorts {
   }
 
   private Signpost signpost(int shard, GroupAccess group, SimLoop loop, Entrance entrance) {
-    ClusterAccess seen = node.table.seenFrom(shard, List::of, new FakeMaps());
+    ClusterAccess seen =
+        node.table.seenFrom(shard, List::of, new FakeMaps(), new FakeTransactions());
     return new Signpost(group, seen, node.machine, loop, entrance);
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.trivet.raft.NodeId;
+import io.trivet.server.cluster.FakeTransactions;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestEncoder;
 import io.trivet.server.thread.BufferShortage;
@@ -13,6 +14,7 @@ import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.MapAccess;
 import io.trivet.server.view.NodeLinkFacts;
+import io.trivet.server.view.TransactionNetwork;
 import io.trivet.storage.time.SettableClock;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -125,6 +127,11 @@ final class LaneTest {
       MapAccess maps,
       List<Runnable> waits)
       implements ClusterAccess {
+    @Override
+    public TransactionNetwork transactions() {
+      return new FakeTransactions();
+    }
+
     @Override
     public void await(
         ClusterFacts seen, long timeoutMs, ScheduledExecutorService loop, Runnable resume) {

@@ -13,6 +13,7 @@ import io.trivet.raft.peer.PeerTls;
 import io.trivet.raft.peer.PeerTransport;
 import io.trivet.server.cluster.ClusterTable;
 import io.trivet.server.cluster.FakeMaps;
+import io.trivet.server.cluster.FakeTransactions;
 import io.trivet.server.cluster.Maps;
 import io.trivet.server.cluster.Served;
 import io.trivet.server.cluster.Tenure;
@@ -243,7 +244,7 @@ final class LiveMembers implements AutoCloseable {
   }
 
   private ClusterAccess view(int node, int shard) {
-    return tables.get(node - 1).seenFrom(shard, List::of, new FakeMaps());
+    return tables.get(node - 1).seenFrom(shard, List::of, new FakeMaps(), new FakeTransactions());
   }
 
   private void listen() throws IOException {

@@ -3,6 +3,7 @@ package io.trivet.server.node;
 import io.trivet.raft.NodeId;
 import io.trivet.server.cluster.ClusterTable;
 import io.trivet.server.cluster.FakeMaps;
+import io.trivet.server.cluster.FakeTransactions;
 import io.trivet.server.cluster.Maps;
 import io.trivet.server.cluster.Served;
 import io.trivet.server.cluster.Tenure;
@@ -35,7 +36,7 @@ public final class ShardPort implements AutoCloseable {
     node =
         new NodeFixture(
             AllCommands.declared(),
-            table.seenFrom(shard, () -> links, new FakeMaps()),
+            table.seenFrom(shard, () -> links, new FakeMaps(), new FakeTransactions()),
             clock,
             "--enable-debug-command=local",
             "--node-id=n1",

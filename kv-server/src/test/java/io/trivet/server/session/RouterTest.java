@@ -8,6 +8,7 @@ import io.trivet.raft.NodeId;
 import io.trivet.raft.SlotRange;
 import io.trivet.server.cluster.ClusterTable;
 import io.trivet.server.cluster.FakeMaps;
+import io.trivet.server.cluster.FakeTransactions;
 import io.trivet.server.cluster.Maps;
 import io.trivet.server.cluster.Served;
 import io.trivet.server.cluster.Tenure;
@@ -220,7 +221,7 @@ final class RouterTest {
   }
 
   private Signpost port(int shard, GroupAccess group, Entrance entrance) {
-    ClusterAccess cluster = table.seenFrom(shard, List::of, new FakeMaps());
+    ClusterAccess cluster = table.seenFrom(shard, List::of, new FakeMaps(), new FakeTransactions());
     return new Signpost(group, cluster, clock, loop, entrance);
   }
 
@@ -247,7 +248,7 @@ final class RouterTest {
       } else if (transaction.isOpen()) {
         transaction.queue(new Transaction.Queued(spec, request));
       } else if (line.startsWith("WATCH") && route instanceof Route.Local(int shard)) {
-        transaction.watch(new Transaction.Watched(0, request.word(1), 0, 1, 1), shard);
+        transaction.watch(new Transaction.Watched(0, request.word(1), 0, 1, 1, 1), shard);
       }
       last = describe(route);
     }

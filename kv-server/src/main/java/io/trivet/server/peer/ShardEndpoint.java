@@ -1,0 +1,192 @@
+package io.trivet.server.peer;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.trivet.raft.peer.PeerTransport;
+import io.trivet.server.thread.RootTask;
+import io.trivet.server.transaction.ShardRanges;
+import io.trivet.server.transaction.ShardTransactions;
+import io.trivet.server.transaction.TransactionMessage;
+import io.trivet.server.view.ShardFacts;
+import io.trivet.server.view.TransactionNetwork;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/// The connections of one primary in one epoch. It opens one to each shard that it sends to, and
+/// replaces it when that shard has another primary.
+///
+/// Threads: the shard's event loop; [#accept], [#execute] and the accessors are for any.
+/// Invariants: a message is given to at most one connection (T9).
+final class ShardEndpoint implements TransactionNetwork.Endpoint {
+  private final TransactionPort port;
+  private final int shard;
+  private final int epoch;
+  private final EventLoop loop;
+  private final Map<Integer, ShardConnection> outgoing = new HashMap<>();
+  private final Set<ShardConnection> incoming = new HashSet<>();
+
+  /// Null before [#serve] and after [#close].
+  private volatile TransactionNetwork.@Nullable Home home;
+
+  private boolean isClosed;
+
+  ShardEndpoint(TransactionPort port, int shard, int epoch, EventLoop loop) {
+    this.port = port;
+    this.shard = shard;
+    this.epoch = epoch;
+    this.loop = loop;
+  }
+
+  int shard() {
+    return shard;
+  }
+
+  int epoch() {
+    return epoch;
+  }
+
+  EventLoop loop() {
+    return loop;
+  }
+
+  long nowNs() {
+    return port.nowNs();
+  }
+
+  TransactionNetwork.@Nullable Home home() {
+    return home;
+  }
+
+  @Override
+  public void serve(ShardTransactions transactions) {
+    if (!isClosed) {
+      home = new TransactionNetwork.Home(epoch, loop, transactions);
+      port.add(this);
+    }
+  }
+
+  @Override
+  public ShardRanges ranges() {
+    return Objects.requireNonNull(port.ranges(), "a home knows the ranges");
+  }
+
+  @Override
+  public void send(int target, TransactionMessage message) {
+    ShardConnection connection = isClosed ? null : connectionTo(target);
+    if (connection == null) {
+      execute(() -> tellUnreachable(target));
+    } else {
+      connection.reply(message);
+    }
+  }
+
+  /// An open connection stays while no primary is known: the gossip may lag.
+  private @Nullable ShardConnection connectionTo(int target) {
+    ShardConnection open = outgoing.get(target);
+    ShardEndpoint local = port.localPrimary(target);
+    if (local != null) {
+      return open instanceof LocalConnection present && present.leadsTo(local)
+          ? open
+          : replace(target, new LocalConnection(this, local));
+    }
+    ShardFacts remote = port.servedElsewhere(target);
+    PeerTransport peers = port.peers();
+    if (remote == null
+        || peers == null
+        || (open instanceof SocketConnection present && present.leadsTo(remote))) {
+      return open;
+    }
+    return replace(target, SocketConnection.dial(this, peers, remote));
+  }
+
+  /// Attempts that used the old connection end by their timeout at the latest. Reporting the shard
+  /// as unreachable would also abort the one that is sending now.
+  private ShardConnection replace(int target, ShardConnection next) {
+    ShardConnection old = outgoing.put(target, next);
+    if (old != null) {
+      old.close();
+    }
+    return next;
+  }
+
+  @Override
+  public boolean isTransferring(int target) {
+    ShardConnection connection = outgoing.get(target);
+    return connection != null && connection.isTransferring();
+  }
+
+  /// Moves a connection that has greeted from the peer port's loop to the shard's.
+  void accept(Channel channel) {
+    channel
+        .deregister()
+        .addListener(_ ->
+            loop.register(channel)
+                .addListener(registered -> {
+                  if (registered.isSuccess()) {
+                    adopt(SocketConnection.accepted(this, channel));
+                  } else {
+                    var _ = channel.close();
+                  }
+                }));
+  }
+
+  /// Takes a connection that another shard has opened.
+  void adopt(ShardConnection connection) {
+    incoming.add(connection);
+    if (isClosed) {
+      connection.close();
+    }
+  }
+
+  void received(ShardConnection from, TransactionMessage message) {
+    TransactionNetwork.Home running = home;
+    if (running != null) {
+      running.transactions().receive(from, message);
+    }
+  }
+
+  /// A connection has ended.
+  void closed(ShardConnection connection) {
+    incoming.remove(connection);
+    TransactionNetwork.Home running = home;
+    if (running != null) {
+      running.transactions().disconnected(connection);
+    }
+    for (int target : List.copyOf(outgoing.keySet())) {
+      if (outgoing.remove(target, connection)) {
+        tellUnreachable(target);
+      }
+    }
+  }
+
+  private void tellUnreachable(int target) {
+    TransactionNetwork.Home running = home;
+    if (running != null) {
+      running.transactions().unreachable(target);
+    }
+  }
+
+  /// Runs a task on the shard's loop, unless the node has stopped that.
+  void execute(Runnable task) {
+    try {
+      loop.execute(RootTask.of(task));
+    } catch (RejectedExecutionException _) {
+      // A message may be lost.
+    }
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    home = null;
+    port.remove(this);
+    List.copyOf(outgoing.values()).forEach(ShardConnection::close);
+    List.copyOf(incoming).forEach(ShardConnection::close);
+  }
+}
