@@ -297,6 +297,11 @@ public final class CommandSpec {
         || position(declaration.indivisibleWith, request) < 0;
   }
 
+  /// How it runs in a transaction across shards; null if it uses one key at most.
+  public @Nullable ShardStrategy strategy() {
+    return declaration.strategy;
+  }
+
   /// The beginning of a word as others may see it, so many bytes at most.
   public Bytes shown(Request request, int word, int mostBytes) {
     return declaration.secrets.include(request, word)
@@ -408,6 +413,7 @@ public final class CommandSpec {
       @Nullable ClusterLimit clusterLimit,
       Predicate<Request> forAllShards,
       @Nullable Argument indivisibleWith,
+      @Nullable ShardStrategy strategy,
       Secrets secrets,
       @Nullable ToIntFunction<Request> variableFlags,
       @Nullable Function<Call, @Nullable CommandError> unnamedKeys,
@@ -438,6 +444,7 @@ public final class CommandSpec {
           clusterLimit,
           forAllShards,
           indivisibleWith,
+          strategy,
           secrets,
           variableFlags,
           unnamedKeys,
@@ -485,6 +492,7 @@ public final class CommandSpec {
     private @Nullable ClusterLimit clusterLimit;
     private Predicate<Request> forAllShards = _ -> false;
     private @Nullable Argument indivisibleWith;
+    private @Nullable ShardStrategy strategy;
     private @Nullable ToIntFunction<Request> variableFlags;
     private @Nullable Function<Call, @Nullable CommandError> unnamedKeys;
     private Secrets secrets = (_, _) -> false;
@@ -631,6 +639,12 @@ public final class CommandSpec {
       return this;
     }
 
+    /// How the command runs in a transaction across shards.
+    public Builder acrossShards(ShardStrategy method) {
+      strategy = method;
+      return this;
+    }
+
     /// What a request does with a key of [KeyFlag#VARIABLE_FLAGS], as bits of [KeyFlag].
     public Builder variableFlags(ToIntFunction<Request> bits) {
       variableFlags = bits;
@@ -758,6 +772,7 @@ public final class CommandSpec {
               clusterLimit,
               forAllShards,
               indivisibleWith,
+              strategy,
               secrets,
               variableFlags,
               unnamedKeys,

@@ -29,8 +29,10 @@ public final class CommandTable {
   private final CommandNames names;
   private final CommandNames[] subcommandNames;
   private final Map<String, CommandSpec> byFullName = new HashMap<>();
+  private final Map<String, CommandSpec> byDeclaredName = new HashMap<>();
 
-  private CommandTable(List<CommandSpec> declared, Map<String, String> renames) {
+  private CommandTable(
+      List<CommandSpec> declared, List<CommandSpec> removed, Map<String, String> renames) {
     List<CommandSpec> numbered = new ArrayList<>();
     List<CommandSpec> top = new ArrayList<>();
     for (CommandSpec spec : declared) {
@@ -53,7 +55,9 @@ public final class CommandTable {
     for (CommandSpec spec : byId) {
       byFullName.put(renamed(spec.name(), renames), spec);
       subcommandNames[spec.id()] = new CommandNames(spec.subcommands(), Map.of());
+      byDeclaredName.put(spec.name(), spec);
     }
+    removed.forEach(spec -> byDeclaredName.put(spec.name(), spec));
   }
 
   /// The table of these commands. Their subcommands come with them.
@@ -61,7 +65,7 @@ public final class CommandTable {
   /// @throws IllegalArgumentException if a declaration contradicts itself or another one
   public static CommandTable of(List<CommandSpec> declared) {
     DeclarationCheck.check(declared);
-    return new CommandTable(declared, Map.of());
+    return new CommandTable(declared, List.of(), Map.of());
   }
 
   /// The table of these commands, some of which go by other names.
@@ -84,7 +88,8 @@ public final class CommandTable {
         throw new IllegalArgumentException("there is no command " + name);
       }
     }
-    return new CommandTable(kept, renames);
+    return new CommandTable(
+        kept, declared.stream().filter(spec -> !kept.contains(spec)).toList(), renames);
   }
 
   /// A full name whose first part may go by another name.
@@ -113,6 +118,11 @@ public final class CommandTable {
   /// The command with a full name (`get`, `client|kill`, in any case), or null.
   public @Nullable CommandSpec find(String fullName) {
     return byFullName.get(fullName.toLowerCase(Locale.ROOT));
+  }
+
+  /// The command with a [CommandSpec#name], even if it is renamed or removed for clients; or null.
+  public @Nullable CommandSpec findDeclared(String name) {
+    return byDeclaredName.get(name);
   }
 
   /// The command that a request calls, a subcommand if its command has any; null if there is none.

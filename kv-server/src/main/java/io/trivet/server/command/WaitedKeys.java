@@ -2,6 +2,7 @@ package io.trivet.server.command;
 
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
+import io.trivet.server.reply.Reply;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueType;
@@ -31,5 +32,17 @@ public final class WaitedKeys {
     }
     call.remember(type);
     return null;
+  }
+
+  /// The same rule for the reply of a command on one such key: to a client that already waits, a
+  /// key of another type is absent.
+  ///
+  /// @throws CommandError if the reply is any other error
+  public static Reply ignoringType(Call call, Reply reply) {
+    if (call.remembered() != null && reply.equals(Reply.error(ErrorText.WRONG_TYPE))) {
+      return Reply.absentArray();
+    }
+    Composition.requireSuccess(reply);
+    return reply;
   }
 }

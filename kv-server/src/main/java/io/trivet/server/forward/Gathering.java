@@ -5,8 +5,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.trivet.raft.NodeId;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
-import io.trivet.server.command.KeyPositions;
-import io.trivet.server.command.KeySpec;
+import io.trivet.server.command.KeyPartition;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.Route;
@@ -14,9 +13,7 @@ import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
 import io.trivet.storage.key.Slot;
-import io.trivet.storage.value.Bytes;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -101,48 +98,19 @@ final class Gathering {
     return reply -> answered(part, reply, false);
   }
 
-  /// Has each shard execute a request for its own keys, and for what belongs to them. Where the
-  /// number of keys comes first, each part gets its own number and the options after the keys.
+  /// Has each shard execute a request for its own keys.
   private static void byKeys(Asker asker, CommandSpec spec, Request request, ClusterFacts facts) {
-    KeyPositions keys = new KeyPositions();
-    var _ = spec.keys(request, keys); // the router has found them
-    int step = step(spec);
-    List<Integer> numbers = new ArrayList<>();
-    List<ShardFacts> shards = new ArrayList<>();
-    List<List<Bytes>> parts = new ArrayList<>();
-    int[] order = new int[keys.count()];
-    for (int i = 0; i < order.length; i++) {
-      List<Bytes> words = request.words(keys.word(i), keys.word(i) + step);
-      ShardFacts shard = Objects.requireNonNull(facts.ofSlot(Slot.of(words.getFirst().array())));
-      order[i] = numbers.indexOf(shard.number());
-      if (order[i] < 0) {
-        order[i] = shards.size();
-        numbers.add(shard.number());
-        shards.add(shard);
-        parts.add(new ArrayList<>(List.of(request.word(0))));
-      }
-      parts.get(order[i]).addAll(words);
+    KeyPartition parts =
+        KeyPartition.of(
+            spec,
+            request,
+            key -> Objects.requireNonNull(facts.ofSlot(Slot.of(key.array()))).number());
+    int count = parts.shards().size();
+    Gathering gathering = new Gathering(asker, Merge.of(spec), List.of(), parts.order(), count);
+    for (int i = 0; i < count; i++) {
+      ShardFacts shard = Objects.requireNonNull(facts.shard(parts.shards().get(i)));
+      gathering.ask(i, shard, spec, parts.requests().get(i));
     }
-    if (spec.keySpecs().getFirst().find() instanceof KeySpec.Find.Counted) {
-      List<Bytes> options = request.words(keys.word(order.length - 1) + step, request.count());
-      for (List<Bytes> part : parts) {
-        part.add(1, Bytes.utf8(Integer.toString((part.size() - 1) / step)));
-        part.addAll(options);
-      }
-    }
-    Gathering gathering = new Gathering(asker, Merge.of(spec), List.of(), order, shards.size());
-    for (int i = 0; i < shards.size(); i++) {
-      gathering.ask(i, shards.get(i), spec, Request.of(parts.get(i)));
-    }
-  }
-
-  /// How many words a key and what belongs to it are.
-  private static int step(CommandSpec spec) {
-    return switch (spec.keySpecs().getFirst().find()) {
-      case KeySpec.Find.Range range -> range.step();
-      case KeySpec.Find.Counted counted -> counted.step();
-      case KeySpec.Find.Unknown _ -> 1;
-    };
   }
 
   private void ask(int part, ShardFacts shard, CommandSpec spec, Request request) {

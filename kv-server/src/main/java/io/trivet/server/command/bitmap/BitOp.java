@@ -10,6 +10,7 @@ import static io.trivet.server.command.KeyFlag.ACCESS;
 import static io.trivet.server.command.KeyFlag.OW;
 import static io.trivet.server.command.KeyFlag.RO;
 import static io.trivet.server.command.KeyFlag.UPDATE;
+import static io.trivet.server.command.ShardStrategy.Plain.BORROW;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
@@ -50,6 +51,7 @@ public final class BitOp {
           .history("8.2.0", "DIFF, DIFF1, ANDOR and ONE.")
           .flags(WRITE, DENY_OOM)
           .arguments(OPERATION, TARGET, SOURCES)
+          .acrossShards(BORROW)
           .handler(BitOp::execute);
 
   private BitOp() {}

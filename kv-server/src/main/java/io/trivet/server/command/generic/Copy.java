@@ -10,6 +10,7 @@ import static io.trivet.server.command.KeyFlag.ACCESS;
 import static io.trivet.server.command.KeyFlag.OW;
 import static io.trivet.server.command.KeyFlag.RO;
 import static io.trivet.server.command.KeyFlag.UPDATE;
+import static io.trivet.server.command.ShardStrategy.Plain.BORROW;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CallWords;
@@ -41,6 +42,7 @@ public final class Copy {
           .flags(WRITE, DENY_OOM)
           .arguments(SOURCE, TARGET, DATABASE, REPLACE)
           .database(DATABASE)
+          .acrossShards(BORROW)
           .handler(Copy::execute);
 
   private Copy() {}

@@ -3,6 +3,7 @@ package io.trivet.server.command.generic;
 import static io.trivet.server.command.CommandFlag.FAST;
 import static io.trivet.server.command.CommandFlag.READONLY;
 import static io.trivet.server.command.CommandGroup.SERVER;
+import static io.trivet.server.command.ShardStrategy.Plain.WHOLE_SHARDS;
 
 import io.trivet.server.command.AclCategory;
 import io.trivet.server.command.Call;
@@ -23,6 +24,7 @@ public final class DbSize {
           .hints("request_policy:all_shards", "response_policy:agg_sum")
           .flags(READONLY, FAST)
           .categories(AclCategory.KEYSPACE)
+          .acrossShards(WHOLE_SHARDS)
           .scanHandler(DbSize::execute);
 
   private DbSize() {}

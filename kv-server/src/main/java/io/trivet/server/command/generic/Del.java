@@ -6,6 +6,7 @@ import static io.trivet.server.command.CommandFlag.WRITE;
 import static io.trivet.server.command.CommandGroup.GENERIC;
 import static io.trivet.server.command.KeyFlag.DELETE;
 import static io.trivet.server.command.KeyFlag.RM;
+import static io.trivet.server.command.ShardStrategy.Plain.SPLIT;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
@@ -30,6 +31,7 @@ public final class Del {
           .hints("request_policy:multi_shard", "response_policy:agg_sum")
           .flags(WRITE)
           .arguments(KEYS)
+          .acrossShards(SPLIT)
           .entryHandler(Del::execute);
 
   /// The declaration of UNLINK.
@@ -42,6 +44,7 @@ public final class Del {
           .hints("request_policy:multi_shard", "response_policy:agg_sum")
           .flags(WRITE, FAST)
           .arguments(KEYS)
+          .acrossShards(SPLIT)
           .entryHandler(Del::execute);
 
   private Del() {}

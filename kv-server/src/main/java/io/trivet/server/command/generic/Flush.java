@@ -3,6 +3,7 @@ package io.trivet.server.command.generic;
 import static io.trivet.server.command.Arguments.oneOf;
 import static io.trivet.server.command.CommandFlag.WRITE;
 import static io.trivet.server.command.CommandGroup.SERVER;
+import static io.trivet.server.command.ShardStrategy.Plain.WHOLE_SHARDS;
 
 import io.trivet.server.command.AclCategory;
 import io.trivet.server.command.Call;
@@ -51,6 +52,7 @@ public final class Flush {
         .flags(WRITE)
         .optionsOnce()
         .categories(AclCategory.KEYSPACE, AclCategory.DANGEROUS)
+        .acrossShards(WHOLE_SHARDS)
         .arguments(MODE);
   }
 

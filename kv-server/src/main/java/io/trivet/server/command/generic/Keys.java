@@ -3,6 +3,7 @@ package io.trivet.server.command.generic;
 import static io.trivet.server.command.Arguments.pattern;
 import static io.trivet.server.command.CommandFlag.READONLY;
 import static io.trivet.server.command.CommandGroup.GENERIC;
+import static io.trivet.server.command.ShardStrategy.Plain.WHOLE_SHARDS;
 
 import io.trivet.server.bytes.GlobPattern;
 import io.trivet.server.command.AclCategory;
@@ -33,6 +34,7 @@ public final class Keys {
           .flags(READONLY)
           .categories(AclCategory.DANGEROUS)
           .arguments(PATTERN)
+          .acrossShards(WHOLE_SHARDS)
           .scanHandler(Keys::execute);
 
   private Keys() {}

@@ -12,6 +12,7 @@ import static io.trivet.server.command.KeyFlag.ACCESS;
 import static io.trivet.server.command.KeyFlag.DELETE;
 import static io.trivet.server.command.KeyFlag.INCOMPLETE;
 import static io.trivet.server.command.KeyFlag.RW;
+import static io.trivet.server.command.ShardStrategy.Plain.UNSUPPORTED;
 
 import io.trivet.server.bytes.Int64Text;
 import io.trivet.server.command.AclCategory;
@@ -68,6 +69,7 @@ final class Migrate {
           .categories(AclCategory.DANGEROUS)
           .arguments(HOST, PORT, KEY, DATABASE, TIMEOUT, COPY, REPLACE, AUTH, AUTH2, KEYS)
           .secrets(Migrate::isSecret)
+          .acrossShards(UNSUPPORTED)
           .errandHandler(Migrate::begin);
 
   private Migrate() {}

@@ -2,6 +2,7 @@ package io.trivet.server.command.generic;
 
 import static io.trivet.server.command.CommandFlag.READONLY;
 import static io.trivet.server.command.CommandGroup.GENERIC;
+import static io.trivet.server.command.ShardStrategy.Plain.WHOLE_SHARDS;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
@@ -20,6 +21,7 @@ public final class RandomKey {
           .complexity("O(1)")
           .hints("request_policy:all_shards", "response_policy:special", "nondeterministic_output")
           .flags(READONLY)
+          .acrossShards(WHOLE_SHARDS)
           .scanHandler(RandomKey::execute);
 
   private RandomKey() {}

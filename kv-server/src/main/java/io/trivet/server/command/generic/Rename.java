@@ -10,6 +10,7 @@ import static io.trivet.server.command.KeyFlag.INSERT;
 import static io.trivet.server.command.KeyFlag.OW;
 import static io.trivet.server.command.KeyFlag.RW;
 import static io.trivet.server.command.KeyFlag.UPDATE;
+import static io.trivet.server.command.ShardStrategy.Plain.BORROW;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
@@ -36,6 +37,7 @@ public final class Rename {
           .complexity("O(1) for a large collection; else O(N), N being the size of the value")
           .flags(WRITE)
           .arguments(KEY, TARGET)
+          .acrossShards(BORROW)
           .handler(Rename::rename);
 
   /// The declaration of RENAMENX.
@@ -48,6 +50,7 @@ public final class Rename {
           .history("3.2.0", "Source and target may be the same.")
           .flags(WRITE, FAST)
           .arguments(KEY, NEW_TARGET)
+          .acrossShards(BORROW)
           .handler(Rename::renameIfNew);
 
   private Rename() {}

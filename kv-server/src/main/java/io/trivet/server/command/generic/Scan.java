@@ -3,6 +3,7 @@ package io.trivet.server.command.generic;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.CommandFlag.READONLY;
 import static io.trivet.server.command.CommandGroup.GENERIC;
+import static io.trivet.server.command.ShardStrategy.Plain.WHOLE_SHARDS;
 
 import io.trivet.server.bytes.GlobPattern;
 import io.trivet.server.command.BytesArg;
@@ -42,6 +43,7 @@ public final class Scan {
           .hints("nondeterministic_output", "request_policy:special", "response_policy:special")
           .flags(READONLY)
           .arguments(CURSOR, MATCH, COUNT, TYPE)
+          .acrossShards(WHOLE_SHARDS)
           .scanHandler(Scan::execute);
 
   private Scan() {}

@@ -26,6 +26,7 @@ import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Patterns;
 import io.trivet.server.command.Repeated;
+import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.command.Token;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
@@ -34,6 +35,7 @@ import io.trivet.storage.key.Slot;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// SORT and SORT_RO: the elements of a list, a set or a sorted set in order.
@@ -66,6 +68,7 @@ public final class Sort {
               AclCategory.SET, AclCategory.SORTED_SET, AclCategory.LIST, AclCategory.DANGEROUS)
           .arguments(KEY, BY, LIMIT, GET, ORDER, ALPHA, STORE)
           .clusterLimit(Sort::refusalInCluster)
+          .acrossShards(new ShardStrategy.BorrowByPatterns(Sort::leavesSlot, Sort::keysOf))
           .unnamedKeys(Sort::refusalWithoutAllKeys)
           .wholeKeyspaceHandler((call, txn) -> execute(call, txn, call.find(STORE)));
 
@@ -82,6 +85,7 @@ public final class Sort {
               AclCategory.SET, AclCategory.SORTED_SET, AclCategory.LIST, AclCategory.DANGEROUS)
           .arguments(KEY, BY, LIMIT, GET, ORDER, ALPHA)
           .clusterLimit(Sort::refusalInCluster)
+          .acrossShards(new ShardStrategy.BorrowByPatterns(Sort::leavesSlot, Sort::keysOf))
           .unnamedKeys(Sort::refusalWithoutAllKeys)
           .wholeKeyspaceHandler((call, txn) -> execute(call, txn, null));
 
@@ -101,6 +105,19 @@ public final class Sort {
     }
     boolean isNear = call.all(GET).stream().allMatch(get -> SortPattern.of(get).staysIn(slot));
     return isNear ? null : new CommandError(ErrorText.SORT_IN_CLUSTER, "GET");
+  }
+
+  private static boolean leavesSlot(Call call) {
+    return refusalInCluster(call) != null;
+  }
+
+  /// The keys that BY and GET lead to from these elements.
+  private static List<Bytes> keysOf(Call call, List<Bytes> elements) {
+    return Stream.concat(Stream.ofNullable(call.find(BY)), call.all(GET).stream())
+        .map(SortPattern::of)
+        .filter(SortPattern::leadsToKeys)
+        .flatMap(pattern -> elements.stream().map(pattern::key))
+        .toList();
   }
 
   private static @Nullable CommandError refusalWithoutAllKeys(Call call) {

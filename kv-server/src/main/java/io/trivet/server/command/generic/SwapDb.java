@@ -4,6 +4,7 @@ import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.CommandFlag.FAST;
 import static io.trivet.server.command.CommandFlag.WRITE;
 import static io.trivet.server.command.CommandGroup.SERVER;
+import static io.trivet.server.command.ShardStrategy.Plain.WHOLE_SHARDS;
 
 import io.trivet.server.command.AclCategory;
 import io.trivet.server.command.Call;
@@ -31,6 +32,7 @@ public final class SwapDb {
           .arguments(FIRST, SECOND)
           .exchanges(FIRST, SECOND)
           .clusterLimit(_ -> new CommandError(ErrorText.NOT_IN_CLUSTER, "SWAPDB"))
+          .acrossShards(WHOLE_SHARDS)
           .wholeKeyspaceHandler(SwapDb::execute);
 
   private SwapDb() {}

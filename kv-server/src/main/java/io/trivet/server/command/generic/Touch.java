@@ -6,6 +6,7 @@ import static io.trivet.server.command.CommandFlag.FAST;
 import static io.trivet.server.command.CommandFlag.READONLY;
 import static io.trivet.server.command.CommandGroup.GENERIC;
 import static io.trivet.server.command.KeyFlag.RO;
+import static io.trivet.server.command.ShardStrategy.Plain.SPLIT;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
@@ -28,6 +29,7 @@ public final class Touch {
           .hints("request_policy:multi_shard", "response_policy:agg_sum")
           .flags(READONLY, FAST, ALWAYS_TOUCHES)
           .arguments(KEYS)
+          .acrossShards(SPLIT)
           .entryHandler(Touch::execute);
 
   private Touch() {}

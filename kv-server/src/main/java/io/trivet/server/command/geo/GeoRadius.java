@@ -7,6 +7,7 @@ import static io.trivet.server.command.CommandFlag.WRITE;
 import static io.trivet.server.command.CommandGroup.GEO;
 import static io.trivet.server.command.KeyFlag.OW;
 import static io.trivet.server.command.KeyFlag.UPDATE;
+import static io.trivet.server.command.ShardStrategy.Plain.BORROW;
 
 import io.trivet.server.command.Argument;
 import io.trivet.server.command.Call;
@@ -63,6 +64,7 @@ final class GeoRadius {
     return declaration(name)
         .since("3.2.0")
         .deprecated("6.2.0", "GEOSEARCH and GEOSEARCHSTORE with BYRADIUS")
+        .acrossShards(BORROW)
         .flags(WRITE, DENY_OOM)
         .arguments(SearchWords.arguments(first, STORE, STOREDIST));
   }

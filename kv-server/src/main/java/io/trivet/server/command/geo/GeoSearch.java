@@ -12,6 +12,7 @@ import static io.trivet.server.command.CommandFlag.WRITE;
 import static io.trivet.server.command.CommandGroup.GEO;
 import static io.trivet.server.command.KeyFlag.OW;
 import static io.trivet.server.command.KeyFlag.UPDATE;
+import static io.trivet.server.command.ShardStrategy.Plain.BORROW;
 
 import io.trivet.server.command.Alternatives;
 import io.trivet.server.command.Block;
@@ -71,6 +72,7 @@ final class GeoSearch {
           .flags(WRITE, DENY_OOM)
           .arguments(
               SearchWords.arguments(List.of(TARGET, SearchWords.SOURCE, FROM, BY), STOREDIST))
+          .acrossShards(BORROW)
           .handler(GeoSearch::store);
 
   private GeoSearch() {}

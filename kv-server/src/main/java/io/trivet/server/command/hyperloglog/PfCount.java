@@ -6,6 +6,7 @@ import static io.trivet.server.command.CommandFlag.READONLY;
 import static io.trivet.server.command.CommandGroup.HYPERLOGLOG;
 import static io.trivet.server.command.KeyFlag.ACCESS;
 import static io.trivet.server.command.KeyFlag.RW;
+import static io.trivet.server.command.ShardStrategy.Plain.BORROW;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
@@ -30,6 +31,7 @@ final class PfCount {
           .complexity("O(N), N being the number of keys")
           .flags(READONLY, MAY_REPLICATE)
           .arguments(KEYS)
+          .acrossShards(BORROW)
           .handler(PfCount::execute);
 
   private PfCount() {}

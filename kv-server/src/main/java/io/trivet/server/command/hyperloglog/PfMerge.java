@@ -9,6 +9,7 @@ import static io.trivet.server.command.KeyFlag.ACCESS;
 import static io.trivet.server.command.KeyFlag.INSERT;
 import static io.trivet.server.command.KeyFlag.RO;
 import static io.trivet.server.command.KeyFlag.RW;
+import static io.trivet.server.command.ShardStrategy.Plain.BORROW;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
@@ -32,6 +33,7 @@ final class PfMerge {
           .complexity("O(N), N being the number of keys")
           .flags(WRITE, DENY_OOM)
           .arguments(TARGET, SOURCES)
+          .acrossShards(BORROW)
           .handler(PfMerge::execute);
 
   private PfMerge() {}

@@ -12,6 +12,7 @@ import static io.trivet.server.command.KeyFlag.RW;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Repeated;
+import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.command.TimeoutArg;
 import io.trivet.server.command.WaitedKeys;
 import io.trivet.server.reply.Reply;
@@ -47,6 +48,7 @@ public final class ListBlockingPop {
         .group(LIST)
         .complexity("O(N), N being the number of keys")
         .flags(WRITE, BLOCKING)
+        .acrossShards(new ShardStrategy.FirstReady(ValueType.LIST))
         .arguments(KEYS, TIMEOUT)
         .history("6.0.0", "Takes the timeout as a double.");
   }

@@ -7,6 +7,7 @@ import static io.trivet.server.command.CommandFlag.BLOCKING;
 import static io.trivet.server.command.CommandFlag.DENY_OOM;
 import static io.trivet.server.command.CommandFlag.WRITE;
 import static io.trivet.server.command.CommandGroup.LIST;
+import static io.trivet.server.command.Composition.command;
 import static io.trivet.server.command.KeyFlag.ACCESS;
 import static io.trivet.server.command.KeyFlag.DELETE;
 import static io.trivet.server.command.KeyFlag.INSERT;
@@ -14,8 +15,10 @@ import static io.trivet.server.command.KeyFlag.RW;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.Composition;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.RequiredChoice;
+import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.command.TimeoutArg;
 import io.trivet.server.command.WaitedKeys;
 import io.trivet.server.reply.CommandError;
@@ -43,6 +46,8 @@ public final class ListMove {
           .summary("Moves an element from an end of a list to an end of a list.")
           .flags(WRITE, DENY_OOM)
           .arguments(SOURCE, DESTINATION, FROM, TO)
+          .acrossShards(
+              new ShardStrategy.Compose(call -> compose(call, call.get(FROM), call.get(TO))))
           .handler((Call call, KeyspaceTxn txn) -> move(call, txn, call.get(FROM), call.get(TO)));
 
   public static final CommandSpec RPOPLPUSH =
@@ -50,6 +55,8 @@ public final class ListMove {
           .summary("Moves the last element of a list before the first one of a list.")
           .flags(WRITE, DENY_OOM)
           .arguments(SOURCE, DESTINATION)
+          .acrossShards(
+              new ShardStrategy.Compose(call -> compose(call, ListEnd.RIGHT, ListEnd.LEFT)))
           .deprecated("6.2.0", "`LMOVE` with the `RIGHT` and `LEFT` arguments")
           .handler((Call call, KeyspaceTxn txn) -> move(call, txn, ListEnd.RIGHT, ListEnd.LEFT));
 
@@ -58,6 +65,8 @@ public final class ListMove {
           .summary("Moves an element from an end of a list to an end of a list; waits for one.")
           .flags(WRITE, DENY_OOM, BLOCKING)
           .arguments(SOURCE, DESTINATION, FROM, TO, TIMEOUT)
+          .acrossShards(
+              new ShardStrategy.Compose(call -> compose(call, call.get(FROM), call.get(TO))))
           .blockingHandler(
               (call, txn) -> moveIfAny(call, txn, call.get(FROM), call.get(TO)),
               TIMEOUT,
@@ -69,6 +78,8 @@ public final class ListMove {
               "Moves the last element of a list before the first one of a list; waits for one.")
           .flags(WRITE, DENY_OOM, BLOCKING)
           .arguments(SOURCE, DESTINATION, TIMEOUT)
+          .acrossShards(
+              new ShardStrategy.Compose(call -> compose(call, ListEnd.RIGHT, ListEnd.LEFT)))
           .history("6.0.0", "Takes the timeout as a double.")
           .deprecated("6.2.0", "`BLMOVE` with the `RIGHT` and `LEFT` arguments")
           .blockingHandler(
@@ -134,5 +145,26 @@ public final class ListMove {
       to.push(list, element);
     }
     return element;
+  }
+
+  /// Across shards, only the element travels: a pop at the source and a push at the destination.
+  private static Composition compose(Call call, ListEnd from, ListEnd to) {
+    Bytes source = call.get(SOURCE);
+    Bytes destination = call.get(DESTINATION);
+    Bytes index = Bytes.utf8(from == ListEnd.LEFT ? "0" : "-1");
+    return new Composition.Check(
+        List.of(command("lindex", source, index), command("llen", destination)),
+        found -> {
+          if (!(WaitedKeys.ignoringType(call, found.getFirst()) instanceof Reply.Bulk element)) {
+            return new Composition.Done(
+                call.spec().has(BLOCKING) ? Reply.absentArray() : Reply.absent());
+          }
+          Composition.requireSuccess(found.getLast());
+          return new Composition.Write(
+              List.of(
+                  command(to == ListEnd.LEFT ? "lpush" : "rpush", destination, element.value()),
+                  command(from == ListEnd.LEFT ? "lpop" : "rpop", source)),
+              element);
+        });
   }
 }

@@ -16,6 +16,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.command.RequiredChoice;
+import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.command.TimeoutArg;
 import io.trivet.server.command.WaitedKeys;
 import io.trivet.server.reply.ErrorText;
@@ -63,6 +64,7 @@ public final class ListMultiPop {
     return CommandSpec.named(name)
         .since("7.0.0")
         .group(LIST)
+        .acrossShards(new ShardStrategy.FirstReady(ValueType.LIST))
         .optionsOnce()
         .complexity("O(N+M), N being the number of keys and M that of elements removed");
   }

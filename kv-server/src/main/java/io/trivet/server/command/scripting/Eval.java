@@ -15,6 +15,7 @@ import static io.trivet.server.command.KeyFlag.ACCESS;
 import static io.trivet.server.command.KeyFlag.RO;
 import static io.trivet.server.command.KeyFlag.RW;
 import static io.trivet.server.command.KeyFlag.UPDATE;
+import static io.trivet.server.command.ShardStrategy.Plain.SCRIPT;
 
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
@@ -86,6 +87,7 @@ final class Eval {
         .flags(
             NOSCRIPT, SKIP_MONITOR, NO_MANDATORY_KEYS, STALE, mayWrite ? MAY_REPLICATE : READONLY)
         .arguments(script, count, keys, arguments)
+        .acrossShards(SCRIPT)
         .scriptHandler(new Runner(naming, script, keys, arguments));
   }
 

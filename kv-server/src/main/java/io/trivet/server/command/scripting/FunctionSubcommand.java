@@ -3,6 +3,8 @@ package io.trivet.server.command.scripting;
 import static io.trivet.server.command.CommandFlag.NOSCRIPT;
 import static io.trivet.server.command.CommandFlag.WRITE;
 import static io.trivet.server.command.CommandGroup.SCRIPTING;
+import static io.trivet.server.command.ShardStrategy.Plain.ANY_SHARD;
+import static io.trivet.server.command.ShardStrategy.Plain.WHOLE_SHARDS;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
@@ -20,12 +22,14 @@ final class FunctionSubcommand {
         .since("7.0.0")
         .group(SCRIPTING)
         .complexity("O(N), N being the size of all libraries")
+        .acrossShards(ANY_SHARD)
         .flags(NOSCRIPT);
   }
 
   /// One that changes them, in every shard.
   static CommandSpec.Builder changing(String name) {
     return reading(name)
+        .acrossShards(WHOLE_SHARDS)
         .flags(WRITE)
         .hints("request_policy:all_shards", "response_policy:all_succeeded");
   }

@@ -3,6 +3,7 @@ package io.trivet.server.command.server;
 import static io.trivet.server.command.Arguments.block;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.repeated;
+import static io.trivet.server.command.ShardStrategy.Plain.UNSUPPORTED;
 
 import io.trivet.server.command.AclCategory;
 import io.trivet.server.command.Argument;
@@ -76,6 +77,7 @@ final class Cluster {
                   .summary("Tells how many keys this member has in a slot.")
                   .flags(CommandFlag.NAMES_SLOT)
                   .arguments(SlotKeys.SLOT)
+                  .acrossShards(UNSUPPORTED)
                   .wholeKeyspaceHandler(SlotKeys.COUNT_KEYS),
               changing("DELSLOTS", "3.0.0", "slot", "..."),
               changing("DELSLOTSRANGE", "7.0.0", "start-slot", "end-slot", "..."),
@@ -100,6 +102,7 @@ final class Cluster {
                   .complexity("O(N) where N is the number of keys asked for")
                   .flags(CommandFlag.NAMES_SLOT)
                   .arguments(SlotKeys.SLOT, SlotKeys.COUNT)
+                  .acrossShards(UNSUPPORTED)
                   .wholeKeyspaceHandler(SlotKeys.GET_KEYS),
               subcommand("GETSLOTMIGRATIONS", "9.0.0")
                   .summary("Returns an empty list: slots are not migrated.")

@@ -3,6 +3,7 @@ package io.trivet.server.command.server;
 import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.Arguments.parsed;
+import static io.trivet.server.command.ShardStrategy.Plain.UNSUPPORTED;
 
 import io.trivet.server.bytes.GlobPattern;
 import io.trivet.server.command.AclCategory;
@@ -59,6 +60,7 @@ final class ClusterScan {
           .flags(CommandFlag.READONLY)
           .categories(AclCategory.KEYSPACE)
           .arguments(CURSOR, MATCH, COUNT, TYPE, SLOT)
+          .acrossShards(UNSUPPORTED)
           .wholeKeyspaceHandler(new ShardHandler(ClusterScan::execute));
 
   private ClusterScan() {}

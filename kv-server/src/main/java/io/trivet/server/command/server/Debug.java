@@ -1,6 +1,7 @@
 package io.trivet.server.command.server;
 
 import static io.trivet.server.command.Arguments.bytes;
+import static io.trivet.server.command.ShardStrategy.Plain.UNSUPPORTED;
 
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
@@ -81,6 +82,7 @@ final class Debug {
   private static final CommandSpec PANIC =
       subcommand("PANIC")
           .summary("Ends the process as an error in a background thread does.")
+          .acrossShards(UNSUPPORTED)
           .wholeKeyspaceHandler((call, txn) -> {
             throw new AssertionError("DEBUG PANIC");
           });

@@ -6,6 +6,8 @@ import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.Arguments.keys;
 import static io.trivet.server.command.Arguments.repeated;
 import static io.trivet.server.command.KeyFlag.RO;
+import static io.trivet.server.command.ShardStrategy.Plain.BORROW;
+import static io.trivet.server.command.ShardStrategy.Plain.UNSUPPORTED;
 
 import io.trivet.server.command.Answer;
 import io.trivet.server.command.BytesArg;
@@ -53,12 +55,14 @@ final class DebugKeys {
   static final CommandSpec DIGEST =
       Debug.subcommand("DIGEST")
           .summary("Computes a digest of all data, the same as Redis.")
+          .acrossShards(UNSUPPORTED)
           .wholeKeyspaceHandler(DebugKeys::digest);
 
   static final CommandSpec DIGEST_VALUE =
       Debug.subcommand("DIGEST-VALUE")
           .summary("Computes digests of values, the same as Redis.")
           .arguments(KEYS)
+          .acrossShards(BORROW)
           .handler(DebugKeys::digestValues);
 
   static final CommandSpec OBJECT =

@@ -3,6 +3,7 @@ package io.trivet.server.command.server;
 import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.KeyFlag.RO;
+import static io.trivet.server.command.ShardStrategy.Plain.UNSUPPORTED;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
@@ -50,6 +51,7 @@ final class Memory {
           .hints("nondeterministic_output")
           .flags(CommandFlag.ADMIN)
           .arguments(CURSOR)
+          .acrossShards(UNSUPPORTED)
           .wholeKeyspaceHandler(Memory::census);
 
   private static final CommandSpec STATS =

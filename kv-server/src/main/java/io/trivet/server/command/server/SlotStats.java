@@ -5,6 +5,7 @@ import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.either;
 import static io.trivet.server.command.Arguments.int64;
 import static io.trivet.server.command.Arguments.oneOf;
+import static io.trivet.server.command.ShardStrategy.Plain.UNSUPPORTED;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
@@ -58,6 +59,7 @@ final class SlotStats {
                       .after("ORDERBY")))
           .freeWords()
           .forAllShards(_ -> true)
+          .acrossShards(UNSUPPORTED)
           .wholeKeyspaceHandler(new ShardHandler(SlotStats::execute));
 
   private SlotStats() {}

@@ -6,6 +6,7 @@ import static io.trivet.server.command.CommandFlag.READONLY;
 import static io.trivet.server.command.CommandGroup.SET;
 import static io.trivet.server.command.KeyFlag.ACCESS;
 import static io.trivet.server.command.KeyFlag.RO;
+import static io.trivet.server.command.ShardStrategy.Plain.BORROW;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
@@ -39,6 +40,7 @@ public final class SInterCard {
               "O(N*M), N being the number of members of the smallest set and M the number of sets")
           .flags(READONLY)
           .arguments(NUMKEYS, KEYS, LIMIT)
+          .acrossShards(BORROW)
           .handler(SInterCard::execute);
 
   private SInterCard() {}

@@ -5,6 +5,7 @@ import static io.trivet.server.command.Arguments.key;
 import static io.trivet.server.command.CommandFlag.FAST;
 import static io.trivet.server.command.CommandFlag.WRITE;
 import static io.trivet.server.command.CommandGroup.SET;
+import static io.trivet.server.command.Composition.command;
 import static io.trivet.server.command.KeyFlag.ACCESS;
 import static io.trivet.server.command.KeyFlag.DELETE;
 import static io.trivet.server.command.KeyFlag.INSERT;
@@ -13,13 +14,16 @@ import static io.trivet.server.command.KeyFlag.RW;
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.Composition;
 import io.trivet.server.command.KeyArg;
+import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.event.KeyEvent;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.txn.SetEditor;
 import io.trivet.storage.value.Bytes;
+import java.util.List;
 
 /// SMOVE: moves a member from one set to another.
 public final class SMove {
@@ -35,6 +39,7 @@ public final class SMove {
           .complexity("O(1)")
           .flags(WRITE, FAST)
           .arguments(SOURCE, DESTINATION, MEMBER)
+          .acrossShards(new ShardStrategy.Compose(SMove::compose))
           .handler(SMove::execute);
 
   private SMove() {}
@@ -61,5 +66,27 @@ public final class SMove {
       txn.raise(KeyEvent.SADD, destinationKey);
     }
     return Reply.integer(1);
+  }
+
+  private static Composition compose(Call call) {
+    Bytes source = call.get(SOURCE);
+    Bytes destination = call.get(DESTINATION);
+    Bytes member = call.get(MEMBER);
+    return new Composition.Check(
+        List.of(
+            command("exists", source),
+            command("sismember", source, member),
+            command("scard", destination)),
+        found -> {
+          if (found.getFirst().equals(Reply.integer(0))) {
+            return new Composition.Done(Reply.integer(0));
+          }
+          found.forEach(Composition::requireSuccess);
+          return found.get(1).equals(Reply.integer(0))
+              ? new Composition.Done(Reply.integer(0))
+              : new Composition.Write(
+                  List.of(command("srem", source, member), command("sadd", destination, member)),
+                  Reply.integer(1));
+        });
   }
 }

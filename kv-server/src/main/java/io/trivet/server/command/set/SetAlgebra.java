@@ -11,6 +11,7 @@ import static io.trivet.server.command.KeyFlag.OW;
 import static io.trivet.server.command.KeyFlag.RO;
 import static io.trivet.server.command.KeyFlag.RW;
 import static io.trivet.server.command.KeyFlag.UPDATE;
+import static io.trivet.server.command.ShardStrategy.Plain.BORROW;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
@@ -90,13 +91,18 @@ public final class SetAlgebra {
     return CommandSpec.named(name)
         .since("1.0.0")
         .group(SET)
+        .acrossShards(BORROW)
         .flags(READONLY)
         .arguments(KEYS)
         .hints("nondeterministic_output_order");
   }
 
   private static CommandSpec.Builder stored(String name) {
-    return CommandSpec.named(name).since("1.0.0").group(SET).flags(WRITE, DENY_OOM);
+    return CommandSpec.named(name)
+        .since("1.0.0")
+        .group(SET)
+        .acrossShards(BORROW)
+        .flags(WRITE, DENY_OOM);
   }
 
   private static Reply show(Call call, KeyspaceTxn txn, SetOperation operation) {

@@ -5,6 +5,7 @@ import static io.trivet.server.command.CommandFlag.READONLY;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -32,6 +33,7 @@ final class XRead {
               .flags(READONLY, BLOCKING)
               .arguments(ReadOptions.COUNT, ReadOptions.BLOCK, ReadOptions.STREAMS)
               .history("7.4.0", "Takes + for the last entry.")
+              .acrossShards(new ShardStrategy.EachStream(_ -> null))
               .mistake(words -> ReadOptions.mistake(words, false)),
           XRead::read);
 

@@ -10,6 +10,7 @@ import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.command.Token;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
@@ -45,6 +46,9 @@ final class XReadGroup {
                   NO_ACK,
                   ReadOptions.STREAMS)
               .history("8.4.0", "Takes CLAIM.")
+              .acrossShards(
+                  new ShardStrategy.EachStream(
+                      call -> call.has(ReadOptions.CLAIM) ? null : call.get(GROUP)))
               .mistake(words -> ReadOptions.mistake(words, true)),
           XReadGroup::read);
 

@@ -7,6 +7,7 @@ import static io.trivet.server.command.CommandFlag.READONLY;
 import static io.trivet.server.command.CommandGroup.STRING;
 import static io.trivet.server.command.KeyFlag.ACCESS;
 import static io.trivet.server.command.KeyFlag.RO;
+import static io.trivet.server.command.ShardStrategy.Plain.BORROW;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
@@ -45,6 +46,7 @@ public final class Lcs {
           .complexity("O(N*M), N and M being the lengths of the strings")
           .flags(READONLY)
           .arguments(FIRST, SECOND, LEN, IDX, MINMATCHLEN, WITHMATCHLEN)
+          .acrossShards(BORROW)
           .handler(Lcs::execute);
 
   private Lcs() {}

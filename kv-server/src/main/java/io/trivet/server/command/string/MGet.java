@@ -6,6 +6,7 @@ import static io.trivet.server.command.CommandFlag.READONLY;
 import static io.trivet.server.command.CommandGroup.STRING;
 import static io.trivet.server.command.KeyFlag.ACCESS;
 import static io.trivet.server.command.KeyFlag.RO;
+import static io.trivet.server.command.ShardStrategy.Plain.SPLIT;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
@@ -33,6 +34,7 @@ public final class MGet {
           .hints("request_policy:multi_shard")
           .flags(READONLY, FAST)
           .arguments(KEYS)
+          .acrossShards(SPLIT)
           .handler(MGet::execute);
 
   private MGet() {}

@@ -6,20 +6,26 @@ import static io.trivet.server.command.Arguments.repeated;
 import static io.trivet.server.command.CommandFlag.DENY_OOM;
 import static io.trivet.server.command.CommandFlag.WRITE;
 import static io.trivet.server.command.CommandGroup.STRING;
+import static io.trivet.server.command.Composition.command;
 import static io.trivet.server.command.KeyFlag.INSERT;
 import static io.trivet.server.command.KeyFlag.OW;
 import static io.trivet.server.command.KeyFlag.UPDATE;
+import static io.trivet.server.command.ShardStrategy.Plain.SPLIT;
 
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.Composition;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Repeated;
+import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.resp.Request;
 import io.trivet.storage.event.KeyEvent;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
+import java.util.List;
 
 /// MSET and MSETNX: store strings at several keys, all at once.
 public final class MSet {
@@ -41,6 +47,7 @@ public final class MSet {
           .hints("request_policy:multi_shard", "response_policy:all_succeeded")
           .flags(WRITE, DENY_OOM)
           .arguments(PAIRS)
+          .acrossShards(SPLIT)
           .handler(MSet::putAll);
 
   /// The declaration of MSETNX.
@@ -52,6 +59,7 @@ public final class MSet {
           .complexity("O(N), N being the number of keys")
           .flags(WRITE, DENY_OOM)
           .arguments(NEW_PAIRS)
+          .acrossShards(new ShardStrategy.Compose(MSet::composeIfNew))
           .handler(MSet::putAllIfNew);
 
   private MSet() {}
@@ -74,6 +82,18 @@ public final class MSet {
       put(pair.get(NEW_KEY), pair.get(NEW_VALUE), txn);
     }
     return Reply.integer(1);
+  }
+
+  private static Composition composeIfNew(Call call) {
+    Request write = command("mset", call.request().words(1, call.request().count()));
+    return new Composition.Check(
+        List.of(command("exists", call.all(NEW_PAIRS))),
+        found -> {
+          Composition.requireSuccess(found.getFirst());
+          return found.getFirst().equals(Reply.integer(0))
+              ? new Composition.Write(List.of(write), Reply.integer(1))
+              : new Composition.Done(Reply.integer(0));
+        });
   }
 
   private static void put(Bytes key, Bytes value, KeyspaceTxn txn) {

@@ -8,6 +8,7 @@ import static io.trivet.server.command.Arguments.repeated;
 import static io.trivet.server.command.CommandFlag.DENY_OOM;
 import static io.trivet.server.command.CommandFlag.WRITE;
 import static io.trivet.server.command.CommandGroup.STRING;
+import static io.trivet.server.command.Composition.command;
 import static io.trivet.server.command.KeyFlag.OW;
 import static io.trivet.server.command.KeyFlag.UPDATE;
 
@@ -15,12 +16,16 @@ import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.Choice;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.Composition;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Repeated;
+import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.resp.Request;
 import io.trivet.storage.txn.KeyspaceTxn;
+import java.util.List;
 
 /// MSETEX: stores strings at several keys with one expiry, optionally under one condition.
 final class MSetEx {
@@ -44,6 +49,7 @@ final class MSetEx {
           .flags(WRITE, DENY_OOM)
           .arguments(NUMKEYS, PAIRS, CONDITION, Expiration.OR_KEEPTTL)
           .indivisibleWith(CONDITION)
+          .acrossShards(new ShardStrategy.Compose(MSetEx::compose))
           .handler(MSetEx::execute);
 
   private MSetEx() {}
@@ -69,5 +75,22 @@ final class MSetEx {
       Set.put(pair.get(KEY), pair.get(VALUE), call.has(Expiration.KEEPTTL), expiresAtMs, txn);
     }
     return Reply.integer(1);
+  }
+
+  /// A dry run gives each shard's verdict on the expiry and on the condition for its own keys.
+  private static Composition compose(Call call) {
+    Request request = command("msetex", call.request().words(1, call.request().count()));
+    Composition write = new Composition.Write(List.of(request), Reply.integer(1));
+    if (!call.has(CONDITION)) {
+      return write;
+    }
+    return new Composition.Check(
+        List.of(request),
+        verdicts -> {
+          Composition.requireSuccess(verdicts.getFirst());
+          return verdicts.getFirst().equals(Reply.integer(1))
+              ? write
+              : new Composition.Done(Reply.integer(0));
+        });
   }
 }

@@ -6,6 +6,7 @@ import static io.trivet.server.command.CommandFlag.READONLY;
 import static io.trivet.server.command.CommandGroup.SORTED_SET;
 import static io.trivet.server.command.KeyFlag.ACCESS;
 import static io.trivet.server.command.KeyFlag.RO;
+import static io.trivet.server.command.ShardStrategy.Plain.BORROW;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
@@ -38,6 +39,7 @@ public final class ZInterCard {
               "O(N*K), N being the size of the smallest operand and K the number of operands")
           .flags(READONLY)
           .arguments(NUMKEYS, KEYS, LIMIT)
+          .acrossShards(BORROW)
           .handler(ZInterCard::execute);
 
   private ZInterCard() {}

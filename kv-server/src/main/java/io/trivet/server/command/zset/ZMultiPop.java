@@ -16,6 +16,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.Repeated;
 import io.trivet.server.command.RequiredChoice;
+import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.command.TimeoutArg;
 import io.trivet.server.command.WaitedKeys;
 import io.trivet.server.reply.ErrorText;
@@ -69,6 +70,7 @@ public final class ZMultiPop {
     return CommandSpec.named(name)
         .since("7.0.0")
         .group(SORTED_SET)
+        .acrossShards(new ShardStrategy.FirstReady(ValueType.ZSET))
         .optionsOnce()
         .complexity(
             "O(K+M*log(N)), K being the number of keys, N the size of the sorted set and M the"

@@ -17,6 +17,7 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.Int64Arg;
 import io.trivet.server.command.KeyArg;
 import io.trivet.server.command.Repeated;
+import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.command.TimeoutArg;
 import io.trivet.server.command.WaitedKeys;
 import io.trivet.server.reply.ErrorText;
@@ -82,6 +83,7 @@ public final class ZPop {
         .group(SORTED_SET)
         .complexity("O(log(N)), N being the size of the sorted set")
         .flags(WRITE, BLOCKING, FAST)
+        .acrossShards(new ShardStrategy.FirstReady(ValueType.ZSET))
         .arguments(KEYS, TIMEOUT)
         .history("6.0.0", "Takes the timeout as a double.");
   }

@@ -9,6 +9,7 @@ import static io.trivet.server.command.KeyFlag.ACCESS;
 import static io.trivet.server.command.KeyFlag.OW;
 import static io.trivet.server.command.KeyFlag.RO;
 import static io.trivet.server.command.KeyFlag.UPDATE;
+import static io.trivet.server.command.ShardStrategy.Plain.BORROW;
 
 import io.trivet.server.command.BytesArg;
 import io.trivet.server.command.Call;
@@ -39,6 +40,7 @@ public final class ZRangeStore {
           .flags(WRITE, DENY_OOM)
           .arguments(
               DESTINATION, SOURCE, MIN, MAX, OPTIONS.sortBy(), OPTIONS.rev(), OPTIONS.limit())
+          .acrossShards(BORROW)
           .handler(ZRangeStore::execute);
 
   private ZRangeStore() {}

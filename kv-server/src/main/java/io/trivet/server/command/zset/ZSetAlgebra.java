@@ -16,6 +16,7 @@ import static io.trivet.server.command.KeyFlag.ACCESS;
 import static io.trivet.server.command.KeyFlag.OW;
 import static io.trivet.server.command.KeyFlag.RO;
 import static io.trivet.server.command.KeyFlag.UPDATE;
+import static io.trivet.server.command.ShardStrategy.Plain.BORROW;
 
 import io.trivet.server.command.Block;
 import io.trivet.server.command.Call;
@@ -117,11 +118,19 @@ public final class ZSetAlgebra {
   private ZSetAlgebra() {}
 
   private static CommandSpec.Builder shown(String name) {
-    return CommandSpec.named(name).since("6.2.0").group(SORTED_SET).flags(READONLY);
+    return CommandSpec.named(name)
+        .since("6.2.0")
+        .group(SORTED_SET)
+        .acrossShards(BORROW)
+        .flags(READONLY);
   }
 
   private static CommandSpec.Builder stored(String name, String since) {
-    return CommandSpec.named(name).since(since).group(SORTED_SET).flags(WRITE, DENY_OOM);
+    return CommandSpec.named(name)
+        .since(since)
+        .group(SORTED_SET)
+        .acrossShards(BORROW)
+        .flags(WRITE, DENY_OOM);
   }
 
   private static ZSetValue combined(Call call, KeyspaceTxn txn, ZSetOperation operation) {
