@@ -5,6 +5,7 @@ import io.trivet.raft.NodeId;
 import io.trivet.raft.jraft.MapFile;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapShard;
+import io.trivet.raft.map.RestorePoint;
 import io.trivet.server.RestoredCopy;
 import io.trivet.server.SecondCopy;
 import io.trivet.storage.member.DataDirectory;
@@ -60,8 +61,12 @@ final class FolderRestore {
     }
     if (map != null) {
       out.println(
-          "Restore each of %s before any starts, and see that the first line above is the same for all: nodes restored to different points in time start without an error"
-              .formatted(names(map)));
+          "Restore each of %s before any starts, and see that the first line above is the same for all: nodes restored to different points in time %s"
+              .formatted(
+                  names(map),
+                  RestorePoint.of(map).isEmpty()
+                      ? "start without an error"
+                      : "refuse to connect to each other"));
       out.println(
           "The nodes find each other only at these peer addresses, which --address changes: "
               + map.nodes().stream()

@@ -11,6 +11,7 @@ import java.time.OffsetDateTime;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
@@ -52,6 +53,13 @@ public final class MomentOptions {
       description = "The timeline to follow if several contain the recovery point; one per shard.")
   private Set<String> histories = new HashSet<>();
 
+  @Option(
+      names = "--keep-partial-transactions",
+      description =
+          "Replay each shard to the recovery point, even if a transaction is then applied on only"
+              + " some of its shards.")
+  private boolean keepsPartial;
+
   /// A time with its zone: one without would mean something else on each machine.
   static final class Time implements ITypeConverter<Instant> {
     @Override
@@ -70,7 +78,21 @@ public final class MomentOptions {
   /// What makes the moment in a folder or at `s3://BUCKET/PREFIX`.
   public RestorePlan choose(String place) throws IOException {
     Moment moment = moment();
-    return RestorePlan.choose(new Repository(BackupPlace.open(place)), moment, backup, histories);
+    return RestorePlan.choose(
+        new Repository(BackupPlace.open(place)),
+        moment,
+        backup,
+        histories,
+        keepsPartial ? RestorePlan.Partial.KEEP : RestorePlan.Partial.OMIT);
+  }
+
+  /// The same for a command that does not print the plan.
+  ///
+  /// @param warnings hears what it omits
+  public RestorePlan choose(String place, Consumer<String> warnings) throws IOException {
+    RestorePlan plan = choose(place);
+    plan.omissions().forEach(each -> warnings.accept(Words.omission(each)));
+    return plan;
   }
 
   private Moment moment() {

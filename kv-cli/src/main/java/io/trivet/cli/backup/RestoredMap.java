@@ -7,6 +7,7 @@ import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.FirstMap;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.PlacementException;
+import io.trivet.raft.map.RestorePoint;
 import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.repository.RestorePlan;
 import io.trivet.storage.repository.ShardCopy;
@@ -50,7 +51,7 @@ final class RestoredMap {
       }
     }
     try {
-      return FirstMap.restored(map, ranges, parents);
+      return RestorePoint.add(FirstMap.restored(map, ranges, parents), plan.ends());
     } catch (PlacementException e) {
       throw new IOException(
           "the shards of that point cannot be placed: %s. Restore another point, or use --into"

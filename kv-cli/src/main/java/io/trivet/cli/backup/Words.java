@@ -2,12 +2,15 @@ package io.trivet.cli.backup;
 
 import io.trivet.storage.repository.BackupManifest;
 import io.trivet.storage.repository.Moment;
+import io.trivet.storage.repository.Omission;
 import io.trivet.storage.repository.RestorePlan;
 import io.trivet.storage.repository.ShardCopy;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// How backups are spoken of to people.
 final class Words {
@@ -40,7 +43,27 @@ final class Words {
     return shard.number() == 0 ? "" : "shard " + shard.number() + ": ";
   }
 
+  /// The recovery point in one line, and a line for each omission.
   static String plan(RestorePlan plan) {
+    return Stream.concat(Stream.of(point(plan)), plan.omissions().stream().map(Words::omission))
+        .collect(Collectors.joining("\n"));
+  }
+
+  static String omission(Omission omitted) {
+    return "shard %d: omitted %s of WAL from sequence %d, written at %s and later, because a transaction there needs WAL of shard %d that is not restored%s"
+        .formatted(
+            omitted.shard(),
+            size(omitted.bytes()),
+            omitted.first().start(),
+            Instant.ofEpochMilli(omitted.first().timeMs()),
+            omitted.neededShard(),
+            omitted.children().isEmpty()
+                ? ""
+                : "; the shards %s, which were split off later, are omitted too"
+                    .formatted(omitted.children()));
+  }
+
+  private static String point(RestorePlan plan) {
     String backup =
         "backup %s of %s as of %s"
             .formatted(

@@ -64,7 +64,13 @@ final class ExportSource {
       throw new ParameterException(line, "--accept-stale needs --dir");
     }
     for (String option :
-        List.of("--backup", "--to-time", "--to-sequence", "--to-latest", "--history")) {
+        List.of(
+            "--backup",
+            "--to-time",
+            "--to-sequence",
+            "--to-latest",
+            "--history",
+            "--keep-partial-transactions")) {
       if (repository == null && line.getParseResult().hasMatchedOption(option)) {
         throw new ParameterException(line, option + " needs --repository");
       }
@@ -81,7 +87,7 @@ final class ExportSource {
       return StoppedFolders.snapshots(dirs, acceptsStale, scratch, lines, warnings);
     }
     if (repository != null) {
-      return scratch.unpack(moment.choose(repository).shards(), lines);
+      return scratch.unpack(moment.choose(repository, warnings).shards(), lines);
     }
     return Origin.at(server.port(address, login), lines)
         .read(cut -> scratch.unpack(cut.shards(), lines));

@@ -301,7 +301,7 @@ final class StoppedFolders {
     ClusterMap last = null;
     for (Path member : paths(members)) {
       ClusterMap map = new MapFile(member.resolveSibling("map")).read();
-      if (map == null || (last != null && !map.clusterId().equals(last.clusterId()))) {
+      if (map == null || (last != null && !map.isOfSameCluster(last))) {
         throw new IOException(
             member + " is not stored with the map of the other directories' cluster");
       }

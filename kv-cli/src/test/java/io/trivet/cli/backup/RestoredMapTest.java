@@ -44,6 +44,18 @@ final class RestoredMapTest {
   }
 
   @Test
+  void nodesRestoredToDifferentEndsAreNotOfOneCluster() throws IOException {
+    ShardCopy[] shards = {new Copy(1, null), new Copy(2, null)};
+    ClusterMap map = SlotCoverage.decode(MapText.encode(restored(OLD, List.of(7L, 9L), shards)));
+
+    assertThat(map.isOfSameCluster(restored(OLD, List.of(7L, 9L), shards))).isTrue();
+    assertThat(map.isOfSameCluster(restored(OLD, List.of(7L, 8L), shards))).isFalse();
+    assertThat(map.isOfSameCluster(SlotCoverage.decode(OLD))).isFalse();
+    String released = OLD.replace("peer-version 3", "peer-version 2");
+    assertThat(MapText.encode(restored(released, List.of(7L, 9L), shards))).isEqualTo(released);
+  }
+
+  @Test
   void childrenThatTheMapLacksGoToTheNodesOfTheirAncestor() throws IOException {
     ClusterMap map = splitTwice();
 
@@ -128,10 +140,21 @@ final class RestoredMapTest {
   }
 
   private static ClusterMap restored(String archived, ShardCopy... shards) throws IOException {
+    return restored(archived, List.of(), shards);
+  }
+
+  private static ClusterMap restored(String archived, List<Long> ends, ShardCopy... shards)
+      throws IOException {
     BackupManifest backup = new BackupManifest("id", "", 0, OLD, false, List.of());
     return RestoredMap.of(
         new RestorePlan(
-            backup, List.of(shards), List.of(), new Moment.Latest(), new ArchivedMap(1, archived)));
+            backup,
+            List.of(shards),
+            List.of(),
+            new Moment.Latest(),
+            new ArchivedMap(1, archived),
+            ends,
+            List.of()));
   }
 
   /// A shard without data.

@@ -138,6 +138,12 @@ public record ClusterMap(
     return text == null ? PeerVersions.FIRST : Integer.parseInt(text);
   }
 
+  /// Whether both are of the same cluster, and of the same restore of it, if any.
+  public boolean isOfSameCluster(ClusterMap other) {
+    return clusterId.equals(other.clusterId)
+        && RestorePoint.of(this).equals(RestorePoint.of(other));
+  }
+
   /// The node of that name; null if there is none.
   public @Nullable MapNode node(NodeId id) {
     for (MapNode node : nodes) {

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 public enum PeerRefusal {
   OTHER_CLUSTER(
       "the nodes belong to different clusters or groups. Check the DNS records and addresses of"
-          + " both; all members of a group need the same group-id and group-member lines"),
+          + " both; all members of a group need the same group-id and group-member lines, and"
+          + " all nodes of a restored cluster the same recovery point"),
   OTHER_NODE(
       "the address leads to another node than the intended one. The name is resolved again for"
           + " the next attempt; if this persists, correct its DNS record"),

@@ -123,8 +123,7 @@ public final class ClusterTable {
   /// Whether a map is newer than the one that is known, and of the same cluster.
   public boolean isNews(ClusterMap map) {
     ClusterMap known = facts.map();
-    return known == null
-        || (map.clusterId().equals(known.clusterId()) && map.version() > known.version());
+    return known == null || (map.isOfSameCluster(known) && map.version() > known.version());
   }
 
   /// This node's member of a shard knows a committed roster.

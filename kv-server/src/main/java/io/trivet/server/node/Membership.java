@@ -8,6 +8,7 @@ import io.trivet.raft.PeerVersions;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.ConvertedFrom;
 import io.trivet.raft.map.MapNode;
+import io.trivet.raft.map.RestorePoint;
 import io.trivet.raft.peer.Discovery;
 import io.trivet.raft.peer.KnownPeers.Stage;
 import io.trivet.server.config.GroupMember;
@@ -33,13 +34,16 @@ record Membership(
     Stage stage,
     @Nullable Discovery discovery) {
 
-  /// Of a cluster's node. A converted group keeps its identity, and with it its members' keys.
+  /// Of a cluster's node. A converted group keeps its identity, and with it its members' keys. A
+  /// restored cluster has one for each restore point.
   ///
   /// @param maps the newest map
   static Membership ofCluster(Supplier<ClusterMap> maps, Discovery discovery) {
     ClusterMap map = maps.get();
+    String identity = Objects.requireNonNullElse(ConvertedFrom.groupIdentity(map), map.clusterId());
+    String restorePoint = RestorePoint.of(map);
     return new Membership(
-        Objects.requireNonNullElse(ConvertedFrom.groupIdentity(map), map.clusterId()),
+        restorePoint.isEmpty() ? identity : identity + "+" + restorePoint,
         () -> maps.get().nodes().stream().collect(Collectors.toMap(MapNode::id, MapNode::peer)),
         map.peerVersion() < PeerVersions.WITH_RECOVERY ? Stage.UPGRADING : Stage.UPGRADED,
         discovery);

@@ -6,6 +6,7 @@ import io.trivet.raft.NodeId;
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapShard;
+import io.trivet.raft.map.RestorePoint;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
 import io.trivet.storage.time.Clock;
@@ -37,6 +38,15 @@ final class ClusterTableTest {
     table.adopt(Maps.of(3, 3));
     assertThat(shard(1).isServed()).isTrue(); // what was heard before counts
     assertThat(shard(1).primary().isOn(N2)).isTrue();
+  }
+
+  @Test
+  void newerMapOfAnotherRestorePointIsIgnored() {
+    ClusterMap map = Maps.of(3, 3).nextWith(ClusterMap.PEER_VERSION, "3");
+    table.adopt(RestorePoint.add(map, List.of(1L, 2L, 3L)));
+
+    assertThat(table.adopt(RestorePoint.add(map, List.of(1L, 2L, 4L)).withVersion(9))).isFalse();
+    assertThat(table.adopt(RestorePoint.add(map, List.of(1L, 2L, 3L)).withVersion(9))).isTrue();
   }
 
   @Test

@@ -14,7 +14,7 @@ public sealed interface Moment {
   record AtSequence(long sequence) implements Moment {}
 
   /// As far as the archive goes, in a cluster for each shard by itself: one moment for all would
-  /// leave out acknowledged writes that are there.
+  /// leave out acknowledged writes that are there. Only a dependency ends a shard earlier (T13).
   record Latest() implements Moment {}
 
   /// Whether a frame belongs to the moment, if all before it do.

@@ -5,8 +5,8 @@ import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.repository.BackupManifest.Shard;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,20 +19,44 @@ import org.jspecify.annotations.Nullable;
 /// @param histories the timelines of the shards at the moment; none if the backup is taken as it is
 /// @param moment as it was asked for, but that the latest one may be that of the backup
 /// @param map the newest up to the moment. It may be a little behind or ahead of `shards`
+/// @param ends the sequence at which each of `shards` ends; empty if there is only one
+/// @param omissions what `shards` lack of the moment, so that no transaction is partial
 public record RestorePlan(
     BackupManifest backup,
     List<ShardCopy> shards,
     List<History> histories,
     Moment moment,
-    ArchivedMap map) {
+    ArchivedMap map,
+    List<Long> ends,
+    List<Omission> omissions) {
 
-  /// Finds the newest backup from which the archive leads to a moment.
+  /// What becomes of a transaction of which the moment has only some shards' frames.
+  public enum Partial {
+    /// Its shards end before it (T13).
+    OMIT,
+    /// Each shard keeps all its frames.
+    KEEP
+  }
+
+  /// [#choose(Repository, Moment, String, Set, Partial)] with whole transactions only.
+  public static RestorePlan choose(
+      Repository repository, Moment moment, @Nullable String backupId, Set<String> historyIds)
+      throws IOException {
+    return choose(repository, moment, backupId, historyIds, Partial.OMIT);
+  }
+
+  /// Finds the newest backup from which the archive leads to a moment. With several shards it reads
+  /// all archived WAL in between.
   ///
   /// @param backupId of the only one to consider; null for all
   /// @param historyIds those to follow where several have the moment
   /// @throws RepositoryException if there is none, or the moment is not just one
   public static RestorePlan choose(
-      Repository repository, Moment moment, @Nullable String backupId, Set<String> historyIds)
+      Repository repository,
+      Moment moment,
+      @Nullable String backupId,
+      Set<String> historyIds,
+      Partial partial)
       throws IOException {
     List<BackupManifest> backups =
         backupId == null ? repository.someBackups() : List.of(repository.backup(backupId));
@@ -53,7 +77,7 @@ public record RestorePlan(
     for (BackupManifest backup : before.reversed()) {
       Route route = new Route(repository, timelines, backup, moment);
       if (route.leadsOn()) {
-        return route.plan();
+        return route.plan(partial);
       }
       if (route.isAheadOfArchive) {
         break; // an older backup would leave out what only this one has
@@ -84,7 +108,11 @@ public record RestorePlan(
         backup.shards().stream().<ShardCopy>map(each -> StoredShard.of(repository, each)).toList(),
         List.of(),
         new Moment.OfBackup(),
-        new ArchivedMap(backup.timeMs(), backup.map()));
+        new ArchivedMap(backup.timeMs(), backup.map()),
+        backup.shards().size() == 1
+            ? List.of()
+            : backup.shards().stream().map(Shard::sequence).toList(),
+        List.of());
   }
 
   private static boolean isBefore(BackupManifest backup, Moment moment) {
@@ -107,7 +135,6 @@ public record RestorePlan(
     private final Map<Integer, History> continuing = new HashMap<>();
 
     private final List<History> histories = new ArrayList<>();
-    private final List<StoredShard> shards = new ArrayList<>();
     private boolean isAheadOfArchive;
 
     Route(Repository repository, Timelines timelines, BackupManifest backup, Moment moment) {
@@ -153,27 +180,43 @@ public record RestorePlan(
       return isAhead;
     }
 
-    RestorePlan plan() throws IOException {
+    RestorePlan plan(Partial partial) throws IOException {
+      List<ShardEnd> roots = new ArrayList<>();
       for (Shard shard : backup.shards()) {
         StoredShard start = StoredShard.of(repository, shard);
-        follow(start, shard.sequence(), shard.last(), continuing.get(shard.number()));
+        roots.add(follow(start, shard.sequence(), shard.last(), continuing.get(shard.number())));
       }
-      if (continuing.isEmpty() && shards.size() == backup.shards().size()) {
+      if (continuing.isEmpty() && roots.stream().allMatch(r -> r.withDescendants().size() == 1)) {
         return asItIs(repository, backup);
       }
-      shards.sort(Comparator.comparingInt(StoredShard::number));
-      return new RestorePlan(backup, List.copyOf(shards), List.copyOf(histories), moment, map());
+      ShardEnds ends = new ShardEnds(roots);
+      if (partial == Partial.OMIT) {
+        ends.lower();
+      }
+      return new RestorePlan(
+          backup,
+          ends.shards(),
+          List.copyOf(histories),
+          moment,
+          map(),
+          ends.sequences(),
+          ends.omissions());
     }
 
-    /// Adds a shard at the moment, and all that are split off it on the way.
+    /// A shard at the moment, with all that are split off it on the way.
+    ///
+    /// It has every frame up to each split, whatever their times: those of its child follow them.
+    /// Where its own timeline ends earlier, the child's has the rest.
     ///
     /// @param from where the frames of `start` end
     /// @param last the frame that ends there; null if it is unknown
-    private void follow(
+    private ShardEnd follow(
         StoredShard start, long from, @Nullable FrameMark last, @Nullable History history)
         throws IOException {
       FrameMark end = history == null ? last : history.last();
       StoredShard parent = start;
+      long position = from;
+      Map<ShardSplit, ShardEnd> children = new LinkedHashMap<>();
       for (ArchivedSplit archived : timelines.splits(start.number(), history, end, backup)) {
         ShardSplit split = archived.split();
         requireWholeRange(parent, split);
@@ -182,11 +225,21 @@ public record RestorePlan(
         if (own != null) {
           histories.add(own);
         }
-        StoredShard child = start.then(history, from, new Moment.AtSequence(fork));
-        follow(child.as(split.child(), split.childSlots()), fork, archived.base(), own);
+        parent = parent.then(history, position, new Moment.AtSequence(fork));
+        if (fork < split.sequence()) {
+          parent = parent.then(own, fork, new Moment.AtSequence(split.sequence()));
+        }
+        position = Math.max(position, split.sequence());
+        StoredShard child = parent.as(split.child(), split.childSlots());
+        children.put(split, follow(child, split.sequence(), archived.base(), own));
         parent = parent.as(split.parent(), split.parentSlots());
       }
-      shards.add(parent.then(history, from, moment));
+      boolean isOfBackup = start.number() == start.source().number();
+      int epoch = isOfBackup ? start.image().epochs().lastEpoch() : 0;
+      ShardEnd shard =
+          new ShardEnd(parent.then(history, position, moment), start.legs().size(), epoch, from);
+      children.forEach(shard::addChild);
+      return shard;
     }
 
     /// E11: the two halves are all that the parent had.

@@ -39,6 +39,13 @@ record StoredShard(
     return new StoredShard(repository, number, slots, source, more);
   }
 
+  /// The same without the frames after a sequence, which is in the leg with that index.
+  StoredShard endingAt(int leg, long sequence) {
+    Leg last = legs.get(leg);
+    return new StoredShard(repository, number, slots, source, legs.subList(0, leg))
+        .then(last.history, last.from, new Moment.AtSequence(sequence));
+  }
+
   /// The same data as that of a shard which a split has left.
   StoredShard as(int shard, SlotSpan kept) {
     return new StoredShard(repository, shard, kept, source, legs);
@@ -58,11 +65,14 @@ record StoredShard(
   public InputStream frames() throws IOException {
     InputStream frames = repository.read(source.log());
     for (Leg leg : legs) {
-      InputStream archived = repository.archive().read(leg.history, leg.from);
-      frames =
-          new SequenceInputStream(
-              frames, new PieceStream(new FramesUntil(archived, leg.from, leg.until)));
+      frames = new SequenceInputStream(frames, frames(leg));
     }
     return frames;
+  }
+
+  /// The archived frames of one leg.
+  InputStream frames(Leg leg) throws IOException {
+    InputStream archived = repository.archive().read(leg.history, leg.from);
+    return new PieceStream(new FramesUntil(archived, leg.from, leg.until));
   }
 }

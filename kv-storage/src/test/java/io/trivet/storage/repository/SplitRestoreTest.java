@@ -3,11 +3,14 @@ package io.trivet.storage.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.trivet.storage.effect.EffectWriter;
 import io.trivet.storage.effect.ShardSplit;
 import io.trivet.storage.effect.SlotSpan;
 import io.trivet.storage.frame.FrameDescriptor;
+import io.trivet.storage.frame.FrameWriter;
 import io.trivet.storage.image.ImageManifest;
 import io.trivet.storage.log.EpochTable;
+import io.trivet.storage.memory.Native;
 import io.trivet.storage.time.SettableClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,12 +21,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Restores and prunes across splits. Every frame has 100 bytes and a time of its own. Shard 1 is
-/// split into 1 and 2 at sequence 500, and shard 2 into 2 and 3 at sequence 900.
+/// Restores and prunes across splits, and the dependencies between shards (T13). Every frame has
+/// 100 bytes and a time of its own. Shard 1 is split into 1 and 2 at sequence 500, and shard 2 into
+/// 2 and 3 at sequence 900.
 final class SplitRestoreTest {
 
   private static final int FRAME_BYTES = 100;
@@ -94,7 +99,7 @@ final class SplitRestoreTest {
     archive(2, Arrays.copyOf(two, 800), 300, 75, END_MS, noted(FIRST, two));
 
     assertThat(restored(new Moment.Latest()))
-        .containsExactly(shard(1, span(0, 8), one, parentEnd), shard(2, span(8, 16), two, 800));
+        .containsExactly(shard(1, span(0, 8), one, 500), shard(2, span(8, 16), two, 800));
   }
 
   @Test
@@ -166,6 +171,103 @@ final class SplitRestoreTest {
             split 2 8192-12287 3 12288-16383 900 500:600:2:a:60
             """);
     assertThat(History.decode("2-x", "key", history.encode())).isEqualTo(history);
+  }
+
+  @Test
+  void parentReachesTheSplitAlthoughItsClockIsAheadOfTheChilds() throws IOException {
+    byte[] ahead = frames(new byte[0], 10, 20, 30, 80, 90, 100);
+    byte[] child = frames(Arrays.copyOf(ahead, 500), 60);
+    backup(25, part(1, ahead, 200, SlotSpan.ALL));
+    archive(1, ahead, 0, 0, END_MS, noted(FIRST, ahead));
+    archive(2, child, 400, 65, END_MS, noted(FIRST, child));
+
+    assertThat(restored(at(70)))
+        .containsExactly(shard(1, span(0, 8), ahead, 500), shard(2, span(8, 16), child, 600));
+  }
+
+  @Test
+  void missingDependencyEndsItsShardAndThoseThatDependOnIt() throws IOException {
+    depend(two, 1_100, 3, 0, 1_200);
+    depend(one, 800, 2, 0, 1_100);
+    depend(one, 700, 2, 0, 700);
+    backup(25, part(1, one, 200, SlotSpan.ALL));
+    archiveAll();
+
+    assertThat(restored(at(220))).isEqualTo(everything());
+    assertThat(plan(at(220)).omissions()).isEmpty();
+    assertThat(restored(at(215)))
+        .containsExactly(
+            shard(1, span(0, 8), one, 700),
+            shard(2, span(8, 12), two, 1_000),
+            shard(3, span(12, 16), three, 1_100));
+    assertThat(plan(at(215)).ends()).containsExactly(700L, 1_000L, 1_100L);
+    assertThat(plan(at(215)).omissions())
+        .containsExactly(
+            new Omission(1, endingAt(one, 800), 100, 2, List.of()),
+            new Omission(2, endingAt(two, 1_100), 100, 3, List.of()));
+    assertThat(
+            RestorePlan.choose(repository, at(215), null, Set.of(), RestorePlan.Partial.KEEP)
+                .ends())
+        .containsExactly(800L, 1_100L, 1_100L);
+  }
+
+  @Test
+  void shardThatEndsBeforeItsSplitKeepsItsSlots() throws IOException {
+    depend(two, 800, 1, 0, 800);
+    depend(one, 700, 3, 0, 1_100);
+    backup(25, part(1, one, 200, SlotSpan.ALL));
+    archiveAll();
+
+    assertThat(restored(at(150)))
+        .containsExactly(shard(1, span(0, 8), one, 600), shard(2, span(8, 16), two, 700));
+    assertThat(plan(at(150)).omissions().getLast())
+        .isEqualTo(new Omission(2, endingAt(two, 800), 300, 1, List.of(3)));
+  }
+
+  /// Shard 3 continues in epoch 2 at sequence 1,100, without the later frames of epoch 0.
+  @Test
+  void dependencyThatAForcedFailoverHasLostHoldsNothingBack() throws IOException {
+    depend(one, 800, 3, 0, 5_000);
+    ByteBuffer.wrap(three)
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .putInt(1_100 + FrameDescriptor.EPOCH_AT, 2);
+    backup(25, part(1, one, 200, SlotSpan.ALL));
+    archiveAll();
+
+    assertThat(restored(new Moment.Latest())).isEqualTo(everything());
+    assertThat(plan(at(215)).ends()).as("before the failover").startsWith(700L);
+  }
+
+  @Test
+  void longArchiveIsShortenedStepByStep() throws IOException {
+    long[] times = LongStream.range(0, 50_000).toArray();
+    byte[] first = frames(new byte[0], times);
+    byte[] second = frames(new byte[0], times);
+    depend(first, 4_900_000, 2, 0, 5_000_000);
+    depend(second, 4_800_000, 1, 0, 4_900_000);
+    depend(first, 300_000, 2, 0, 4_800_000);
+    depend(first, 200_000, 2, 0, 4_700_000);
+    backup(0, part(1, first, 100, span(0, 8)), part(2, second, 100, span(8, 16)));
+    for (int shard = 1; shard <= 2; shard++) {
+      byte[] log = shard == 1 ? first : second;
+      String id = History.newId(shard, 0, random);
+      repository.archive().append(id, 0, log);
+      repository
+          .archive()
+          .publish(new History(id, 0, 50_000, endingAt(log, log.length), List.of()));
+    }
+
+    assertThat(plan(at(49_998)).ends()).containsExactly(299_900L, 4_799_900L);
+  }
+
+  /// Makes the frame that ends at `sequence` depend on a frame of another shard.
+  private static void depend(byte[] log, int sequence, int shard, int epoch, long needed) {
+    try (FrameWriter frame = new FrameWriter()) {
+      frame.begin(0);
+      new EffectWriter(frame).dependsOn(shard, epoch, needed);
+      int at = sequence - FRAME_BYTES + FrameDescriptor.HEADER_BYTES;
+      Native.copyOut(frame.address() + FrameDescriptor.HEADER_BYTES, log, at, frame.payloadBytes());
+    }
   }
 
   private List<String> everything() {

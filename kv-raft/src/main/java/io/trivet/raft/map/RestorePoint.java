@@ -1,0 +1,38 @@
+package io.trivet.raft.map;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.trivet.raft.PeerVersions;
+import java.util.List;
+import java.util.UUID;
+
+/// The map's record of where a restore has ended the shards' WALs (ADR 0097).
+///
+/// ```
+/// setting restore-point DIGEST
+/// ```
+///
+/// Nodes with different values refuse each other's connections and maps, because together they
+/// could have half a transaction. Persistent: never change, never reuse.
+public final class RestorePoint {
+  private static final String SETTING = "restore-point";
+
+  private RestorePoint() {}
+
+  /// The same map with that record. A cluster below peer version 3 has no transactions across
+  /// shards and gets none.
+  ///
+  /// @param ends the last sequence of each shard, in the order of their numbers
+  public static ClusterMap add(ClusterMap map, List<Long> ends) {
+    if (map.peerVersion() < PeerVersions.WITH_ROSTER || ends.isEmpty()) {
+      return map;
+    }
+    String digest = UUID.nameUUIDFromBytes(ends.toString().getBytes(US_ASCII)).toString();
+    return new MapEdit(map, map.version()).setting(SETTING, digest).build();
+  }
+
+  /// One word; empty if the map has no such record.
+  public static String of(ClusterMap map) {
+    return map.settings().getOrDefault(SETTING, "");
+  }
+}
