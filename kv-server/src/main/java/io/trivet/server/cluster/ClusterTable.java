@@ -6,6 +6,7 @@ import io.trivet.raft.Roster;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapShard;
+import io.trivet.server.txnhost.RunningShards;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.HexId;
@@ -13,7 +14,6 @@ import io.trivet.server.view.MapAccess;
 import io.trivet.server.view.NodeLinkFacts;
 import io.trivet.server.view.ShardFacts;
 import io.trivet.server.view.ShardMember;
-import io.trivet.server.view.TransactionNetwork;
 import io.trivet.storage.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -257,11 +257,8 @@ public final class ClusterTable {
   /// @param links to the other nodes
   /// @param maps answers those who make the cluster
   public ClusterAccess seenFrom(
-      int shard,
-      Supplier<List<NodeLinkFacts>> links,
-      MapAccess maps,
-      TransactionNetwork transactions) {
-    return new PortView(this, waits, shard, links, maps, transactions);
+      int shard, Supplier<List<NodeLinkFacts>> links, MapAccess maps, RunningShards runningShards) {
+    return new PortView(this, waits, shard, links, maps, runningShards);
   }
 
   private void changed() {

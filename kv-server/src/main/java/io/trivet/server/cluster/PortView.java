@@ -1,11 +1,11 @@
 package io.trivet.server.cluster;
 
 import io.trivet.raft.NodeId;
+import io.trivet.server.txnhost.RunningShards;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.MapAccess;
 import io.trivet.server.view.NodeLinkFacts;
-import io.trivet.server.view.TransactionNetwork;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
@@ -17,7 +17,7 @@ record PortView(
     int shard,
     Supplier<List<NodeLinkFacts>> linkFacts,
     MapAccess maps,
-    TransactionNetwork transactions)
+    RunningShards runningShards)
     implements ClusterAccess {
 
   @Override

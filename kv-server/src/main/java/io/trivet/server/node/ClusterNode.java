@@ -126,7 +126,7 @@ final class ClusterNode implements ServingPart, MapAccess {
     slots.follow(map);
     control.stopJoining();
     Peering peering = peers.open(map, port.protocol(), transactions.protocol());
-    transactions.begin(peering.side().transport());
+    node.runningShards().connect(shard -> transactions.open(shard, peering.side().transport()));
     peering.introduce(maps.movedNodes());
     NodeTalk talk = peers.gossip(members, keeper, peers.unlessRemoved(maps::follow));
     new MessageRelay(
@@ -141,7 +141,7 @@ final class ClusterNode implements ServingPart, MapAccess {
   }
 
   private ClusterAccess seenFrom(int shard) {
-    return table.seenFrom(shard, peers::links, this, transactions);
+    return table.seenFrom(shard, peers::links, this, node.runningShards());
   }
 
   @Override

@@ -5,15 +5,14 @@ import io.netty.channel.EventLoop;
 import io.trivet.raft.peer.PeerTransport;
 import io.trivet.server.thread.RootTask;
 import io.trivet.server.transaction.ShardRanges;
-import io.trivet.server.transaction.ShardTransactions;
 import io.trivet.server.transaction.TransactionMessage;
+import io.trivet.server.transaction.Transport;
+import io.trivet.server.txnhost.RunningShard;
 import io.trivet.server.view.ShardFacts;
-import io.trivet.server.view.TransactionNetwork;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -23,32 +22,28 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: the shard's event loop; [#accept], [#execute] and the accessors are for any.
 /// Invariants: a message is given to at most one connection (T9).
-final class ShardEndpoint implements TransactionNetwork.Endpoint {
+final class ShardEndpoint implements Transport {
   private final TransactionPort port;
-  private final int shard;
-  private final int epoch;
+  private final RunningShard running;
+  private final PeerTransport peers;
   private final EventLoop loop;
   private final Map<Integer, ShardConnection> outgoing = new HashMap<>();
   private final Set<ShardConnection> incoming = new HashSet<>();
-
-  /// Null before [#serve] and after [#close].
-  private volatile TransactionNetwork.@Nullable Home home;
-
   private boolean isClosed;
 
-  ShardEndpoint(TransactionPort port, int shard, int epoch, EventLoop loop) {
+  ShardEndpoint(TransactionPort port, RunningShard running, PeerTransport peers) {
     this.port = port;
-    this.shard = shard;
-    this.epoch = epoch;
-    this.loop = loop;
+    this.running = running;
+    this.peers = peers;
+    this.loop = running.loop();
   }
 
   int shard() {
-    return shard;
+    return running.shard();
   }
 
   int epoch() {
-    return epoch;
+    return running.epoch();
   }
 
   EventLoop loop() {
@@ -59,28 +54,16 @@ final class ShardEndpoint implements TransactionNetwork.Endpoint {
     return port.nowNs();
   }
 
-  TransactionNetwork.@Nullable Home home() {
-    return home;
-  }
-
-  @Override
-  public void serve(ShardTransactions transactions) {
-    if (!isClosed) {
-      home = new TransactionNetwork.Home(epoch, loop, transactions);
-      port.add(this);
-    }
-  }
-
   @Override
   public ShardRanges ranges() {
-    return Objects.requireNonNull(port.ranges(), "a home knows the ranges");
+    return port.ranges();
   }
 
   @Override
   public void send(int target, TransactionMessage message) {
     ShardConnection connection = isClosed ? null : connectionTo(target);
     if (connection == null) {
-      execute(() -> tellUnreachable(target));
+      tellUnreachable(target);
     } else {
       connection.reply(message);
     }
@@ -96,10 +79,7 @@ final class ShardEndpoint implements TransactionNetwork.Endpoint {
           : replace(target, new LocalConnection(this, local));
     }
     ShardFacts remote = port.servedElsewhere(target);
-    PeerTransport peers = port.peers();
-    if (remote == null
-        || peers == null
-        || (open instanceof SocketConnection present && present.leadsTo(remote))) {
+    if (remote == null || (open instanceof SocketConnection present && present.leadsTo(remote))) {
       return open;
     }
     return replace(target, SocketConnection.dial(this, peers, remote));
@@ -145,19 +125,13 @@ final class ShardEndpoint implements TransactionNetwork.Endpoint {
   }
 
   void received(ShardConnection from, TransactionMessage message) {
-    TransactionNetwork.Home running = home;
-    if (running != null) {
-      running.transactions().receive(from, message);
-    }
+    running.transactions().receive(from, message);
   }
 
-  /// A connection has ended.
+  /// A connection has ended, possibly within a call of the state machine.
   void closed(ShardConnection connection) {
     incoming.remove(connection);
-    TransactionNetwork.Home running = home;
-    if (running != null) {
-      running.transactions().disconnected(connection);
-    }
+    execute(() -> running.transactions().disconnected(connection));
     for (int target : List.copyOf(outgoing.keySet())) {
       if (outgoing.remove(target, connection)) {
         tellUnreachable(target);
@@ -166,10 +140,7 @@ final class ShardEndpoint implements TransactionNetwork.Endpoint {
   }
 
   private void tellUnreachable(int target) {
-    TransactionNetwork.Home running = home;
-    if (running != null) {
-      running.transactions().unreachable(target);
-    }
+    execute(() -> running.transactions().unreachable(target));
   }
 
   /// Runs a task on the shard's loop, unless the node has stopped that.
@@ -181,10 +152,9 @@ final class ShardEndpoint implements TransactionNetwork.Endpoint {
     }
   }
 
-  @Override
-  public void close() {
+  /// Closes all connections.
+  void close() {
     isClosed = true;
-    home = null;
     port.remove(this);
     List.copyOf(outgoing.values()).forEach(ShardConnection::close);
     List.copyOf(incoming).forEach(ShardConnection::close);

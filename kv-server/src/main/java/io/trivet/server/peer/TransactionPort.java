@@ -3,19 +3,22 @@ package io.trivet.server.peer;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.EventLoop;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
+import io.trivet.raft.SlotRange;
+import io.trivet.raft.map.MapShard;
 import io.trivet.raft.peer.PeerProtocol;
 import io.trivet.raft.peer.PeerTransport;
 import io.trivet.raft.peer.SocketText;
 import io.trivet.server.transaction.ShardRanges;
+import io.trivet.server.transaction.Transport;
+import io.trivet.server.txnhost.RunningShard;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
-import io.trivet.server.view.TransactionNetwork;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -38,7 +41,7 @@ import org.slf4j.LoggerFactory;
 /// version, the node closes the connection. Persistent: never change, never reuse.
 ///
 /// Threads: any.
-public final class TransactionPort implements TransactionNetwork {
+public final class TransactionPort {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionPort.class);
 
   private static final int MAGIC = 0x54_52_56_58; // TRVX
@@ -51,10 +54,9 @@ public final class TransactionPort implements TransactionNetwork {
   private final Supplier<ClusterFacts> facts;
   private final LongSupplier monotonicNs;
   private final Map<Integer, ShardEndpoint> serving = new ConcurrentHashMap<>();
-  private volatile @Nullable PeerTransport peers;
   private volatile @Nullable KnownRanges known;
 
-  /// A port that connects to other nodes after [#begin].
+  /// @param facts what the node knows of its cluster now
   public TransactionPort(NodeId self, Supplier<ClusterFacts> facts, LongSupplier monotonicNs) {
     this.self = self;
     this.facts = facts;
@@ -67,24 +69,14 @@ public final class TransactionPort implements TransactionNetwork {
     return PeerProtocol.bounded(MAGIC, channel -> channel.pipeline().addLast(new Reception()));
   }
 
-  /// The peer port is open.
-  public void begin(PeerTransport transport) {
-    peers = transport;
-  }
-
-  @Override
-  public Endpoint open(int shard, int epoch, EventLoop loop) {
-    return new ShardEndpoint(this, shard, epoch, loop);
-  }
-
-  @Override
-  public @Nullable Home home(int shard) {
-    ShardEndpoint endpoint = serving.get(shard);
-    return endpoint == null || ranges() == null ? null : endpoint.home();
-  }
-
-  void add(ShardEndpoint endpoint) {
-    serving.put(endpoint.shard(), endpoint);
+  /// The transport of a primary, which is closed when its epoch ends. Call it on the shard's loop.
+  ///
+  /// @param peers dials other nodes
+  public Transport open(RunningShard shard, PeerTransport peers) {
+    ShardEndpoint endpoint = new ShardEndpoint(this, shard, peers);
+    serving.put(shard.shard(), endpoint);
+    shard.whenEnded(endpoint::close);
+    return endpoint;
   }
 
   void remove(ShardEndpoint endpoint) {
@@ -104,31 +96,26 @@ public final class TransactionPort implements TransactionNetwork {
     return found != null && found.isServed() && !found.primary().isOn(self) ? found : null;
   }
 
-  @Nullable PeerTransport peers() {
-    return peers;
-  }
-
   long nowNs() {
     return monotonicNs.getAsLong();
   }
 
-  /// The newest ranges that covered all slots; null before the first.
+  /// The newest ranges in which each slot has a shard. In format 2 the map's own always are such.
   @SuppressWarnings("ReferenceEquality") // a change brings a new object
-  @Nullable ShardRanges ranges() {
+  ShardRanges ranges() {
     ClusterFacts now = facts.get();
     KnownRanges last = known;
-    if ((last == null || last.facts() != now)
-        && now.coversAllSlots()
-        && now.shards().stream().allMatch(each -> each.shard().slots().size() == 1)) {
-      last =
-          new KnownRanges(
-              now,
-              new ShardRanges(
-                  now.shards().stream()
-                      .collect(Collectors.toMap(ShardFacts::number, ShardFacts::range))));
+    if (last == null || last.facts() != now) {
+      List<MapShard> shards =
+          now.coversAllSlots()
+              ? now.shards().stream().map(ShardFacts::shard).toList()
+              : Objects.requireNonNull(now.map()).shards();
+      Map<Integer, SlotRange> ranges =
+          shards.stream().collect(Collectors.toMap(MapShard::number, MapShard::range));
+      last = new KnownRanges(now, new ShardRanges(ranges));
       known = last;
     }
-    return last == null ? null : last.ranges();
+    return last.ranges();
   }
 
   /// Starts a connection to the primary of a shard.

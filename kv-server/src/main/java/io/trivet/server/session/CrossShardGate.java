@@ -1,9 +1,9 @@
 package io.trivet.server.session;
 
 import io.trivet.raft.map.ClusterMap;
+import io.trivet.server.txnhost.RunningShard;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
-import io.trivet.server.view.TransactionNetwork;
 import org.jspecify.annotations.Nullable;
 
 /// Whether requests may use several shards (ADR 0096).
@@ -24,14 +24,14 @@ public final class CrossShardGate {
   }
 
   /// The session's member as a coordinator; null unless it is a shard's primary.
-  public static TransactionNetwork.@Nullable Home homeOf(Session session) {
+  public static @Nullable RunningShard homeOf(Session session) {
     ClusterAccess cluster = session.server().cluster();
-    return cluster == null ? null : cluster.transactions().home(session.member().shard());
+    return cluster == null ? null : cluster.runningShards().find(session.member().shard());
   }
 
   /// The epoch of [#homeOf]; 0 if there is none.
   public static int epochOf(Session session) {
-    TransactionNetwork.Home home = homeOf(session);
+    RunningShard home = homeOf(session);
     return home == null ? 0 : home.epoch();
   }
 }

@@ -1,6 +1,7 @@
 package io.trivet.server.view;
 
 import io.trivet.raft.NodeId;
+import io.trivet.server.txnhost.RunningShards;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -34,6 +35,6 @@ public interface ClusterAccess {
   /// The map itself, for those who make and change it.
   MapAccess maps();
 
-  /// The connections between primaries, for transactions across shards.
-  TransactionNetwork transactions();
+  /// The primaries on this node that take part in transactions across shards.
+  RunningShards runningShards();
 }

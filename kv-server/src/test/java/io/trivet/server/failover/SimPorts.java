@@ -3,7 +3,6 @@ package io.trivet.server.failover;
 import static io.trivet.raft.agent.SimWorld.MS;
 
 import io.trivet.server.cluster.FakeMaps;
-import io.trivet.server.cluster.FakeTransactions;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.CommandTable;
 import io.trivet.server.node.AllCommands;
@@ -14,6 +13,7 @@ import io.trivet.server.session.LocalMember;
 import io.trivet.server.session.LocalShards;
 import io.trivet.server.session.Route;
 import io.trivet.server.session.Signpost;
+import io.trivet.server.txnhost.RunningShards;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.FormerMember;
@@ -151,8 +151,7 @@ final class SimPorts {
   }
 
   private Signpost signpost(int shard, GroupAccess group, SimLoop loop, Entrance entrance) {
-    ClusterAccess seen =
-        node.table.seenFrom(shard, List::of, new FakeMaps(), new FakeTransactions());
+    ClusterAccess seen = node.table.seenFrom(shard, List::of, new FakeMaps(), new RunningShards());
     return new Signpost(group, seen, node.machine, loop, entrance);
   }
 

@@ -6,15 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.trivet.raft.NodeId;
-import io.trivet.server.cluster.FakeTransactions;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestEncoder;
 import io.trivet.server.thread.BufferShortage;
+import io.trivet.server.txnhost.RunningShards;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.MapAccess;
 import io.trivet.server.view.NodeLinkFacts;
-import io.trivet.server.view.TransactionNetwork;
 import io.trivet.storage.time.SettableClock;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -128,8 +127,8 @@ final class LaneTest {
       List<Runnable> waits)
       implements ClusterAccess {
     @Override
-    public TransactionNetwork transactions() {
-      return new FakeTransactions();
+    public RunningShards runningShards() {
+      return new RunningShards();
     }
 
     @Override

@@ -13,7 +13,6 @@ import io.trivet.raft.peer.PeerTls;
 import io.trivet.raft.peer.PeerTransport;
 import io.trivet.server.cluster.ClusterTable;
 import io.trivet.server.cluster.FakeMaps;
-import io.trivet.server.cluster.FakeTransactions;
 import io.trivet.server.cluster.Maps;
 import io.trivet.server.cluster.Served;
 import io.trivet.server.cluster.Tenure;
@@ -26,6 +25,7 @@ import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeFixture;
 import io.trivet.server.redis.RedisTalk;
 import io.trivet.server.session.Session;
+import io.trivet.server.txnhost.RunningShards;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.HexId;
 import io.trivet.server.view.ServingState;
@@ -244,7 +244,7 @@ final class LiveMembers implements AutoCloseable {
   }
 
   private ClusterAccess view(int node, int shard) {
-    return tables.get(node - 1).seenFrom(shard, List::of, new FakeMaps(), new FakeTransactions());
+    return tables.get(node - 1).seenFrom(shard, List::of, new FakeMaps(), new RunningShards());
   }
 
   private void listen() throws IOException {

@@ -3,10 +3,10 @@ package io.trivet.server.node;
 import io.trivet.raft.NodeId;
 import io.trivet.server.cluster.ClusterTable;
 import io.trivet.server.cluster.FakeMaps;
-import io.trivet.server.cluster.FakeTransactions;
 import io.trivet.server.cluster.Maps;
 import io.trivet.server.cluster.Served;
 import io.trivet.server.cluster.Tenure;
+import io.trivet.server.txnhost.RunningShards;
 import io.trivet.server.view.NodeLinkFacts;
 import io.trivet.storage.time.SettableClock;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ public final class ShardPort implements AutoCloseable {
     node =
         new NodeFixture(
             AllCommands.declared(),
-            table.seenFrom(shard, () -> links, new FakeMaps(), new FakeTransactions()),
+            table.seenFrom(shard, () -> links, new FakeMaps(), new RunningShards()),
             clock,
             "--enable-debug-command=local",
             "--node-id=n1",

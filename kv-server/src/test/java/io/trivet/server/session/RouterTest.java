@@ -8,7 +8,6 @@ import io.trivet.raft.NodeId;
 import io.trivet.raft.SlotRange;
 import io.trivet.server.cluster.ClusterTable;
 import io.trivet.server.cluster.FakeMaps;
-import io.trivet.server.cluster.FakeTransactions;
 import io.trivet.server.cluster.Maps;
 import io.trivet.server.cluster.Served;
 import io.trivet.server.cluster.Tenure;
@@ -20,6 +19,7 @@ import io.trivet.server.node.SteppedLoop;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
+import io.trivet.server.txnhost.RunningShards;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.FailoverControl;
@@ -221,7 +221,7 @@ final class RouterTest {
   }
 
   private Signpost port(int shard, GroupAccess group, Entrance entrance) {
-    ClusterAccess cluster = table.seenFrom(shard, List::of, new FakeMaps(), new FakeTransactions());
+    ClusterAccess cluster = table.seenFrom(shard, List::of, new FakeMaps(), new RunningShards());
     return new Signpost(group, cluster, clock, loop, entrance);
   }
 
