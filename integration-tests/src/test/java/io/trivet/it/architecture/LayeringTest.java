@@ -77,6 +77,7 @@ final class LayeringTest {
           "server.commit",
           "server.transaction",
           "server.txnhost",
+          "server.step",
           "server.replication",
           "server.acl",
           "server.pubsub",

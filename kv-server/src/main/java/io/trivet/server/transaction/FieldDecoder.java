@@ -7,38 +7,43 @@ import java.util.List;
 
 /// Reads what [FieldEncoder] writes. It allocates only for bytes that are present, whatever a
 /// length or count says.
-final class FieldDecoder {
+public final class FieldDecoder {
 
   /// Reads one element of a list, which has at least one byte.
   @FunctionalInterface
-  interface Element<T> {
+  public interface Element<T> {
     T read(FieldDecoder fields) throws MalformedTransactionException;
   }
 
   private final ByteBuf in;
 
-  FieldDecoder(ByteBuf in) {
+  public FieldDecoder(ByteBuf in) {
     this.in = in;
   }
 
-  int u8() throws MalformedTransactionException {
+  public int u8() throws MalformedTransactionException {
     return need(1).readUnsignedByte();
   }
 
-  int u32() throws MalformedTransactionException {
+  public int u32() throws MalformedTransactionException {
     return (int) notNegative(need(Integer.BYTES).readInt());
   }
 
-  long u64() throws MalformedTransactionException {
+  public long u64() throws MalformedTransactionException {
     return notNegative(need(Long.BYTES).readLong());
   }
 
-  boolean flag() throws MalformedTransactionException {
+  /// Any 64 bits.
+  public long i64() throws MalformedTransactionException {
+    return need(Long.BYTES).readLong();
+  }
+
+  public boolean flag() throws MalformedTransactionException {
     return oneOf(List.of(false, true));
   }
 
   /// One byte, which is an index into the list.
-  <T> T oneOf(List<T> choices) throws MalformedTransactionException {
+  public <T> T oneOf(List<T> choices) throws MalformedTransactionException {
     int index = u8();
     if (index >= choices.size()) {
       throw new MalformedTransactionException("unknown value " + index);
@@ -46,7 +51,7 @@ final class FieldDecoder {
     return choices.get(index);
   }
 
-  Bytes bytes() throws MalformedTransactionException {
+  public Bytes bytes() throws MalformedTransactionException {
     int length = u32();
     ByteBuf source = need(length);
     byte[] content = new byte[length];
@@ -54,7 +59,7 @@ final class FieldDecoder {
     return Bytes.of(content);
   }
 
-  <T> List<T> list(Element<T> element) throws MalformedTransactionException {
+  public <T> List<T> list(Element<T> element) throws MalformedTransactionException {
     List<T> elements = new ArrayList<>();
     for (int left = u32(); left > 0; left--) {
       elements.add(element.read(this));
@@ -76,7 +81,7 @@ final class FieldDecoder {
   }
 
   /// Fails if any bytes are left.
-  void requireEnd() throws MalformedTransactionException {
+  public void requireEnd() throws MalformedTransactionException {
     if (in.isReadable()) {
       throw new MalformedTransactionException(in.readableBytes() + " trailing bytes");
     }

@@ -18,38 +18,38 @@ import java.util.function.BiConsumer;
 ///
 /// Numbers are big-endian and, except for the random part of an id, not negative. Persistent: never
 /// change, never reuse.
-final class FieldEncoder {
+public final class FieldEncoder {
   private final ByteBuf out;
 
-  FieldEncoder(ByteBuf out) {
+  public FieldEncoder(ByteBuf out) {
     this.out = out;
   }
 
-  FieldEncoder u8(int value) {
+  public FieldEncoder u8(int value) {
     out.writeByte(value);
     return this;
   }
 
-  FieldEncoder u32(int value) {
+  public FieldEncoder u32(int value) {
     out.writeInt(value);
     return this;
   }
 
-  FieldEncoder u64(long value) {
+  public FieldEncoder u64(long value) {
     out.writeLong(value);
     return this;
   }
 
-  FieldEncoder flag(boolean value) {
+  public FieldEncoder flag(boolean value) {
     return u8(value ? 1 : 0);
   }
 
-  FieldEncoder bytes(Bytes value) {
+  public FieldEncoder bytes(Bytes value) {
     out.writeInt(value.length()).writeBytes(value.array());
     return this;
   }
 
-  <T> FieldEncoder list(List<T> elements, BiConsumer<FieldEncoder, T> element) {
+  public <T> FieldEncoder list(List<T> elements, BiConsumer<FieldEncoder, T> element) {
     out.writeInt(elements.size());
     elements.forEach(each -> element.accept(this, each));
     return this;
