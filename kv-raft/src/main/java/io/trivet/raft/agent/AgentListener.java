@@ -8,7 +8,7 @@ import io.trivet.raft.NodeId;
 /// Called on the agent's thread; must not block, and may not call back into the agent but through
 /// methods that hop to its thread. An epoch's calls come in this order: `appointed`, `serving`,
 /// `ended`, any of the first two left out.
-public interface AgentListener {
+public interface AgentListener extends CommitPoint.Advance {
 
   /// The group has not begun: find out whether the others have data, for [LocalReplica#mayFound].
   /// Holds until the replica is told to detach, or another node is to be followed.
@@ -46,5 +46,6 @@ public interface AgentListener {
   ///
   /// Threads: whichever had it so; two of them may come out of order, the higher one counts, and
   /// one may come when the tenure is long over.
+  @Override
   void committed(int epoch, long sequence);
 }

@@ -12,6 +12,7 @@ import io.trivet.raft.group.PrimaryTenure;
 import io.trivet.raft.group.Progress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /// Up to where a primary's log is committed, from what it and its standbys hold.
@@ -20,11 +21,15 @@ import org.jspecify.annotations.Nullable;
 /// and counts for commits from then on, in one step (I3, I4, H5). An acknowledgement counts for the
 /// incarnation that gave it, in a session of the epoch.
 ///
+/// On request it also tracks what is *durable*: committed, and fsynced by every member of the
+/// acting in-sync sets, whatever the policy (T12).
+///
 /// Threads: any, by its own lock; an acknowledgement costs a few comparisons and no garbage.
 /// Invariants: within a tenure the committed sequence never falls.
 public final class CommitPoint {
   private final Object lock = new Object();
   private final Advance advanced;
+  private final AtomicBoolean isDurableUntold = new AtomicBoolean();
   private final Progress progress = this::heldSequence;
 
   @GuardedBy("lock")
@@ -54,6 +59,12 @@ public final class CommitPoint {
   /// Written under the lock, before the next.
   private volatile long committed;
 
+  /// Up to where durability was requested in this tenure; written under the lock.
+  private volatile long wantedDurable;
+
+  /// At most that; written under the lock, before the next.
+  private volatile long durable;
+
   /// Of the tenure in which that was committed; written under the lock.
   private volatile int epoch;
 
@@ -76,6 +87,8 @@ public final class CommitPoint {
       awaitedLevel = null;
       isOwnSyncAwaited = false;
       committed = 0;
+      wantedDurable = 0;
+      durable = 0;
       ownWritten = 0;
       ownDurable = 0;
       epoch = begun.epoch();
@@ -140,13 +153,40 @@ public final class CommitPoint {
   public boolean propose(Proposal proposal, boolean serves) {
     synchronized (lock) {
       PrimaryTenure now = tenure;
-      if (now == null || !now.mayPropose(proposal, serves, committed, progress)) {
+      if (now == null
+          || !now.mayPropose(proposal, serves, committed, progress)
+          || (proposal instanceof Proposal.Admit admit && !holdsDurable(admit.admitted(), now))) {
         return false;
       }
       tenure = now.proposing(proposal);
       takesWrites = tenure.takesWrites();
       return true;
     }
+  }
+
+  /// T12. What earlier epochs have made durable is not known, so it must hold the whole tail.
+  private boolean holdsDurable(Member candidate, PrimaryTenure now) {
+    return heldSequence(candidate, AckLevel.SYNCED) >= durable
+        && heldSequence(candidate, AckLevel.WRITTEN) >= now.tailSequence();
+  }
+
+  /// Has [Advance#durable] called as the log becomes durable up to `sequence`. The caller requests
+  /// the fsyncs. Does nothing in another epoch.
+  public void wantDurable(int epoch, long sequence) {
+    boolean isMore;
+    synchronized (lock) {
+      if (!reignsIn(epoch) || sequence <= wantedDurable) {
+        return;
+      }
+      wantedDurable = sequence;
+      isMore = advance();
+    }
+    tell(isMore);
+  }
+
+  /// The highest sequence that [#wantDurable] was given in this tenure, or 0.
+  public long wantedDurableSequence() {
+    return wantedDurable;
   }
 
   /// A configuration is committed; one of a newer epoch ends the tenure.
@@ -318,13 +358,34 @@ public final class CommitPoint {
     if (isMore) {
       committed = sequence;
     }
+    if (wantedDurable > durable) {
+      advanceDurable(now);
+    }
     return isMore;
+  }
+
+  /// A member that is awaited holds it back too, or it could never catch up with it.
+  @GuardedBy("lock")
+  private void advanceDurable(PrimaryTenure now) {
+    long sequence = Math.min(Math.min(wantedDurable, committed), now.syncedSequence(progress));
+    Member candidate = awaited;
+    if (candidate != null) {
+      sequence = Math.min(sequence, heldSequence(candidate, AckLevel.SYNCED));
+    }
+    if (sequence > durable) {
+      durable = sequence;
+      isDurableUntold.set(true);
+    }
   }
 
   private void tell(boolean isMore) {
     if (isMore) {
       int told = epoch; // first: by then the other is of this epoch or a newer one
       advanced.committed(told, committed);
+    }
+    if (isDurableUntold.get() && isDurableUntold.getAndSet(false)) {
+      int told = epoch;
+      advanced.durable(told, durable);
     }
   }
 
@@ -366,6 +427,9 @@ public final class CommitPoint {
   public interface Advance {
     /// All up to `sequence` is, in a tenure of that epoch or, if the call was slow, a newer one.
     void committed(int epoch, long sequence);
+
+    /// Likewise for what is durable; only after [#wantDurable].
+    default void durable(int epoch, long sequence) {}
   }
 
   /// A standby's last words.

@@ -75,7 +75,7 @@ public final class GroupAgent {
     CandidacyHost host = new CandidacyHost();
     candidacy = new Candidacy(world, promises, host);
     resumption = new Resumption(world, promises, candidacy, host);
-    commitPoint = new CommitPoint(listener::committed);
+    commitPoint = new CommitPoint(listener);
     confirmations =
         new Confirmations(
             quorum,

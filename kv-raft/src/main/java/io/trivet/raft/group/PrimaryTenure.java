@@ -100,6 +100,24 @@ public record PrimaryTenure(
     return sequence;
   }
 
+  /// Up to where every member of every acting in-sync set has fsynced the log, whatever the policy.
+  public long syncedSequence(Progress progress) {
+    long sequence = synced(config, progress);
+    for (int i = 0; i < proposed.size(); i++) {
+      sequence = Math.min(sequence, synced(proposed.get(i), progress));
+    }
+    return sequence;
+  }
+
+  private static long synced(GroupConfig acting, Progress progress) {
+    long sequence = Long.MAX_VALUE;
+    List<Member> members = acting.inSync().members();
+    for (int i = 0; i < members.size(); i++) {
+      sequence = Math.min(sequence, progress.heldSequence(members.get(i), AckLevel.SYNCED));
+    }
+    return sequence;
+  }
+
   /// Whether a write may be executed; if not, it is refused before anything is changed (H22).
   public boolean takesWrites() {
     return !isStopped && hasEnough(config);

@@ -12,6 +12,7 @@ import io.trivet.raft.GroupConfig;
 import io.trivet.raft.InSyncSet;
 import io.trivet.raft.LogPosition;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.Outcome;
 import io.trivet.raft.Outcome.Committed;
 import io.trivet.raft.Proposal;
 import io.trivet.raft.Proposal.Admit;
@@ -19,6 +20,7 @@ import io.trivet.raft.Proposal.ChangePolicy;
 import io.trivet.raft.Proposal.Shrink;
 import io.trivet.raft.RosterChange;
 import io.trivet.raft.Shards;
+import io.trivet.raft.WritePolicy;
 import io.trivet.raft.group.GroupConfigMachine;
 import io.trivet.raft.group.PrimaryTenure;
 import java.util.ArrayList;
@@ -33,7 +35,20 @@ final class CommitPointTest {
   private static final Proposal ADMIT = new Admit(LONE.at(), A, member(B), FLOOR);
 
   private final List<Long> advances = new ArrayList<>();
-  private final CommitPoint point = new CommitPoint((epoch, sequence) -> advances.add(sequence));
+  private final List<Long> durables = new ArrayList<>();
+  private final CommitPoint point =
+      new CommitPoint(
+          new CommitPoint.Advance() {
+            @Override
+            public void committed(int epoch, long sequence) {
+              advances.add(sequence);
+            }
+
+            @Override
+            public void durable(int epoch, long sequence) {
+              durables.add(sequence);
+            }
+          });
 
   @BeforeEach
   void beginAsAPair() {
@@ -85,6 +100,65 @@ final class CommitPointTest {
     assertThat(point.propose(change, true)).isTrue();
     point.awaitLevel(null);
     assertThat(point.committedSequence()).isEqualTo(230);
+  }
+
+  @Test
+  void durableNeedsARequestAndTheFsyncOfEveryCopyWhateverThePolicy() {
+    point.begin(PrimaryTenure.begin(withPrimaryPolicy(PAIR), true, 100));
+    point.joined(3, member(B));
+    point.own(300, 300);
+    point.heard(3, member(B), 300, 150);
+    point.wantDurable(2, 300);
+    assertThat(durables).isEmpty();
+
+    point.wantDurable(3, 250);
+    assertThat(durables).containsExactly(150L);
+    point.heard(3, member(B), 300, 300);
+    assertThat(durables).containsExactly(150L, 250L);
+
+    point.wantDurable(3, 400);
+    point.own(400, 300);
+    point.heard(3, member(B), 400, 400);
+    assertThat(durables).containsExactly(150L, 250L, 300L);
+  }
+
+  @Test
+  void standbyIsAdmittedOnlyWithAllThatIsDurableAndThenCountsForIt() {
+    point.begin(PrimaryTenure.begin(LONE, true, 100));
+    point.joined(3, member(B));
+    point.own(300, 300);
+    point.wantDurable(3, 200);
+    point.heard(3, member(B), 300, 150);
+    assertThat(point.propose(ADMIT, true)).isFalse();
+
+    point.await(member(B));
+    point.wantDurable(3, 300);
+    assertThat(durables).containsExactly(200L);
+    point.heard(3, member(B), 300, 200);
+    assertThat(point.propose(ADMIT, true)).isTrue();
+    point.await(null);
+    assertThat(durables).containsExactly(200L);
+    point.heard(3, member(B), 300, 300);
+    assertThat(durables).containsExactly(200L, 300L);
+  }
+
+  @Test
+  void standbyIsAdmittedOnlyWithTheTailOfEarlierEpochsWhateverThePolicy() {
+    GroupConfig lone = withPrimaryPolicy(LONE);
+    Proposal admit = new Admit(lone.at(), A, member(B), FLOOR);
+    point.begin(PrimaryTenure.begin(lone, true, 200));
+    point.joined(3, member(B));
+    point.own(300, 300);
+    point.heard(3, member(B), 199, 199);
+    assertThat(point.propose(admit, true)).isFalse();
+    point.heard(3, member(B), 200, 0);
+    assertThat(point.propose(admit, true)).isTrue();
+  }
+
+  private static GroupConfig withPrimaryPolicy(GroupConfig config) {
+    CommitPolicy policy = new CommitPolicy(WritePolicy.PRIMARY, AckLevel.WRITTEN, 1);
+    Proposal change = new ChangePolicy(config.at(), A, policy, config.floor());
+    return ((Outcome.Committed) GroupConfigMachine.apply(config, change)).config();
   }
 
   @Test
