@@ -27,6 +27,7 @@ import io.trivet.server.session.BlockedCall;
 import io.trivet.server.session.Route;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
+import io.trivet.server.txnhost.FrameRunner;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
@@ -60,6 +61,7 @@ public final class Dispatcher implements AutoCloseable {
   private final Errands errands;
   private final Blocking blocking;
   private final KeyedExecution keyed;
+  private final FrameCommits frames;
   private final Retries retries;
   private final Offload offload;
   private final Scripting scripting;
@@ -86,6 +88,7 @@ public final class Dispatcher implements AutoCloseable {
     this.keysAhead = new KeysAhead(prefetcher::add, prefetcher::addElement);
     TxnRunner runner = new TxnRunner(shared, txn);
     this.keyed = new KeyedExecution(runner, time, blocking, exec, errands);
+    this.frames = new FrameCommits(shared, runner, blocking);
     this.retries = new Retries(shared, txn, time, blocking, keyed, residence);
     this.offload = new Offload(shared, exec, refusals, reservationWaits, txn.random());
     this.scripting = new Scripting(shared, runner, exec, offload, coldWaits);
@@ -95,6 +98,11 @@ public final class Dispatcher implements AutoCloseable {
   /// The clock that requests go by.
   public Clock clock() {
     return shared.clock();
+  }
+
+  /// Writes the frames of transactions across shards on this loop.
+  public FrameRunner frames() {
+    return frames;
   }
 
   /// Begins a batch of requests: they share one reading of the clock, for a millisecond at most.

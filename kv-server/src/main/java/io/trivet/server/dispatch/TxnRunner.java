@@ -38,6 +38,12 @@ final class TxnRunner {
     }
   }
 
+  /// Begins a transaction that may write even while commands may not: a primary finishes a prepared
+  /// transaction also without its lease, or with too few copies (T10).
+  void beginWritable(long nowMs) {
+    txn.begin(0, nowMs);
+  }
+
   /// Runs work that serves no blocked clients.
   <R extends @Nullable Object> R run(Supplier<R> work) {
     try {

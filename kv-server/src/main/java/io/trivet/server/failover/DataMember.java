@@ -60,6 +60,7 @@ final class DataMember implements LogListener {
   private final LongSupplier clockNs;
   private final DataPathHealth health;
   private final Following following;
+  private final PrimaryTransactions transactions;
   private final PrimaryRole role;
   private final GroupAgent agent;
   private final CatchUp catchUp;
@@ -106,6 +107,7 @@ final class DataMember implements LogListener {
             files::awaitsData,
             answers -> way.open(following, answers, disk));
     health = new DataPathHealth(log, times(settings), clockNs.getAsLong());
+    transactions = new PrimaryTransactions(data, sessions, threads, this::failed);
     role = role(data);
     RangeTrim trim = new RangeTrim(data, node.clock());
     agent =
@@ -176,6 +178,7 @@ final class DataMember implements LogListener {
         sessions,
         new Images(data.images(), node.random(), ReaderFeed.MAX_PINNED_BYTES, disk),
         following,
+        transactions,
         disk,
         clockNs,
         this::follow,
@@ -240,7 +243,14 @@ final class DataMember implements LogListener {
     role.verification(verification);
     PlannedFailover failover =
         new PlannedFailover(
-            data, agent, sessions, node.clients(), group, role::isServing, verification::isBarred);
+            data,
+            agent,
+            sessions,
+            node.clients(),
+            transactions,
+            group,
+            role::isServing,
+            verification::isBarred);
     role.failover(failover);
     view.data(
         new MemberFacts(log, data.watermark(), agent, sessions, following, failover, clockNs),
@@ -260,8 +270,8 @@ final class DataMember implements LogListener {
     group.execute(corruption::look);
   }
 
-  /// A standby that cannot apply its log for corruption stops alone; anything else ends the
-  /// process.
+  /// A member that cannot apply its log or read its transaction records for corruption stops alone;
+  /// anything else ends the process.
   private void failed(Throwable cause) {
     IOException found = Corruption.in(cause);
     if (found == null) {

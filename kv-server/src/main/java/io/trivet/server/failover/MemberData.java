@@ -1,6 +1,7 @@
 package io.trivet.server.failover;
 
 import io.trivet.server.commit.CommitWatermark;
+import io.trivet.server.txnhost.TransactionHost;
 import io.trivet.storage.member.Storage;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -14,13 +15,15 @@ import org.jspecify.annotations.Nullable;
 /// @param archivedSequence up to where the WAL is archived: 0 while that is unknown, or
 ///   [#NO_ARCHIVE]; must not block
 /// @param clones for the shard's splits; null outside a cluster
+/// @param transactions for those across shards; null outside a cluster
 public record MemberData(
     Storage storage,
     CommitWatermark watermark,
     RoleGate gate,
     ImageStore images,
     LongSupplier archivedSequence,
-    @Nullable CloneSource clones) {
+    @Nullable CloneSource clones,
+    @Nullable TransactionHost transactions) {
   /// The archived sequence of a member that does not archive its WAL.
   public static final long NO_ARCHIVE = -1;
 
@@ -30,7 +33,15 @@ public record MemberData(
       CommitWatermark watermark,
       RoleGate gate,
       LongSupplier archivedSequence,
-      @Nullable CloneSource clones) {
-    this(storage, watermark, gate, new StoredImages(storage), archivedSequence, clones);
+      @Nullable CloneSource clones,
+      @Nullable TransactionHost transactions) {
+    this(
+        storage,
+        watermark,
+        gate,
+        new StoredImages(storage),
+        archivedSequence,
+        clones,
+        transactions);
   }
 }

@@ -15,6 +15,7 @@ import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.PauseControl;
 import io.trivet.storage.member.Storage;
 import java.util.Comparator;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -34,6 +35,9 @@ import org.slf4j.LoggerFactory;
 /// With a [FinalStep] in the place of a successor, commands are held and drained in the same way,
 /// and every in-sync copy fsyncs its WAL before the step is taken.
 ///
+/// Before all that, the shard refuses new transactions across shards and waits for the running
+/// ones. If they take too long, a successor inherits them, and a step is abandoned.
+///
 /// Threads: any; its work is done on the group's thread.
 final class PlannedFailover implements FailoverControl {
 
@@ -51,6 +55,9 @@ final class PlannedFailover implements FailoverControl {
   /// epoch ends before. A write that ran after the release would be in doubt.
   private static final long RELEASE_HOLD_MS = 5_000;
 
+  /// The longest wait for transactions across shards; never more than half of the timeout.
+  private static final long TRANSACTIONS_MS = 500;
+
   private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final String IN_FLIGHT = "earlier commands are still in flight";
   private static final String NO_LONGER_PRIMARY = "this node is no longer the primary";
@@ -59,6 +66,7 @@ final class PlannedFailover implements FailoverControl {
   private final GroupAgent agent;
   private final StandbySessions sessions;
   private final GroupClients clients;
+  private final PrimaryTransactions transactions;
   private final LastAnswers answers;
   private final AgentScheduler group;
   private final BooleanSupplier isServing;
@@ -92,6 +100,7 @@ final class PlannedFailover implements FailoverControl {
       GroupAgent agent,
       StandbySessions sessions,
       GroupClients clients,
+      PrimaryTransactions transactions,
       AgentScheduler group,
       BooleanSupplier isServing,
       Predicate<NodeId> isBarred) {
@@ -99,6 +108,7 @@ final class PlannedFailover implements FailoverControl {
     this.agent = agent;
     this.sessions = sessions;
     this.clients = clients;
+    this.transactions = transactions;
     this.answers =
         new LastAnswers(
             () -> storage.log().appendedSequence(), data.watermark(), data.gate(), clients);
@@ -173,6 +183,7 @@ final class PlannedFailover implements FailoverControl {
     }
     stage = GroupFacts.Failover.NONE;
     plan = null;
+    transactions.admit();
   }
 
   /// Whether that plan was neither given up, and perhaps followed by an equal one, nor carried out.
@@ -186,8 +197,24 @@ final class PlannedFailover implements FailoverControl {
       LOG.info("planned failover started to={}", begun);
       deadlineNs = group.nowNs() + TimeUnit.MILLISECONDS.toNanos(forMs);
       syncRequestedAt = -1;
+      long waitNs = TimeUnit.MILLISECONDS.toNanos(Math.min(forMs / 2, TRANSACTIONS_MS));
+      awaitTransactions(begun, transactions.drain(), group.nowNs() + waitNs);
+    }
+  }
+
+  /// Commands are not held yet, because that would hold the frames that end those transactions.
+  private synchronized void awaitTransactions(Plan begun, Future<?> drained, long untilNs) {
+    if (!isWaiting(begun)) {
+      return;
+    }
+    boolean isLate = group.nowNs() - untilNs >= 0;
+    if (drained.isDone() || (isLate && begun instanceof Successor)) {
       hold(PauseControl.Scope.WRITE);
       look(begun);
+    } else if (isLate) {
+      giveUp("transactions across shards are still open");
+    } else {
+      group.after(LOOK_AGAIN_NS, () -> awaitTransactions(begun, drained, untilNs));
     }
   }
 

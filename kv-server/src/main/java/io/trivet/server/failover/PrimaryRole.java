@@ -52,6 +52,7 @@ final class PrimaryRole implements AgentListener, SessionListener {
   private final StandbySessions sessions;
   private final Images images;
   private final Following following;
+  private final PrimaryTransactions transactions;
   private final Executor disk;
   private final LongSupplier clockNs;
   private final Consumer<GroupConfig> follow;
@@ -63,6 +64,7 @@ final class PrimaryRole implements AgentListener, SessionListener {
   private volatile @Nullable GroupVerification verification;
   private volatile @Nullable StandbyRemoval removal;
   private volatile boolean isServing;
+  private GroupConfig appointment = GroupConfig.NONE;
   private boolean isFeeding;
   private boolean isOwnSuccessor;
 
@@ -77,6 +79,7 @@ final class PrimaryRole implements AgentListener, SessionListener {
       StandbySessions sessions,
       Images images,
       Following following,
+      PrimaryTransactions transactions,
       Executor disk,
       LongSupplier clockNs,
       Consumer<GroupConfig> follow,
@@ -90,6 +93,7 @@ final class PrimaryRole implements AgentListener, SessionListener {
     this.sessions = sessions;
     this.images = images;
     this.following = following;
+    this.transactions = transactions;
     this.disk = disk;
     this.clockNs = clockNs;
     this.follow = follow;
@@ -150,6 +154,7 @@ final class PrimaryRole implements AgentListener, SessionListener {
   public void appointed(GroupConfig config) {
     LOG.info("promoted epoch={} inSync={}", config.epoch(), config.inSync());
     GroupAgent asked = required();
+    appointment = config;
     following.stop(() -> {});
     isFeeding = true;
     membersChanged();
@@ -162,8 +167,13 @@ final class PrimaryRole implements AgentListener, SessionListener {
 
   @Override
   public void serving(int epoch) {
+    transactions.start(appointment, required().commitPoint(), () -> serve(epoch));
+  }
+
+  private void serve(int epoch) {
     LOG.info("serving epoch={} sequence={}", epoch, storage.log().appendedSequence());
     door.lead(required().lease(), required().confirmations());
+    transactions.open();
     isServing = true;
     view.roles().primary(true, true);
     clients.resume();
@@ -200,6 +210,7 @@ final class PrimaryRole implements AgentListener, SessionListener {
         .log("stepped down epoch={} sequence={}", epoch, storage.log().appendedSequence());
     isServing = false;
     view.roles().primary(false, false);
+    Runnable releaseKeys = transactions.stop(); // first: the cut waits for a running append
     CompletableFuture<?> cut = door.close();
     if (planned != null) {
       planned.tenureEnded();
@@ -213,6 +224,7 @@ final class PrimaryRole implements AgentListener, SessionListener {
     disk.execute(() -> {
       cut.join();
       following.startApplying();
+      releaseKeys.run(); // expiry and eviction have ended too
       door.open();
       clients.resume();
     });
@@ -244,8 +256,17 @@ final class PrimaryRole implements AgentListener, SessionListener {
   }
 
   @Override
+  public void durable(int epoch, long sequence) {
+    transactions.durable(epoch, sequence);
+  }
+
+  @Override
   public void joined(int epoch, Member member, long session, long copyVersion) {
     required().joined(epoch, member, copyVersion);
+    long wanted = required().commitPoint().wantedDurableSequence();
+    if (wanted > 0) {
+      sessions.requestSync(wanted); // it has missed the requests so far
+    }
     GroupVerification told = verification;
     if (told != null) {
       told.joined(member);

@@ -119,6 +119,11 @@ public final class Listener implements AutoCloseable {
     }
   }
 
+  /// The dispatcher of one of the event loops.
+  public Dispatcher dispatcherOf(EventLoop loop) {
+    return Objects.requireNonNull(commandLoops.get(loop)).dispatcher();
+  }
+
   /// Makes this the listener of the node port, before that is bound.
   ///
   /// @param own its member, which has no data

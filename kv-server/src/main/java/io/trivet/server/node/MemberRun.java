@@ -316,7 +316,8 @@ final class MemberRun {
                     stored.watermark(),
                     gate,
                     this::archivedSequence,
-                    clones(stored)));
+                    clones(stored),
+                    null));
     group = joined;
     joined.listen(plan.roleChanged());
     GroupMetrics.bind(metrics, joined, settings);

@@ -51,6 +51,11 @@ final class Feed {
   private boolean isReading;
   private boolean isClosed;
   private long ackedSequence;
+
+  /// The oldest and the newest request for an fsync that is yet to be sent; 0 if there is none.
+  private long firstUnsentSync;
+
+  private long lastUnsentSync;
   private volatile long sentSequence;
   private volatile boolean isOnline;
 
@@ -108,6 +113,16 @@ final class Feed {
     pump();
   }
 
+  /// Has the standby fsync up to `sequence`. The request follows those frames directly, so it costs
+  /// no round trip of its own; later requests never postpone it.
+  void requestSync(long sequence) {
+    lastUnsentSync = Math.max(lastUnsentSync, sequence);
+    if (firstUnsentSync == 0) {
+      firstUnsentSync = sequence;
+    }
+    pump();
+  }
+
   /// Sends what may be sent now.
   void pump() {
     if (isPumping || isClosed) {
@@ -125,7 +140,7 @@ final class Feed {
         step = sendOne();
       }
       sent += step;
-      if (sent > 0) {
+      if (sendSync() || sent > 0) {
         link.flush();
       }
       if (step > 0) {
@@ -144,6 +159,15 @@ final class Feed {
         closeLog();
       }
     }
+  }
+
+  private boolean sendSync() {
+    if (firstUnsentSync == 0 || sentSequence < firstUnsentSync || isClosed) {
+      return false;
+    }
+    firstUnsentSync = sentSequence < lastUnsentSync ? lastUnsentSync : 0;
+    link.write(new LinkMessage.SyncWanted(node.epoch(), session));
+    return true;
   }
 
   private void wakeUp() {

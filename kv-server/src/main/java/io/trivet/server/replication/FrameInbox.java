@@ -30,6 +30,9 @@ final class FrameInbox implements AutoCloseable {
   private long last;
   private int unfinishedBytes;
 
+  /// Up to where the copy is to fsync the frames that wait here.
+  private long syncSequence;
+
   /// @param fromSequence where the copy ends
   /// @param windowBytes that the primary was told
   FrameInbox(StandbyCopy copy, long fromSequence, int windowBytes) {
@@ -82,10 +85,21 @@ final class FrameInbox implements AutoCloseable {
     }
   }
 
+  /// Has the copy fsync all that has arrived, including the frames that it has yet to take.
+  void requestSync() {
+    syncSequence = receivedSequence;
+    copy.requestSync();
+  }
+
   /// Gives the copy what waits, as far as it takes it.
   void drain() throws IOException {
     if (unfinishedBytes == 0 && last > first) {
-      first += copy.take(address + first, (int) (last - first));
+      boolean isSyncOwed = receivedSequence - (last - first) < syncSequence;
+      int taken = copy.take(address + first, (int) (last - first));
+      first += taken;
+      if (isSyncOwed && taken > 0) {
+        copy.requestSync();
+      }
       if (first == last) {
         first = 0;
         last = 0;

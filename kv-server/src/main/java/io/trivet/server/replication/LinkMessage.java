@@ -165,7 +165,7 @@ sealed interface LinkMessage {
   /// Standby, before it follows and after each change.
   record Status(int epoch, long session, CopyStatus status) implements LinkMessage {}
 
-  /// Primary: the standby is to fsync what it has acknowledged as written, whatever its policy.
+  /// Primary: the standby is to fsync the frames before this message, whatever its policy.
   record SyncWanted(int epoch, long session) implements LinkMessage {}
 
   /// Primary: a request for the clone in the standby's [Status].

@@ -282,7 +282,8 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
         image.spool(part.startSequence() + part.offset(), part.bytes(), isLast);
       }
       case Frames _, FramePart _ when state == State.GREETING && hadImage -> {} // too late to spool
-      case LinkMessage.SyncWanted _ when state == State.FOLLOWING -> copy.requestSync();
+      case LinkMessage.SyncWanted _ when state == State.FOLLOWING && inbox != null ->
+          inbox.requestSync();
       case LinkMessage.CloneWanted wanted when state == State.FOLLOWING ->
           copy.cloneRequested(wanted.request());
       default ->

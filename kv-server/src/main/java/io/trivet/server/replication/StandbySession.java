@@ -19,7 +19,6 @@ import io.trivet.server.replication.LinkMessage.Refused;
 import io.trivet.server.replication.LinkMessage.SpoolWanted;
 import io.trivet.server.replication.LinkMessage.Spooled;
 import io.trivet.server.replication.LinkMessage.Status;
-import io.trivet.server.replication.LinkMessage.SyncWanted;
 import io.trivet.server.replication.LinkMessage.TransferWanted;
 import io.trivet.server.replication.LinkMessage.Welcome;
 import io.trivet.server.replication.StandbySessions.Tenure;
@@ -82,7 +81,6 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
   private volatile CopyStatus status = CopyStatus.UNREPORTED;
   private volatile @Nullable ImageSender image;
   private boolean hadImage;
-  private long unsentSync; // the sequence that the standby is yet to be asked to fsync; else 0
 
   /// Fixed by the greeting.
   private record Greeted(
@@ -129,9 +127,12 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
   void requestSync(long sequence) {
     link.loop()
         .execute(() -> {
-          if (state == State.FOLLOWING && known().version() >= PeerVersions.WITH_RECOVERY) {
-            unsentSync = Math.max(unsentSync, sequence);
-            sendSync();
+          Feed fed = feed;
+          if (state == State.FOLLOWING
+              && fed != null
+              && known().version() >= PeerVersions.WITH_RECOVERY
+              && acked.durableSequence() < sequence) {
+            fed.requestSync(sequence);
           }
         });
   }
@@ -488,17 +489,6 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
             ack.durableSequence(),
             ack.appliedSequence());
     fed.acked(ack.writtenSequence());
-    sendSync();
-  }
-
-  private void sendSync() {
-    if (unsentSync != 0 && acked.writtenSequence() >= unsentSync) {
-      boolean isSynced = acked.durableSequence() >= unsentSync;
-      unsentSync = 0;
-      if (!isSynced) {
-        link.send(new SyncWanted(known().epoch(), known().session()));
-      }
-    }
   }
 
   /// Acknowledgements are cumulative, and none is of what was not sent.

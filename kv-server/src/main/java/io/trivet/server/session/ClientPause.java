@@ -113,6 +113,16 @@ public final class ClientPause implements PauseControl {
         || ofBackup.leftNs(nowNs) > 0;
   }
 
+  /// Whether the frames of transactions across shards must wait. They pass an operator's pause,
+  /// like any command that began before it, because their keys would stay reserved.
+  public boolean holdsFrames() {
+    if (!mayBeOn) {
+      return false;
+    }
+    long nowNs = clock.monotonicNs();
+    return ofHandOver.leftNs(nowNs) > 0 || ofBackup.leftNs(nowNs) > 0;
+  }
+
   /// Whether a hand-over has come so far that an answer which is made now and depends on data may
   /// never leave. What the writes before it have seen is committed by then.
   public boolean holdsAnswers() {

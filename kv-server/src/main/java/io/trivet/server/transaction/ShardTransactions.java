@@ -24,7 +24,8 @@ import java.util.List;
 /// It is a deterministic state machine. It sets timers only while it has work, so an idle shard
 /// pays nothing (T1).
 ///
-/// Threads: the shard's, for all methods. All but [#close] may be called from a callback.
+/// Threads: the shard's, for all methods. All but [#stop] and [#close] may be called from a
+/// callback.
 public final class ShardTransactions {
 
   /// The resolution of timeouts, and the interval at which finishes and deletions are batched.
@@ -146,11 +147,17 @@ public final class ShardTransactions {
         coordinator.fallbacks());
   }
 
-  /// Ends the epoch: ends all requests and releases all branches, including prepared ones. By then
-  /// the member must have stopped serving, and its [ShardLog] must append nothing more.
-  public void close() {
+  /// Ends the epoch and all requests, but keeps the reservations. Its [ShardLog] must append
+  /// nothing more.
+  public void stop() {
     context.close();
     coordinator.close();
+  }
+
+  /// [Stops][#stop], and releases all branches, including prepared ones. By then nothing may change
+  /// the member's keys any more (T3).
+  public void close() {
+    stop();
     participant.close();
   }
 

@@ -121,7 +121,13 @@ final class SimServer implements StorageListener, AgentScheduler {
         new DataMember(
             settings,
             new MemberData(
-                storage, watermark, gate, copy.images, () -> MemberData.NO_ARCHIVE, copy.clones()),
+                storage,
+                watermark,
+                gate,
+                copy.images,
+                () -> MemberData.NO_ARCHIVE,
+                copy.clones(),
+                null),
             files,
             copy.quorum(run),
             machine.pulse,

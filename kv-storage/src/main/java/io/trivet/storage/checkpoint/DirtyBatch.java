@@ -11,6 +11,7 @@ import io.trivet.storage.store.SpilledBatch;
 import io.trivet.storage.store.StoreBatch;
 import io.trivet.storage.store.StoreKey;
 import io.trivet.storage.table.Loan;
+import io.trivet.storage.table.Space;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.RowLocation;
 import java.util.ArrayDeque;
@@ -153,6 +154,7 @@ final class DirtyBatch implements DirtySink {
     key.entry(place.space(), place.slot(), place.order(), place.keyAddress(), place.keyLength());
     CollectionValue collection = content.collection();
     isExtended |= kind.needsPeerVersion3() || (collection != null && collection.hasPageRows());
+    isExtended |= place.space() == Space.RECORDS_ID;
     int at = rows.put(key.array(), key.length(), EntryRow.HEADER_BYTES + content.length());
     EntryRow.writeHeader(rows.array(), at, entryVersion, kind, expiresAtMs);
     Native.copyOut(content.address(), rows.array(), at + EntryRow.HEADER_BYTES, content.length());
@@ -178,6 +180,7 @@ final class DirtyBatch implements DirtySink {
     if (place.hasRows()) {
       deleteRows(rows, place);
     }
+    isExtended |= place.space() == Space.RECORDS_ID;
     long chunksVersion = value.chunksVersion();
     boolean isWhole = chunksVersion == entryVersion;
     key.pieces(place.space(), place.slot(), place.keyAddress(), place.keyLength(), chunksVersion);

@@ -280,7 +280,7 @@ public final class GroupLog implements AutoCloseable {
     }
   }
 
-  /// Has everything published synced soon, whatever the policy says.
+  /// Has everything appended synced soon, whatever the policy says.
   public void requestSync() {
     isSyncRequested.set(true);
     wakeSyncer();

@@ -15,9 +15,15 @@ public final class LogSyncer {
 
   private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
+  /// After which it looks again for frames that another thread was still appending or writing.
+  private static final long OWED_NS = TimeUnit.MICROSECONDS.toNanos(100);
+
   private final GroupLog log;
   private final boolean isPreparing;
   private long lastSyncNs;
+
+  /// The end of the log at the last [GroupLog#requestSync].
+  private long owedSequence;
 
   /// @param isPreparing a step prepares segments as well: nobody else does
   LogSyncer(GroupLog log, long nowNs, boolean isPreparing) {
@@ -34,10 +40,20 @@ public final class LogSyncer {
       log.prepareSegment();
     }
     boolean isSyncWanted = log.takeSyncRequest();
+    long appended = log.appendedSequence(); // falls when the log is truncated
+    owedSequence = isSyncWanted ? appended : Math.min(owedSequence, appended);
     log.write();
-    if (isSyncWanted) {
+    if (owedSequence > log.durableSequence()) {
       log.sync();
     }
+    long waitNs = syncByPolicy(nowNs);
+    if (owedSequence <= log.durableSequence()) {
+      owedSequence = 0;
+    }
+    return owedSequence == 0 || log.isDiskFull() ? waitNs : Math.min(waitNs, OWED_NS);
+  }
+
+  private long syncByPolicy(long nowNs) throws LogFailedException {
     return switch (log.syncPolicy()) {
       case ALWAYS -> {
         log.sync();

@@ -347,10 +347,12 @@ public final class Storage implements AutoCloseable {
   /// Appends a frame without effects in this primary's epoch; does not block. A log that begins
   /// beside an image needs one: only by its last frame can a backup tell which archived log goes on
   /// from it.
-  public void appendEmptyFrame(int epoch) {
+  ///
+  /// @return its sequence
+  public long appendEmptyFrame(int epoch) {
     try (LogAppender appender = log().appender()) {
       appender.begin(0);
-      appender.append(epoch, clock.wallMs());
+      return appender.append(epoch, clock.wallMs());
     }
   }
 

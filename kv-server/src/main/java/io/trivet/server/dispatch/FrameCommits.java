@@ -1,0 +1,52 @@
+package io.trivet.server.dispatch;
+
+import io.trivet.server.session.BlockedCall;
+import io.trivet.server.txnhost.FrameRunner;
+import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.txn.OwnedTxn;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Commits the frames of transactions across shards as a command's are committed, so that they
+/// raise events, invalidate caches and serve blocked clients.
+///
+/// Threads: the event loop's.
+final class FrameCommits implements FrameRunner {
+  private final Shared shared;
+  private final TxnRunner runner;
+  private final Blocking blocking;
+
+  FrameCommits(Shared shared, TxnRunner runner, Blocking blocking) {
+    this.shared = shared;
+    this.runner = runner;
+    this.blocking = blocking;
+  }
+
+  @Override
+  public boolean isHeld() {
+    return shared.clientPause().holdsFrames();
+  }
+
+  @Override
+  public long commit(Consumer<OwnedTxn> work) {
+    OwnedTxn txn = runner.txn();
+    runner.beginWritable(shared.clock().wallMs());
+    Collection<BlockedCall> concerned =
+        runner.runAndServe(
+            blocking,
+            () -> {
+              work.accept(txn);
+              return txn.holdsAll() ? blocking.concernedBy(txn) : List.of();
+            });
+    concerned.forEach(call -> call.waiter().retry(call));
+    return runner.changedBytes() == 0 ? 0 : txn.observedSequence();
+  }
+
+  @Override
+  public void load(List<ColdKey> keys, Consumer<@Nullable IOException> done) {
+    shared.coldLoader().load(keys, done::accept);
+  }
+}

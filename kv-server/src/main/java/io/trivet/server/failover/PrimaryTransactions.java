@@ -1,0 +1,111 @@
+package io.trivet.server.failover;
+
+import io.trivet.raft.GroupConfig;
+import io.trivet.raft.agent.AgentScheduler;
+import io.trivet.raft.agent.CommitPoint;
+import io.trivet.server.replication.StandbySessions;
+import io.trivet.server.txnhost.HostedEpoch;
+import io.trivet.server.txnhost.TransactionHost;
+import io.trivet.storage.log.GroupLog;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Connects the primary role to the transactions across shards (ADR 0093). Outside a cluster there
+/// are none, and every step is done at once.
+///
+/// Threads: [#start], [#open] and [#stop] on the group's; the rest on any.
+final class PrimaryTransactions {
+  private final @Nullable TransactionHost host;
+  private final GroupLog log;
+  private final StandbySessions sessions;
+  private final AgentScheduler group;
+  private final Executor disk;
+  private final Consumer<Throwable> failed;
+  private volatile @Nullable HostedEpoch current;
+
+  /// @param failed gets the reason why the records are unreadable
+  PrimaryTransactions(
+      MemberData data,
+      StandbySessions sessions,
+      MemberThreads threads,
+      Consumer<Throwable> failed) {
+    this.host = data.transactions();
+    this.log = data.storage().log();
+    this.sessions = sessions;
+    this.group = threads.group();
+    this.disk = threads.disk();
+    this.failed = failed;
+  }
+
+  /// Restores the reservations of prepared transactions (T7).
+  ///
+  /// @param serve runs afterwards on the group's thread, unless the epoch has ended by then
+  void start(GroupConfig appointed, CommitPoint commits, Runnable serve) {
+    int epoch = appointed.epoch();
+    HostedEpoch started =
+        host == null
+            ? null
+            : HostedEpoch.of(host, appointed, sequence -> requestDurable(commits, epoch, sequence));
+    current = started;
+    if (started == null) {
+      serve.run();
+      return;
+    }
+    Runnable unlessEnded =
+        () -> {
+          if (started.equals(current)) {
+            serve.run();
+          }
+        };
+    started.start(disk, () -> group.execute(unlessEnded), failed);
+  }
+
+  private void requestDurable(CommitPoint commits, int epoch, long sequence) {
+    commits.wantDurable(epoch, sequence); // first: a standby that joins meanwhile reads it
+    log.requestSync();
+    sessions.requestSync(sequence);
+  }
+
+  /// See [HostedEpoch#open].
+  void open() {
+    ifRunning(HostedEpoch::open);
+  }
+
+  /// See [HostedEpoch#durable].
+  void durable(int epoch, long sequence) {
+    ifRunning(running -> running.durable(epoch, sequence));
+  }
+
+  /// See [HostedEpoch#drain].
+  CompletableFuture<?> drain() {
+    HostedEpoch running = current;
+    return running == null ? CompletableFuture.completedFuture(true) : running.drain();
+  }
+
+  /// See [HostedEpoch#admit].
+  void admit() {
+    ifRunning(HostedEpoch::admit);
+  }
+
+  /// See [HostedEpoch#stop].
+  ///
+  /// @return its [HostedEpoch#release]
+  Runnable stop() {
+    HostedEpoch ended = current;
+    current = null;
+    if (ended == null) {
+      return () -> {};
+    }
+    ended.stop();
+    return ended::release;
+  }
+
+  private void ifRunning(Consumer<HostedEpoch> action) {
+    HostedEpoch running = current;
+    if (running != null) {
+      action.accept(running);
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package io.trivet.server.txnhost;
+
+import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.txn.OwnedTxn;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the transactions that write the commit protocol's frames.
+///
+/// Threads: the shard's. No method blocks.
+public interface FrameRunner {
+
+  /// Whether a backup or a planned failover needs the end of the WAL to stay where it is.
+  boolean isHeld();
+
+  /// Runs work in a transaction, serves the clients that are blocked on the keys that it has
+  /// changed, and commits. If the work throws, it has had no effect.
+  ///
+  /// @param work locks the slots that it needs
+  /// @return the sequence of the frame, or 0 if the work has changed nothing
+  long commit(Consumer<OwnedTxn> work);
+
+  /// Loads keys from disk.
+  ///
+  /// @param done gets null on success; on any thread
+  void load(List<ColdKey> keys, Consumer<@Nullable IOException> done);
+}
