@@ -45,6 +45,11 @@ public record BlockingHandler(
 
   @Override
   public Reply executeAtOnce(Call call, SessionAccess session, KeyspaceTxn txn) {
+    return executeAtOnce(call, txn);
+  }
+
+  /// The same without a session, which it does not use.
+  public Reply executeAtOnce(Call call, KeyspaceTxn txn) {
     Reply reply = attempt.execute(call, txn);
     return reply == null ? atTimeout.apply(call) : reply;
   }

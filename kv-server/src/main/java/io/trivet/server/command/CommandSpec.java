@@ -262,7 +262,7 @@ public final class CommandSpec {
   }
 
   /// What a user is told who may not read all keys; null if the request names all that it reads.
-  @Nullable CommandError refusalWithoutAllKeys(Request request) {
+  public @Nullable CommandError refusalWithoutAllKeys(Request request) {
     if (declaration.unnamedKeys == null) {
       return null;
     }

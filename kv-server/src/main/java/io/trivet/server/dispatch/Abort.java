@@ -37,6 +37,11 @@ sealed interface Abort {
 
   /// What an exception of [TxnRunner] or of a handler means.
   static Abort of(RuntimeException e, CommandSpec spec) {
+    return of(e, spec.name());
+  }
+
+  /// The same for work that is not one command.
+  static Abort of(RuntimeException e, String name) {
     return switch (e) {
       case ColdMissException miss -> new Cold(miss);
       case NoRoomException need when need.isWorthWaiting() -> new NoRoom(need);
@@ -44,8 +49,8 @@ sealed interface Abort {
       case SlotTakenException _ -> new SlotTaken();
       case ReadOnlyException _ -> new ReadOnly();
       case CommandError _, WrongTypeException _, NoRoomException _ ->
-          new Rejected(Failure.reply(e, spec.name()));
-      default -> new Failed(Failure.reply(e, spec.name()));
+          new Rejected(Failure.reply(e, name));
+      default -> new Failed(Failure.reply(e, name));
     };
   }
 }

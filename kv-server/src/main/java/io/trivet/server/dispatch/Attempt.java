@@ -190,6 +190,11 @@ final class Attempt {
   }
 
   private Reply errorAsReply(CommandSpec spec, Supplier<Reply> command) {
+    return errorAsReply(txn, spec, command);
+  }
+
+  /// Executes one of several commands. An error that leaves the transaction usable is its reply.
+  static Reply errorAsReply(OwnedTxn txn, CommandSpec spec, Supplier<Reply> command) {
     txn.heap().nextCommand();
     int changedBytes = txn.changedBytes();
     try {

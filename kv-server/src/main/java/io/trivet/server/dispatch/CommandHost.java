@@ -15,6 +15,7 @@ import io.trivet.server.session.Session;
 import io.trivet.storage.value.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -105,17 +106,17 @@ final class CommandHost implements ScriptHost, CallingScript {
 
   @Override
   public void log(int level, Bytes message) {
-    log(attempt, level, message);
+    log(attempt::tell, level, message);
   }
 
   /// Writes the beginning of a script's message into the server's log, as one line.
-  static void log(Attempt attempt, int level, Bytes message) {
+  static void log(Consumer<Runnable> tell, int level, Bytes message) {
     if (LOG.isEnabledForLevel(LEVELS.get(level))) {
       int length = Math.min(message.length(), MOST_LOGGED_BYTES);
       String line =
           new String(message.array(), 0, length, StandardCharsets.UTF_8)
               .replaceAll("\\p{Cntrl}", " ");
-      attempt.tell(() -> LOG.atLevel(LEVELS.get(level)).log("script says message={}", line));
+      tell.accept(() -> LOG.atLevel(LEVELS.get(level)).log("script says message={}", line));
     }
   }
 

@@ -27,7 +27,9 @@ import io.trivet.server.session.BlockedCall;
 import io.trivet.server.session.Route;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
+import io.trivet.server.transaction.ShardBranches;
 import io.trivet.server.txnhost.FrameRunner;
+import io.trivet.server.view.ServerAccess;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
@@ -108,6 +110,12 @@ public final class Dispatcher implements AutoCloseable {
   /// Begins a batch of requests: they share one reading of the clock, for a millisecond at most.
   public void beginBatch() {
     time.beginBatch();
+  }
+
+  /// The branches of transactions across shards for one epoch; this loop is the shard's thread.
+  public ShardBranches branches(
+      ServerAccess server, KeyspaceBranches.Site site, DraftMemory memory) {
+    return new KeyspaceBranches(shared, server, txn, site, memory);
   }
 
   /// Begins the requests that a connection has ready: the first one's duration counts from here.
@@ -260,8 +268,9 @@ public final class Dispatcher implements AutoCloseable {
       return queue(session, spec, request);
     }
     CommandError unreadable = coldWaits.failure(client);
-    if (unreadable != null) {
-      refusals.refuse(session, spec, unreadable);
+    CommandError failure = unreadable != null ? unreadable : reservationWaits.failure(client);
+    if (failure != null) {
+      refusals.refuse(session, spec, failure);
       return RequestState.DONE;
     }
     return backpressure.holds(client, spec, frameBytes)

@@ -7,6 +7,9 @@ import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.keyspace.Prefetcher;
+import io.trivet.storage.reservation.Claims;
+import io.trivet.storage.reservation.DatabaseKey;
+import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.txn.ColdPages;
 import io.trivet.storage.txn.KeyspaceTxn;
 import io.trivet.storage.value.Bytes;
@@ -69,6 +72,11 @@ final class KeyLocks {
 
   int keyCount() {
     return keys.size();
+  }
+
+  /// Adds its keys to the scope of a step.
+  void addTo(Claims scope) {
+    keys.forEach(key -> scope.add(new DatabaseKey(key.database(), key.key()), LockMode.SHARED));
   }
 
   void forEachSlot(IntConsumer action) {

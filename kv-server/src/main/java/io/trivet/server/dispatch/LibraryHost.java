@@ -3,9 +3,12 @@ package io.trivet.server.dispatch;
 import io.trivet.server.lua.ScriptHost;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.view.ServerAccess;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The world as the code of a library sees it while it registers its functions: a log and a limit
@@ -13,15 +16,23 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: the attempt's.
 final class LibraryHost implements ScriptHost {
-  private final Attempt attempt;
+  private final ServerAccess server;
+  private final LongSupplier checkTime;
+  private final Consumer<Runnable> tell;
   private final long deadlineNs;
   private final boolean allowsNewerGlobals;
 
-  LibraryHost(Attempt attempt, long mostMs, boolean allowsNewerGlobals) {
+  LibraryHost(
+      ServerAccess server,
+      LongSupplier checkTime,
+      Consumer<Runnable> tell,
+      long mostMs,
+      boolean allowsNewerGlobals) {
     this.allowsNewerGlobals = allowsNewerGlobals;
-    this.attempt = attempt;
-    this.deadlineNs =
-        attempt.shared().clock().monotonicNs() + TimeUnit.MILLISECONDS.toNanos(mostMs);
+    this.server = server;
+    this.checkTime = checkTime;
+    this.tell = tell;
+    this.deadlineNs = server.clock().monotonicNs() + TimeUnit.MILLISECONDS.toNanos(mostMs);
   }
 
   @Override
@@ -36,7 +47,7 @@ final class LibraryHost implements ScriptHost {
 
   @Override
   public double clockSeconds() {
-    return attempt.session().server().scripts().clockSeconds();
+    return server.scripts().clockSeconds();
   }
 
   @Override
@@ -46,7 +57,7 @@ final class LibraryHost implements ScriptHost {
 
   @Override
   public void log(int level, Bytes message) {
-    CommandHost.log(attempt, level, message);
+    CommandHost.log(tell, level, message);
   }
 
   @Override
@@ -56,7 +67,7 @@ final class LibraryHost implements ScriptHost {
 
   @Override
   public @Nullable String poll() {
-    long nowNs = attempt.limits().checkTime();
+    long nowNs = checkTime.getAsLong();
     return nowNs - deadlineNs > 0 ? ErrorText.FUNCTION_LOAD_TIMEOUT.text() : null;
   }
 }

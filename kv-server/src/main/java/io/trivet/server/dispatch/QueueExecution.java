@@ -86,7 +86,7 @@ final class QueueExecution {
 
   /// Whether the key is not what it was at WATCH. One that was absent, and is, may have come and
   /// gone: then it was deleted after WATCH.
-  private static boolean isChanged(Transaction.Watched watched, OwnedTxn txn) {
+  static boolean isChanged(Transaction.Watched watched, OwnedTxn txn) {
     long version = version(watched.key(), txn);
     return version != watched.version()
         || (version != Transaction.Watched.ABSENT && txn.space() != watched.space())

@@ -1,5 +1,7 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.ErrorText;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.reservation.Reservation;
@@ -34,6 +36,14 @@ final class ReservationWaits {
   boolean isQueued(Client client) {
     Wait wait = waits.isEmpty() ? null : waits.get(client);
     return wait != null && wait.isQueued;
+  }
+
+  /// Why the request that the client gives now must not wait any longer, or null.
+  @Nullable CommandError failure(Client client) {
+    Wait wait = waits.isEmpty() ? null : waits.get(client);
+    Reservation admission = wait == null ? null : wait.admission;
+    int shard = admission == null ? Reservation.NO_SHARD : admission.unavailableShard();
+    return shard == Reservation.NO_SHARD ? null : new CommandError(ErrorText.SHARD_DOWN, shard);
   }
 
   /// Resumes the client when no reservation is in the way of these claims, or of its earlier ones.

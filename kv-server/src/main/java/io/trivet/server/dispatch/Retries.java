@@ -115,7 +115,11 @@ final class Retries {
     }
     Consumer<Reservation> retry =
         admission -> {
-          retry(client, again, new ColdReads(residence), null);
+          if (admission.unavailableShard() == Reservation.NO_SHARD) {
+            retry(client, again, new ColdReads(residence), null);
+          } else if (!isClosed && blocking.take(client, again)) {
+            blocking.postpone(client, again); // it waits for data anyway, until its timeout
+          }
           admission.release();
         };
     txn.keyspace()

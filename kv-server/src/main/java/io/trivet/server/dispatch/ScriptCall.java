@@ -1,16 +1,11 @@
 package io.trivet.server.dispatch;
 
-import io.trivet.raft.PeerVersions;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.ScriptScope;
-import io.trivet.server.lua.Chunk;
-import io.trivet.server.lua.ChunkException;
 import io.trivet.server.lua.Interpreter;
 import io.trivet.server.lua.Outcome;
-import io.trivet.server.lua.RegisteredFunction;
 import io.trivet.server.lua.ScriptHost;
 import io.trivet.server.reply.CommandError;
-import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.script.Catalog;
 import io.trivet.server.script.Library;
@@ -23,21 +18,12 @@ import io.trivet.server.view.ServerAccess;
 import io.trivet.storage.txn.Libraries;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// One command of scripts or functions within an attempt.
 ///
 /// Threads: the attempt's.
 final class ScriptCall implements ScriptScope {
-
-  /// For which the code of a new library may run, as in Redis.
-  private static final long LOAD_MS = 500;
-
-  /// The same for one that is stored: it has been quick enough once, perhaps on a better day.
-  private static final long RELOAD_MS = 20 * LOAD_MS;
-
-  private static final Pattern NEWER_GLOBAL = Pattern.compile("global variable '(server|os)'");
 
   private final Attempt attempt;
   private final Call call;
@@ -59,9 +45,7 @@ final class ScriptCall implements ScriptScope {
 
   @Override
   public Catalog catalog() {
-    return pinned != null
-        ? pinned
-        : scripts.functions().current(libraries(), code -> register(code, RELOAD_MS, true));
+    return pinned != null ? pinned : loader().catalog(libraries());
   }
 
   /// Reads the libraries once, so that a call need not hold their slot while it runs (ADR 0085).
@@ -98,22 +82,11 @@ final class ScriptCall implements ScriptScope {
 
   @Override
   public Library load(Bytes text) {
-    boolean isUpgraded = server().group().peerVersion() >= PeerVersions.WITH_RECOVERY;
-    return Library.of(text, code -> register(code, LOAD_MS, isUpgraded));
+    return loader().load(text);
   }
 
-  private List<RegisteredFunction> register(Chunk code, long mostMs, boolean allowsNewerGlobals) {
-    Interpreter interpreter = scripts.interpreters().borrow();
-    try {
-      return interpreter.load(code, new LibraryHost(attempt, mostMs, allowsNewerGlobals));
-    } catch (ChunkException e) {
-      String error = String.valueOf(e.getMessage());
-      throw !allowsNewerGlobals && NEWER_GLOBAL.matcher(error).find()
-          ? new CommandError(ErrorText.LIBRARY_NEEDS_UPGRADE)
-          : new CommandError(error);
-    } finally {
-      scripts.interpreters().giveBack(interpreter);
-    }
+  private LibraryLoader loader() {
+    return new LibraryLoader(server(), attempt.limits()::checkTime, attempt::tell);
   }
 
   @Override

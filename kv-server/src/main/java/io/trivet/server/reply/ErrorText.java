@@ -75,6 +75,9 @@ public enum ErrorText {
           + " server changed its role or stopped; retry it on the primary"),
   CHANGE_TOO_LARGE(
       "ERR changes exceed what one command or transaction may make (1 GiB): nothing was changed"),
+  DRAFTS_TOO_LARGE(
+      "OOM the pending changes of transactions across shards take a quarter of a node's heap:"
+          + " nothing was changed, try again"),
   REPLY_TOO_LARGE(
       "ERR the answer would take more memory than the node has for answers: ask for less at a"
           + " time"),

@@ -130,6 +130,14 @@ public final class ClientPause implements PauseControl {
     return state.scope() != Scope.WRITE && state.leftNs(clock.monotonicNs()) > 0;
   }
 
+  /// Whether CLIENT PAUSE holds writes, or reads, now.
+  public boolean isPausedByOperator(boolean forWrites) {
+    State state = ofOperator;
+    return mayBeOn
+        && (forWrites || state.scope() != Scope.WRITE)
+        && state.leftNs(clock.monotonicNs()) > 0;
+  }
+
   /// Whether what only reads goes on.
   public boolean letsReadsPass() {
     State state = ofOperator;

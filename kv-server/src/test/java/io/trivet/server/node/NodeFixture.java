@@ -2,6 +2,7 @@ package io.trivet.server.node;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
+import io.trivet.raft.SlotRange;
 import io.trivet.server.acl.AccessControl;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.CommandTable;
@@ -18,6 +19,8 @@ import io.trivet.server.dispatch.ColdLoadQueue;
 import io.trivet.server.dispatch.ColdLoader;
 import io.trivet.server.dispatch.CommandRecorder;
 import io.trivet.server.dispatch.Dispatcher;
+import io.trivet.server.dispatch.DraftMemory;
+import io.trivet.server.dispatch.KeyspaceBranches;
 import io.trivet.server.dispatch.LogRoom;
 import io.trivet.server.dispatch.MemoryRoom;
 import io.trivet.server.dispatch.Shared;
@@ -47,6 +50,7 @@ import io.trivet.server.session.ServerParts;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.SlowLog;
 import io.trivet.server.session.Traffic;
+import io.trivet.server.transaction.ShardBranches;
 import io.trivet.server.view.BackupControl;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ServerAccess;
@@ -407,6 +411,12 @@ public final class NodeFixture implements AutoCloseable {
   /// The reservations of its keyspace.
   public Reservations reservations() {
     return keyspace.reservations();
+  }
+
+  /// The branches of transactions across shards, for a shard with these slots.
+  public ShardBranches branches(int shard, SlotRange slots, DraftMemory memory) {
+    return dispatcher.branches(
+        access, new KeyspaceBranches.Site(shard, slots, loop, this::writeLog), memory);
   }
 
   /// Keys that are not in memory.

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -96,11 +97,45 @@ public final class Draft {
   /// @throws FrameTooLargeException if the draft would become too large
   public <R extends @Nullable Object> R step(
       OwnedTxn txn, Reservation holder, Claims scope, Supplier<R> work) {
-    Claims used = changesDatabases ? Claims.ofShard(LockMode.EXCLUSIVE) : scope;
-    lock(txn, holder, used);
     DraftEditor editor = new DraftEditor(txn);
-    long limit = Math.min(maxBytes, editor.maxDraftBytes());
-    return editor.step(used, partsIn(used), work, part -> save(part, holder, limit));
+    return run(txn, editor, holder, scope, new Claims(), work, part -> save(part, holder, editor));
+  }
+
+  /// A [#step] whose changes and events are discarded.
+  public <R extends @Nullable Object> R dryRun(
+      OwnedTxn txn, Reservation holder, Claims scope, Supplier<R> work) {
+    return run(txn, new DraftEditor(txn), holder, scope, new Claims(), work, _ -> {});
+  }
+
+  /// Runs work, and passes its changes on instead of saving them.
+  ///
+  /// @param foreign the keys of other shards that the editor has borrowed
+  <R extends @Nullable Object> R run(
+      OwnedTxn txn,
+      DraftEditor editor,
+      Reservation holder,
+      Claims scope,
+      Claims foreign,
+      Supplier<R> work,
+      Consumer<DraftPart> changes) {
+    Claims used = changesDatabases ? Claims.ofShard(LockMode.EXCLUSIVE) : scope;
+    lock(txn, holder, used, slotsOf(foreign).toArray());
+    Claims visible = foreign.keys().isEmpty() ? used : new Claims().addAll(used).addAll(foreign);
+    return editor.step(visible, partsIn(used), work, changes);
+  }
+
+  /// All that [#apply] changes.
+  public Claims changedClaims() {
+    Claims changed = changesDatabases ? Claims.ofShard(LockMode.EXCLUSIVE) : new Claims();
+    if (!changesDatabases) {
+      partsOfKey.keySet().forEach(key -> changed.add(key, LockMode.EXCLUSIVE));
+    }
+    return changed;
+  }
+
+  /// Whether each further step locks all slots, because one has flushed or swapped a database.
+  public boolean changesDatabases() {
+    return changesDatabases;
   }
 
   /// Makes all changes and raises all events, in the frame of this transaction. No key expires
@@ -109,12 +144,10 @@ public final class Draft {
   /// @param alsoLocked further slots that the owner needs for the same frame
   /// @throws ColdMissException if something must be loaded first
   public void apply(OwnedTxn txn, Reservation holder, int... alsoLocked) {
-    Claims changed = changesDatabases ? Claims.ofShard(LockMode.EXCLUSIVE) : new Claims();
-    List<DatabaseKey> keys = changesDatabases ? List.of() : List.copyOf(partsOfKey.keySet());
-    keys.forEach(key -> changed.add(key, LockMode.EXCLUSIVE));
+    Claims changed = changedClaims();
     lock(txn, holder, changed, alsoLocked);
     DraftEditor editor = new DraftEditor(txn);
-    editor.requireKnown(keys);
+    editor.requireKnown(List.copyOf(changed.keys().keySet()));
     editor.apply(parts);
   }
 
@@ -125,9 +158,12 @@ public final class Draft {
       txn.lockAll();
       return;
     }
-    IntStream ofKeys = needed.keys().keySet().stream().mapToInt(key -> Slot.of(key.key().array()));
-    int[] slots = IntStream.concat(ofKeys, IntStream.of(more)).toArray();
+    int[] slots = IntStream.concat(slotsOf(needed), IntStream.of(more)).toArray();
     txn.lock(slots, slots.length);
+  }
+
+  private static IntStream slotsOf(Claims claims) {
+    return claims.keys().keySet().stream().mapToInt(key -> Slot.of(key.key().array()));
   }
 
   private List<DraftPart> partsIn(Claims scope) {
@@ -142,10 +178,11 @@ public final class Draft {
         .toList();
   }
 
-  private void save(DraftPart part, Reservation holder, long limit) {
+  void save(DraftPart part, Reservation holder, DraftEditor editor) {
     if (part.isEmpty()) {
       return;
     }
+    long limit = Math.min(maxBytes, editor.maxDraftBytes());
     long after = bytes + DraftCodec.bytesOf(part);
     if (after > limit) {
       throw new FrameTooLargeException(after, (int) limit);
@@ -157,7 +194,7 @@ public final class Draft {
     add(part, changed);
   }
 
-  private static Claims changedBy(DraftPart part) {
+  static Claims changedBy(DraftPart part) {
     Claims changed = new Claims();
     part.forEachEffect(effect -> {
       DatabaseKey key = part.keyOf(effect);

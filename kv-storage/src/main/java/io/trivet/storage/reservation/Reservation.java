@@ -6,6 +6,9 @@ import java.util.function.Consumer;
 ///
 /// Threads: any; its state is guarded by the monitor of its table.
 public final class Reservation {
+  /// In place of the number of a shard.
+  public static final int NO_SHARD = -1;
+
   enum State {
     WAITING,
     GRANTED,
@@ -19,6 +22,7 @@ public final class Reservation {
 
   final Consumer<Reservation> onGrant;
   State state = State.WAITING;
+  int unavailableShard = NO_SHARD;
   private final Reservations table;
 
   Reservation(
@@ -47,6 +51,21 @@ public final class Reservation {
   /// if another one holds any of them in conflict. It never waits, which could deadlock.
   public boolean tryExtend(Claims more) {
     return table.tryExtend(this, more);
+  }
+
+  /// Marks a granted reservation as overdue: it will last until an unavailable shard returns. All
+  /// requests that wait for it, now or later, are refused. Their callbacks may run on this thread.
+  ///
+  /// @param shard [#NO_SHARD] removes the mark
+  public void markOverdue(int shard) {
+    table.markOverdue(this, shard);
+  }
+
+  /// The shard that an overdue holder waits for, if this request was refused; else [#NO_SHARD].
+  public int unavailableShard() {
+    synchronized (table) {
+      return unavailableShard;
+    }
   }
 
   /// Releases it, or takes it out of the queue; a second call does nothing. The callbacks of those

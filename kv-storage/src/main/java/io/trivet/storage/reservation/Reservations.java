@@ -4,9 +4,13 @@ import io.trivet.storage.Invariant;
 import io.trivet.storage.key.KeyHash;
 import io.trivet.storage.reservation.Reservation.State;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +35,11 @@ public final class Reservations {
   private final Set<Reservation> queue = new LinkedHashSet<>();
   private final Group granted = new Group();
   private Group waiting = new Group();
+
+  /// The claims of the overdue reservations, by the shard that they wait for.
+  private final Map<Integer, ClaimCounts> overdueClaims = new TreeMap<>();
+
+  private final Map<Reservation, Integer> overdue = new HashMap<>();
 
   /// How many granted reservations name a key of each hash: other keys need no monitor.
   private final AtomicIntegerArray buckets = new AtomicIntegerArray(BUCKETS);
@@ -71,9 +80,15 @@ public final class Reservations {
   }
 
   /// Queues for a reservation. `onGrant` runs once, on any thread, perhaps before this returns; it
-  /// may still run after a concurrent [Reservation#release].
+  /// may still run after a concurrent [Reservation#release]. It also runs if the request is
+  /// [refused][Reservation#unavailableShard].
   public Reservation reserve(Claims claims, Consumer<Reservation> onGrant) {
     return enqueue(new Reservation(this, claims, false, onGrant));
+  }
+
+  /// Grants the reservation of a prepared transaction again, ahead of all requests and admissions.
+  public synchronized Reservation restore(Claims claims) {
+    return grant(new Reservation(this, claims, false, _ -> {}));
   }
 
   /// A granted admission, or null if it would have to wait.
@@ -88,7 +103,7 @@ public final class Reservations {
 
   private Reservation enqueue(Reservation request) {
     synchronized (this) {
-      if (tryGrant(request) == null) {
+      if (tryGrant(request) == null && !refuseIfOverdue(request)) {
         queue.add(request);
         waiting.add(request, 1);
         return request;
@@ -99,17 +114,50 @@ public final class Reservations {
   }
 
   private synchronized @Nullable Reservation tryGrant(Reservation request) {
-    if (granted.blocks(request) || waiting.blocks(request)) {
-      return null;
-    }
+    return granted.blocks(request) || waiting.blocks(request) ? null : grant(request);
+  }
+
+  private Reservation grant(Reservation request) {
     request.state = State.GRANTED;
     countGranted(request, 1);
     return request;
   }
 
+  private boolean refuseIfOverdue(Reservation request) {
+    for (Map.Entry<Integer, ClaimCounts> held : overdueClaims.entrySet()) {
+      if (held.getValue().conflicts(request.claims)) {
+        request.state = State.RELEASED;
+        request.unavailableShard = held.getKey();
+        return true;
+      }
+    }
+    return false;
+  }
+
+  void markOverdue(Reservation holder, int shard) {
+    List<Reservation> next;
+    synchronized (this) {
+      unmark(holder);
+      if (shard == Reservation.NO_SHARD || holder.state != State.GRANTED) {
+        return;
+      }
+      overdue.put(holder, shard);
+      overdueClaims.computeIfAbsent(shard, _ -> new ClaimCounts()).add(holder.claims, 1);
+      next = grantWaiting();
+    }
+    next.forEach(each -> each.onGrant.accept(each));
+  }
+
+  private void unmark(Reservation holder) {
+    Integer shard = overdue.isEmpty() ? null : overdue.remove(holder);
+    if (shard != null) {
+      Objects.requireNonNull(overdueClaims.get(shard)).add(holder.claims, -1);
+    }
+  }
+
   synchronized boolean tryExtend(Reservation holder, Claims more) {
     Invariant.check(
-        holder.state == State.GRANTED && !holder.isAdmission,
+        holder.state == State.GRANTED && !holder.isAdmission && !overdue.containsKey(holder),
         "only a granted reservation can be extended",
         reservationCount,
         queue.size());
@@ -142,6 +190,7 @@ public final class Reservations {
     synchronized (this) {
       State before = request.state;
       request.state = State.RELEASED;
+      unmark(request);
       switch (before) {
         case GRANTED -> countGranted(request, -1);
         case WAITING -> queue.remove(request);
@@ -163,7 +212,7 @@ public final class Reservations {
     List<Reservation> next = new ArrayList<>();
     waiting = new Group();
     for (Reservation request : queue) {
-      if (tryGrant(request) == null) {
+      if (tryGrant(request) == null && !refuseIfOverdue(request)) {
         waiting.add(request, 1);
       } else {
         next.add(request);

@@ -72,6 +72,14 @@ public final class Space {
     return twin;
   }
 
+  /// A temporary twin for keys of other shards. It has the same number and database, so that
+  /// effects and events name those, but counters of its own.
+  public Space newScratch() {
+    Space twin = new Space(id, nativeBytes, dirtyEntries);
+    twin.database = database;
+    return twin;
+  }
+
   /// Whether a checkpoint will free keys of this space: all of a dead one, else the hidden ones.
   boolean hasKeysToFree() {
     Space twin = hidden;

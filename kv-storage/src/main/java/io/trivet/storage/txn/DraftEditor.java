@@ -2,6 +2,7 @@ package io.trivet.storage.txn;
 
 import io.trivet.storage.Invariant;
 import io.trivet.storage.effect.EffectRecord;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.key.StringEncoding;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.reservation.Claims;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -41,6 +43,8 @@ public final class DraftEditor {
 
   private @Nullable Entry previous;
   private boolean wasEdited;
+  private List<DraftPart> borrowed = List.of();
+  private IntPredicate ownsSlot = _ -> true;
 
   public DraftEditor(OwnedTxn txn) {
     this.txn = txn;
@@ -76,6 +80,38 @@ public final class DraftEditor {
     txn.heap.serveOthers();
   }
 
+  /// Lets the next [#step] use keys of other shards, as these parts create them. Their clock is
+  /// their owner's, so they do not expire here.
+  public void borrow(List<DraftPart> copies, IntPredicate ownsSlot) {
+    txn.lookup.borrowAllBut(ownsSlot);
+    borrowed = copies;
+    this.ownsSlot = ownsSlot;
+  }
+
+  /// Within a [#step]: repeats what a part has done to some keys, with their events.
+  public void adopt(DraftPart part, Claims keys) {
+    keys.keys().keySet().forEach(key -> txn.lookup.entry(key.database(), key.key()));
+    previous = null;
+    wasEdited = false;
+    applying(() -> apply(part, effect -> isIn(keys, part.keyOf(effect))));
+    txn.events.addSaved(part.events(), part.areEventsLost());
+  }
+
+  /// Within a [#step]: makes its part one that would create a copy of the key as it is now.
+  ///
+  /// @param withContent if false, the copy has only the key's type and expiry
+  public void export(DatabaseKey key, boolean withContent) {
+    txn.useDatabase(key.database());
+    Entry entry = withContent ? txn.lookup.whole(key.key()) : txn.lookup.entry(key.key());
+    if (withContent) {
+      ColdPages.requireWhole(txn, entry);
+    }
+    txn.changes.writeBack(txn.entries);
+    txn.frame.clear(txn.entries); // what has expired is for a later step to delete
+    txn.events.forget();
+    KeyExport.write(txn, entry, withContent);
+  }
+
   /// Runs work on the data as earlier parts have left it, and then rolls everything back.
   ///
   /// @param scope all keys that the work may look at
@@ -89,6 +125,7 @@ public final class DraftEditor {
     try {
       applying(
           () -> earlier.forEach(part -> apply(part, effect -> isIn(scope, part.keyOf(effect)))));
+      applying(() -> borrowed.forEach(part -> apply(part, this::isOfOtherShard)));
       txn.frame.clear(txn.entries);
       txn.events.forget();
       Map<Integer, Integer> labels = labels();
@@ -102,6 +139,10 @@ public final class DraftEditor {
       txn.events.forget();
       txn.databases.forget();
     }
+  }
+
+  private boolean isOfOtherShard(EffectRecord effect) {
+    return !ownsSlot.test(Slot.of(effect.key().array()));
   }
 
   private static boolean isIn(Claims scope, @Nullable DatabaseKey key) {
@@ -200,8 +241,9 @@ public final class DraftEditor {
   /// This is the work's first look at these keys: their lookup has expired nothing.
   private void expireApplied() {
     for (Entry entry : applied.values()) {
-      entry.announced(false);
-      if (entry.isLive()) {
+      boolean isBorrowed = txn.lookup.isBorrowed(entry);
+      entry.announced(isBorrowed && entry.isLive());
+      if (entry.isLive() && !isBorrowed) {
         txn.lookup.meet(entry);
       }
     }

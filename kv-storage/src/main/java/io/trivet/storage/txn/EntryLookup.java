@@ -16,6 +16,7 @@ import io.trivet.storage.table.Space;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the entry of a key for a transaction. The first look notes the version that the answer
@@ -41,6 +42,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
   private long expectedKey;
   private int expectedLength = NO_KEY;
   private @Nullable Runnable pageReadCheck;
+  private @Nullable ScratchTables scratch;
   private boolean raisesMisses;
   private long hits;
   private long misses;
@@ -64,6 +66,27 @@ final class EntryLookup implements Keyspace.ReadCounts {
   void forget() {
     expectedLength = NO_KEY;
     pageReadCheck = null;
+    if (scratch != null) {
+      scratch.free();
+      scratch = null;
+    }
+  }
+
+  /// Keeps the keys of all other slots in [ScratchTables], until [#forget].
+  void borrowAllBut(IntPredicate ownsSlot) {
+    scratch = new ScratchTables(keyspace, ownsSlot);
+  }
+
+  /// Whether an entry is the copy of another shard's key.
+  boolean isBorrowed(Entry entry) {
+    return scratch != null && scratch.has(entry.table().slot());
+  }
+
+  private SlotTable table(int slot, Space space) {
+    ScratchTables borrowed = scratch;
+    return borrowed != null && borrowed.has(slot)
+        ? borrowed.table(slot, space)
+        : keyspace.table(slot, space);
   }
 
   /// Sets what [#checkPageRead] runs, until [#forget].
@@ -116,7 +139,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
   @Nullable Entry met(Bytes key) {
     long address = keys.copy(key.array());
     Space space = keyspace.databases().space(txn.database());
-    SlotTable table = keyspace.table(Slot.of(key.array()), space);
+    SlotTable table = table(Slot.of(key.array()), space);
     long hash = KeyHash.of(address, key.length(), keyspace.hashSeed());
     Entry entry = entries.find(table, address, key.length(), hash);
     keys.giveBack(address, key.length());
@@ -279,7 +302,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
   }
 
   private Entry find(Space space, int slot, long key, int keyLength, long hash, boolean withValue) {
-    SlotTable table = keyspace.table(slot, space);
+    SlotTable table = table(slot, space);
     Entry entry = entries.find(table, key, keyLength, hash);
     if (entry != null) {
       return again(entry, withValue);

@@ -1,0 +1,74 @@
+package io.trivet.server.dispatch;
+
+import io.trivet.server.session.Transaction;
+import io.trivet.server.transaction.Watch;
+import io.trivet.storage.reservation.Claims;
+import io.trivet.storage.reservation.Reservation;
+import io.trivet.storage.txn.OwnedTxn;
+import java.util.List;
+
+/// What follows the grant of a branch's claims: one ordinary transaction that loads the keys,
+/// deletes those that are due (I30), and checks the watches.
+///
+/// Threads: that of its [BranchTask].
+final class GrantCheck implements BranchTask.Work {
+  private final Reservation holder;
+  private final Claims claims;
+  private final List<Watch> watches;
+  private boolean isDone;
+  private boolean hasDeleted;
+  private boolean isWatchFailed;
+
+  GrantCheck(Reservation holder, Claims claims, List<Watch> watches) {
+    this.holder = holder;
+    this.claims = claims;
+    this.watches = watches;
+    this.isDone = claims.keys().isEmpty();
+  }
+
+  @Override
+  public boolean isDone() {
+    return isDone;
+  }
+
+  @Override
+  public boolean needsWorker() {
+    return false;
+  }
+
+  @Override
+  public void begin(TxnRunner runner, long nowMs) {
+    runner.begin(0, nowMs);
+  }
+
+  @Override
+  public void run(TxnRunner runner) {
+    OwnedTxn txn = runner.txn();
+    txn.actFor(holder);
+    txn.expectOnlyReads();
+    KeyLocks locks = new KeyLocks();
+    claims.keys().keySet().forEach(key -> locks.add(key.database(), key.key(), false));
+    locks.lock(txn);
+    try {
+      locks.requireResident(txn);
+    } finally {
+      hasDeleted |= runner.commit() != 0; // also before a miss, after which they are not due again
+    }
+    for (Watch watch : watches) {
+      txn.useDatabase(watch.database());
+      isWatchFailed |=
+          watch.state().length() != Transaction.Watched.STATE_BYTES
+              || QueueExecution.isChanged(Transaction.Watched.of(watch), txn);
+    }
+    isDone = true;
+  }
+
+  /// Whether it has appended a frame.
+  boolean hasDeleted() {
+    return hasDeleted;
+  }
+
+  boolean isWatchFailed() {
+    return isWatchFailed;
+  }
+}

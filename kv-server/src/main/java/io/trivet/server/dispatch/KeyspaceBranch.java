@@ -1,0 +1,300 @@
+package io.trivet.server.dispatch;
+
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.step.StepCodec;
+import io.trivet.server.thread.RootTask;
+import io.trivet.server.transaction.AttemptId;
+import io.trivet.server.transaction.Claim;
+import io.trivet.server.transaction.MalformedTransactionException;
+import io.trivet.server.transaction.Outcome;
+import io.trivet.server.transaction.Refusal;
+import io.trivet.server.transaction.Watch;
+import io.trivet.server.txnhost.DraftBranch;
+import io.trivet.storage.draft.Draft;
+import io.trivet.storage.reservation.Claims;
+import io.trivet.storage.reservation.DatabaseKey;
+import io.trivet.storage.reservation.LockMode;
+import io.trivet.storage.reservation.Reservation;
+import io.trivet.storage.txn.OwnedTxn;
+import io.trivet.storage.value.Bytes;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The reservation and the draft of one attempt on this primary (ADR 0094).
+///
+/// Threads: the shard's. While a [BranchTask] is on a worker, that has the draft. Invariants: the
+/// reservation lasts until that task has returned.
+final class KeyspaceBranch implements DraftBranch {
+  private static final long PAUSE_POLL_MS = 10;
+
+  /// One call of [#reserve].
+  private record Wanted(
+      Claims claims,
+      List<Watch> watches,
+      boolean mayWait,
+      Runnable granted,
+      Consumer<Refusal> refused) {}
+
+  private final KeyspaceBranches branches;
+  private final AttemptId attempt;
+  private final Draft draft;
+  private @Nullable Reservation reservation;
+  private @Nullable BranchTask task;
+  private boolean hasClock;
+  private long nowMs;
+  private long readSequence;
+  private int savepoint;
+  private long countedBytes;
+  private boolean isReleased;
+
+  KeyspaceBranch(KeyspaceBranches branches, AttemptId attempt, Draft draft) {
+    this.branches = branches;
+    this.attempt = attempt;
+    this.draft = draft;
+  }
+
+  /// Holds the claims of its record again, and what its steps have extended those by.
+  void restore(List<Claim> claims) {
+    reservation = branches.reservations.restore(toClaims(claims).addAll(draft.changedClaims()));
+    var _ = countDraft();
+  }
+
+  @Override
+  public void reserve(
+      List<Claim> claims,
+      List<Watch> watches,
+      boolean mayWait,
+      Runnable granted,
+      Consumer<Refusal> refused) {
+    Wanted wanted = new Wanted(toClaims(claims), watches, mayWait, granted, refused);
+    int databases = branches.server.storage().databases();
+    if (wanted.claims.keys().keySet().stream().anyMatch(key -> key.database() >= databases)) {
+      refused.accept(KeyspaceBranches.rejected(ErrorText.DB_INDEX));
+    } else {
+      request(wanted, claims.stream().anyMatch(Claim::isExclusive));
+    }
+  }
+
+  private static Claims toClaims(List<Claim> claims) {
+    Claims all = new Claims();
+    for (Claim claim : claims) {
+      LockMode mode = claim.isExclusive() ? LockMode.EXCLUSIVE : LockMode.SHARED;
+      switch (claim) {
+        case Claim.Key key -> all.add(new DatabaseKey(key.database(), key.key()), mode);
+        case Claim.Shard _ -> all.addAll(Claims.ofShard(mode));
+      }
+    }
+    return all;
+  }
+
+  /// CLIENT PAUSE is awaited before the grant, because a reservation would hold reads too.
+  private void request(Wanted wanted, boolean writes) {
+    if (isReleased) {
+      return;
+    }
+    boolean isPaused = branches.shared.clientPause().isPausedByOperator(writes);
+    if (!isPaused && tryGrant(wanted.claims)) {
+      check(wanted);
+    } else if (!wanted.mayWait) {
+      wanted.refused.accept(new Refusal.Conflict());
+    } else if (isPaused) {
+      Runnable again = RootTask.of(() -> request(wanted, writes));
+      var _ = branches.site.loop().schedule(again, PAUSE_POLL_MS, TimeUnit.MILLISECONDS);
+    } else {
+      reservation =
+          branches.reservations.reserve(
+              wanted.claims, ended -> branches.onLoop(() -> waited(ended, wanted)));
+    }
+  }
+
+  private boolean tryGrant(Claims claims) {
+    if (reservation != null) {
+      return reservation.tryExtend(claims);
+    }
+    reservation = branches.reservations.tryReserve(claims);
+    return reservation != null;
+  }
+
+  private void waited(Reservation ended, Wanted wanted) {
+    if (isReleased) {
+      return;
+    }
+    int shard = ended.unavailableShard();
+    if (shard == Reservation.NO_SHARD) {
+      check(wanted);
+    } else {
+      wanted.refused.accept(new Outcome.ShardDown(shard));
+    }
+  }
+
+  /// Deletes the keys that are due, and checks the watches.
+  private void check(Wanted wanted) {
+    GrantCheck check = new GrantCheck(holder(), wanted.claims, wanted.watches);
+    start(
+        check,
+        () -> {
+          if (check.hasDeleted()) {
+            branches.site.endBatch().run();
+          }
+          if (check.isWatchFailed()) {
+            wanted.refused.accept(new Outcome.WatchFailed());
+          } else {
+            wanted.granted.run();
+          }
+        },
+        refusal -> {
+          branches.site.endBatch().run();
+          checkFailed(wanted, refusal);
+        });
+  }
+
+  /// A conflict means that a key is due here, and alive for another reader, whose clock froze
+  /// earlier. Waiting for that reader while holding other keys would break T4.
+  private void checkFailed(Wanted wanted, Refusal refusal) {
+    Claims due = Objects.requireNonNull(task).conflict();
+    if (due == null || !wanted.mayWait) {
+      wanted.refused.accept(refusal);
+      return;
+    }
+    holder().release();
+    reservation = null;
+    hasClock = false;
+    wanted.claims.addAll(due);
+    request(wanted, true);
+  }
+
+  @Override
+  public void execute(Bytes commands, Consumer<Bytes> result, Consumer<Refusal> refused) {
+    StepCodec.Content content;
+    try {
+      content = StepCodec.decode(commands);
+    } catch (MalformedTransactionException e) {
+      refused.accept(new Outcome.Rejected("ERR malformed step: " + e.getMessage()));
+      return;
+    }
+    StepExecution step =
+        new StepExecution(branches, draft, holder(), content, commands.length(), savepoint);
+    start(
+        step,
+        () -> {
+          savepoint = step.savepoint();
+          awaitRoom(() -> result.accept(step.result()), refused);
+        },
+        refused);
+  }
+
+  private void start(BranchTask.Work work, Runnable done, Consumer<Refusal> refused) {
+    if (!hasClock) {
+      hasClock = true;
+      nowMs = branches.shared.clock().wallMs();
+    }
+    task =
+        new BranchTask(
+            branches,
+            work,
+            nowMs,
+            sequence -> {
+              readSequence = Math.max(readSequence, sequence);
+              done.run();
+            },
+            refused);
+    task.start();
+  }
+
+  /// Lets eviction make room for what the draft has grown by, as for a large request.
+  private void awaitRoom(Runnable done, Consumer<Refusal> refused) {
+    long grownBytes = draft.bytes() - countedBytes;
+    if (!countDraft() && grownBytes > 0) {
+      refused.accept(KeyspaceBranches.rejected(ErrorText.DRAFTS_TOO_LARGE));
+    } else if (grownBytes <= 0 || branches.hasRoom(grownBytes, draft.bytes())) {
+      done.run();
+    } else {
+      branches
+          .shared
+          .memoryRoom()
+          .await(
+              2 * draft.bytes(),
+              false,
+              failure -> branches.onLoop(() -> roomAwaited(failure, done, refused)));
+    }
+  }
+
+  private void roomAwaited(
+      @Nullable IOException failure, Runnable done, Consumer<Refusal> refused) {
+    if (isReleased) {
+      return;
+    }
+    if (failure == null) {
+      done.run();
+    } else {
+      refused.accept(KeyspaceBranches.rejected(ErrorText.OUT_OF_MEMORY));
+    }
+  }
+
+  private boolean countDraft() {
+    long grownBytes = draft.bytes() - countedBytes;
+    countedBytes = draft.bytes();
+    return branches.memory.add(grownBytes);
+  }
+
+  /// Home's branch may have no claims, and then holds an empty reservation.
+  private Reservation holder() {
+    if (reservation == null) {
+      reservation = branches.reservations.restore(new Claims());
+    }
+    return reservation;
+  }
+
+  @Override
+  public long draftBytes() {
+    return draft.bytes();
+  }
+
+  @Override
+  public Bytes draft() {
+    return draft.encode();
+  }
+
+  @Override
+  public long readSequence() {
+    return readSequence;
+  }
+
+  /// The steps have already waited for memory. Neither that nor a full WAL can refuse the finish.
+  @Override
+  public @Nullable Refusal secureRoom() {
+    return branches.writeRefusal();
+  }
+
+  @Override
+  public void markOverdue(boolean isOverdue) {
+    holder().markOverdue(isOverdue ? attempt.home() : Reservation.NO_SHARD);
+  }
+
+  @Override
+  public void apply(OwnedTxn txn, int alsoLocked) {
+    draft.apply(txn, holder(), alsoLocked);
+  }
+
+  @Override
+  public void release() {
+    isReleased = true;
+    if (task == null) {
+      free();
+    } else {
+      task.cancel(this::free);
+    }
+  }
+
+  private void free() {
+    var _ = branches.memory.add(-countedBytes);
+    countedBytes = 0;
+    if (reservation != null) {
+      reservation.release();
+    }
+  }
+}

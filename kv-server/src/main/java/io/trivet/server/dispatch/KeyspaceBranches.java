@@ -1,0 +1,107 @@
+package io.trivet.server.dispatch;
+
+import io.trivet.raft.SlotRange;
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.reply.Reply;
+import io.trivet.server.thread.RootTask;
+import io.trivet.server.transaction.AttemptId;
+import io.trivet.server.transaction.LocalBranch;
+import io.trivet.server.transaction.Outcome;
+import io.trivet.server.transaction.Refusal;
+import io.trivet.server.transaction.ShardBranches;
+import io.trivet.server.transaction.TransactionRecord;
+import io.trivet.server.view.ServerAccess;
+import io.trivet.server.view.ServingState;
+import io.trivet.storage.cold.Residence;
+import io.trivet.storage.draft.Draft;
+import io.trivet.storage.reservation.Reservations;
+import io.trivet.storage.txn.OwnedTxn;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import org.jspecify.annotations.Nullable;
+
+/// Creates the branches of transactions across shards on one primary, and has what they share (ADR
+/// 0094).
+///
+/// Threads: the shard's event loop. Its final fields are also read by workers.
+public final class KeyspaceBranches implements ShardBranches {
+  /// Memory is checked once per so many bytes of drafts, as it is for requests.
+  private static final int UNCHECKED_BYTES = 256 << 10;
+
+  /// The shard, and the thread that runs its commit protocol.
+  ///
+  /// @param endBatch has the WAL write what this thread has appended
+  public record Site(
+      int shard, SlotRange slots, ScheduledExecutorService loop, Runnable endBatch) {}
+
+  final Shared shared;
+  final ServerAccess server;
+  final Site site;
+  final DraftMemory memory;
+  final TxnRunner runner;
+  final Reservations reservations;
+  final Residence residence;
+  private long uncheckedBytes;
+
+  KeyspaceBranches(
+      Shared shared, ServerAccess server, OwnedTxn txn, Site site, DraftMemory memory) {
+    this.shared = shared;
+    this.server = server;
+    this.site = site;
+    this.memory = memory;
+    this.runner = new TxnRunner(shared, txn);
+    this.reservations = txn.keyspace().reservations();
+    this.residence = new Residence(txn.keyspace());
+  }
+
+  @Override
+  public LocalBranch open(AttemptId attempt) {
+
+    return new KeyspaceBranch(this, attempt, new Draft(memory.attemptLimitBytes()));
+  }
+
+  @Override
+  public LocalBranch restore(TransactionRecord.Prepare record) {
+    KeyspaceBranch branch =
+        new KeyspaceBranch(this, record.attempt(), Draft.decode(record.draft()));
+    branch.restore(record.claims());
+    return branch;
+  }
+
+  /// Runs a task on the shard's thread, unless that has stopped; from any thread.
+  void onLoop(Runnable task) {
+    try {
+      site.loop().execute(RootTask.of(task));
+    } catch (RejectedExecutionException _) {
+      // The node is stopping, and no branch outlives it.
+    }
+  }
+
+  /// Whether memory has room for a draft that has grown to this size, and for its record.
+  boolean hasRoom(long grownBytes, long draftBytes) {
+    uncheckedBytes += grownBytes;
+    if (uncheckedBytes >= UNCHECKED_BYTES && shared.memoryRoom().isFor(2 * draftBytes, false)) {
+      uncheckedBytes = 0;
+    }
+    return uncheckedBytes < UNCHECKED_BYTES;
+  }
+
+  /// Why the shard takes no writes now, or null.
+  @Nullable Refusal writeRefusal() {
+    if (!shared.mayWrite().getAsBoolean()) {
+      return server.group().serving() instanceof ServingState.TooFewCopies
+          ? rejected(ErrorText.SHARD_WITHOUT_COPIES, site.shard())
+          : new Refusal.Unavailable(site.shard());
+    }
+    return shared.logRoom().isDiskShort() ? rejected(ErrorText.DISK_RESERVE) : null;
+  }
+
+  static Refusal rejected(ErrorText text, Object... values) {
+    return rejected(new CommandError(text, values).reply());
+  }
+
+  static Refusal rejected(Reply error) {
+    return new Outcome.Rejected(((Reply.Failure) error).text());
+  }
+}

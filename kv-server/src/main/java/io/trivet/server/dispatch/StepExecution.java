@@ -1,0 +1,190 @@
+package io.trivet.server.dispatch;
+
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.reply.Reply;
+import io.trivet.server.step.Caller;
+import io.trivet.server.step.KeyInfo;
+import io.trivet.server.step.Operation;
+import io.trivet.server.step.Operation.Run;
+import io.trivet.server.step.StepCodec;
+import io.trivet.server.step.StepResult;
+import io.trivet.server.step.StepResult.Item;
+import io.trivet.storage.draft.Borrowing;
+import io.trivet.storage.draft.Draft;
+import io.trivet.storage.reservation.Claims;
+import io.trivet.storage.reservation.DatabaseKey;
+import io.trivet.storage.reservation.LockMode;
+import io.trivet.storage.reservation.Reservation;
+import io.trivet.storage.txn.KeyExport;
+import io.trivet.storage.txn.OwnedTxn;
+import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Executes the operations of one step on a branch's draft (ADR 0094).
+///
+/// Consecutive commands share one step of the draft, so an EXEC with many commands on one key takes
+/// linear time. Every other operation is a transaction of its own.
+///
+/// Threads: that of its [BranchTask].
+final class StepExecution implements BranchTask.Work {
+  /// An event loop runs no step whose commands and draft are larger, and no more transactions.
+  private static final long LOOP_BYTES = 1 << 20;
+
+  private static final int LOOP_TRANSACTIONS = 256;
+
+  private final Draft draft;
+  private final Reservation holder;
+  private final Caller caller;
+  private final List<Operation> operations;
+  private final long commandBytes;
+  private final StepCommands commands;
+  private final Borrowing borrowing;
+  private final List<Item> results = new ArrayList<>();
+  private int savepoint;
+  private int transactions;
+
+  /// What the last operation has done with borrowed keys, until this shard has adopted its part.
+  private Bytes unadopted = Bytes.EMPTY;
+
+  StepExecution(
+      KeyspaceBranches branches,
+      Draft draft,
+      Reservation holder,
+      StepCodec.Content content,
+      long commandBytes,
+      int savepoint) {
+    this.draft = draft;
+    this.holder = holder;
+    this.caller = content.caller();
+    this.operations = content.operations();
+    this.commandBytes = commandBytes;
+    this.savepoint = savepoint;
+    this.commands = new StepCommands(branches, holder, caller);
+    this.borrowing = new Borrowing(draft, holder, branches.site.slots()::contains);
+  }
+
+  @Override
+  public boolean isDone() {
+    return results.size() == operations.size() && unadopted.isEmpty();
+  }
+
+  @Override
+  public boolean needsWorker() {
+    return commandBytes + draft.bytes() + unadopted.length() > LOOP_BYTES
+        || transactions >= LOOP_TRANSACTIONS
+        || draft.changesDatabases()
+        || (unadopted.isEmpty() && nextRuns().stream().anyMatch(commands::needsWorker));
+  }
+
+  /// The commands of the next transaction.
+  private List<Run> nextRuns() {
+    int from = results.size();
+    int to = from;
+    while (to < operations.size() && operations.get(to) instanceof Run) {
+      to++;
+    }
+    return switch (operations.get(from)) {
+      case Operation.DryRun(Run run) -> List.of(run);
+      case Operation.RunBorrowing(Run run, _) -> List.of(run);
+      default -> operations.subList(from, to).stream().map(Run.class::cast).toList();
+    };
+  }
+
+  @Override
+  public void begin(TxnRunner runner, long nowMs) {
+    runner.beginWritable(nowMs); // a step is rolled back, so it needs no lease
+    if (caller.keepsAccessClock()) {
+      runner.txn().keepAccessClock();
+    }
+  }
+
+  @Override
+  public void run(TxnRunner runner) {
+    OwnedTxn txn = runner.txn();
+    if (unadopted.isEmpty()) {
+      results.addAll(runNext(txn));
+    } else {
+      adopt(txn, unadopted);
+      unadopted = Bytes.EMPTY;
+    }
+    transactions++;
+  }
+
+  private List<Item> runNext(OwnedTxn txn) {
+    return switch (operations.get(results.size())) {
+      case Run _ -> {
+        List<Run> runs = nextRuns();
+        yield draft.step(txn, holder, commands.scope(runs), () -> commands.execute(txn, runs));
+      }
+      case Operation.DryRun(Run run) -> {
+        txn.keepAccessClock();
+        yield draft.dryRun(
+            txn, holder, commands.scope(List.of(run)), () -> commands.execute(txn, List.of(run)));
+      }
+      case Operation.Savepoint _ -> {
+        savepoint = draft.savepoint();
+        yield List.of(Item.NONE);
+      }
+      case Operation.RollBack _ -> {
+        draft.rollBackTo(savepoint);
+        yield List.of(Item.NONE);
+      }
+      case Operation.Inspect(int database, Bytes key) ->
+          List.of(Item.of(inspect(txn, new DatabaseKey(database, key))));
+      case Operation.Export(int database, Bytes key, boolean withContent) -> {
+        DatabaseKey held = commands.requireHeld(new DatabaseKey(database, key));
+        yield List.of(new Item(Reply.NONE, Reply.bulk(borrowing.export(txn, held, withContent))));
+      }
+      case Operation.RunBorrowing(Run run, List<Bytes> borrowed) ->
+          List.of(runBorrowing(txn, run, borrowed));
+      case Operation.Adopt(Bytes changes) -> {
+        adopt(txn, changes);
+        yield List.of(Item.NONE);
+      }
+    };
+  }
+
+  private KeyInfo inspect(OwnedTxn txn, DatabaseKey key) {
+    return draft.dryRun(
+        txn,
+        holder,
+        Claims.of(commands.requireHeld(key), LockMode.SHARED),
+        () -> {
+          txn.useDatabase(key.database());
+          return new KeyInfo(txn.type(key.key()), KeyExport.contentBytes(txn, key.key()));
+        });
+  }
+
+  private Item runBorrowing(OwnedTxn txn, Run run, List<Bytes> borrowed) {
+    List<Run> runs = List.of(run);
+    Borrowing.Result<Item> result =
+        borrowing.step(
+            txn, commands.scope(runs), borrowed, () -> commands.execute(txn, runs).getFirst());
+    unadopted = result.changes();
+    return unadopted.isEmpty()
+        ? result.value()
+        : new Item(result.value().reply(), Reply.bulk(unadopted));
+  }
+
+  private void adopt(OwnedTxn txn, Bytes changes) {
+    if (changes.isEmpty()) {
+      return;
+    }
+    if (commands.isMemoryFull() && borrowing.addsData(changes)) {
+      throw new CommandError(ErrorText.OUT_OF_MEMORY);
+    }
+    borrowing.adopt(txn, changes);
+  }
+
+  /// The mark for the branch's next step.
+  int savepoint() {
+    return savepoint;
+  }
+
+  /// The encoded results, once it is done.
+  Bytes result() {
+    return new StepResult(results).encode();
+  }
+}
