@@ -195,13 +195,19 @@ final class Blocking {
   /// Who is to attempt again after a worker's transaction; before its commit. One that holds all
   /// slots may have exchanged or flushed databases.
   Collection<BlockedCall> concernedBy(OwnedTxn txn) {
-    return txn.holdsAll() ? shared.blockedCalls().all() : waitingForChanges(txn);
+    if (!txn.holdsAll()) {
+      return waitingForChanges(txn);
+    }
+    shared.blockedCalls().signalAll();
+    return shared.blockedCalls().all();
   }
 
   private List<BlockedCall> waitingForChanges(OwnedTxn txn) {
     List<BlockedCall> waiting = new ArrayList<>();
-    txn.changedKeys(
-        (database, key) -> waiting.addAll(shared.blockedCalls().waitingFor(database, key)));
+    txn.changedKeys((database, key) -> {
+      shared.blockedCalls().signal(database, key);
+      waiting.addAll(shared.blockedCalls().waitingFor(database, key));
+    });
     return waiting;
   }
 

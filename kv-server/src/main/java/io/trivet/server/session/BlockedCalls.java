@@ -1,11 +1,14 @@
 package io.trivet.server.session;
 
+import io.trivet.server.thread.RootTask;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Who waits for which key, in the order of arrival.
@@ -18,7 +21,32 @@ public final class BlockedCalls {
 
   private record Key(int database, Bytes key) {}
 
+  /// Has at most one task queued, however often its key changes.
+  private static final class Listener {
+    private final AtomicBoolean isQueued = new AtomicBoolean();
+    private final Executor executor;
+    private final Runnable changed;
+
+    Listener(Executor executor, Runnable changed) {
+      this.executor = executor;
+      this.changed = changed;
+    }
+
+    void signal() {
+      if (isQueued.compareAndSet(false, true)) {
+        executor.execute(
+            RootTask.of(() -> {
+              isQueued.set(false);
+              changed.run();
+            }));
+      }
+    }
+  }
+
   private final ConcurrentHashMap<Key, List<BlockedCall>> byKey = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<Key, Listener> listeners = new ConcurrentHashMap<>();
+
+  /// Of calls and listeners.
   private final AtomicInteger count = new AtomicInteger();
 
   /// True if nobody waits for anything: the hot path looks no further.
@@ -70,5 +98,33 @@ public final class BlockedCalls {
     Set<BlockedCall> found = new LinkedHashSet<>();
     byKey.keySet().forEach(key -> found.addAll(waitingFor(key.database(), key.key())));
     return found;
+  }
+
+  /// Reports the changes of a key on behalf of clients that wait on other shards (ADR 0095). A key
+  /// has one listener; a new epoch's replaces that of the old one.
+  ///
+  /// @return ends the reports; to be run once
+  public Runnable listen(int database, Bytes key, Executor executor, Runnable changed) {
+    Key name = new Key(database, key);
+    Listener listener = new Listener(executor, changed);
+    count.incrementAndGet();
+    listeners.put(name, listener);
+    return () -> {
+      count.decrementAndGet();
+      listeners.remove(name, listener);
+    };
+  }
+
+  /// Tells the listener of a key that a transaction is changing it.
+  public void signal(int database, Bytes key) {
+    Listener listener = listeners.isEmpty() ? null : listeners.get(new Key(database, key));
+    if (listener != null) {
+      listener.signal();
+    }
+  }
+
+  /// The same for all keys.
+  public void signalAll() {
+    listeners.values().forEach(Listener::signal);
   }
 }

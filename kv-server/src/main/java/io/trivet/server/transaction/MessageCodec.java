@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.netty.buffer.ByteBuf;
 import io.trivet.raft.SlotRange;
 import io.trivet.server.transaction.TransactionMessage.Abort;
+import io.trivet.server.transaction.TransactionMessage.Await;
+import io.trivet.server.transaction.TransactionMessage.Changed;
 import io.trivet.server.transaction.TransactionMessage.Commit;
 import io.trivet.server.transaction.TransactionMessage.Confirmed;
 import io.trivet.server.transaction.TransactionMessage.Ending;
@@ -35,6 +37,8 @@ import java.util.List;
 /// | 9 | WORKING | attempt, shard u32 |
 /// | 10 | INQUIRY | attempt |
 /// | 11 | FINISHED | position, list of attempts |
+/// | 12 | AWAIT | home u32, database u32, key bytes, token u64 |
+/// | 13 | CHANGED | database u32, key bytes, token u64 |
 ///
 /// A watch is database u32, key bytes, epoch u32, state bytes. A refusal is a u8: 1 conflict, 2
 /// unavailable with shard u32, 3 watch failed, 4 shard down with shard u32, 5 too large, 6 timed
@@ -61,6 +65,8 @@ public final class MessageCodec {
       case Inquiry m -> out.u8(10).attempt(m.attempt());
       case Finished m ->
           out.u8(11).position(m.position()).list(m.attempts(), FieldEncoder::attempt);
+      case Await m -> out.u8(12).u32(m.home()).u32(m.database()).bytes(m.key()).u64(m.token());
+      case Changed m -> out.u8(13).u32(m.database()).bytes(m.key()).u64(m.token());
     }
   }
 
@@ -112,6 +118,8 @@ public final class MessageCodec {
           case 9 -> new Working(in.attempt(), in.u32());
           case 10 -> new Inquiry(in.attempt());
           case 11 -> new Finished(in.position(), in.list(FieldDecoder::attempt));
+          case 12 -> new Await(in.u32(), in.u32(), in.bytes(), in.u64());
+          case 13 -> new Changed(in.u32(), in.bytes(), in.u64());
           default -> throw new MalformedTransactionException("unknown message type " + type);
         };
     in.requireEnd();

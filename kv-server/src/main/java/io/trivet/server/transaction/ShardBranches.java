@@ -1,5 +1,7 @@
 package io.trivet.server.transaction;
 
+import io.trivet.storage.value.Bytes;
+
 /// Creates the branches of this shard.
 ///
 /// Threads: the shard's.
@@ -10,4 +12,10 @@ public interface ShardBranches {
 
   /// A branch that holds the record's claims on return, and has its draft and room (T7, T10).
   LocalBranch restore(TransactionRecord.Prepare record);
+
+  /// Calls back after each change of a key from now on, in a later task. One call may stand for
+  /// several changes, or for none.
+  ///
+  /// @return ends the calls
+  Runnable listen(int database, Bytes key, Runnable changed);
 }

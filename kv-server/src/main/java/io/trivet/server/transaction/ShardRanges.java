@@ -36,7 +36,12 @@ public final class ShardRanges {
 
   /// The number of the shard that owns a key.
   public int shardOf(Bytes key) {
-    return Objects.requireNonNull(byFirstSlot.floorEntry(Slot.of(key.array()))).getValue();
+    return ownerOf(Slot.of(key.array()));
+  }
+
+  /// The number of the shard that owns a slot.
+  public int ownerOf(int slot) {
+    return Objects.requireNonNull(byFirstSlot.floorEntry(slot)).getValue();
   }
 
   /// The slots of one of the [#shards].

@@ -3,6 +3,8 @@ package io.trivet.server.transaction;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.trivet.server.transaction.TransactionMessage.Abort;
+import io.trivet.server.transaction.TransactionMessage.Await;
+import io.trivet.server.transaction.TransactionMessage.Changed;
 import io.trivet.server.transaction.TransactionMessage.Commit;
 import io.trivet.server.transaction.TransactionMessage.Confirmed;
 import io.trivet.server.transaction.TransactionMessage.Execute;
@@ -35,6 +37,8 @@ public final class ShardTransactions {
   private final Participant participant;
   private final Decisions decisions;
   private final Coordinator coordinator;
+  private final KeyWaits waits;
+  private final KeySignals signals;
   private boolean isTickScheduled;
 
   private ShardTransactions(ShardEnvironment environment) {
@@ -42,6 +46,8 @@ public final class ShardTransactions {
     this.participant = new Participant(context);
     this.decisions = new Decisions(context);
     this.coordinator = new Coordinator(context, participant, decisions);
+    this.waits = new KeyWaits(context);
+    this.signals = new KeySignals(context);
   }
 
   /// Starts an epoch from the stored records, whose reservations are held again on return.
@@ -82,6 +88,17 @@ public final class ShardTransactions {
     handle(() -> coordinator.cancel(request));
   }
 
+  /// Calls back once, when a key of any shard may have changed since the previous callback for that
+  /// key; soon if there was none. It replaces a callback that is pending for the key.
+  public void awaitChange(int database, Bytes key, Runnable changed) {
+    handle(() -> waits.await(new KeyWaits.Key(database, key), changed));
+  }
+
+  /// Drops the callback of [#awaitChange].
+  public void cancelAwait(int database, Bytes key) {
+    handle(() -> waits.cancel(new KeyWaits.Key(database, key)));
+  }
+
   /// Handles a message of another shard.
   public void receive(Transport.Connection from, TransactionMessage message) {
     handle(() -> dispatch(from, message));
@@ -105,13 +122,18 @@ public final class ShardTransactions {
           coordinator.deliver(id, attempt -> attempt.working(shard));
       case Inquiry(AttemptId id) -> coordinator.inquire(from, id);
       case Finished finished -> decisions.finished(finished);
+      case Await await -> signals.await(from, await);
+      case Changed changed -> waits.changed(changed);
     }
   }
 
   /// The connection to a shard has failed, or the shard has another primary. This only speeds up
   /// what the timeouts would do.
   public void unreachable(int shard) {
-    handle(() -> coordinator.unreachable(shard));
+    handle(() -> {
+      coordinator.unreachable(shard);
+      waits.unreachable(shard);
+    });
   }
 
   /// A connection on which messages have arrived is closed. This only speeds up what the timeouts
@@ -159,6 +181,7 @@ public final class ShardTransactions {
   public void close() {
     stop();
     participant.close();
+    signals.close();
   }
 
   private void handle(Runnable event) {
@@ -172,7 +195,11 @@ public final class ShardTransactions {
   }
 
   private boolean needsTick() {
-    return coordinator.running() > 0 || participant.needsTick() || decisions.needsTick();
+    return coordinator.running() > 0
+        || participant.needsTick()
+        || decisions.needsTick()
+        || waits.needsTick()
+        || signals.needsTick();
   }
 
   private void tick() {
@@ -180,5 +207,7 @@ public final class ShardTransactions {
     coordinator.tick();
     participant.tick();
     decisions.tick();
+    waits.tick();
+    signals.tick();
   }
 }

@@ -75,4 +75,11 @@ public sealed interface TransactionMessage {
   ///
   /// @param position at or after the frames that applied them
   record Finished(LogPosition position, List<AttemptId> attempts) implements TransactionMessage {}
+
+  /// Home asks for a [Changed] as soon as the key's token differs from this one. Repeated while
+  /// clients wait for the key. It belongs to no attempt.
+  record Await(int home, int database, Bytes key, long token) implements TransactionMessage {}
+
+  /// The answer to an [Await]: the key may have changed, and now has this token.
+  record Changed(int database, Bytes key, long token) implements TransactionMessage {}
 }

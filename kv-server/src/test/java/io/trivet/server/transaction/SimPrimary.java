@@ -5,6 +5,7 @@ import static io.trivet.raft.agent.SimWorld.MS;
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.agent.SimWorld;
+import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -179,5 +180,10 @@ final class SimPrimary implements ShardBranches, AgentScheduler {
             reservations.holders.size(),
             data.records.size(),
             timers);
+  }
+
+  @Override
+  public Runnable listen(int database, Bytes key, Runnable changed) {
+    throw new AssertionError("the simulated clients never block");
   }
 }

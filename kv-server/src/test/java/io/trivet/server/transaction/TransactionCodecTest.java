@@ -8,6 +8,8 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.trivet.raft.SlotRange;
 import io.trivet.server.transaction.TransactionMessage.Abort;
+import io.trivet.server.transaction.TransactionMessage.Await;
+import io.trivet.server.transaction.TransactionMessage.Changed;
 import io.trivet.server.transaction.TransactionMessage.Commit;
 import io.trivet.server.transaction.TransactionMessage.Confirmed;
 import io.trivet.server.transaction.TransactionMessage.Ending;
@@ -79,7 +81,9 @@ final class TransactionCodecTest {
         new Refused(ID, new Outcome.Rejected("OOM")),
         new Working(ID, 2),
         new Inquiry(ID),
-        new Finished(POSITION, List.of(ID, OTHER_ID)));
+        new Finished(POSITION, List.of(ID, OTHER_ID)),
+        new Await(3, 9, KEY, 0x0102030405060708L),
+        new Changed(9, KEY, 0x0102030405060708L));
   }
 
   /// All messages and records of the golden file.
