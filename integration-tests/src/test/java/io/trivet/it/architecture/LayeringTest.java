@@ -91,6 +91,7 @@ final class LayeringTest {
           "server.rdb",
           "server.failover",
           "server.command.*",
+          "server.strategy",
           "server.session",
           "server.dispatch",
           "server.forward",

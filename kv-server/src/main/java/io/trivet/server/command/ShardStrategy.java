@@ -44,7 +44,7 @@ public sealed interface ShardStrategy {
   /// Like [Plain#BORROW], for a command that also reads keys which the elements of its first key
   /// lead to. All shards are then reserved whole.
   ///
-  /// @param hasPatterns whether a call may read such keys in another slot
+  /// @param hasPatterns whether a call reads such keys
   /// @param keys those that a call reads for these elements
   record BorrowByPatterns(
       Predicate<Call> hasPatterns, BiFunction<Call, List<Bytes>, List<Bytes>> keys)

@@ -22,16 +22,20 @@ public final class WaitedKeys {
   public static @Nullable Bytes first(
       Call call, KeyspaceTxn txn, List<Bytes> keys, ValueType type) {
     for (Bytes key : keys) {
-      ValueType found = txn.type(key);
-      if (found == type) {
+      if (isReady(call, txn.type(key), type)) {
         return key;
-      }
-      if (found != null && call.remembered() == null) {
-        throw new CommandError(ErrorText.WRONG_TYPE);
       }
     }
     call.remember(type);
     return null;
+  }
+
+  /// The same rule for one key, which holds a value of type `found` or none.
+  public static boolean isReady(Call call, @Nullable ValueType found, ValueType type) {
+    if (found != type && found != null && call.remembered() == null) {
+      throw new CommandError(ErrorText.WRONG_TYPE);
+    }
+    return found == type;
   }
 
   /// The same rule for the reply of a command on one such key: to a client that already waits, a

@@ -68,7 +68,7 @@ public final class Sort {
               AclCategory.SET, AclCategory.SORTED_SET, AclCategory.LIST, AclCategory.DANGEROUS)
           .arguments(KEY, BY, LIMIT, GET, ORDER, ALPHA, STORE)
           .clusterLimit(Sort::refusalInCluster)
-          .acrossShards(new ShardStrategy.BorrowByPatterns(Sort::leavesSlot, Sort::keysOf))
+          .acrossShards(new ShardStrategy.BorrowByPatterns(Sort::hasPatterns, Sort::keysOf))
           .unnamedKeys(Sort::refusalWithoutAllKeys)
           .wholeKeyspaceHandler((call, txn) -> execute(call, txn, call.find(STORE)));
 
@@ -85,7 +85,7 @@ public final class Sort {
               AclCategory.SET, AclCategory.SORTED_SET, AclCategory.LIST, AclCategory.DANGEROUS)
           .arguments(KEY, BY, LIMIT, GET, ORDER, ALPHA)
           .clusterLimit(Sort::refusalInCluster)
-          .acrossShards(new ShardStrategy.BorrowByPatterns(Sort::leavesSlot, Sort::keysOf))
+          .acrossShards(new ShardStrategy.BorrowByPatterns(Sort::hasPatterns, Sort::keysOf))
           .unnamedKeys(Sort::refusalWithoutAllKeys)
           .wholeKeyspaceHandler((call, txn) -> execute(call, txn, null));
 
@@ -107,17 +107,19 @@ public final class Sort {
     return isNear ? null : new CommandError(ErrorText.SORT_IN_CLUSTER, "GET");
   }
 
-  private static boolean leavesSlot(Call call) {
-    return refusalInCluster(call) != null;
+  private static boolean hasPatterns(Call call) {
+    return patterns(call).findAny().isPresent();
   }
 
   /// The keys that BY and GET lead to from these elements.
   private static List<Bytes> keysOf(Call call, List<Bytes> elements) {
+    return patterns(call).flatMap(pattern -> elements.stream().map(pattern::key)).toList();
+  }
+
+  private static Stream<SortPattern> patterns(Call call) {
     return Stream.concat(Stream.ofNullable(call.find(BY)), call.all(GET).stream())
         .map(SortPattern::of)
-        .filter(SortPattern::leadsToKeys)
-        .flatMap(pattern -> elements.stream().map(pattern::key))
-        .toList();
+        .filter(SortPattern::leadsToKeys);
   }
 
   private static @Nullable CommandError refusalWithoutAllKeys(Call call) {

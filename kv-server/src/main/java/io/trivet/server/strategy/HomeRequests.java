@@ -1,0 +1,69 @@
+package io.trivet.server.strategy;
+
+import io.trivet.raft.agent.AgentScheduler;
+import io.trivet.server.command.BlockingHandler;
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.transaction.ShardTransactions;
+import java.util.function.Consumer;
+
+/// Runs the clients' requests whose home is this shard, during one epoch.
+///
+/// Threads: the shard's, for calls and answers.
+public final class HomeRequests {
+  private final ShardTransactions transactions;
+  private final HomeShard home;
+  private final HomeScripts scripts;
+  private final WaitQueues waits;
+
+  /// @param scheduler the shard's thread
+  public HomeRequests(
+      ShardTransactions transactions,
+      AgentScheduler scheduler,
+      HomeShard home,
+      HomeScripts scripts) {
+    this.transactions = transactions;
+    this.home = home;
+    this.scripts = scripts;
+    this.waits = new WaitQueues(transactions, scheduler);
+  }
+
+  /// Starts a request. A blocking command waits here until its timeout.
+  ///
+  /// @param answered called exactly once, possibly within this call
+  public RunningCommand start(ReceivedRequest request, Consumer<Answer> answered) {
+    if (request instanceof ReceivedRequest.Single single && waits(single)) {
+      BlockingCommand command = new BlockingCommand(single, home, transactions, waits, answered);
+      command.start();
+      return command;
+    }
+    CommandTransaction transaction = new CommandTransaction(request, home, scripts, answered);
+    transactions.submit(transaction);
+    return new RunningCommand() {
+      @Override
+      public void cancel() {
+        transactions.cancel(transaction);
+      }
+
+      @Override
+      public boolean unblock(boolean isError) {
+        return false;
+      }
+    };
+  }
+
+  private static boolean waits(ReceivedRequest.Single single) {
+    try {
+      return single.spec().handler() instanceof BlockingHandler handler
+          && handler.timeoutMs().applyAsLong(single.spec().parse(single.request()))
+              != BlockingHandler.NOT_AT_ALL;
+    } catch (CommandError _) {
+      return false;
+    }
+  }
+
+  /// The epoch has ended, and so have the [ShardTransactions]: commands that still wait are
+  /// rerouted.
+  public void close() {
+    waits.close();
+  }
+}

@@ -1,0 +1,30 @@
+package io.trivet.server.strategy;
+
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.resp.Request;
+import io.trivet.server.step.Caller;
+import io.trivet.server.transaction.Watch;
+import java.util.List;
+
+/// A client's request at its home. Its permissions and its number of arguments have been checked,
+/// and it owns its requests.
+public sealed interface ReceivedRequest {
+
+  Caller caller();
+
+  /// The database that the client has selected.
+  int database();
+
+  /// One command that uses the keyspace.
+  record Single(Caller caller, int database, CommandSpec spec, Request request)
+      implements ReceivedRequest {}
+
+  /// An EXEC. Its reply has one element for each queued command.
+  ///
+  /// @param queue SELECT and commands that use the keyspace
+  record Exec(Caller caller, int database, List<Queued> queue, List<Watch> watches)
+      implements ReceivedRequest {}
+
+  /// A command of an EXEC.
+  record Queued(CommandSpec spec, Request request) {}
+}
