@@ -10,7 +10,8 @@ public sealed interface Answer {
   /// The client gets this reply, which may be an error. All that it depends on is committed.
   record Replied(Reply reply) implements Answer {}
 
-  /// Home's epoch has ended, and the request has had no effect. It may be routed again.
+  /// Home's epoch has ended or the request was withdrawn, and it has had no effect. It may be
+  /// routed again.
   ///
   /// @param rest replaces the request of a blocking command that has waited: it has the remaining
   ///   timeout, and the ids that `$` stood for; otherwise null

@@ -4,7 +4,6 @@ import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.command.TimeoutArg;
-import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.transaction.Claim;
 import io.trivet.server.transaction.CrossShardRequest;
@@ -52,8 +51,8 @@ final class BlockingCommand implements CrossShardRequest, RunningCommand {
 
   private Reply reply = Reply.NONE;
 
-  /// The end that was asked for during the current attempt; it applies if that finds nothing.
-  private @Nullable Answer pendingEnd;
+  private boolean isCancelled;
+  private boolean isWithdrawn;
 
   BlockingCommand(
       ReceivedRequest.Single request,
@@ -165,10 +164,12 @@ final class BlockingCommand implements CrossShardRequest, RunningCommand {
   }
 
   private void foundNothing() {
-    if (pendingEnd != null) {
-      end(pendingEnd);
+    if (isCancelled) {
+      end(new Answer.Cancelled());
     } else if (leftNs() <= 0) {
       end(timedOut());
+    } else if (isWithdrawn) {
+      reroute();
     } else {
       state = State.SLEEPING;
       queues.foundNothing(this, Math.min(leftNs(), untilRetryNs()));
@@ -182,36 +183,27 @@ final class BlockingCommand implements CrossShardRequest, RunningCommand {
         : Long.MAX_VALUE;
   }
 
-  /// Home's epoch has ended before any attempt took data.
+  /// Returns the command, which has taken no data, to its client's node.
   void reroute() {
-    long leftMs = TimeUnit.NANOSECONDS.toMillis(leftNs()) + 1;
-    end(
-        Objects.requireNonNullElseGet(
-            pendingEnd, () -> new Answer.Reroute(TimeoutArg.shortened(newCall(), _ -> leftMs))));
+    long leftMs = Math.max(1, TimeUnit.NANOSECONDS.toMillis(leftNs()) + 1);
+    end(new Answer.Reroute(TimeoutArg.shortened(newCall(), _ -> leftMs)));
   }
 
   @Override
   public void cancel() {
-    endUnlessServed(new Answer.Cancelled());
-    if (state == State.ATTEMPTING) {
-      transactions.cancel(this);
+    isCancelled = true;
+    switch (state) {
+      case ATTEMPTING -> transactions.cancel(this);
+      case SLEEPING -> end(new Answer.Cancelled());
+      case ENDED -> {}
     }
   }
 
   @Override
-  public boolean unblock(boolean isError) {
-    boolean isBlocked = memory != null && state != State.ENDED && pendingEnd == null;
-    if (isBlocked) {
-      endUnlessServed(isError ? new Answer.Replied(Reply.error(ErrorText.UNBLOCKED)) : timedOut());
-    }
-    return isBlocked;
-  }
-
-  private void endUnlessServed(Answer answer) {
-    switch (state) {
-      case ATTEMPTING -> pendingEnd = answer;
-      case SLEEPING -> end(answer);
-      case ENDED -> {}
+  public void withdraw() {
+    isWithdrawn = true;
+    if (isSleeping()) {
+      reroute();
     }
   }
 

@@ -45,8 +45,8 @@ public final class HomeRequests {
       }
 
       @Override
-      public boolean unblock(boolean isError) {
-        return false;
+      public void withdraw() {
+        cancel();
       }
     };
   }

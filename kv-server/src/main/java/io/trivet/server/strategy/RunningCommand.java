@@ -8,10 +8,7 @@ public interface RunningCommand {
   /// The client has gone. A request that is already decided still completes.
   void cancel();
 
-  /// CLIENT UNBLOCK: ends the wait of a blocking command, unless an attempt that is in progress
-  /// finds data.
-  ///
-  /// @param isError whether the reply is UNBLOCKED, or the one for a timeout
-  /// @return whether the command was blocked
-  boolean unblock(boolean isError);
+  /// Ends a blocking command with [Answer.Reroute], unless the attempt in progress finds data. For
+  /// any other request this is [#cancel].
+  void withdraw();
 }

@@ -53,7 +53,7 @@ final class WholeShards {
   private Plan scan() {
     long slot = Math.min(cursor(call.request().word(1)) >>> SLOT_SHIFT, Slot.COUNT - 1);
     int shard = planner.ranges().ownerOf((int) slot);
-    long end = planner.ranges().slotsOf(shard).last() + 1;
+    long end = planner.ranges().slotsOf(shard).last() + 1L;
     return new Plan.Round(
         List.of(runOn(shard)),
         true,

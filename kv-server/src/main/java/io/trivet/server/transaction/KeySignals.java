@@ -1,6 +1,5 @@
 package io.trivet.server.transaction;
 
-import io.trivet.server.transaction.KeyWaits.Key;
 import io.trivet.server.transaction.TransactionMessage.Await;
 import io.trivet.server.transaction.TransactionMessage.Changed;
 import java.util.HashMap;
@@ -26,7 +25,7 @@ final class KeySignals {
   }
 
   private final ShardContext context;
-  private final Map<Key, Signal> signals = new HashMap<>();
+  private final Map<KeyWaits.Key, Signal> signals = new HashMap<>();
   private long scanAtNs;
 
   KeySignals(ShardContext context) {
@@ -35,7 +34,7 @@ final class KeySignals {
   }
 
   void await(Transport.Connection from, Await message) {
-    Key key = new Key(message.database(), message.key());
+    KeyWaits.Key key = new KeyWaits.Key(message.database(), message.key());
     Signal signal = signals.computeIfAbsent(key, this::listen);
     signal.askedNs = context.nowNs();
     if (signal.token == message.token()) {
@@ -45,7 +44,7 @@ final class KeySignals {
     }
   }
 
-  private Signal listen(Key key) {
+  private Signal listen(KeyWaits.Key key) {
     Signal signal = new Signal();
     signal.token = newToken();
     signal.stopListening =
@@ -56,7 +55,7 @@ final class KeySignals {
     return signal;
   }
 
-  private void changed(Key key, Signal signal) {
+  private void changed(KeyWaits.Key key, Signal signal) {
     signal.token = newToken();
     List<Transport.Connection> homes = List.copyOf(signal.homes.values());
     signal.homes.clear();
