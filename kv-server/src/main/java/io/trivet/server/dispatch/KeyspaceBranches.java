@@ -17,6 +17,7 @@ import io.trivet.storage.cold.Residence;
 import io.trivet.storage.draft.Draft;
 import io.trivet.storage.reservation.Reservations;
 import io.trivet.storage.txn.OwnedTxn;
+import io.trivet.storage.value.Bytes;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +68,11 @@ public final class KeyspaceBranches implements ShardBranches {
         new KeyspaceBranch(this, record.attempt(), Draft.decode(record.draft()));
     branch.restore(record.claims());
     return branch;
+  }
+
+  @Override
+  public Runnable listen(int database, Bytes key, Runnable changed) {
+    return shared.blockedCalls().listen(database, key, this::onLoop, changed);
   }
 
   /// Runs a task on the shard's thread, unless that has stopped; from any thread.
