@@ -1,14 +1,20 @@
 package io.trivet.cli.backup;
 
 import io.trivet.cli.node.AtExit;
+import io.trivet.server.PreparedDrafts;
 import io.trivet.storage.disk.RealDisk;
 import io.trivet.storage.repository.ShardCopy;
 import io.trivet.storage.snapshot.Snapshot;
+import io.trivet.storage.snapshot.SnapshotMaker;
+import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /// A folder for what a command needs meanwhile, with the snapshots that are open in it. Only its
@@ -45,8 +51,8 @@ public final class SnapshotFolder implements AutoCloseable {
     return snapshot;
   }
 
-  /// Makes a snapshot of each copy in it. A failure leaves nothing, so that another attempt has the
-  /// space.
+  /// Makes a snapshot of each copy in it, [with its transactions finished][#finishTransactions]. A
+  /// failure to fetch leaves nothing, so that another attempt has the space.
   ///
   /// @param lines hears of each before it is fetched
   public List<Snapshot> unpack(List<? extends ShardCopy> copies, Consumer<String> lines)
@@ -65,11 +71,42 @@ public final class SnapshotFolder implements AutoCloseable {
       RealDisk.deleteAt(all);
       throw e;
     }
-    List<Snapshot> made = new ArrayList<>();
-    for (Path folder : folders) {
-      made.add(keep(Snapshot.open(folder)));
+    Map<Integer, Snapshot> made = new LinkedHashMap<>();
+    for (int i = 0; i < folders.size(); i++) {
+      made.put(copies.get(i).number(), keep(Snapshot.open(folders.get(i))));
     }
-    return made;
+    return finishTransactions(made, lines);
+  }
+
+  /// Applies the prepared transactions that their homes have committed, as a cluster would that
+  /// started on these snapshots. Those that it changes are closed and replaced.
+  ///
+  /// @param shards kept snapshots of one backup point, by shard number
+  /// @param warnings hears of transactions whose home is not among them
+  /// @return a snapshot of each shard, in the same order
+  public List<Snapshot> finishTransactions(Map<Integer, Snapshot> shards, Consumer<String> warnings)
+      throws IOException {
+    Map<Integer, List<Bytes>> records = new HashMap<>();
+    for (Map.Entry<Integer, Snapshot> shard : shards.entrySet()) {
+      records.put(shard.getKey(), shard.getValue().transactionRecords());
+    }
+    PreparedDrafts prepared = PreparedDrafts.resolve(records);
+    if (!prepared.missingHomes().isEmpty()) {
+      warnings.accept(
+          "prepared transactions are left out, because the shards %s that decide them are not included"
+              .formatted(prepared.missingHomes()));
+    }
+    List<Snapshot> finished = new ArrayList<>();
+    for (Map.Entry<Integer, Snapshot> shard : shards.entrySet()) {
+      Snapshot snapshot = shard.getValue();
+      List<Bytes> drafts = prepared.committed().get(shard.getKey());
+      if (drafts != null) {
+        snapshots.remove(snapshot);
+        snapshot = keep(SnapshotMaker.withDrafts(snapshot, drafts, Unpacking.settings()));
+      }
+      finished.add(snapshot);
+    }
+    return finished;
   }
 
   @Override

@@ -37,12 +37,7 @@ public record Unpacking(long sequence, long keys, int databases, int comparedSlo
       write(copy.file(index), files.resolve(copy.image().files().get(index).name()));
     }
     disk.syncDirectory();
-    SnapshotSettings settings =
-        new SnapshotSettings(
-            Math.min(MEMORY_BYTES, Runtime.getRuntime().maxMemory() / 2),
-            new SystemClock(),
-            Thread.ofPlatform().daemon().factory());
-    try (SnapshotMaker maker = SnapshotMaker.begin(folder, copy.image(), settings)) {
+    try (SnapshotMaker maker = SnapshotMaker.begin(folder, copy.image(), settings())) {
       maker.replay(Words.heading(copy) + "the log", copy.frames(), (_, _) -> true);
       SlotSpan slots = copy.slots();
       if (slots != null) {
@@ -55,6 +50,13 @@ public record Unpacking(long sequence, long keys, int databases, int comparedSlo
       throw new IOException(
           Words.heading(copy) + "the data is not what the primary had: " + e.getMessage(), e);
     }
+  }
+
+  static SnapshotSettings settings() {
+    return new SnapshotSettings(
+        Math.min(MEMORY_BYTES, Runtime.getRuntime().maxMemory() / 2),
+        new SystemClock(),
+        Thread.ofPlatform().daemon().factory());
   }
 
   /// For people.

@@ -79,7 +79,11 @@ final class StoppedFolders {
     if (found.getFirst().getFirst().shard() > 0 && !isOneShard(found, given)) {
       coverEachSlotOnce(found, snapshots);
     }
-    return snapshots;
+    Map<Integer, Snapshot> byShard = new LinkedHashMap<>();
+    for (int i = 0; i < found.size(); i++) {
+      byShard.put(found.get(i).getFirst().shard(), snapshots.get(i));
+    }
+    return scratch.finishTransactions(byShard, warnings);
   }
 
   /// A cluster that was stopped during a split may have some keys twice, or lack the new shard.

@@ -177,7 +177,7 @@ final class Participation {
     preparedAtMs = Math.max(0, context.environment.wallMs().getAsLong());
     Prepare record = new Prepare(id, preparedAtMs, List.copyOf(claims), branch.draft());
     context.append(
-        new TransactionFrame(null, record, List.of(), List.of()),
+        new TransactionFrame(null, record, List.of(), List.of(LogPosition.startOf(id.home()))),
         position -> appended(position, result));
   }
 

@@ -119,6 +119,14 @@ final class ShardTransactionsTest {
   }
 
   @Test
+  void prepareIsRestoredOnlyWithItsHome() {
+    run(batch(append(8, 1)));
+
+    assertThat(cluster.shard(2).log.frames.getFirst().dependencies())
+        .containsExactly(new LogPosition(1, 0, 0));
+  }
+
+  @Test
   void rollBackDiscardsPreparedWritesAndStillConfirmsReads() {
     SimRequest request = run(batch(append(0, 1), append(8, 2), read(16)).rollingBack());
 

@@ -67,6 +67,9 @@ final class SimRestores {
   /// A dependency that no WAL has would hold back every later restore. A planted bug may cause
   /// that, but must be caught by its consequences.
   private boolean isPresent(LogPosition needed, int[] ends) {
+    if (needed.equals(LogPosition.startOf(needed.shard()))) {
+      return true;
+    }
     List<SimFrame> frames = frames(needed.shard() - 1);
     int sequence = (int) needed.sequence();
     boolean exists =

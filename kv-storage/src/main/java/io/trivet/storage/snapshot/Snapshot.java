@@ -35,11 +35,13 @@ import java.util.function.Predicate;
 /// Threads: one.
 public final class Snapshot implements AutoCloseable {
 
+  private final Path folder;
   private final CheckpointStore store;
   private final CheckpointManifest manifest;
   private SlotSpan slots;
 
-  private Snapshot(CheckpointStore store, CheckpointManifest manifest) {
+  private Snapshot(Path folder, CheckpointStore store, CheckpointManifest manifest) {
+    this.folder = folder;
     this.store = store;
     this.manifest = manifest;
     this.slots = manifest.slots();
@@ -50,11 +52,15 @@ public final class Snapshot implements AutoCloseable {
     CheckpointStore store =
         new RocksHome(DataDirectory.checkpoint(folder), SnapshotSettings.rocks()).open();
     try {
-      return new Snapshot(store, CheckpointManifest.read(store));
+      return new Snapshot(folder, store, CheckpointManifest.read(store));
     } catch (IOException e) {
       store.close();
       throw e;
     }
+  }
+
+  Path folder() {
+    return folder;
   }
 
   /// It shows every frame up to this one, and no other.

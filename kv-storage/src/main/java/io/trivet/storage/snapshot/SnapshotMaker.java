@@ -19,9 +19,11 @@ import io.trivet.storage.store.CheckpointStore;
 import io.trivet.storage.store.RocksHome;
 import io.trivet.storage.store.StoreFile;
 import io.trivet.storage.time.Clock;
+import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 
@@ -125,6 +127,24 @@ public final class SnapshotMaker implements AutoCloseable {
     }
   }
 
+  /// Closes a snapshot, applies drafts to its folder in an epoch of their own, and opens it again.
+  /// Their records stay, so no node may start on the folder afterwards.
+  ///
+  /// @param drafts of prepared transactions that are committed
+  public static Snapshot withDrafts(
+      Snapshot snapshot, List<Bytes> drafts, SnapshotSettings settings) throws IOException {
+    Path folder = snapshot.folder();
+    snapshot.close();
+    try (SnapshotMaker maker = open(folder, manifest(DataDirectory.checkpoint(folder)), settings)) {
+      Storage storage = maker.beginOwnEpoch();
+      DraftApplier.apply(storage, drafts, settings.clock().wallMs());
+      maker.sequence = storage.log().appendedSequence();
+      Snapshot finished = maker.finish();
+      finished.keepOnly(snapshot.slots());
+      return finished;
+    }
+  }
+
   private static CheckpointManifest manifest(Path store) throws IOException {
     try (CheckpointStore opened = new RocksHome(store, SnapshotSettings.rocks()).open()) {
       return CheckpointManifest.read(opened);
@@ -203,10 +223,15 @@ public final class SnapshotMaker implements AutoCloseable {
               .formatted(kept, slots));
     }
     if (SlotTrim.isNeeded(storage, slots)) {
-      follower.stopReceiving();
-      storage.beginEpoch(storage.nextEpoch());
-      sequence = SlotTrim.append(storage, slots, null, clock.wallMs());
+      sequence = SlotTrim.append(beginOwnEpoch(), slots, null, clock.wallMs());
     }
+  }
+
+  private Storage beginOwnEpoch() throws IOException {
+    follower.stopReceiving();
+    Storage storage = follower.storage();
+    storage.beginEpoch(storage.nextEpoch());
+    return storage;
   }
 
   /// Writes all to the store, closes the maker, and opens the snapshot as of [#sequence]. The

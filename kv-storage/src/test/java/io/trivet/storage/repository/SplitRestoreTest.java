@@ -224,6 +224,16 @@ final class SplitRestoreTest {
         .isEqualTo(new Omission(2, endingAt(two, 800), 300, 1, List.of(3)));
   }
 
+  @Test
+  void frameThatOnlyNeedsAShardToExistIsOmittedBeforeItsSplit() throws IOException {
+    depend(one, 700, 3, 0, 0);
+    backup(25, part(1, one, 200, SlotSpan.ALL));
+    archiveAll();
+
+    assertThat(plan(at(115)).ends()).containsExactly(600L, 900L);
+    assertThat(plan(at(120)).ends()).containsExactly(700L, 900L, 1_000L);
+  }
+
   /// Shard 3 continues in epoch 2 at sequence 1,100, without the later frames of epoch 0.
   @Test
   void dependencyThatAForcedFailoverHasLostHoldsNothingBack() throws IOException {
