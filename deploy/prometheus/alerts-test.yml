@@ -80,6 +80,19 @@ tests:
         eval_time: 7m
         exp_samples: [{value: 1, labels: '{alertname="TrivetOperationStuck", job="trivet"}'}]
 
+  - name: a prepared transaction on n1 waits for three minutes, one on n2 only for a failover
+    interval: 1m
+    input_series:
+      - *scraped
+      - {series: 'trivet_cluster_transaction_prepared_age_seconds{job="trivet", instance="n1"}', values: 0 50 110 170 0}
+      - {series: 'trivet_cluster_transaction_prepared_age_seconds{job="trivet", instance="n2"}', values: 0.01 0.01 2 0 0}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 1m}
+      - expr: *firing
+        eval_time: 2m
+        exp_samples: [{value: 1, labels: '{alertname="TrivetTransactionStuck", job="trivet", instance="n1"}'}]
+      - {expr: *firing, eval_time: 4m}
+
   - name: n1 and n2 were down for over an hour, and repair their files before the first scrape
     interval: 1m
     input_series:

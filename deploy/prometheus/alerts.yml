@@ -135,6 +135,15 @@ groups:
             CLUSTER PROGRESS gives the reason. Remove the cause, or run kv cluster cancel.
             docs/runbooks/troubleshooting.md#a-repair-or-an-operation-waits
 
+      - alert: TrivetTransactionStuck
+        expr: trivet_cluster_transaction_prepared_age_seconds > 60
+        labels: {severity: critical}
+        annotations:
+          summary: A prepared transaction has kept its keys unavailable for {{ $value | humanizeDuration }}.
+          description: >-
+            kv cluster transactions shows its keys and its coordinator. Bring that shard back.
+            docs/runbooks/stuck-transaction.md
+
       - alert: TrivetStandbyBehind
         expr: trivet_group_lag_seconds > 5
         for: 5m

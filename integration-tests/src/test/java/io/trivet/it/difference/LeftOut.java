@@ -85,6 +85,9 @@ final class LeftOut {
         "is a command of ours; ClusterRecoverTest has it",
         "cluster|quorums cluster|rebuild-quorum");
     because(
+        "is a command of ours; ClusterTransferTest has it",
+        "cluster|transactions cluster|resolve-transaction");
+    because(
         "is a command of ours; ClusterChangeTest has it",
         "cluster|apply cluster|join cluster|plan cluster|progress");
     because(

@@ -24,6 +24,7 @@ import picocli.CommandLine.Command;
       ClusterFailover.class,
       ClusterCall.class,
       ClusterRecover.class,
+      ClusterTransactions.class,
       ClusterUpgradeCheck.class
     })
 public final class Cluster {}

@@ -48,6 +48,7 @@ record Checkup(
             view == null ? List.<Finding>of() : GroupChecks.of(view),
             activity == null ? List.<Finding>of() : ActivityChecks.of(activity),
             nodes.stream().flatMap(node -> NodeChecks.of(node).stream()).toList(),
+            TransactionChecks.of(nodes),
             ClockChecks.of(nodes),
             SettingChecks.of(nodes),
             PeerPortChecks.of(nodes, view),

@@ -127,6 +127,9 @@ final class CheckupTest {
           metric  | process_files_open_files                    | 900     | 901     | warning  limits: n1 has nearly all of its 1000
           metric  | trivet_tls_valid_seconds                    | 2592000 | 2591999 | warning  certificate: n1 has one that expires in 29 days
           metric  | trivet_group_tls_valid_seconds              | 2592000 | -600.0  | PROBLEM  certificate: n1 has one that expired 10 min ago
+          info    | cluster_transaction_prepared_age_ms         | 9999    | 10000   | PROBLEM  transactions: n1 has a prepared transaction that has waited for 10 s
+          info    | cluster_transactions_overdue                | 0       | 2       | PROBLEM  transactions: n1 has a prepared transaction
+          info    | cluster_transaction_prefix0 | prefix=job:*:,requests=999 | prefix=job:*:,requests=1000 | warning  hash tags: 1000 transactions in the last two minutes used keys of several shards that start with job:*:
           setting | tls-port                                    | 0       | 6380    | warning  settings: n1 has tls-port without
           setting | cluster-replica-no-failover                 | no      | yes     | warning  settings: n1 has cluster-replica-no-failover
           setting | group-election-timeout-ms                   | 500     | 501     | warning  settings: n1 has group-election-timeout-ms above

@@ -294,6 +294,41 @@ public final class MetricSpecs {
           "trivet_cluster_operation_stalled_seconds",
           "Time since the open operation completed a move or sent data; 0 except on the map's"
               + " leader.");
+  public static final MetricSpec TRANSACTIONS =
+      counter(
+              "trivet_cluster_transactions_total",
+              "Cross-shard transactions that this node has coordinated: completed, watch_failed,"
+                  + " cancelled, rerouted, in_doubt, shard_down, too_large, timed_out or rejected.")
+          .by("result");
+  public static final MetricSpec TRANSACTION_CONFLICTS =
+      counter(
+          "trivet_cluster_transaction_conflicts_total",
+          "Retries of cross-shard transactions because another one had reserved a key.");
+  public static final MetricSpec TRANSACTION_FALLBACKS =
+      counter(
+          "trivet_cluster_transaction_fallbacks_total",
+          "Cross-shard transactions that reserved all shards after repeated conflicts.");
+  public static final MetricSpec TRANSACTIONS_RUNNING =
+      gauge(
+          "trivet_cluster_transactions_running",
+          "Cross-shard transactions that this node is coordinating.");
+  public static final MetricSpec TRANSACTIONS_PREPARED =
+      gauge(
+          "trivet_cluster_transactions_prepared",
+          "Prepare records on this node's primaries. Their keys are reserved.");
+  public static final MetricSpec TRANSACTIONS_OVERDUE =
+      gauge(
+          "trivet_cluster_transactions_overdue",
+          "Prepare records whose coordinator has been silent for forward-timeout-ms. Commands on"
+              + " their keys fail.");
+  public static final MetricSpec TRANSACTION_PREPARED_AGE =
+      gauge(
+          "trivet_cluster_transaction_prepared_age_seconds",
+          "Age of the oldest prepare record on this node's primaries; 0 if there is none.");
+  public static final MetricSpec TRANSACTIONS_DECIDED =
+      gauge(
+          "trivet_cluster_transactions_decided",
+          "Committed cross-shard transactions that another shard has yet to confirm as applied.");
   public static final MetricSpec SET_ASIDE_COPIES =
       gauge(
           "trivet_cluster_set_aside_copies",
@@ -426,7 +461,15 @@ public final class MetricSpecs {
                 REPAIRS_BLOCKED,
                 OPERATION_MOVES_LEFT,
                 OPERATION_STALLED,
-                SET_ASIDE_COPIES)),
+                SET_ASIDE_COPIES,
+                TRANSACTIONS,
+                TRANSACTION_CONFLICTS,
+                TRANSACTION_FALLBACKS,
+                TRANSACTIONS_RUNNING,
+                TRANSACTIONS_PREPARED,
+                TRANSACTIONS_OVERDUE,
+                TRANSACTION_PREPARED_AGE,
+                TRANSACTIONS_DECIDED)),
         new Section("Health", Scope.ALL, List.of(READY, MEMORY_RESIDENT)));
     return all;
   }

@@ -60,6 +60,7 @@ final class ClusterNode implements ServingPart, MapAccess {
     this.node = node;
     this.table = new ClusterTable(new NodeId(config.get(GroupOptions.NODE_ID)), node.clock());
     this.slots = new SlotMetrics(node.metrics());
+    TransactionMetrics.bind(node.metrics(), node.runningShards().monitor());
     this.addresses = new NodeAddresses(config, table);
     this.peers = new ClusterPeers(node, config, table, addresses);
     this.maps = new NodeMap(node, config, table, new Maps());

@@ -131,6 +131,14 @@ public enum ErrorText {
   MAP_DECIDES(
       "ERR %s is not served: use kv cluster create, add-node, remove-node, rebalance or reshard"),
   QUORUM_NOT_REBUILT("ERR the quorum is not rebuilt: %s"),
+  TRANSACTIONS_NEED_PRIMARY(
+      "ERR this is not the shard port of a primary. Use kv cluster transactions"),
+  TRANSACTION_UNKNOWN("ERR this shard has no such prepared transaction"),
+  TRANSACTION_NOT_OVERDUE(
+      "ERR the transaction is not overdue, so its coordinator may still resolve it"),
+  RESOLUTION_IN_DOUBT(
+      "INDOUBT the resolution is not yet on the disks of all in-sync copies. List the transactions"
+          + " again"),
   MAP_REFUSED("ERR the map is not taken: %s"),
   CHANGE_INVALID("ERR syntax error: %s"),
   CHANGE_REFUSED("ERR cannot change the cluster: %s"),

@@ -18,8 +18,6 @@ final class Coordinator {
   private final Decisions decisions;
   private final Set<RunningRequest> requests = new LinkedHashSet<>();
   private final Map<AttemptId, HomeAttempt> attempts = new LinkedHashMap<>();
-  private long conflicts;
-  private long fallbacks;
 
   Coordinator(ShardContext context, Participant participant, Decisions decisions) {
     this.context = context;
@@ -86,19 +84,6 @@ final class Coordinator {
 
   int running() {
     return requests.size();
-  }
-
-  void countConflict(boolean fallsBack) {
-    conflicts++;
-    fallbacks += fallsBack ? 1 : 0;
-  }
-
-  long conflicts() {
-    return conflicts;
-  }
-
-  long fallbacks() {
-    return fallbacks;
   }
 
   void close() {

@@ -236,7 +236,7 @@ final class HomeAttempt implements Execution {
   private void complete() {
     if (state != State.ENDED) {
       state = State.ENDED;
-      request.completed();
+      request.completed(ranges);
     }
   }
 

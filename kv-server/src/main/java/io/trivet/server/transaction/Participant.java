@@ -118,6 +118,13 @@ final class Participant {
     }
   }
 
+  void resolve(AttemptId id, boolean commits, Runnable durable) {
+    Participation known = attempts.get(id);
+    if (known != null) {
+      known.resolve(commits, durable);
+    }
+  }
+
   /// This shard's part in a running attempt that it coordinates.
   Participation own(AttemptId id) {
     return Objects.requireNonNull(attempts.get(id), "home's branch");

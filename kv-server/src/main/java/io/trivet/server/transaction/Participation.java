@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 ///                                    +-> APPENDING -> SYNCING -> PREPARED -> FINISHING -> ENDED
 /// ```
 ///
-/// Threads: the shard's. Invariants: once it has voted, only home can end it (T7), and the
-/// reservations last until the frame that deletes the record is appended.
+/// Threads: the shard's. Invariants: once it has voted, only home or an operator can end it (T7),
+/// and the reservations last until the frame that deletes the record is appended.
 final class Participation {
   private static final long INQUIRY_INTERVAL_NS = MILLISECONDS.toNanos(100);
 
@@ -74,6 +74,7 @@ final class Participation {
   /// Continues from a record of an earlier epoch.
   void resume(Prepare record) {
     enter(State.PREPARED);
+    claims.addAll(record.claims());
     preparedAtMs = record.preparedAtMs();
     heardNs = context.nowNs();
     inquire();
@@ -102,6 +103,11 @@ final class Participation {
 
   boolean isOverdue() {
     return isOverdue;
+  }
+
+  PreparedTransaction describe() {
+    long ageMs = Math.max(0, context.environment.wallMs().getAsLong() - preparedAtMs);
+    return new PreparedTransaction(id, context.shard(), ageMs, isOverdue, List.copyOf(claims));
   }
 
   /// Starts on a request; it must be [holding][#isHolding].
@@ -221,6 +227,19 @@ final class Participation {
         context.append(TransactionFrame.deleting(List.of(id), List.of()), _ -> end());
       }
       case FINISHING, ENDED -> {}
+    }
+  }
+
+  /// See [ShardTransactions#resolve].
+  void resolve(boolean commits, Runnable durable) {
+    if (state == State.PREPARED && isOverdue) {
+      enter(State.FINISHING);
+      context.append(
+          new TransactionFrame(commits ? branch : null, null, List.of(id), List.of()),
+          position -> {
+            end();
+            context.whenDurable(position, durable);
+          });
     }
   }
 

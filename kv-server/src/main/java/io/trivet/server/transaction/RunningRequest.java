@@ -2,6 +2,8 @@ package io.trivet.server.transaction;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -93,7 +95,7 @@ final class RunningRequest {
       claims.clear();
       claims.add(new Claim.Shard(true));
     }
-    coordinator.countConflict(fallsBack);
+    context.environment.monitor().countConflict(fallsBack);
     startAttempt();
   }
 
@@ -109,9 +111,24 @@ final class RunningRequest {
     }
   }
 
-  void completed() {
+  void completed(ShardRanges ranges) {
+    countPrefix(ranges);
     removeAttempt();
     end(new Outcome.Completed());
+  }
+
+  /// Scripts pass empty keys for those that they do not use.
+  private void countPrefix(ShardRanges ranges) {
+    List<Bytes> keys = new ArrayList<>();
+    for (Claim claim : claims) {
+      if (claim instanceof Claim.Key named && !named.key().isEmpty()) {
+        keys.add(named.key());
+      }
+    }
+    int first = keys.isEmpty() ? 0 : ranges.shardOf(keys.getFirst());
+    if (keys.stream().anyMatch(key -> ranges.shardOf(key) != first)) {
+      context.environment.monitor().prefixes().add(keys, context.environment.wallMs().getAsLong());
+    }
   }
 
   /// Ends the request without effect, unless it is decided.
@@ -151,6 +168,7 @@ final class RunningRequest {
   private void end(Outcome outcome) {
     hasEnded = true;
     coordinator.remove(this);
+    context.environment.monitor().countEnd(outcome);
     request.ended(outcome);
   }
 }

@@ -22,4 +22,5 @@ public record ShardEnvironment(
     AgentScheduler scheduler,
     LongSupplier wallMs,
     RandomGenerator random,
-    Supplier<TransactionLimits> limits) {}
+    Supplier<TransactionLimits> limits,
+    TransactionMonitor monitor) {}

@@ -164,9 +164,21 @@ public final class ShardTransactions {
         prepared.size(),
         (int) prepared.stream().filter(Participation::isOverdue).count(),
         Math.max(0, nowMs - oldestMs),
-        decisions.count(),
-        coordinator.conflicts(),
-        coordinator.fallbacks());
+        decisions.count());
+  }
+
+  /// The prepare records, in the order in which their attempts arrived.
+  public List<PreparedTransaction> prepared() {
+    return participant.prepared().stream().map(Participation::describe).toList();
+  }
+
+  /// Decides an overdue prepare record in place of its home, which may have decided otherwise. This
+  /// is an operator's exception to T7.
+  ///
+  /// @param durable runs when that is on all in-sync copies; never if the record is not overdue or
+  ///   is already being finished, or if the epoch ends first
+  public void resolve(AttemptId id, boolean commits, Runnable durable) {
+    handle(() -> participant.resolve(id, commits, durable));
   }
 
   /// Ends the epoch and all requests, but keeps the reservations. Its [ShardLog] must append
@@ -182,6 +194,7 @@ public final class ShardTransactions {
     stop();
     participant.close();
     signals.close();
+    context.environment.monitor().remove(this);
   }
 
   private void handle(Runnable event) {
@@ -209,5 +222,6 @@ public final class ShardTransactions {
     decisions.tick();
     waits.tick();
     signals.tick();
+    context.environment.monitor().report(this, stats());
   }
 }

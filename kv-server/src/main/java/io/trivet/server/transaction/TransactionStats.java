@@ -1,19 +1,22 @@
 package io.trivet.server.transaction;
 
-/// Figures of one primary for INFO and the metrics. The counters start at 0 in each epoch.
+/// What one or several primaries have in progress.
 ///
-/// @param running requests that this shard coordinates now
+/// @param running requests that they coordinate
 /// @param prepared prepare records
 /// @param overdue prepare records whose home has been silent for [TransactionLimits#timeoutMs]
 /// @param oldestPreparedAgeMs by the wall clock, so it survives a failover; 0 without a record
 /// @param decisions decision records that wait for a writer
-/// @param conflicts attempts that were retried because of a conflict
-/// @param fallbacks requests that had to reserve all shards
 public record TransactionStats(
-    int running,
-    int prepared,
-    int overdue,
-    long oldestPreparedAgeMs,
-    int decisions,
-    long conflicts,
-    long fallbacks) {}
+    int running, int prepared, int overdue, long oldestPreparedAgeMs, int decisions) {
+  static final TransactionStats IDLE = new TransactionStats(0, 0, 0, 0, 0);
+
+  TransactionStats plus(TransactionStats other) {
+    return new TransactionStats(
+        running + other.running,
+        prepared + other.prepared,
+        overdue + other.overdue,
+        Math.max(oldestPreparedAgeMs, other.oldestPreparedAgeMs),
+        decisions + other.decisions);
+  }
+}

@@ -147,7 +147,8 @@ public final class HostedEpoch {
         thread,
         host.clock()::wallMs,
         new SplittableRandom(host.random().nextLong()),
-        host::limits);
+        host::limits,
+        host.registry().monitor());
   }
 
   /// The primary is about to serve; after the start, and never after [#stop].

@@ -1,5 +1,6 @@
 package io.trivet.server.txnhost;
 
+import io.trivet.server.transaction.TransactionMonitor;
 import io.trivet.server.transaction.Transport;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Threads: any.
 public final class RunningShards {
   private final Map<Integer, RunningShard> running = new ConcurrentHashMap<>();
+  private final TransactionMonitor monitor = new TransactionMonitor();
   private volatile @Nullable Function<RunningShard, Transport> transports;
 
   /// Sets how shards reach each other, before any member starts. Without this call, as outside a
@@ -30,6 +32,11 @@ public final class RunningShards {
   /// All instances that [#find] returns now.
   public List<RunningShard> all() {
     return List.copyOf(running.values());
+  }
+
+  /// The figures of all instances, past and present.
+  public TransactionMonitor monitor() {
+    return monitor;
   }
 
   @Nullable Function<RunningShard, Transport> transports() {

@@ -13,6 +13,7 @@ import io.trivet.server.transaction.SimFrame.Kind;
 import io.trivet.server.transaction.TransactionMessage.Commit;
 import io.trivet.server.transaction.TransactionMessage.Executed;
 import io.trivet.server.transaction.TransactionMessage.Prepared;
+import io.trivet.server.transaction.TransactionMonitor.Result;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -151,8 +152,8 @@ final class ShardTransactionsTest {
     hold(8, 100 * MS);
 
     assertThat(run(script(List.of(read(0), append(8, 1)), 1)).attempts).isEqualTo(2);
-    assertThat(stats(1).conflicts()).isOne();
-    assertThat(stats(1).fallbacks()).isZero();
+    assertThat(primary(1).monitor.conflicts()).isOne();
+    assertThat(primary(1).monitor.fallbacks()).isZero();
   }
 
   @Test
@@ -169,7 +170,7 @@ final class ShardTransactionsTest {
 
     assertThat(request.outcome).isEqualTo(COMPLETED);
     assertThat(request.attempts).isEqualTo(5);
-    assertThat(stats(1).fallbacks()).isOne();
+    assertThat(primary(1).monitor.fallbacks()).isOne();
   }
 
   @Test
@@ -336,6 +337,59 @@ final class ShardTransactionsTest {
 
     cluster.pass(8_000 * MS);
     assertThat(single(2, read(8)).operations.getFirst().seen()).containsExactly(2L);
+  }
+
+  @Test
+  void monitorCountsResultsAndFollowsThePrepareRecords() {
+    run(batch(append(0, 5), append(16, 6)));
+    assertThat(primary(1).monitor.ended(Result.COMPLETED)).isOne();
+    TransactionMonitor home = primary(1).monitor;
+    decideWithoutFsync(500 * MS);
+    cluster.pass(100 * MS);
+    assertThat(home.stats().running()).isOne();
+    crash(1, 3_000 * MS);
+    cluster.pass(2_500 * MS);
+
+    assertThat(primary(2).monitor.stats().overdue()).isOne();
+    assertThat(primary(2).monitor.stats().oldestPreparedAgeMs()).isBetween(2_500L, 2_700L);
+    cluster.pass(2_000 * MS);
+    assertThat(primary(2).monitor.stats()).isEqualTo(TransactionStats.IDLE);
+  }
+
+  @Test
+  void operatorCommitsOnlyAnOverdueRecordAndHearsOfItAfterAnFsync() {
+    decideWithoutFsync(500 * MS);
+    crash(1, 10_000 * MS);
+    crash(2, 0);
+    cluster.pass(1_000 * MS);
+    PreparedTransaction prepared = primary(2).transactions.prepared().getFirst();
+    assertThat(prepared.claims()).containsExactly(append(8, 2).claim());
+    List<String> replies = new ArrayList<>();
+    primary(2).transactions.resolve(prepared.attempt(), false, () -> replies.add("too early"));
+    cluster.pass(2_000 * MS);
+
+    cluster.shard(2).log.syncStalledUntilNs = cluster.world.nowNs() + 200 * MS;
+    primary(2).transactions.resolve(prepared.attempt(), true, () -> replies.add("committed"));
+    cluster.pass(100 * MS);
+    assertThat(replies).isEmpty();
+    cluster.pass(200 * MS);
+    assertThat(replies).containsExactly("committed");
+    assertThat(single(2, read(8)).operations.getFirst().seen()).containsExactly(2L);
+  }
+
+  @Test
+  void operatorAbortsAnOverdueRecord() {
+    isLost = message -> message instanceof Prepared;
+    submit(1, batch(append(0, 1), append(8, 2)));
+    cluster.pass(40 * MS);
+    crash(1, 10_000 * MS);
+    cluster.pass(2_500 * MS);
+
+    AttemptId id = primary(2).transactions.prepared().getFirst().attempt();
+    primary(2).transactions.resolve(id, false, () -> {});
+    cluster.pass(40 * MS);
+    assertThat(single(2, read(8)).operations.getFirst().seen()).isEmpty();
+    assertThat(frames(2)).containsExactly(Kind.PREPARE, Kind.DELETION);
   }
 
   @Test

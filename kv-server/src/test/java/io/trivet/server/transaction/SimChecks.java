@@ -158,8 +158,8 @@ final class SimChecks {
     }
     for (SimShard shard : cluster.shards) {
       for (SimPrimary primary : shard.primaries) {
-        cluster.count(SimEvent.CONFLICT, primary.transactions.stats().conflicts());
-        cluster.count(SimEvent.FALLBACK, primary.transactions.stats().fallbacks());
+        cluster.count(SimEvent.CONFLICT, primary.monitor.conflicts());
+        cluster.count(SimEvent.FALLBACK, primary.monitor.fallbacks());
       }
     }
   }

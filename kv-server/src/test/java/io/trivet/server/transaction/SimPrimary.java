@@ -19,6 +19,7 @@ final class SimPrimary implements ShardBranches, AgentScheduler {
   final SimLog log;
   final SimData data;
   final SimReservations reservations = new SimReservations();
+  final TransactionMonitor monitor = new TransactionMonitor();
   final SimTransport transport;
   final ShardTransactions transactions;
 
@@ -81,7 +82,8 @@ final class SimPrimary implements ShardBranches, AgentScheduler {
         this,
         () -> world.nowNs() / MS,
         world.random.split(),
-        () -> cluster.limits);
+        () -> cluster.limits,
+        monitor);
   }
 
   boolean isRunning() {

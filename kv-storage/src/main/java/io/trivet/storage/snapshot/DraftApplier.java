@@ -49,10 +49,12 @@ final class DraftApplier {
     Residence residence = new Residence(storage.keyspace());
     List<ColdKey> kept = new ArrayList<>();
     try {
-      for (List<ColdKey> cold; !(cold = tryApply(txn, all, draft, nowMs)).isEmpty(); ) {
+      List<ColdKey> cold = tryApply(txn, all, draft, nowMs);
+      while (!cold.isEmpty()) {
         cold.forEach(residence::keep);
         kept.addAll(cold);
         storage.coldReader().loadNow(cold);
+        cold = tryApply(txn, all, draft, nowMs);
       }
     } finally {
       kept.forEach(residence::release);

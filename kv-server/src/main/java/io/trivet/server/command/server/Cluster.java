@@ -168,6 +168,9 @@ final class Cluster {
               replicas("REPLICAS", "5.0.0"),
               changing("REPLICATE", "3.0.0", "node-id"),
               reset(),
+              request("RESOLVE-TRANSACTION", "Commits or aborts an overdue prepared transaction.")
+                  .arguments(ClusterTransactions.ID, ClusterTransactions.RESOLUTION)
+                  .workingHandler(ClusterTransactions::resolve, Cluster::notInMulti),
               changing("SAVECONFIG", "3.0.0"),
               subcommand("SELF", "7.2.0")
                   .summary("Tells how a map describes this node.")
@@ -188,7 +191,10 @@ final class Cluster {
                   .summary("Tells which members have which slots, the primary first.")
                   .flags(CommandFlag.LOADING)
                   .handler(inGroupToo(ClusterTopology::slots, GroupTopology::slots)),
-              changing("SYNCSLOTS", "8.4.0", "subcommand", "..."))
+              changing("SYNCSLOTS", "8.4.0", "subcommand", "..."),
+              request("TRANSACTIONS", "Lists the transactions that this shard has prepared.")
+                  .hints(NONDETERMINISTIC)
+                  .workingHandler(ClusterTransactions::list, Cluster::notInMulti))
           .container();
 
   /// Redis deletes the keys of migrated slots with it.

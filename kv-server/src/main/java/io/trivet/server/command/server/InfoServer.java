@@ -156,6 +156,8 @@ final class InfoServer {
       KeyCounts counts = new KeyCounts();
       session.forEachMember(member -> addIfPrimary(member, counts));
       text.field("cluster_primary_keys", counts.keys());
+      InfoTransactions.write(
+          text, Cluster.cluster(server).runningShards().monitor(), server.clock().wallMs());
     }
   }
 
