@@ -314,6 +314,9 @@ final class Multiplexer extends ChannelInboundHandlerAdapter {
     Branch() {
       connection = connections.apply(this);
       connection.session().useProtocol(protocol);
+      if (!all.isEmpty()) { // a client's messages may wait for their commit in several sessions
+        connection.outbox().orderActionsWith(all.iterator().next().connection.outbox());
+      }
       all.add(this);
     }
 

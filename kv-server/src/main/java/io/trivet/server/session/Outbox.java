@@ -110,7 +110,8 @@ public final class Outbox {
   /// What waits for the commits of one member.
   private final class Gated implements ReplyGate.Held {
     private final ReplyGate gate;
-    private final ArrayDeque<Awaited> actions = new ArrayDeque<>(0);
+    private ArrayDeque<Awaited> actions = new ArrayDeque<>(0); // may be shared with other outboxes
+    private int ownActions;
     private @Nullable Batch atGate; // the first that has not passed
     private long highestSealed;
 
@@ -119,7 +120,7 @@ public final class Outbox {
     }
 
     boolean holdsData() {
-      return atGate != null || !actions.isEmpty() || (neededByOpen > 0 && equals(current));
+      return atGate != null || ownActions > 0 || (neededByOpen > 0 && equals(current));
     }
 
     @Override
@@ -283,11 +284,18 @@ public final class Outbox {
     long asked = gate.ask(sequence);
     Awaited awaited = new Awaited(current, sequence, asked, action);
     current.actions.add(awaited);
+    current.ownActions++;
     if (gate.isOpen(sequence, asked)) {
       awaited.release();
     } else {
       gate.hold(awaited);
     }
+  }
+
+  /// From now on the actions of both outboxes run in one order. Both must stay at the same gate,
+  /// and this one must have no action yet.
+  public void orderActionsWith(Outbox other) {
+    current.actions = other.current.actions;
   }
 
   private final class Awaited implements ReplyGate.Held {
@@ -317,14 +325,18 @@ public final class Outbox {
     @Override
     public void release() {
       while (!isOver) { // the commit may have come after the gate looked at earlier ones
-        Awaited first = gated.actions.remove();
-        first.isOver = true;
-        if (!isClosed) {
-          first.action.run();
-        }
+        gated.actions.remove().run();
       }
       tellIfEmpty();
       tellIfPassed();
+    }
+
+    private void run() {
+      isOver = true;
+      gated.ownActions--;
+      if (!isClosed) {
+        action.run();
+      }
     }
   }
 
@@ -463,7 +475,7 @@ public final class Outbox {
     Runnable action = whenEmpty;
     if (action != null
         && waiting.isEmpty()
-        && (isClosed || gates.stream().allMatch(each -> each.actions.isEmpty()))) {
+        && (isClosed || gates.stream().allMatch(each -> each.ownActions == 0))) {
       whenEmpty = null;
       action.run();
     }
@@ -533,7 +545,7 @@ public final class Outbox {
   /// they go on waiting.
   public void replaceUncommitted(ReplyGate gate, byte[] error) {
     Gated gated = find(gate);
-    if (gated == null || !gated.actions.isEmpty()) {
+    if (gated == null || gated.ownActions > 0) {
       return;
     }
     List<Batch> held = new ArrayList<>();

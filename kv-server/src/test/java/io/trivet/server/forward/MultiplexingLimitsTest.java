@@ -9,6 +9,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.trivet.raft.PeerVersions;
 import io.trivet.server.node.NodeFixture;
+import io.trivet.server.redis.RedisTalk;
 import io.trivet.server.view.PauseControl;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -88,6 +89,40 @@ final class MultiplexingLimitsTest {
     assertThat(lines(2)).containsExactly(":1", ":1");
   }
 
+  /// Client 1 publishes in the shared session, which client 2 then takes with it. The second
+  /// message may leave at once, while the gate has yet to release the first.
+  @Test
+  void aClientsMessagesKeepTheirOrderAcrossSessions() throws IOException {
+    primary.access().pauses().unpause();
+    members.relayFrom(2, 2);
+    String publish = "EVAL \"redis.call('publish', 'news', ARGV[1])\" 1 " + key + " ";
+    String cold = members.key(2, 2);
+    primary.disk().put(0, cold, "v");
+    try (RedisTalk subscriber = members.talk()) {
+      subscriber.ask("SUBSCRIBE", "news");
+      send(new Sent(1, "INCR " + key));
+      assertThat(replies(1)).containsExactly(":1");
+      primary.mayAnswer(false);
+      primary.disk().hold();
+      send(new Sent(1, publish + "first"), new Sent(2, "GET " + cold));
+      await(primary.disk()::isAwaited);
+
+      Channel channel = taken.join();
+      ByteBuf second = Unpooled.directBuffer().writeBytes(batch(new Sent(1, publish + "second")));
+      channel
+          .eventLoop()
+          .execute(() -> {
+            primary.mayAnswer(true);
+            channel.pipeline().fireChannelRead(second);
+          });
+
+      assertThat(List.of(subscriber.next(), subscriber.next()))
+          .containsExactly("[message, news, first]", "[message, news, second]");
+    } finally {
+      primary.disk().release();
+    }
+  }
+
   @Tag("servers")
   @Test
   void malformedHeaderClosesTheConnection() throws IOException {
@@ -164,6 +199,10 @@ final class MultiplexingLimitsTest {
   }
 
   private void send(Sent... parcels) {
+    write(batch(parcels));
+  }
+
+  private static ByteBuf batch(Sent... parcels) {
     ByteBuf batch = Unpooled.buffer().writeInt(parcels.length);
     for (Sent parcel : parcels) {
       batch.writeInt(parcel.client()).writeInt(parcel.requests().length() + 2);
@@ -171,7 +210,7 @@ final class MultiplexingLimitsTest {
     for (Sent parcel : parcels) {
       batch.writeCharSequence(parcel.requests() + "\r\n", StandardCharsets.US_ASCII);
     }
-    write(batch);
+    return batch;
   }
 
   private void write(ByteBuf bytes) {
