@@ -7,7 +7,6 @@ import io.trivet.server.thread.RootTask;
 import io.trivet.server.transaction.ShardRanges;
 import io.trivet.server.transaction.TransactionMessage;
 import io.trivet.server.transaction.Transport;
-import io.trivet.server.txnhost.RunningShard;
 import io.trivet.server.view.ShardFacts;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,27 +22,46 @@ import org.jspecify.annotations.Nullable;
 /// Threads: the shard's event loop; [#accept], [#execute] and the accessors are for any.
 /// Invariants: a message is given to at most one connection (T9).
 final class ShardEndpoint implements Transport {
+  /// The methods of `ShardTransactions` that a transport calls.
+  interface Receiver {
+    void receive(Transport.Connection from, TransactionMessage message);
+
+    void disconnected(Transport.Connection connection);
+
+    void unreachable(int shard);
+  }
+
   private final TransactionPort port;
-  private final RunningShard running;
+  private final int shard;
+  private final int epoch;
+  private final Receiver receiver;
   private final PeerTransport peers;
   private final EventLoop loop;
   private final Map<Integer, ShardConnection> outgoing = new HashMap<>();
   private final Set<ShardConnection> incoming = new HashSet<>();
   private boolean isClosed;
 
-  ShardEndpoint(TransactionPort port, RunningShard running, PeerTransport peers) {
+  ShardEndpoint(
+      TransactionPort port,
+      int shard,
+      int epoch,
+      EventLoop loop,
+      PeerTransport peers,
+      Receiver receiver) {
     this.port = port;
-    this.running = running;
+    this.shard = shard;
+    this.epoch = epoch;
+    this.receiver = receiver;
     this.peers = peers;
-    this.loop = running.loop();
+    this.loop = loop;
   }
 
   int shard() {
-    return running.shard();
+    return shard;
   }
 
   int epoch() {
-    return running.epoch();
+    return epoch;
   }
 
   EventLoop loop() {
@@ -125,13 +143,13 @@ final class ShardEndpoint implements Transport {
   }
 
   void received(ShardConnection from, TransactionMessage message) {
-    running.transactions().receive(from, message);
+    receiver.receive(from, message);
   }
 
   /// A connection has ended, possibly within a call of the state machine.
   void closed(ShardConnection connection) {
     incoming.remove(connection);
-    execute(() -> running.transactions().disconnected(connection));
+    execute(() -> receiver.disconnected(connection));
     for (int target : List.copyOf(outgoing.keySet())) {
       if (outgoing.remove(target, connection)) {
         tellUnreachable(target);
@@ -140,7 +158,7 @@ final class ShardEndpoint implements Transport {
   }
 
   private void tellUnreachable(int target) {
-    execute(() -> running.transactions().unreachable(target));
+    execute(() -> receiver.unreachable(target));
   }
 
   /// Runs a task on the shard's loop, unless the node has stopped that.

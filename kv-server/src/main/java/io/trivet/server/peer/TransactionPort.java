@@ -3,6 +3,7 @@ package io.trivet.server.peer;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.EventLoop;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
@@ -12,6 +13,7 @@ import io.trivet.raft.peer.PeerProtocol;
 import io.trivet.raft.peer.PeerTransport;
 import io.trivet.raft.peer.SocketText;
 import io.trivet.server.transaction.ShardRanges;
+import io.trivet.server.transaction.TransactionMessage;
 import io.trivet.server.transaction.Transport;
 import io.trivet.server.txnhost.RunningShard;
 import io.trivet.server.view.ClusterFacts;
@@ -73,10 +75,35 @@ public final class TransactionPort {
   ///
   /// @param peers dials other nodes
   public Transport open(RunningShard shard, PeerTransport peers) {
-    ShardEndpoint endpoint = new ShardEndpoint(this, shard, peers);
-    serving.put(shard.shard(), endpoint);
+    ShardEndpoint endpoint =
+        open(shard.shard(), shard.epoch(), shard.loop(), peers, new StateMachine(shard));
     shard.whenEnded(endpoint::close);
     return endpoint;
+  }
+
+  ShardEndpoint open(
+      int shard, int epoch, EventLoop loop, PeerTransport peers, ShardEndpoint.Receiver receiver) {
+    ShardEndpoint endpoint = new ShardEndpoint(this, shard, epoch, loop, peers, receiver);
+    serving.put(shard, endpoint);
+    return endpoint;
+  }
+
+  /// The state machine starts in the same task as its transport, before anything can arrive.
+  private record StateMachine(RunningShard shard) implements ShardEndpoint.Receiver {
+    @Override
+    public void receive(Transport.Connection from, TransactionMessage message) {
+      shard.transactions().receive(from, message);
+    }
+
+    @Override
+    public void disconnected(Transport.Connection connection) {
+      shard.transactions().disconnected(connection);
+    }
+
+    @Override
+    public void unreachable(int other) {
+      shard.transactions().unreachable(other);
+    }
   }
 
   void remove(ShardEndpoint endpoint) {

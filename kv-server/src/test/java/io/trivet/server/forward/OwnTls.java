@@ -10,11 +10,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 
 /// TLS between nodes that all show one certificate.
-final class OwnTls implements PeerTls {
+public final class OwnTls implements PeerTls {
   private final SslContext accepting;
   private final SslContext connecting;
 
-  OwnTls() throws IOException {
+  public OwnTls() throws IOException {
     TestAuthority authority = TestAuthority.named("forward");
     TestAuthority.Issued own = authority.issue("127.0.0.1");
     accepting = SslContextBuilder.forServer(own.key(), own.certificate()).build();
