@@ -149,6 +149,14 @@ public final class ClusterOptions {
               "Which pipelined commands on a node port take effect in order. shard: those"
                   + " for the same shard. strict: all of them, which costs a round trip whenever"
                   + " a pipeline leaves a shard on another node. Replies are always in order.");
+  public static final Option<Boolean> ATOMIC_MULTI_KEY_COMMANDS =
+      yesNo("atomic-multi-key-commands")
+          .atRunTime()
+          .byDefault(true)
+          .means(
+              "Whether MGET, MSET, MSETEX, DEL, UNLINK, EXISTS and TOUCH on a node port are atomic"
+                  + " across shards. With no, each shard executes its part separately, which is"
+                  + " faster. Transactions and scripts are atomic either way.");
 
   private ClusterOptions() {}
 
@@ -170,7 +178,8 @@ public final class ClusterOptions {
             CLUSTER_ANNOUNCE_BUS_PORT,
             CLUSTER_REPLICA_NO_FAILOVER,
             FORWARD_TIMEOUT_MS,
-            FORWARD_ORDERING));
+            FORWARD_ORDERING,
+            ATOMIC_MULTI_KEY_COMMANDS));
   }
 
   /// The host to which clients are sent for this node; empty if the configuration names none.

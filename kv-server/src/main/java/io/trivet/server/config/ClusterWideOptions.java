@@ -33,6 +33,7 @@ public final class ClusterWideOptions {
           MemoryOptions.ACTIVE_EXPIRE_EFFORT,
           ScriptOptions.BUSY_REPLY_THRESHOLD,
           ClusterOptions.FORWARD_ORDERING,
+          ClusterOptions.ATOMIC_MULTI_KEY_COMMANDS,
           NetworkOptions.TIMEOUT,
           NetworkOptions.PROTO_MAX_BULK_LEN,
           NetworkOptions.CLIENT_QUERY_BUFFER_LIMIT,

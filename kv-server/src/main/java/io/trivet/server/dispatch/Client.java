@@ -1,10 +1,11 @@
 package io.trivet.server.dispatch;
 
-import io.trivet.server.command.Answer;
+import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.KeysAhead;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.ClientLink;
 import io.trivet.server.session.Session;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The connection of a session, as far as the dispatcher needs it.
@@ -34,8 +35,9 @@ public interface Client extends ClientLink {
     throw new IllegalStateException("only a client of the node port changes its member");
   }
 
-  /// The client's present command will be answered through `answer`.
-  default void deferred(Answer answer) {}
+  /// The client's present command will be answered later, without depending on its member's
+  /// commits. If that member stops first, `answer` gets an error.
+  default void deferred(Consumer<Reply> answer) {}
 
   /// The command that the client waits for was not executed: `request` is routed in its place.
   void routeAgain(Request request);

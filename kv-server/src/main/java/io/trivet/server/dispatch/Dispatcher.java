@@ -67,6 +67,7 @@ public final class Dispatcher implements AutoCloseable {
   private final Retries retries;
   private final Offload offload;
   private final Scripting scripting;
+  private final CrossShardCalls crossShard;
   private final Prefetcher prefetcher;
   private final KeysAhead keysAhead;
   private final KeyPositions positions = new KeyPositions();
@@ -84,6 +85,7 @@ public final class Dispatcher implements AutoCloseable {
     this.backpressure = new Backpressure(shared, coldWaits);
     this.reservationWaits = new ReservationWaits(txn.keyspace().reservations());
     this.errands = new Errands(shared);
+    this.crossShard = new CrossShardCalls(shared, refusals);
     this.blocking = new Blocking(shared, this);
     QueueExecution exec = new QueueExecution(shared, blocking);
     this.prefetcher = new Prefetcher(txn.keyspace());
@@ -190,6 +192,7 @@ public final class Dispatcher implements AutoCloseable {
       case Route.Local local -> at(local, client).serve(client, spec, request);
       case Route.Forward forward -> elsewhere(client).forward(forward, spec, request);
       case Route.Scatter scatter -> elsewhere(client).scatter(scatter, spec, request);
+      case Route.Coordinate coordinate -> coordinate(coordinate, client, spec, request);
       case Route.Redirect(CommandError error) -> refuse(session, spec, error);
       case Route.Refuse.Rejected(CommandError error) -> refuse(session, spec, error);
       case Route.Refuse.Unroutable(Reply reply) -> {
@@ -215,6 +218,18 @@ public final class Dispatcher implements AutoCloseable {
     };
   }
 
+  private RequestState coordinate(
+      Route.Coordinate route, Client client, CommandSpec spec, Request request) {
+    Route.Local local = route.local();
+    if (local != null) {
+      return at(local, client).serveAsHome(client, spec, request);
+    }
+    return spec.handler() == FlowHandler.EXEC
+        ? elsewhere(client)
+            .coordinate(route.home(), new SplitQueue(shared, client.session()), request)
+        : elsewhere(client).coordinate(route.home(), spec, request);
+  }
+
   /// The dispatcher of the member that a route names, to which the client is bound from now on.
   private Dispatcher at(Route.Local route, Client client) {
     if (route.shard() == client.session().member().shard()) {
@@ -233,8 +248,29 @@ public final class Dispatcher implements AutoCloseable {
     return RequestState.DONE;
   }
 
-  /// Admits a request that was routed to this member, unless a limit or a pause is in its way.
+  /// Admits a request that was routed to this member.
   private RequestState serve(Client client, CommandSpec spec, Request request) {
+    RequestState stopped = stop(client, spec, request);
+    return stopped == null ? admit(client, spec, request) : stopped;
+  }
+
+  /// The same for a request that this member coordinates.
+  private RequestState serveAsHome(Client client, CommandSpec spec, Request request) {
+    RequestState stopped = stop(client, spec, request);
+    if (stopped != null) {
+      return stopped;
+    }
+    CommandError tooLong = LongWords.refusal(spec, request, frameBytes(request), positions);
+    if (tooLong != null) {
+      return refuse(client.session(), spec, tooLong);
+    }
+    return client.session().isAheadOfDelivery() && client.session().writes(spec)
+        ? Backpressure.awaitDelivery(client)
+        : crossShard.start(client, spec, request);
+  }
+
+  /// Refuses or holds a request if a limit or a pause is in its way; null if none is.
+  private @Nullable RequestState stop(Client client, CommandSpec spec, Request request) {
     Session session = client.session();
     Elsewhere elsewhere = client.elsewhere();
     if (elsewhere != null
@@ -252,7 +288,7 @@ public final class Dispatcher implements AutoCloseable {
       shared.clientPause().hold(spec, session.transaction(), client.loop(), client::retry);
       return RequestState.AGAIN;
     }
-    return admit(client, spec, request);
+    return null;
   }
 
   /// Queues or executes a request that is this member's, once log and memory have room for it.
@@ -458,7 +494,7 @@ public final class Dispatcher implements AutoCloseable {
     DeferredAnswer answer = new DeferredAnswer(client, told);
     Reply reply = handler.start().execute(call, client.session(), answer);
     if (reply == null) {
-      client.deferred(answer);
+      client.deferred(answer::give);
       return RequestState.WAITING;
     }
     client.session().reply(reply, 0);
@@ -514,7 +550,13 @@ public final class Dispatcher implements AutoCloseable {
   /// The client is gone.
   public void disconnected(Client client) {
     var _ = blocking.cancel(client);
+    crossShard.disconnected(client);
     endWaits(client);
+  }
+
+  /// The requests of this loop's clients that this member coordinates.
+  public CrossShardCalls crossShard() {
+    return crossShard;
   }
 
   private RequestState runFlow(Client client, FlowHandler flow, Call call) {

@@ -5,6 +5,7 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.InFlight;
 import io.trivet.server.session.Route;
+import io.trivet.server.view.ShardFacts;
 
 /// Follows the routes that lead to other nodes: each client of the node port has one.
 ///
@@ -17,6 +18,12 @@ public interface Elsewhere extends InFlight {
 
   /// Sends parts of a request to several primaries.
   RequestState scatter(Route.Scatter route, CommandSpec spec, Request request);
+
+  /// Sends a command to its home on another node.
+  RequestState coordinate(ShardFacts home, CommandSpec spec, Request request);
+
+  /// The same for the data commands of an EXEC. The transaction stays open until the reply.
+  RequestState coordinate(ShardFacts home, SplitQueue queue, Request exec);
 
   /// Completes a command for all nodes that this node has executed, and answers it.
   ///

@@ -15,8 +15,10 @@ import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
-import io.trivet.server.session.CrossShardGate;
+import io.trivet.server.session.CrossShardPrefix;
+import io.trivet.server.session.CrossShardRules;
 import io.trivet.server.session.Session;
+import io.trivet.server.session.Transaction;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdMissException;
@@ -156,16 +158,17 @@ final class KeyedExecution {
   }
 
   private Reply watchKeys(Session session, Call call) {
-    int epoch = CrossShardGate.epochOf(session); // first: it must not be newer than the versions
+    int epoch = CrossShardRules.epochOf(session); // first: it must not be newer than the versions
     lock(call);
     List<Bytes> keys = keys(call);
     txn.requireResident(keys); // what has expired is deleted now: it is no change later
     runner.commit();
-    for (Bytes key : keys) {
-      session
-          .transaction()
-          .watch(exec.watched(session.databaseIndex(), key, epoch, txn), session.member().shard());
+    List<Transaction.Watched> watches =
+        keys.stream().map(key -> exec.watched(session.databaseIndex(), key, epoch, txn)).toList();
+    if (session.router().isCrossShard()) {
+      return Reply.bulk(CrossShardPrefix.encode(watches));
     }
+    watches.forEach(each -> session.transaction().watch(each, session.member().shard()));
     return Reply.OK;
   }
 

@@ -36,7 +36,7 @@ final class Refusals {
     if (tooLarge == null) {
       return session.refusal(spec, request);
     }
-    if (spec.handler() == FlowHandler.WATCH) {
+    if (spec.handler() == FlowHandler.WATCH && !session.router().isCrossShard()) {
       session.transaction().refuseWatch();
     }
     return tooLarge;

@@ -19,6 +19,7 @@ public record Shared(
     CommandObserver observer,
     LongSupplier appendedSequence,
     BooleanSupplier mayWrite,
+    CrossShardHome crossShard,
     Clock clock) {
 
   /// The sequence that an answer needs which may depend on anything.

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /// WAIT and WAITAOF: how many copies have what the client has written, in the shard where that are
 /// the fewest.
@@ -150,7 +151,7 @@ final class CopyWait {
       Target target = new Target.Primary(shard.number(), null); // a split does not end the wait
       Lane lane = lanes.spares().borrow(target, client.session().protocol());
       own.add(lane);
-      pending.await(lane, spec.parse(request), answered);
+      pending.await(lane, spec.parse(request), UnaryOperator.identity(), answered);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.trivet.server.command.FlowHandler;
 import io.trivet.server.dispatch.Client;
 import io.trivet.server.dispatch.Elsewhere;
 import io.trivet.server.dispatch.RequestState;
+import io.trivet.server.dispatch.SplitQueue;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -37,6 +38,8 @@ final class Forwarder implements Elsewhere {
   private final CopyWait copyWait;
   private final KnownScripts scripts;
   private final AllNodes allNodes;
+  private final RemoteHome remoteHome;
+  private final KeyVersions versions;
 
   Forwarder(Client client, LaneLoop lanes, CommandTable commands, LocalShards members) {
     this.client = client;
@@ -47,6 +50,8 @@ final class Forwarder implements Elsewhere {
     this.copyWait = new CopyWait(client, lanes, pending);
     this.scripts = new KnownScripts(client.session(), members, lanes.scriptLoads());
     this.allNodes = new AllNodes(client, lanes, pending);
+    this.versions = new KeyVersions(client.session(), lanes, pending);
+    this.remoteHome = new RemoteHome(client, lanes, pending, ownLane, scripts, versions);
     client.session().whenTrackingIsSet(this::followTracking);
   }
 
@@ -94,7 +99,18 @@ final class Forwarder implements Elsewhere {
           case KEYS -> gather(pending, route, spec, request);
           case ALL -> gather(askerOfAll(spec, request), route, spec, request);
           case COPIES -> copyWait.begin(spec, request, route.shards());
+          case VERSIONS -> versions.watch(request, route.facts());
         });
+  }
+
+  @Override
+  public RequestState coordinate(ShardFacts home, CommandSpec spec, Request request) {
+    return sent(remoteHome.command(home, spec, request.copy()));
+  }
+
+  @Override
+  public RequestState coordinate(ShardFacts home, SplitQueue queue, Request exec) {
+    return isTooLong() ? RequestState.DONE : sent(remoteHome.transaction(home, queue, exec.copy()));
   }
 
   @Override
@@ -142,12 +158,8 @@ final class Forwarder implements Elsewhere {
   }
 
   private RequestState transaction(Route.Forward route) {
-    Session session = client.session();
-    Transaction transaction = session.transaction();
-    if (!Parcel.holds(transaction)) {
-      String cause = new CommandError(ErrorText.CHANGE_TOO_LARGE).sentence();
-      transaction.close();
-      session.reply(Reply.error(ErrorText.EXEC_ABORTED_BECAUSE, cause), 0);
+    Transaction transaction = client.session().transaction();
+    if (isTooLong()) {
       return RequestState.DONE;
     }
     if (ownLane.watchedShard() != 0) {
@@ -155,6 +167,18 @@ final class Forwarder implements Elsewhere {
     }
     pending.forwardsBy(route);
     return forward(transaction, pending.lane(route.shard()));
+  }
+
+  /// Aborts the client's transaction if it cannot be sent.
+  private boolean isTooLong() {
+    Session session = client.session();
+    if (Parcel.holds(session.transaction())) {
+      return false;
+    }
+    String cause = new CommandError(ErrorText.CHANGE_TOO_LARGE).sentence();
+    session.transaction().close();
+    session.reply(Reply.error(ErrorText.EXEC_ABORTED_BECAUSE, cause), 0);
+    return true;
   }
 
   /// The client's next command waits for the reply only if that decides its database.

@@ -12,6 +12,7 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RespEncoder;
 import io.trivet.server.script.Script;
+import io.trivet.server.session.CrossShardPrefix;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.SessionUser;
 import io.trivet.server.session.ShardError;
@@ -21,6 +22,8 @@ import io.trivet.server.view.ShardFacts;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A lane that only one client uses: while it waits for others, which would hold up everybody
@@ -57,6 +60,18 @@ final class OwnLane {
   ///
   /// @param call over words of its own
   RequestState await(ShardFacts shard, Call call) {
+    return await(shard, call, false, pending::answer);
+  }
+
+  /// The same at the home of a command across shards.
+  ///
+  /// @param answer takes the client's reply, and owns it
+  RequestState awaitAtHome(ShardFacts home, Call call, Consumer<ByteBuf> answer) {
+    return await(home, call, true, answer);
+  }
+
+  private RequestState await(
+      ShardFacts shard, Call call, boolean isCrossShard, Consumer<ByteBuf> answer) {
     long beganNs = lanes.nowNs();
     Session session = client.session();
     Lane own = borrow(shard);
@@ -67,15 +82,16 @@ final class OwnLane {
       client.onLoop(() -> pending.goOn(() -> unblock(own, isError)));
       return true;
     });
-    StreamEnds.ask(call, own, pending);
+    StreamEnds.ask(call, own, isCrossShard, pending);
     SessionUser user = client.session().identity();
     user.awaitsElsewhere(call);
     pending.await(
         own,
         call,
+        isCrossShard ? CrossShardPrefix::of : UnaryOperator.identity(),
         reply -> {
           user.awaitsElsewhere(null);
-          waited(own, call, beganNs, reply);
+          waited(own, call, beganNs, reply, answer);
         });
     return RequestState.WAITING;
   }
@@ -86,7 +102,8 @@ final class OwnLane {
         : pending.lane(shard);
   }
 
-  private void waited(Lane own, Call call, long beganNs, WholeReply reply) {
+  private void waited(
+      Lane own, Call call, long beganNs, WholeReply reply, Consumer<ByteBuf> answer) {
     waiting = null;
     leave(own, !isUnblocked && !reply.isError()); // what ends the wait may be on its way still
     client.session().waiting(null);
@@ -107,11 +124,12 @@ final class OwnLane {
       reply.release();
       pending.answer(encoded(Reply.error(ErrorText.UNBLOCKED)));
     } else {
-      pending.answer(reply.bytes());
+      answer.accept(reply.bytes());
     }
   }
 
-  private static boolean isMisrouted(Lane own, WholeReply reply) {
+  /// Whether a request was not executed because a split has made its lane obsolete.
+  static boolean isMisrouted(Lane own, WholeReply reply) {
     return own.isObsolete() && ShardError.isOne(error(reply));
   }
 
@@ -121,7 +139,7 @@ final class OwnLane {
 
   /// Such a client is closed, as that of a server that dies: workers that wait all day know what to
   /// do then, and end at an error that they have never seen.
-  private static boolean isInDoubt(WholeReply reply) {
+  static boolean isInDoubt(WholeReply reply) {
     return error(reply).startsWith(ErrorText.IN_DOUBT.text());
   }
 
@@ -134,7 +152,7 @@ final class OwnLane {
   }
 
   /// The text of an error; empty for another reply.
-  private static String error(WholeReply reply) {
+  static String error(WholeReply reply) {
     return reply.isError() ? reply.bytes().toString(StandardCharsets.ISO_8859_1).substring(1) : "";
   }
 

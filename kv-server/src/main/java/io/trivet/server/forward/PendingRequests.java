@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// What one client has under way to other members, and where the replies go.
@@ -192,10 +193,16 @@ final class PendingRequests implements Asker {
   @Override
   public void ask(
       ShardFacts shard, Request request, boolean isWrite, Consumer<WholeReply> answered) {
-    if (tracked != null && kept == null) {
-      kept = client.session().outbox().reserve(); // a part may be invalidated before the last comes
-    }
+    keepPlace();
     ask(lane(shard), request, isWrite, answered).whenMisrouted(rerouting);
+  }
+
+  /// Invalidations that arrive from now on follow the next answer, a part of which they may
+  /// concern.
+  void keepPlace() {
+    if (tracked != null && kept == null) {
+      kept = client.session().outbox().reserve();
+    }
   }
 
   /// The same over lanes that nobody uses who is in a hurry, for a client that has nothing under
@@ -251,15 +258,36 @@ final class PendingRequests implements Asker {
     isAwaited = true;
   }
 
+  /// The same for a transaction that fails if the lane becomes obsolete.
+  ///
+  /// @param exec with its prefixes
+  void askHome(
+      Lane lane,
+      Transaction transaction,
+      Request exec,
+      List<Script> scripts,
+      Consumer<WholeReply> answered) {
+    Parcel parcel = begin(lane, database(), Parcel.mostBytes(transaction, exec), true, answered);
+    parcel.add(transaction, exec);
+    parcel.need(scripts);
+    isAwaited = true;
+  }
+
   /// The same for a call with a timeout, of which the next primary gets only the rest.
   ///
   /// @param call over words of its own
-  void await(Lane lane, Call call, Consumer<WholeReply> answered) {
+  /// @param prefix adds what precedes its arguments
+  void await(Lane lane, Call call, UnaryOperator<Request> prefix, Consumer<WholeReply> answered) {
     passCaching(lane);
     long beganNs = lanes.nowNs();
     LongUnaryOperator leftMs = ms -> ms - TimeUnit.NANOSECONDS.toMillis(lanes.nowNs() - beganNs);
-    send(lane, call.request(), database(), call.spec().has(CommandFlag.WRITE), answered)
-        .renewBy(() -> TimeoutArg.shortened(call, leftMs));
+    send(
+            lane,
+            prefix.apply(call.request()),
+            database(),
+            call.spec().has(CommandFlag.WRITE),
+            answered)
+        .renewBy(() -> prefix.apply(TimeoutArg.shortened(call, leftMs)));
     isAwaited = true;
   }
 
@@ -352,6 +380,10 @@ final class PendingRequests implements Asker {
 
   /// The request that the client waits for was not executed: `request` is routed in its place.
   void routeAgain(Request request) {
+    if (kept != null) {
+      close(kept);
+      kept = null;
+    }
     client.onLoop(() -> {
       isAwaited = false;
       client.routeAgain(request);

@@ -9,6 +9,7 @@ import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestDecoder;
 import io.trivet.server.resp.RequestEncoder;
 import io.trivet.server.resp.RequestLimits;
+import io.trivet.server.session.CrossShardPrefix;
 import io.trivet.server.session.Repartition;
 import io.trivet.server.session.Route;
 import io.trivet.server.session.Session;
@@ -86,12 +87,16 @@ final class Rerouting {
     }
 
     private void command() {
-      Request sent = withoutDatabase(decode());
+      Request sent = CrossShardPrefix.inner(withoutDatabase(decode()));
       Request request = OnBehalf.inner(sent);
       CommandSpec spec = specOf(request);
       Route route = repartition.command(spec, request, lanes.cluster().facts());
       if (route instanceof Route.Forward forward) {
         ask(forward.shard(), sent, parcel.isWrite(answered), reply -> answer(reply.bytes()));
+      } else if (route instanceof Route.Coordinate coordinate) {
+        coordinates(parcel.isWrite(answered));
+        Request marked = CrossShardPrefix.of(sent);
+        ask(coordinate.home(), marked, parcel.isWrite(answered), reply -> answer(reply.bytes()));
       } else if (route instanceof Route.Scatter scatter) {
         Gathering.scatter(this, scatter, spec, request, lanes.nowNs());
       } else {
@@ -106,14 +111,26 @@ final class Rerouting {
         Request queued = decode().copy();
         transaction.queue(new Transaction.Queued(specOf(queued), queued));
       }
-      Request exec = withoutDatabase(decode());
+      Request exec = CrossShardPrefix.inner(withoutDatabase(decode()));
       Route route = repartition.transaction(transaction, lanes.cluster().facts());
       if (route instanceof Route.Forward forward) {
-        int mostBytes = Parcel.mostBytes(transaction, exec);
-        begin(forward.shard(), mostBytes, true, reply -> answer(reply.bytes()))
-            .add(transaction, exec);
+        send(forward.shard(), transaction, exec);
+      } else if (route instanceof Route.Coordinate coordinate) {
+        coordinates(true);
+        send(coordinate.home(), transaction, CrossShardPrefix.of(exec));
       } else {
         refuse(route);
+      }
+    }
+
+    private void send(ShardFacts shard, Transaction transaction, Request exec) {
+      int mostBytes = Parcel.mostBytes(transaction, exec);
+      begin(shard, mostBytes, true, reply -> answer(reply.bytes())).add(transaction, exec);
+    }
+
+    private void coordinates(boolean isWrite) {
+      if (isWrite) {
+        lanes.cluster().facts().shards().forEach(each -> session.router().wroteTo(each.number()));
       }
     }
 

@@ -8,6 +8,7 @@ import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.resp.Request;
+import io.trivet.server.session.CrossShardPrefix;
 import io.trivet.storage.value.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -27,7 +28,9 @@ final class StreamEnds {
   private StreamEnds() {}
 
   /// Asks for the ends, if the call is such an XREAD.
-  static void ask(Call call, Lane lane, PendingRequests pending) {
+  ///
+  /// @param isCrossShard whether its streams may be in other shards than the lane's
+  static void ask(Call call, Lane lane, boolean isCrossShard, PendingRequests pending) {
     CommandSpec spec = call.spec();
     if (spec.group() != CommandGroup.STREAM
         || spec.has(CommandFlag.WRITE)
@@ -44,7 +47,9 @@ final class StreamEnds {
         List<Bytes> question =
             new ArrayList<>(Request.of("XREVRANGE", "", "+", "-", "COUNT", "1").words(0, 6));
         question.set(1, request.word(keys.word(i)));
-        var _ = pending.ask(lane, Request.of(question), false, reply -> fix(call, idWord, reply));
+        Request plain = Request.of(question);
+        Request sent = isCrossShard ? CrossShardPrefix.of(plain) : plain;
+        var _ = pending.ask(lane, sent, false, reply -> fix(call, idWord, reply));
       }
     }
   }

@@ -9,7 +9,6 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.unix.UnixChannel;
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.peer.SocketText;
-import io.trivet.server.command.Answer;
 import io.trivet.server.dispatch.Client;
 import io.trivet.server.dispatch.Dispatcher;
 import io.trivet.server.dispatch.Elsewhere;
@@ -37,6 +36,7 @@ import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -370,7 +370,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   }
 
   @Override
-  public void deferred(Answer answer) {
+  public void deferred(Consumer<Reply> answer) {
     if (binding != null) {
       binding.deferred(answer);
     }
@@ -603,7 +603,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     if (member.dispatcher().endWait(this)) {
       isExecuting = false; // and another member may let the client wait
     }
-    if (isExecuting || (outbox.holdsData() && !isAnswering)) {
+    if (!outbox.holdsData() && member.dispatcher().crossShard().withdraw(this)) {
+      var _ = loop.eventLoop().schedule(this::abort, LAST_WORD_MS, TimeUnit.MILLISECONDS);
+    } else if (isExecuting || (outbox.holdsData() && !isAnswering)) {
       if (entrance == Entrance.PEER) {
         ClusterAccess cluster = session.server().cluster();
         LOG.warn(
@@ -676,14 +678,15 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   private boolean leavesWait() {
     return session.blockedCall() != null
         ? member.dispatcher().endWait(this)
-        : elsewhere == null || !elsewhere.recallWait();
+        : !member.dispatcher().crossShard().recall(this)
+            && (elsewhere == null || !elsewhere.recallWait());
   }
 
   /// Another node recalls a wait for keys by whatever it sends behind it.
   private void endRecalledWait() {
-    BlockedCall wait = session.blockedCall();
-    if (wait != null && entrance == Entrance.PEER && !input.isEmpty()) {
-      var _ = wait.end(true);
+    if (entrance == Entrance.PEER && session.waitsForOthers() && !input.isEmpty()) {
+      BlockedCall wait = session.blockedCall();
+      var _ = wait == null ? member.dispatcher().crossShard().recall(this) : wait.end(true);
     }
   }
 

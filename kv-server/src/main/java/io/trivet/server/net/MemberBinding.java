@@ -1,6 +1,5 @@
 package io.trivet.server.net;
 
-import io.trivet.server.command.Answer;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.session.BlockedCall;
@@ -10,6 +9,7 @@ import io.trivet.server.session.Session;
 import io.trivet.server.view.ClusterAccess;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Binds a connection of the node port to the member that executes its commands, and frees it when
@@ -24,7 +24,7 @@ final class MemberBinding {
   private final MemberLoops members;
 
   /// Through which the present command will be answered, if it is a deferred one.
-  private @Nullable Answer deferred;
+  private @Nullable Consumer<Reply> deferred;
 
   MemberBinding(Connection connection, MemberLoops members) {
     this.connection = connection;
@@ -37,7 +37,7 @@ final class MemberBinding {
   }
 
   /// @param answer null when the command is over
-  void deferred(@Nullable Answer answer) {
+  void deferred(@Nullable Consumer<Reply> answer) {
     deferred = answer;
   }
 
@@ -72,6 +72,7 @@ final class MemberBinding {
     if (isAt(ended) && wait != null && ended.dispatcher().endWait(connection)) {
       connection.routeAgain(wait.restAt(session.server().clock().monotonicNs()));
     }
+    var _ = ended.dispatcher().crossShard().withdraw(connection);
   }
 
   /// Whether a member still owes the client a reply.
@@ -113,7 +114,7 @@ final class MemberBinding {
       return;
     }
     if (deferred != null) {
-      deferred.give(Reply.error(ErrorText.MEMBER_STOPPED));
+      deferred.accept(Reply.error(ErrorText.MEMBER_STOPPED));
     }
     ended.dispatcher().disconnected(connection);
     moveTo(home().shard());

@@ -16,6 +16,7 @@ import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupOptions;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.server.config.Setting;
+import io.trivet.server.dispatch.CrossShardHome;
 import io.trivet.server.dispatch.Dispatcher;
 import io.trivet.server.dispatch.Shared;
 import io.trivet.server.failover.CloneSource;
@@ -36,6 +37,7 @@ import io.trivet.server.process.Supervision;
 import io.trivet.server.resp.RespEncoder;
 import io.trivet.server.session.BlockedCalls;
 import io.trivet.server.tls.SocketTls;
+import io.trivet.server.txnhost.TransactionHost;
 import io.trivet.server.view.BackupControl;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.FormerMember;
@@ -129,6 +131,7 @@ final class MemberRun {
             services.recorder(),
             data::appendedSequence,
             services::mayWrite,
+            new CrossShardHome(),
             node.clock());
     this.listener =
         new Listener(
@@ -317,7 +320,7 @@ final class MemberRun {
                     gate,
                     this::archivedSequence,
                     clones(stored),
-                    null));
+                    transactions(stored)));
     group = joined;
     joined.listen(plan.roleChanged());
     GroupMetrics.bind(metrics, joined, settings);
@@ -329,6 +332,13 @@ final class MemberRun {
           () -> joined.isServing() && !services.pause().holdsWrites(), live, Server.THREADS);
     }
     return joined.access();
+  }
+
+  private @Nullable TransactionHost transactions(StoredData stored) {
+    ClusterAccess cluster = plan.cluster();
+    return cluster == null
+        ? null
+        : new MemberTransactions(node, listener, services, stored).host(cluster, config);
   }
 
   private @Nullable CloneSource clones(StoredData stored) {

@@ -190,7 +190,7 @@ final class Services implements AutoCloseable {
     return clients.shareWith(port.clients, port.access(), access());
   }
 
-  private ServerAccess access() {
+  ServerAccess access() {
     return Objects.requireNonNull(access, "access");
   }
 

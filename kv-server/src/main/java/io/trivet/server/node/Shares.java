@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.Option;
+import io.trivet.server.dispatch.DraftMemory;
 import io.trivet.server.net.DescriptorPool;
 import io.trivet.server.process.DescriptorLimit;
 import io.trivet.server.process.Machine;
@@ -34,6 +35,7 @@ final class Shares {
   private final AllCheckpoints checkpoints = new AllCheckpoints();
   private final DescriptorPool connections = new DescriptorPool();
   private final BlockCache cache = new BlockCache(LEAST_BYTES);
+  private final DraftMemory drafts = new DraftMemory(Machine.heapBytes() / 4);
   private volatile Share share;
 
   /// The share with which each running copy was opened.
@@ -77,6 +79,11 @@ final class Shares {
   /// What a copy that opens now gets.
   Share share() {
     return share;
+  }
+
+  /// The heap for the drafts of all shards.
+  DraftMemory drafts() {
+    return drafts;
   }
 
   /// The memory for keys and values: what one copy does not need, another may take.

@@ -7,7 +7,9 @@ import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
+import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
+import io.trivet.server.txnhost.RunningShard;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.GroupAccess;
@@ -92,7 +94,7 @@ final class ClusterRules {
   /// Whether a member executes a request, and what happens to it otherwise.
   Route route(LocalMember member, CommandSpec spec, Request request) {
     CommandError beyondCluster = refusalOfAnyShard(spec, request, cluster);
-    if (beyondCluster != null) {
+    if (beyondCluster != null && !isQueuedForAllShards(spec, request)) {
       return new Route.Refuse.Rejected(beyondCluster);
     }
     GroupAccess group = member.server().group();
@@ -104,6 +106,9 @@ final class ClusterRules {
     SlotRange range = group.range();
     if (wantsPrimary() && isMisdirected(spec, serving, range)) {
       return rejected(member, ErrorText.CLUSTER_DOWN);
+    }
+    if (wantsPrimary() && leavesKeysAlone(spec) && isPrimary(serving)) {
+      return member.route(); // only EXEC says whether the transaction may use other shards
     }
     Transaction transaction = session.transaction();
     boolean writes = RoleRules.writes(spec, transaction);
@@ -141,6 +146,38 @@ final class ClusterRules {
       case ServingState.Standby _, ServingState.Voter _, ServingState.Unsettled _ ->
           elsewhere(member, Objects.requireNonNull(facts.ofSlot(slot)), slot, facts);
     };
+  }
+
+  /// Another node may know sooner than this one that transactions can use all shards.
+  private boolean isQueuedForAllShards(CommandSpec spec, Request request) {
+    return leavesKeysAlone(spec)
+        && (wantsPrimary() || CrossShardRules.applyTo(session))
+        && CrossShardRules.isRefusedByOneShard(spec, request);
+  }
+
+  /// The same as [#route] for a request with the [CrossShardPrefix].
+  Route routeAtHome(LocalMember member, CommandSpec spec, Request request) {
+    GroupAccess group = member.server().group();
+    ServingState serving = group.serving();
+    RunningShard home = CrossShardRules.homeOf(session);
+    ShardFacts shard = cluster.facts().shard(member.shard());
+    if (home == null
+        || shard == null
+        || !isPrimary(serving)
+        || isMisdirected(spec, serving, home.slots())) {
+      return rejected(member, ErrorText.CLUSTER_DOWN);
+    }
+    Transaction transaction = session.transaction();
+    if (spec.handler() == FlowHandler.WATCH
+        || (spec.handler() == FlowHandler.EXEC && transaction.isBroken())) {
+      return route(member, spec, request);
+    }
+    if (!CrossShardRules.fits(spec, request, transaction, home.slots())) {
+      return new Route.Coordinate(shard, member.route());
+    }
+    return transaction.watched().stream().allMatch(each -> each.epoch() == home.epoch())
+        ? route(member, spec, request)
+        : new Route.Refuse.Unroutable(Reply.absentArray());
   }
 
   /// Whether another node must send this request elsewhere, whatever its keys are: it assumes other

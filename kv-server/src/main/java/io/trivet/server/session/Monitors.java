@@ -80,12 +80,15 @@ public final class Monitors {
   ///
   /// @return shows them if the route forwards them; to be run while the request is valid
   public Runnable prepare(Route route, CommandSpec spec, Request request, Session client) {
-    if (isEmpty() || !(route instanceof Route.Forward || route instanceof Route.Scatter)) {
+    boolean hasRemoteHome = route instanceof Route.Coordinate to && to.local() == null;
+    if (isEmpty()
+        || !(route instanceof Route.Forward || route instanceof Route.Scatter || hasRemoteHome)) {
       return () -> {};
     }
     List<Transaction.Queued> commands = new ArrayList<>();
     if (spec.handler() == FlowHandler.EXEC) {
       commands.addAll(client.transaction().queued());
+      commands.removeIf(each -> hasRemoteHome && !RoleRules.usesKeyspace(each.spec())); // run here
     }
     commands.add(new Transaction.Queued(spec, request));
     long nowUs = client.server().clock().wallUs();

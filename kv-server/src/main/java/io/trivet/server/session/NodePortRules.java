@@ -6,8 +6,11 @@ import io.trivet.raft.map.ClusterMap;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.DeferredHandler;
+import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.SessionHandler;
+import io.trivet.server.config.ClusterOptions;
+import io.trivet.server.config.Config;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -36,6 +39,7 @@ final class NodePortRules {
   private final LocalShards members;
   private final InFlight inFlight;
   private final PipelineOrder order;
+  private final Config config;
   private final ClusterAccess cluster;
   private final KeySlot keySlot = new KeySlot();
   private final KeyPositions positions = new KeyPositions();
@@ -50,7 +54,8 @@ final class NodePortRules {
     this.session = session;
     this.members = members;
     this.inFlight = inFlight;
-    this.order = new PipelineOrder(inFlight, members.own().server().config());
+    this.config = members.own().server().config();
+    this.order = new PipelineOrder(inFlight, config);
     this.cluster = Objects.requireNonNull(members.own().server().cluster());
   }
 
@@ -72,6 +77,9 @@ final class NodePortRules {
       reach = Reach.EVERYTHING;
     }
     ClusterFacts facts = cluster.facts();
+    if (spec.strategy() != null && !session.inTransaction() && needsAll(spec, request, facts)) {
+      return coordinate(spec, request, facts);
+    }
     if (reach == Reach.HERE
         || (session.inTransaction() && reach != Reach.TRANSACTION)
         || facts.map() == null) {
@@ -86,10 +94,22 @@ final class NodePortRules {
     return byKeys(reach, spec, request, facts);
   }
 
+  private static boolean needsAll(CommandSpec spec, Request request, ClusterFacts facts) {
+    return facts.hasCrossShardTransactions()
+        && (facts.shards().size() > 1
+            ? CrossShardRules.reservesAllShards(spec, request)
+            : CrossShardRules.isRefusedByOneShard(spec, request));
+  }
+
+  /// A WATCH from before the upgrade is in a session elsewhere, so its EXEC follows the old rules.
+  private boolean mayCoordinate(ClusterFacts facts) {
+    return facts.hasCrossShardTransactions() && inFlight.watchedShard() == NO_SHARD;
+  }
+
   private Route byKeys(Reach reach, CommandSpec spec, Request request, ClusterFacts facts) {
     Transaction transaction = session.transaction();
     if ((reach == Reach.TRANSACTION || reach == Reach.WATCHED)
-        && inFlight.watchedShard() != NO_SHARD
+        && (inFlight.watchedShard() != NO_SHARD || transaction.hasRemoteWatches())
         && watchLayout != facts.layout()) {
       transaction.loseWatch(); // a watched key may be in another shard now
     }
@@ -100,20 +120,125 @@ final class NodePortRules {
     }
     Route route;
     if (reach == Reach.TRANSACTION) {
-      route = transaction(slot, facts);
+      route = transaction(spec, request, slot, facts);
+    } else if (reach == Reach.WATCHED && mayCoordinate(facts)) {
+      route = watch(slot, facts);
     } else if (slot == KeySlot.SEVERAL) {
-      return reach == Reach.PARTS && spec.isDivisible(request) && spec.keys(request, positions)
-          ? parts(spec, request, facts)
-          : crossShard();
+      return ofSeveralShards(reach, spec, request, facts);
     } else {
       ShardFacts shard = slot == KeySlot.NONE ? anyShard(facts) : facts.ofSlot(slot);
       route = toShard(Objects.requireNonNull(shard), reach, spec, request, facts);
+    }
+    if (facts.hasCrossShardTransactions() && CrossShardRules.runsScript(spec, transaction)) {
+      route = asScript(route, spec, facts);
     }
     if (keySlot.needsSeveralSlots(spec, request, transaction, slot)
         && route instanceof Route.Local local) {
       member(local).traffic().countMultiSlot(); // a primary elsewhere counts for itself
     }
     return route;
+  }
+
+  private Route ofSeveralShards(
+      Reach reach, CommandSpec spec, Request request, ClusterFacts facts) {
+    boolean isDivisible =
+        reach == Reach.PARTS && spec.isDivisible(request) && spec.keys(request, positions);
+    if (facts.hasCrossShardTransactions()
+        && reach != Reach.WATCHED
+        && CrossShardRules.isSupported(spec)
+        && (!isDivisible || config.get(ClusterOptions.ATOMIC_MULTI_KEY_COMMANDS))) {
+      return coordinate(spec, request, facts);
+    }
+    return isDivisible ? parts(spec, request, facts) : crossShard();
+  }
+
+  private Route watch(int slot, ClusterFacts facts) {
+    ShardFacts shard = slot < 0 ? null : facts.ofSlot(slot);
+    LocalMember primary = shard == null ? null : localPrimary(shard);
+    if (primary == null && order.holdsBarrier()) {
+      return Route.Wait.EARLIER;
+    }
+    watchLayout = facts.layout();
+    return primary == null
+        ? new Route.Scatter(Route.Scatter.Kind.VERSIONS, facts, facts.shards())
+        : toLocal(primary);
+  }
+
+  /// A script that starts in one shard may go on to use all others.
+  private Route asScript(Route route, CommandSpec spec, ClusterFacts facts) {
+    int shard =
+        switch (route) {
+          case Route.Local local -> local.shard();
+          case Route.Forward forward -> forward.shard().number();
+          default -> NO_SHARD;
+        };
+    if (shard == NO_SHARD) {
+      return route;
+    }
+    if (order.holdsScript(shard)) {
+      return Route.Wait.EARLIER;
+    }
+    if (session.writes(spec) || spec.mayWrite()) {
+      facts.shards().forEach(each -> written.set(each.number()));
+    }
+    if (route instanceof Route.Forward) {
+      order.forwardsScript();
+    }
+    return route;
+  }
+
+  /// A transaction across shards follows all earlier requests, and their commits if it may publish.
+  private Route coordinate(CommandSpec spec, Request request, ClusterFacts facts) {
+    Transaction transaction = session.transaction();
+    boolean isExec = spec.handler() == FlowHandler.EXEC;
+    boolean runsScript = CrossShardRules.runsScript(spec, transaction);
+    if (order.holdsBarrier()) {
+      return Route.Wait.EARLIER;
+    }
+    if (!facts.coversAllSlots()) {
+      return awaitOwner(facts);
+    }
+    if ((runsScript || (isExec && reachesOthers(transaction))) && session.outbox().holdsData()) {
+      return Route.Wait.COMMIT;
+    }
+    List<Integer> writes = CrossShardRules.slots(spec, request, transaction, true);
+    boolean usesAll =
+        runsScript || (isExec ? CrossShardRules.reservesAllShards(transaction) : !spec.hasKeys());
+    if (usesAll && (session.writes(spec) || spec.mayWrite())) {
+      facts.shards().forEach(shard -> written.set(shard.number()));
+    }
+    writes.forEach(slot -> written.set(Objects.requireNonNull(facts.ofSlot(slot)).number()));
+    List<Integer> slots =
+        writes.isEmpty() ? CrossShardRules.slots(spec, request, transaction, false) : writes;
+    ShardFacts home = chooseHome(slots, runsScript, facts);
+    LocalMember primary = localHome(home);
+    Route local = primary == null ? null : to(primary);
+    if (local instanceof Route.Wait) {
+      return local;
+    }
+    return ifWellFormed(
+        spec, request, new Route.Coordinate(home, primary == null ? null : primary.route()));
+  }
+
+  /// Home's writes need no prepare record, and its steps no message. So it is a shard with many of
+  /// the keys. A local one saves a round trip, which counts for more unless a script makes many.
+  private ShardFacts chooseHome(List<Integer> slots, boolean runsScript, ClusterFacts facts) {
+    ShardFacts best = null;
+    long bestScore = 0;
+    for (ShardFacts shard : facts.shards()) {
+      long keys = slots.stream().filter(shard.range()::contains).count();
+      long bonus = localHome(shard) == null ? 0 : runsScript ? 1 : Integer.MAX_VALUE;
+      long score = keys == 0 && !slots.isEmpty() ? 0 : 2 * keys + bonus;
+      if (score > bestScore) {
+        best = shard;
+        bestScore = score;
+      }
+    }
+    return best == null ? anyShard(facts) : best;
+  }
+
+  private @Nullable LocalMember localHome(ShardFacts shard) {
+    return cluster.runningShards().find(shard.number()) == null ? null : localPrimary(shard);
   }
 
   private Route awaitOwner(ClusterFacts facts) {
@@ -259,14 +384,19 @@ final class NodePortRules {
     return watched != NO_SHARD && watched != shard.number() && !transaction.isWatchLost();
   }
 
-  /// EXEC: the whole queue goes to one shard.
-  private Route transaction(int slot, ClusterFacts facts) {
+  /// EXEC: the whole queue goes to one shard, which may coordinate others.
+  private Route transaction(CommandSpec exec, Request request, int slot, ClusterFacts facts) {
     Transaction transaction = session.transaction();
     if (!transaction.isOpen() || transaction.isBroken()) {
       return home();
     }
     if (transaction.isWatchLost()) {
       return watchedKeysChanged();
+    }
+    if (mayCoordinate(facts) && needsHome(transaction, slot, facts)) {
+      return CrossShardRules.isSupported(transaction)
+          ? coordinate(exec, request, facts)
+          : crossShard();
     }
     if (facts.shards().size() > 1 && needsAllShards(transaction, members::reach)) {
       return crossShard();
@@ -281,6 +411,22 @@ final class NodePortRules {
     return route instanceof Route.Forward && session.outbox().holdsData()
         ? Route.Wait.COMMIT
         : behindCommits(route);
+  }
+
+  /// Whether the queue or its watches leave one shard, or it has commands for this very session and
+  /// keys on another node.
+  private boolean needsHome(Transaction transaction, int slot, ClusterFacts facts) {
+    if (slot == KeySlot.SEVERAL
+        || transaction.hasRemoteWatches()
+        || (facts.shards().size() > 1
+            ? CrossShardRules.reservesAllShards(transaction)
+            : CrossShardRules.isRefusedByOneShard(transaction))) {
+      return true;
+    }
+    ShardFacts shard = slot == KeySlot.NONE ? null : facts.ofSlot(slot);
+    return shard != null
+        && (watchesOtherThan(shard)
+            || (localPrimary(shard) == null && boundToSession(transaction) != null));
   }
 
   private Route toQueuedKeys(Transaction transaction, int slot, ClusterFacts facts) {

@@ -18,6 +18,9 @@ final class PipelineOrder {
   private final InFlight inFlight;
   private final Config config;
 
+  /// Whether a script may be among the forwarded requests.
+  private boolean hasScript;
+
   PipelineOrder(InFlight inFlight, Config config) {
     this.inFlight = inFlight;
     this.config = config;
@@ -29,9 +32,23 @@ final class PipelineOrder {
     return !inFlight.isIdle();
   }
 
-  /// The same for a request that is a barrier only with strict ordering.
+  /// The same for a request that is a barrier only with strict ordering, or behind a script.
   boolean holdsIfStrict() {
-    return holdsBarrier() && config.get(ClusterOptions.FORWARD_ORDERING) == ForwardOrdering.STRICT;
+    if (!holdsBarrier()) {
+      hasScript = false;
+      return false;
+    }
+    return hasScript || config.get(ClusterOptions.FORWARD_ORDERING) == ForwardOrdering.STRICT;
+  }
+
+  /// Whether a script for one shard must wait: it may turn out to use the keys of any other.
+  boolean holdsScript(int shard) {
+    return inFlight.includesOtherThan(shard);
+  }
+
+  /// Such a script is forwarded. Until all is answered, requests for other shards wait.
+  void forwardsScript() {
+    hasScript = true;
   }
 
   /// Whether a request must wait that is forwarded to one shard. A run of requests for the same

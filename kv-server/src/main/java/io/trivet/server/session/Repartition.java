@@ -11,7 +11,8 @@ import java.util.Objects;
 /// Routes a request again that was forwarded to a shard whose slots have changed, and that was not
 /// executed. The client's session has moved on since, so only the request itself counts.
 ///
-/// The result is a [Route.Forward], a [Route.Scatter] or a [Route.Refuse.Unroutable].
+/// The result is a [Route.Forward], a [Route.Scatter], a [Route.Coordinate] or a
+/// [Route.Refuse.Unroutable].
 ///
 /// Threads: one.
 public final class Repartition {
@@ -35,6 +36,11 @@ public final class Repartition {
       return new Route.Scatter(Route.Scatter.Kind.ALL, facts, owners);
     }
     int slot = keySlot.of(spec, request, none, facts);
+    if (slot == KeySlot.SEVERAL
+        && facts.hasCrossShardTransactions()
+        && CrossShardRules.isSupported(spec)) {
+      return coordinate(facts);
+    }
     return slot == KeySlot.SEVERAL && reach == Reach.PARTS && spec.isDivisible(request)
         ? NodePortRules.ifWellFormed(
             spec, request, new Route.Scatter(Route.Scatter.Kind.KEYS, facts, facts.shards()))
@@ -45,9 +51,17 @@ public final class Repartition {
   ///
   /// @param facts in which each slot has a shard
   public Route transaction(Transaction transaction, ClusterFacts facts) {
-    return NodePortRules.needsAllShards(transaction, Reach::of)
-        ? NodePortRules.crossShard()
-        : forward(Route.Forward.Kind.TRANSACTION, keySlot.ofQueue(transaction, facts, null), facts);
+    int slot = keySlot.ofQueue(transaction, facts, null);
+    if (slot != KeySlot.SEVERAL && !NodePortRules.needsAllShards(transaction, Reach::of)) {
+      return forward(Route.Forward.Kind.TRANSACTION, slot, facts);
+    }
+    return facts.hasCrossShardTransactions() && CrossShardRules.isSupported(transaction)
+        ? coordinate(facts)
+        : NodePortRules.crossShard();
+  }
+
+  private Route coordinate(ClusterFacts facts) {
+    return new Route.Coordinate(Objects.requireNonNull(facts.ofSlot(assumed.first())), null);
   }
 
   private Route forward(Route.Forward.Kind kind, int slot, ClusterFacts facts) {

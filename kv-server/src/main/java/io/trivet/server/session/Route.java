@@ -5,6 +5,7 @@ import io.trivet.server.reply.Reply;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.ShardFacts;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What happens to one request, as the [Router] decides it. Nothing has been executed yet (I27).
 ///
@@ -45,9 +46,17 @@ public sealed interface Route {
       /// Each shard gets the whole request.
       ALL,
       /// WAIT and WAITAOF: the shards count their copies.
-      COPIES
+      COPIES,
+      /// WATCH: each shard tells the versions of its keys, which the client's session keeps.
+      VERSIONS
     }
   }
+
+  /// The primary of one shard, the request's home, runs it as a transaction across shards (ADR
+  /// 0096). The client's later requests wait for its reply.
+  ///
+  /// @param local the route to that primary if it is on this node; else null
+  record Coordinate(ShardFacts home, @Nullable Local local) implements Route {}
 
   /// The client is told where to send the request.
   record Redirect(CommandError error) implements Route {}

@@ -8,6 +8,7 @@ import io.trivet.server.resp.Request;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.ServingState;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,9 @@ public final class Router {
   /// The previous route, if it waited for a primary.
   private Route.Wait.@Nullable Primary waiting;
 
+  /// Whether the present request of another node has the [CrossShardPrefix].
+  private boolean isCrossShard;
+
   Router(Session session, StrayClient stray, @Nullable ClusterRules cluster) {
     this.session = session;
     this.stray = stray;
@@ -51,6 +55,31 @@ public final class Router {
   /// A request of the node port's client has written to a shard that [#route] did not name.
   public void wroteTo(int shard) {
     Objects.requireNonNull(nodePort).wroteTo(shard);
+  }
+
+  /// Reads the [CrossShardPrefix] of another node's request, each time that the request comes.
+  ///
+  /// @return the request without it; an unknown command if it is malformed
+  Request admit(Request request) {
+    isCrossShard = CrossShardPrefix.isOn(request);
+    if (!isCrossShard) {
+      return request;
+    }
+    List<Transaction.Watched> watches = CrossShardPrefix.decode(request.word(1));
+    if (watches == null) {
+      session.dropTransaction();
+      return request;
+    }
+    if (session.inTransaction()) {
+      session.unwatch();
+      session.transaction().watchRemotely(watches);
+    }
+    return request.tail(CrossShardPrefix.WORDS);
+  }
+
+  /// Whether another node has sent the present request for the whole cluster.
+  public boolean isCrossShard() {
+    return isCrossShard;
   }
 
   /// The route of a request that the session is allowed to run. After [Route.Wait] the same request
@@ -97,6 +126,9 @@ public final class Router {
   }
 
   private Route atMember(ClusterRules rules, CommandSpec spec, Request request) {
+    if (isCrossShard) {
+      return rules.routeAtHome(session.member(), spec, request);
+    }
     Route route = rules.route(session.member(), spec, request);
     boolean isRefused = !(route instanceof Route.Local);
     if ((isRefused || spec.handler() == FlowHandler.EXEC) && isStandbyOfAll()) {

@@ -576,6 +576,11 @@ public final class Session implements SessionAccess, Subscriber {
     return publisher.publishedBytes();
   }
 
+  /// Delivers the messages of a request whose reply another node has given.
+  public void deliverPublications() {
+    publisher.answered(0);
+  }
+
   /// The request under way has been taken back: nobody hears what it published.
   public void dropPublications() {
     publisher.drop();

@@ -60,7 +60,7 @@ public final class SessionUser {
     if (behalf == null) {
       return received;
     }
-    Request request = selectDatabase(received);
+    Request request = session.router().admit(selectDatabase(received));
     Account other = behalf.account(request);
     Account next = other == null ? access.trusted() : other;
     if (!next.equals(account)) { // a volatile write would cost each request

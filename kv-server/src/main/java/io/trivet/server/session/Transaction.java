@@ -66,6 +66,7 @@ public final class Transaction {
   private @Nullable Runnable onReturn; // null unless it is lent
   private boolean isWatchLost;
   private int watchedShard;
+  private boolean hasRemoteWatches;
   private boolean isWatchRefused;
   private volatile boolean isOpen;
   private boolean isBroken;
@@ -161,7 +162,25 @@ public final class Transaction {
 
   /// Notes a key that the member of `shard` on this node watches.
   public void watch(Watched key, int shard) {
-    watchedShard = shard;
+    if (watchedShard == 0) {
+      watchedShard = shard;
+    }
+    hasRemoteWatches |= watchedShard != shard;
+    add(key);
+  }
+
+  /// Notes keys whose versions their primaries have told. Those check the epochs at EXEC.
+  public void watchRemotely(List<Watched> keys) {
+    hasRemoteWatches |= !keys.isEmpty();
+    keys.forEach(this::add);
+  }
+
+  /// Whether keys are watched elsewhere than at the member of [#watchedShard].
+  public boolean hasRemoteWatches() {
+    return hasRemoteWatches;
+  }
+
+  private void add(Watched key) {
     watched.add(key);
     long bytes = watchedBytes + WATCHED_BYTES + key.key().length();
     watchedBytes = bytes;
@@ -232,6 +251,7 @@ public final class Transaction {
       whenWatchesChange.run();
     }
     watchedShard = 0;
+    hasRemoteWatches = false;
     isWatchLost = false;
     isWatchRefused = false;
     Runnable end = endElsewhere;

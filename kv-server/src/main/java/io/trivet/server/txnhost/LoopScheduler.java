@@ -7,7 +7,7 @@ import io.trivet.storage.time.Clock;
 import java.util.concurrent.TimeUnit;
 
 /// An event loop as a shard's thread. What a task throws stops the node.
-record LoopScheduler(EventLoop loop, Clock clock) implements AgentScheduler {
+public record LoopScheduler(EventLoop loop, Clock clock) implements AgentScheduler {
 
   @Override
   public long nowNs() {

@@ -30,6 +30,16 @@ public final class Maps {
         Objects.requireNonNull(table.facts().map()).nextWith(ClusterMap.PEER_VERSION, newest));
   }
 
+  /// Gives a table's map format 2, with which requests may use several shards.
+  public static void allowCrossShard(ClusterTable table) {
+    String before = System.setProperty("trivet.crossShard", "true");
+    try {
+      table.adopt(active(Objects.requireNonNull(table.facts().map())));
+    } finally {
+      System.setProperty("trivet.crossShard", String.valueOf(before));
+    }
+  }
+
   /// A first map in format 2 whose shards have all reported their initial rosters.
   public static ClusterMap active(ClusterMap first) {
     ClusterMap map = upgraded(first).edit().elastic().build();

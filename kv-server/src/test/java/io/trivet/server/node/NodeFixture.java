@@ -18,6 +18,7 @@ import io.trivet.server.config.ObservabilityOptions;
 import io.trivet.server.dispatch.ColdLoadQueue;
 import io.trivet.server.dispatch.ColdLoader;
 import io.trivet.server.dispatch.CommandRecorder;
+import io.trivet.server.dispatch.CrossShardHome;
 import io.trivet.server.dispatch.Dispatcher;
 import io.trivet.server.dispatch.DraftMemory;
 import io.trivet.server.dispatch.KeyspaceBranches;
@@ -234,6 +235,7 @@ public final class NodeFixture implements AutoCloseable {
         recorder,
         log::appendedSequence,
         () -> mayWrite,
+        new CrossShardHome(),
         clock);
   }
 

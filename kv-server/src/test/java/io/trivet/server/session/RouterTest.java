@@ -168,6 +168,52 @@ final class RouterTest {
     assertThat(route(nodePort(), lines)).isEqualTo(expected);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          0 | MGET bar hello                    | local 1
+          0 | MGET c c foo                      | coordinate 2 remote
+          0 | RENAME c foo                      | coordinate 2 remote
+          0 | MSET bar 1 c                      | unroutable ERR
+          0 | BLPOP c foo 0                     | coordinate 2 remote
+          0 | FLUSHALL                          | coordinate 1 remote
+          0 | SWAPDB 0 1                        | coordinate 1 remote
+          0 | SORT c BY w*                      | coordinate 2 remote
+          0 | DBSIZE                            | scatter ALL [1, 2, 3]
+          0 | WATCH c                           | scatter VERSIONS [1, 2, 3]
+          0 | WATCH bar                         | local 1
+          0 | WATCH bar; MULTI; GET bar; EXEC   | local 1
+          0 | WATCH bar; MULTI; GET c; EXEC     | coordinate 2 remote
+          0 | MULTI; GET c; EXEC                | forward TRANSACTION 2
+          0 | MULTI; GET c; SET foo 1; EXEC     | coordinate 3 remote
+          0 | MULTI; GET c; CLIENT ID; EXEC     | coordinate 2 remote
+          0 | MULTI; SWAPDB 0 1                 | local 1
+          0 | MULTI; DBSIZE; EXEC               | coordinate 1 remote
+          0 | MSET c 1 foo 1; WAIT 1 0          | scatter COPIES [2, 3]
+          2 | MGET c foo                        | wait Earlier
+          2 | EVAL x 1 c                        | forward COMMAND 2
+          2 | EVAL x 1 bar                      | wait Earlier
+          2 | EVAL x 1 c; GET c                 | forward COMMAND 2
+          2 | EVAL x 1 c; GET bar               | wait Earlier
+          2 | EVAL x 1 c; GET foo               | wait Earlier
+          """)
+  void coordinatesOnceEveryShardIsUpgraded(int busyShard, String lines, String expected) {
+    Maps.allowCrossShard(table);
+    inFlight.shard = busyShard;
+
+    assertThat(route(nodePort(), lines)).isEqualTo(expected);
+  }
+
+  @Test
+  void shardPortsKeepTheRulesOfRedisCluster() {
+    Maps.allowCrossShard(table);
+
+    assertThat(route(port(1, first, Entrance.MEMBER), "MGET bar c")).isEqualTo("refuse CROSSSLOT");
+    assertThat(route(port(1, first, Entrance.MEMBER), "MULTI; SWAPDB 0 1")).isEqualTo("refuse ERR");
+  }
+
   /// Shard 1 has given slots from 5000 on, among them that of `bar`, to a shard that is not known
   /// yet.
   @ParameterizedTest
@@ -264,6 +310,8 @@ final class RouterTest {
               + scatter.kind()
               + " "
               + scatter.shards().stream().map(ShardFacts::number).toList();
+      case Route.Coordinate to ->
+          "coordinate " + to.home().number() + (to.local() == null ? " remote" : " local");
       case Route.Redirect(CommandError error) -> "redirect " + error.text();
       case Route.Wait wait -> "wait " + wait.getClass().getSimpleName();
       case Route.Refuse.Rejected(CommandError error) -> "refuse " + code(error.text());

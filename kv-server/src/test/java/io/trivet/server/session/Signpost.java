@@ -128,7 +128,7 @@ public final class Signpost {
       case Route.Redirect(CommandError error) -> error.text();
       case Route.Refuse.Rejected(CommandError error) -> error.text();
       case Route.Wait _ -> ErrorText.CLUSTER_DOWN.text();
-      case Route.Forward _, Route.Scatter _, Route.Refuse.Unroutable _ ->
+      case Route.Forward _, Route.Scatter _, Route.Coordinate _, Route.Refuse.Unroutable _ ->
           throw new IllegalStateException("only the node port forwards");
     };
   }

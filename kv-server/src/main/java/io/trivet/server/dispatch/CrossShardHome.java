@@ -1,0 +1,48 @@
+package io.trivet.server.dispatch;
+
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.reply.Reply;
+import io.trivet.server.strategy.HomeRequests;
+import io.trivet.server.strategy.HomeScripts;
+import io.trivet.server.strategy.HomeShard;
+import io.trivet.server.txnhost.LoopScheduler;
+import io.trivet.server.txnhost.RunningShard;
+import io.trivet.server.view.ServerAccess;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SplittableRandom;
+
+/// A member's [HomeRequests], one instance per epoch, for the clients of all event loops.
+///
+/// Threads: the shard's, which is the same in all epochs.
+public final class CrossShardHome {
+  private final Map<RunningShard, HomeRequests> epochs = new HashMap<>();
+
+  /// The instance of an epoch. If that has ended, it reroutes every request.
+  HomeRequests of(RunningShard shard, ServerAccess server) {
+    return epochs.computeIfAbsent(shard, _ -> open(shard, server));
+  }
+
+  private HomeRequests open(RunningShard shard, ServerAccess server) {
+    HomeShard home =
+        new HomeShard(
+            shard.shard(),
+            server.storage().databases(),
+            server.clock()::wallMs,
+            new SplittableRandom());
+    HomeScripts scripts =
+        (_, _, _, call, _, failed) -> {
+          Reply error = Reply.error(ErrorText.NOT_ACROSS_SHARDS, call.spec().name());
+          shard.execute(_ -> failed.accept(error));
+          return () -> {};
+        };
+    HomeRequests requests =
+        new HomeRequests(
+            shard.transactions(), new LoopScheduler(shard.loop(), server.clock()), home, scripts);
+    shard.whenEnded(() -> {
+      epochs.remove(shard);
+      requests.close();
+    });
+    return requests;
+  }
+}

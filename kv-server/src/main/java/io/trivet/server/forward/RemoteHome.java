@@ -1,0 +1,194 @@
+package io.trivet.server.forward;
+
+import io.netty.buffer.ByteBuf;
+import io.trivet.server.acl.OnBehalf;
+import io.trivet.server.command.AclCategory;
+import io.trivet.server.command.BlockingHandler;
+import io.trivet.server.command.CommandFlag;
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.KeyPositions;
+import io.trivet.server.dispatch.Client;
+import io.trivet.server.dispatch.RequestState;
+import io.trivet.server.dispatch.SplitQueue;
+import io.trivet.server.resp.Request;
+import io.trivet.server.resp.RespEncoder;
+import io.trivet.server.script.Script;
+import io.trivet.server.session.CrossShardPrefix;
+import io.trivet.server.session.Session;
+import io.trivet.server.session.Transaction;
+import io.trivet.server.tracking.Tracker;
+import io.trivet.server.view.ShardFacts;
+import io.trivet.storage.value.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/// Sends a request across shards to its home on another node, and answers the client (ADR 0096).
+///
+/// The lane's rules apply: a refused request goes to the next primary, and a write whose connection
+/// breaks gets `INDOUBT`. After a split the request is routed again.
+///
+/// A client that tracks keys always comes this way. Steps track nothing, so its private lanes read
+/// the keys first. Its reply waits for the invalidations of its own writes.
+///
+/// Threads: the client's event loop. The client has nothing else in flight.
+final class RemoteHome {
+  private final Client client;
+  private final LaneLoop lanes;
+  private final PendingRequests pending;
+  private final OwnLane ownLane;
+  private final KnownScripts scripts;
+  private final KeyVersions versions;
+
+  RemoteHome(
+      Client client,
+      LaneLoop lanes,
+      PendingRequests pending,
+      OwnLane ownLane,
+      KnownScripts scripts,
+      KeyVersions versions) {
+    this.client = client;
+    this.lanes = lanes;
+    this.pending = pending;
+    this.ownLane = ownLane;
+    this.scripts = scripts;
+    this.versions = versions;
+  }
+
+  /// @param request owns its arguments
+  RequestState command(ShardFacts home, CommandSpec spec, Request request) {
+    List<Transaction.Queued> commands = List.of(new Transaction.Queued(spec, request));
+    if (spec.handler() instanceof BlockingHandler) {
+      return ownLane.awaitAtHome(home, spec.parse(request), reply -> answer(commands, reply));
+    }
+    boolean callsOthers = spec.categories().contains(AclCategory.SCRIPTING);
+    Request sent =
+        CrossShardPrefix.of(callsOthers ? OnBehalf.of(client.session().user(), request) : request);
+    List<Script> needed = scripts.leaves(spec, request);
+    afterTracking(
+        commands,
+        () -> {
+          Lane lane = pending.lane(home);
+          pending
+              .ask(lane, sent, spec.mayWrite(), reply -> replied(lane, commands, reply))
+              .need(needed);
+        });
+    return RequestState.WAITING;
+  }
+
+  private void replied(Lane lane, List<Transaction.Queued> commands, WholeReply reply) {
+    if (OwnLane.isMisrouted(lane, reply)) {
+      reply.release();
+      pending.routeAgain(commands.getFirst().request());
+    } else {
+      answer(commands, reply.bytes());
+    }
+  }
+
+  /// @param exec owns its arguments
+  RequestState transaction(ShardFacts home, SplitQueue queue, Request exec) {
+    Session session = client.session();
+    Transaction forHome = new Transaction();
+    queue.forHome().forEach(forHome::queue);
+    Request sent =
+        CrossShardPrefix.of(session.transaction().watched(), Parcel.exec(session.user()));
+    List<Script> needed = scripts.leaves(session.transaction());
+    afterTracking(
+        forHome.queued(),
+        () -> {
+          Lane lane = pending.lane(home);
+          pending.askHome(lane, forHome, sent, needed, reply -> executed(lane, queue, exec, reply));
+        });
+    return RequestState.WAITING;
+  }
+
+  private void executed(Lane lane, SplitQueue queue, Request exec, WholeReply reply) {
+    Session session = client.session();
+    if (OwnLane.isMisrouted(lane, reply)) {
+      reply.release();
+      pending.routeAgain(exec);
+      return;
+    }
+    boolean isCommitted = reply.isArray() && !reply.isNull();
+    if (OwnLane.isInDoubt(reply) && queue.selectsDatabase()) {
+      reply.release();
+      session.closeAfterReply();
+      client.touch();
+      return;
+    }
+    boolean isFinished = !isCommitted || queue.usesOnlyData() || !session.inTransaction();
+    ByteBuf bytes = isFinished ? reply.bytes() : finish(queue, reply); // a client may have left
+    session.transaction().close();
+    session.deliverPublications();
+    answer(queue.forHome(), bytes);
+  }
+
+  /// Runs the session's part of the queue, and merges the replies.
+  private ByteBuf finish(SplitQueue queue, WholeReply reply) {
+    int protocol = client.session().protocol();
+    RespEncoder encoder = new RespEncoder();
+    ByteBuf out = lanes.buffer(0);
+    try {
+      out.ensureWritable(reply.bytes().readableBytes());
+      reply.number(); // of home's replies
+      out.writeCharSequence("*" + queue.size() + "\r\n", StandardCharsets.US_ASCII);
+      queue.finish(
+          _ -> reply.copyElement(out),
+          reply::skipElement,
+          own -> encoder.write(own, out, protocol));
+      return out;
+    } catch (OutOfMemoryError e) {
+      out.release();
+      throw e;
+    } finally {
+      reply.release();
+    }
+  }
+
+  private void afterTracking(List<Transaction.Queued> commands, Runnable send) {
+    if (pending.tracked() == null) {
+      send.run();
+    } else {
+      pending.keepPlace();
+      versions.track(keys(commands, spec -> spec.has(CommandFlag.READONLY)), send);
+    }
+  }
+
+  private void answer(List<Transaction.Queued> commands, ByteBuf reply) {
+    Tracker tracker = client.session().tracker();
+    if (tracker == null || pending.tracked() == null) {
+      pending.answer(reply);
+      return;
+    }
+    pending.keepPlace();
+    if (commands.stream().map(Transaction.Queued::spec).anyMatch(RemoteHome::voidsCache)) {
+      tracker.pass(null);
+    }
+    versions.awaitFinish(keys(commands, CommandSpec::mayWrite), () -> pending.answer(reply));
+  }
+
+  /// Whether a command changes keys that it does not name, as FLUSHALL does, or reads keys long
+  /// after they could be tracked. Home does the same for scripts.
+  private static boolean voidsCache(CommandSpec spec) {
+    return spec.has(CommandFlag.WRITE)
+        ? !spec.hasKeys()
+        : spec.handler() instanceof BlockingHandler;
+  }
+
+  private static List<Bytes> keys(
+      List<Transaction.Queued> commands, Predicate<CommandSpec> isWanted) {
+    List<Bytes> keys = new ArrayList<>();
+    KeyPositions positions = new KeyPositions();
+    for (Transaction.Queued each : commands) {
+      if (isWanted.test(each.spec())
+          && each.spec().hasKeys()
+          && each.spec().keys(each.request(), positions)) {
+        for (int i = 0; i < positions.count(); i++) {
+          keys.add(each.request().word(positions.word(i)));
+        }
+      }
+    }
+    return keys;
+  }
+}

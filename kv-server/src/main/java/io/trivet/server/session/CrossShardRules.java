@@ -1,0 +1,151 @@
+package io.trivet.server.session;
+
+import io.trivet.raft.SlotRange;
+import io.trivet.server.command.CommandFlag;
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.FlowHandler;
+import io.trivet.server.command.KeyPositions;
+import io.trivet.server.command.ScanHandler;
+import io.trivet.server.command.ShardStrategy;
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.resp.Request;
+import io.trivet.server.txnhost.RunningShard;
+import io.trivet.server.view.ClusterAccess;
+import io.trivet.storage.key.Slot;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Which requests are transactions across shards, and which slots they name (ADR 0096).
+///
+/// Threads: any.
+public final class CrossShardRules {
+  private CrossShardRules() {}
+
+  /// The session's member as a coordinator; null unless it is a shard's primary.
+  public static @Nullable RunningShard homeOf(Session session) {
+    ClusterAccess cluster = session.server().cluster();
+    return cluster == null ? null : cluster.runningShards().find(session.member().shard());
+  }
+
+  /// The epoch of [#homeOf]; 0 if there is none.
+  public static int epochOf(Session session) {
+    RunningShard home = homeOf(session);
+    return home == null ? 0 : home.epoch();
+  }
+
+  /// Whether the session's requests may use several shards.
+  public static boolean applyTo(Session session) {
+    ClusterAccess cluster = session.server().cluster();
+    return cluster != null
+        && session.entrance().joinsSlots()
+        && cluster.facts().hasCrossShardTransactions();
+  }
+
+  /// Whether a command may take part in such a transaction.
+  static boolean isSupported(CommandSpec spec) {
+    return spec.strategy() != ShardStrategy.Plain.UNSUPPORTED;
+  }
+
+  /// Whether all queued commands may. Without data, a command runs only on the client's node, which
+  /// is not enough for SCRIPT FLUSH or KILL.
+  static boolean isSupported(Transaction transaction) {
+    return transaction.queued().stream()
+        .map(Transaction.Queued::spec)
+        .allMatch(spec ->
+            RoleRules.usesKeyspace(spec)
+                ? isSupported(spec)
+                : spec.has(CommandFlag.BRINGS_SCRIPT)
+                    || spec.has(CommandFlag.NAMES_SCRIPTS)
+                    || Reach.of(spec) != Reach.EVERYTHING);
+  }
+
+  /// Whether a command outside MULTI reserves all shards. SCAN, RANDOMKEY and DBSIZE promise no
+  /// snapshot, so they do not.
+  static boolean reservesAllShards(CommandSpec spec, Request request) {
+    boolean isSampling = spec.handler() instanceof ScanHandler && !spec.name().equals("keys");
+    return usesAllShards(spec, request) && !isSampling;
+  }
+
+  /// Whether a queued command needs all shards.
+  static boolean reservesAllShards(Transaction transaction) {
+    for (Transaction.Queued queued : transaction.queued()) {
+      if (usesAllShards(queued.spec(), queued.request())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// The same as [#isRefusedByOneShard] for any queued command.
+  static boolean isRefusedByOneShard(Transaction transaction) {
+    return transaction.queued().stream()
+        .anyMatch(queued -> isRefusedByOneShard(queued.spec(), queued.request()));
+  }
+
+  /// Whether a request needs coordination even if the cluster has only one shard, as SWAPDB does.
+  static boolean isRefusedByOneShard(CommandSpec spec, Request request) {
+    return usesAllShards(spec, request) && spec.refusalInCluster(request) != null;
+  }
+
+  private static boolean usesAllShards(CommandSpec spec, Request request) {
+    ShardStrategy strategy = spec.strategy();
+    if (!(strategy instanceof ShardStrategy.BorrowByPatterns patterns)) {
+      return strategy == ShardStrategy.Plain.WHOLE_SHARDS;
+    }
+    try {
+      return patterns.hasPatterns().test(spec.parse(request));
+    } catch (CommandError malformed) {
+      return false; // the shard of its keys says so
+    }
+  }
+
+  /// Whether a request may run a script, whose keys are not known in advance.
+  static boolean runsScript(CommandSpec spec, Transaction transaction) {
+    if (spec.handler() != FlowHandler.EXEC) {
+      return spec.strategy() == ShardStrategy.Plain.SCRIPT;
+    }
+    return transaction.queued().stream()
+        .anyMatch(queued -> queued.spec().strategy() == ShardStrategy.Plain.SCRIPT);
+  }
+
+  /// The slots of a request's keys, one for each key. EXEC has those of its queue.
+  ///
+  /// @param onlyWrites whether to leave out the commands that cannot write
+  static List<Integer> slots(
+      CommandSpec spec, Request request, Transaction transaction, boolean onlyWrites) {
+    List<Transaction.Queued> commands =
+        spec.handler() == FlowHandler.EXEC
+            ? transaction.queued()
+            : List.of(new Transaction.Queued(spec, request));
+    List<Integer> slots = new ArrayList<>();
+    KeyPositions positions = new KeyPositions();
+    for (Transaction.Queued each : commands) {
+      if (RoleRules.usesKeyspace(each.spec())
+          && (!onlyWrites || each.spec().mayWrite())
+          && each.spec().hasKeys()
+          && each.spec().keys(each.request(), positions)) {
+        for (int i = 0; i < positions.count(); i++) {
+          slots.add(KeySlot.of(each.request(), positions.word(i)));
+        }
+      }
+    }
+    return slots;
+  }
+
+  /// Whether a primary with these slots can execute a request by itself.
+  static boolean fits(CommandSpec spec, Request request, Transaction transaction, SlotRange own) {
+    boolean isAlone = own.count() == Slot.COUNT;
+    boolean needsOthers;
+    if (spec.handler() == FlowHandler.EXEC) {
+      needsOthers =
+          (isAlone ? isRefusedByOneShard(transaction) : reservesAllShards(transaction))
+              || !transaction.watched().stream()
+                  .allMatch(each -> own.contains(Slot.of(each.key().array())));
+    } else {
+      needsOthers = isAlone ? isRefusedByOneShard(spec, request) : usesAllShards(spec, request);
+    }
+    return !needsOthers
+        && slots(spec, request, transaction, false).stream().allMatch(own::contains);
+  }
+}
