@@ -1,0 +1,155 @@
+package io.trivet.it.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.it.group.Patience;
+import io.trivet.it.wire.Wire;
+import io.trivet.it.wire.WireReply;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Transfers between shards while their primaries die or hand over (ADR 0096).
+///
+/// All clients use node 1, which stays. The accounts are in shards 2 and 3, and shard 2 is home.
+@Tag("servers")
+final class CrossShardFailoverTest {
+  private static final int CLIENTS = 4;
+
+  @TempDir Path folder;
+
+  private volatile boolean isOver;
+
+  @Test
+  void transfersStayWholeAndAWaitingClientIsServed() throws Exception {
+    try (ThreeNodes nodes =
+            new ThreeNodes(folder, (_, command) -> CrossShardTest.withGate(command));
+        ExecutorService threads = Executors.newCachedThreadPool()) {
+      nodes.create();
+      nodes.served(1, "SINTER", "{a}", "{c}");
+      List<Transfers> clients = new ArrayList<>();
+      List<Future<?>> running = new ArrayList<>();
+      try {
+        for (int i = 0; i < CLIENTS; i++) {
+          Transfers client = new Transfers(nodes.port(1), i);
+          clients.add(client);
+          running.add(threads.submit(client::run));
+        }
+        for (int victim : List.of(2, 3)) { // home, then the participant
+          awaitProgress(nodes, clients, running);
+          nodes.kill(List.of(victim));
+          awaitProgress(nodes, clients, running);
+          nodes.start(List.of(victim));
+          nodes.awaitWhole();
+        }
+        handOverWhileBlocked(nodes);
+        awaitProgress(nodes, clients, running);
+      } finally {
+        isOver = true;
+      }
+      for (Future<?> each : running) {
+        each.get();
+      }
+
+      for (Transfers client : clients) {
+        long done = Long.parseLong(nodes.served(2, "GET", client.receipts).text());
+        assertThat(done).isBetween(client.acknowledged.get(), client.possible);
+      }
+      long total = clients.stream().mapToLong(c -> balance(nodes, c.receipts)).sum();
+      assertThat(List.of(balance(nodes, "{c}"), balance(nodes, "{a}")))
+          .containsExactly(-total, total);
+    }
+  }
+
+  /// Both shards change their primaries, so the wait moves wherever its home is.
+  private static void handOverWhileBlocked(ThreeNodes nodes) throws IOException {
+    try (Wire worker = Wire.connect(nodes.port(1))) {
+      worker.send(List.of("BLPOP", "{c}jobs", "{a}jobs", "0"));
+      worker.flush();
+      for (int shard : List.of(2, 3)) {
+        Patience.until(nodes::logs, () -> nodes.kv("failover", "--shard=" + shard).exitCode() == 0);
+        nodes.awaitWhole();
+      }
+      nodes.served(1, "RPUSH", "{a}jobs", "job");
+      assertThat(worker.read().text()).isEqualTo("[\"{a}jobs\", \"job\"]");
+    }
+  }
+
+  private static long balance(ThreeNodes nodes, String key) {
+    return Long.parseLong(nodes.served(3, "GET", key).text());
+  }
+
+  private static void awaitProgress(
+      ThreeNodes nodes, List<Transfers> clients, List<Future<?>> running) {
+    for (Transfers client : clients) {
+      long wanted = client.acknowledged.get() + 20;
+      Patience.until(
+          nodes::logs,
+          () -> client.acknowledged.get() >= wanted || running.stream().anyMatch(Future::isDone));
+    }
+  }
+
+  /// Moves one unit at a time, and counts it in a key of its own within the same transaction.
+  private final class Transfers {
+    final String receipts;
+    final AtomicLong acknowledged = new AtomicLong();
+    private final int port;
+
+    /// Also those with an unknown outcome.
+    volatile long possible;
+
+    Transfers(int port, int number) {
+      this.port = port;
+      this.receipts = "{c}receipts" + number;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    Void run() throws IOException {
+      while (!isOver) {
+        try (Wire wire = Wire.connect(port)) {
+          while (!isOver) {
+            possible++;
+            transfer(wire);
+            audit(wire);
+          }
+        } catch (IOException closed) {
+          // The outcome is unknown.
+        }
+      }
+      return null;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    private void transfer(Wire wire) throws IOException {
+      WireReply reply =
+          CrossShardTest.call(wire, "MULTI; DECR {c}; INCR {a}; INCR " + receipts + "; EXEC");
+      if (!reply.isError()) {
+        assertBalanced(reply);
+        acknowledged.incrementAndGet();
+      } else if (!reply.text().startsWith("INDOUBT")) {
+        assertThat(reply.text()).contains("SHARDDOWN");
+        possible--;
+      }
+    }
+
+    private void audit(Wire wire) throws IOException {
+      WireReply reply = wire.call("MGET", "{c}", "{a}");
+      if (!reply.isError() && acknowledged.get() > 0) {
+        assertBalanced(reply);
+      }
+    }
+
+    private static void assertBalanced(WireReply balances) {
+      assertThat(balances.children().getFirst().text())
+          .isEqualTo("-" + balances.children().get(1).text());
+    }
+  }
+}

@@ -1,0 +1,266 @@
+package io.trivet.it.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.it.group.Patience;
+import io.trivet.it.wire.Wire;
+import io.trivet.it.wire.WireReply;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Requests across shards on the node ports of a healthy cluster (ADR 0096).
+///
+/// The tags `{b}`, `{c}` and `{a}` are in shards 1, 2 and 3, whose primaries are on the nodes with
+/// those numbers. A request on `{c}` and `{a}` thus has a remote home on node 1, and a local one on
+/// node 2.
+@Tag("servers")
+final class CrossShardTest {
+  private static ThreeNodes nodes;
+
+  @BeforeAll
+  static void start(@TempDir Path folder) {
+    nodes = new ThreeNodes(folder, (_, command) -> withGate(command));
+    nodes.create();
+    nodes.served(1, "RENAMENX", "{b}" + nodes.served(1, "SET", "{b}OK", "1").text(), "{c}ready");
+  }
+
+  static List<String> withGate(List<String> command) {
+    List<String> all = new ArrayList<>(command);
+    all.add(1, "-Dtrivet.crossShard=true");
+    return all;
+  }
+
+  @AfterAll
+  static void stop() {
+    nodes.close();
+  }
+
+  @BeforeEach
+  void flush() {
+    nodes.served(1, "FLUSHALL");
+  }
+
+  @Test
+  void mgetNeverSeesAPartOfAnMset() throws Exception {
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor();
+        Wire reader = connect(3)) {
+      CompletableFuture<?> writers =
+          CompletableFuture.allOf(
+              CompletableFuture.runAsync(() -> writeAll(1), threads),
+              CompletableFuture.runAsync(() -> writeAll(2), threads));
+      var seen = new HashSet<WireReply>();
+      while (!writers.isDone()) {
+        List<WireReply> values = reader.call("MGET", "{a}", "{b}", "{c}").children();
+        assertThat(values).hasSize(3).containsOnly(values.getFirst());
+        seen.add(values.getFirst());
+      }
+      writers.get();
+      assertThat(seen).hasSizeGreaterThan(10);
+    }
+  }
+
+  private static void writeAll(int node) {
+    try (Wire writer = connect(node)) {
+      for (int i = 0; i < 100; i++) {
+        String value = node + ":" + i;
+        assertThat(ask(writer, "MSET {a} %1$s {b} %1$s {c} %1$s".formatted(value))).isEqualTo("OK");
+      }
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void execRunsDataAndConnectionCommandsInTheirOrder(int node) throws IOException {
+    try (Wire client = connect(node);
+        Wire subscriber = connect(3)) {
+      ask(subscriber, "SUBSCRIBE news");
+
+      assertThat(
+              ask(
+                  client,
+                  "MULTI; INCR {c}; CLIENT SETNAME job; LPUSH {c} x; SELECT 2; INCRBY {a} 5;"
+                      + " PUBLISH news done; EXEC"))
+          .matches("\\[:1, \\+OK, -WRONGTYPE.*, \\+OK, :5, :1]");
+
+      assertThat(subscriber.read().text()).contains("done");
+      assertThat(ask(client, "CLIENT INFO")).contains("name=job", "db=2");
+      assertThat(ask(client, "MGET {c} {a}")).isEqualTo("[nil, \"5\"]");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void execFailsIfAKeyOfAnyShardHasChanged(int node) throws IOException {
+    try (Wire client = connect(node);
+        Wire other = connect(3)) {
+      for (String changed : List.of("{a}", "{b}", "{c}")) {
+        ask(client, "WATCH {a} {b}; WATCH {c}");
+        ask(other, "SET " + changed + " other");
+        assertThat(call(client, "MULTI; INCR {c}n; INCR {a}n; EXEC").isNil()).as(changed).isTrue();
+      }
+      assertThat(ask(client, "WATCH {a} {b} {c}; MULTI; INCR {c}n; INCR {a}n; EXEC"))
+          .isEqualTo("[:1, :1]");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void execChecksPermissionsAgain(int node) throws IOException {
+    try (Wire client = connect(node);
+        Wire admin = connect(node)) {
+      ask(admin, "ACL SETUSER app reset on >secret ~* +@all");
+      ask(client, "AUTH app secret; MULTI; INCR {c}; DECR {a}; INCR {a}; PING");
+      ask(admin, "ACL SETUSER app -decr");
+
+      assertThat(ask(client, "EXEC")).matches("\\[:1, -NOPERM.*, :1, \\+PONG]");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void pipelinedCommandsSeeTheRequestsBeforeThem(int node) throws IOException {
+    try (Wire client = connect(node)) {
+      String move = "LMOVE {c} {a} LEFT RIGHT; ";
+      assertThat(ask(client, "RPUSH {c} x y; " + move + "RPUSH {a} z; " + move + "LRANGE {a} 0 -1"))
+          .isEqualTo("[\"x\", \"z\", \"y\"]");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void blpopWaitsForAnyShard(int node) throws IOException {
+    try (Wire client = connect(node);
+        Wire other = connect(node)) {
+      assertThat(call(client, "BLPOP {c} {a} 0.05").isNil()).isTrue();
+      block(client, other, "BLPOP {c} {a} 0");
+
+      ask(other, "RPUSH {a} job");
+
+      assertThat(client.read().text()).isEqualTo("[\"{a}\", \"job\"]");
+      assertThat(ask(other, "EXISTS {c} {a}")).isEqualTo("0");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aClientThatIsUnblockedOrGoneTakesNothing(int node) throws IOException {
+    try (Wire other = connect(node)) {
+      try (Wire client = connect(node)) {
+        String id = ask(client, "CLIENT ID");
+        block(client, other, "BLPOP {c} {a} 0");
+        ask(other, "CLIENT UNBLOCK " + id);
+        assertThat(client.read().isNil()).isTrue();
+        block(client, other, "BLPOP {c} {a} 0");
+        ask(other, "CLIENT UNBLOCK " + id + " ERROR");
+        assertThat(client.read().text()).startsWith("UNBLOCKED");
+        block(client, other, "BLPOP {c} {a} 0");
+      }
+      awaitBlocked(other, 0);
+
+      assertThat(ask(other, "RPUSH {a} job; MGET {b}x {c}x {a}x; LLEN {a}")).isEqualTo("1");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void monitorsAndStatisticsShowTheClientsCommandsAndNoSteps(int node) throws IOException {
+    try (Wire client = connect(node);
+        Wire monitor = connect(node)) {
+      ask(client, "RPUSH {c} x; CONFIG RESETSTAT; CONFIG SET slowlog-log-slower-than 0");
+      ask(monitor, "MONITOR");
+
+      ask(client, "LMOVE {c} {a} LEFT LEFT; MULTI; INCR {c}n; DECR {a}n; EXEC; ECHO end");
+
+      List<String> shown = new ArrayList<>();
+      while (!shown.contains("ECHO")) {
+        shown.add(monitor.read().text().split("\"")[1]);
+      }
+      assertThat(shown).containsExactly("LMOVE", "MULTI", "INCR", "DECR", "EXEC", "ECHO");
+      assertThat(ask(client, "SLOWLOG GET 100")).containsOnlyOnce("LMOVE");
+      ask(client, "CONFIG SET slowlog-log-slower-than 10000; SLOWLOG RESET");
+      try (Wire home = Wire.connect(nodes.port(2) + 2)) {
+        assertThat(ask(home, "INFO commandstats"))
+            .contains("cmdstat_lmove:calls=1,", "cmdstat_decr:calls=1,")
+            .doesNotContain("cmdstat_lpop");
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aTrackingClientHearsOfChangesToWhatItHasRead(int node) throws IOException {
+    try (Wire client = connect(node);
+        Wire other = connect(3)) {
+      ask(client, "HELLO 3; CLIENT TRACKING ON; MGET {c} {a}");
+
+      ask(other, "MSET {a} 1 {b} 1");
+
+      assertThat(client.read().text()).isEqualTo(">[\"invalidate\", [\"{a}\"]]");
+    }
+  }
+
+  @Test
+  void shardsExecuteTheirPartsSeparatelyIfAtomicityIsOff() throws IOException {
+    try (Wire client = connect(1);
+        Wire writer = connect(1);
+        Wire paused = Wire.connect(nodes.port(3) + 3)) {
+      ask(client, "CONFIG SET atomic-multi-key-commands no");
+      ask(paused, "CLIENT PAUSE 20000 WRITE");
+      try {
+        writer.send(List.of("MSET", "{c}", "1", "{a}", "1"));
+        writer.flush();
+        Patience.until(nodes::logs, () -> ask(client, "GET {c}").equals("1"));
+      } finally {
+        ask(paused, "CLIENT UNPAUSE");
+        ask(client, "CONFIG SET atomic-multi-key-commands yes");
+      }
+      assertThat(writer.read().text()).isEqualTo("OK");
+    }
+  }
+
+  private static void block(Wire client, Wire observer, String request) throws IOException {
+    client.send(List.of(request.split(" ")));
+    client.flush();
+    awaitBlocked(observer, 1);
+  }
+
+  private static void awaitBlocked(Wire observer, int clients) {
+    Patience.until(
+        nodes::logs, () -> ask(observer, "INFO clients").contains("blocked_clients:" + clients));
+  }
+
+  private static Wire connect(int node) throws IOException {
+    return Wire.connect(nodes.port(node));
+  }
+
+  private static String ask(Wire wire, String requests) throws IOException {
+    return call(wire, requests).text();
+  }
+
+  /// Sends requests as one pipeline, and returns the last reply.
+  static WireReply call(Wire wire, String requests) throws IOException {
+    String[] all = requests.split("; ");
+    for (String request : all) {
+      wire.send(List.of(request.split(" ")));
+    }
+    for (int i = 1; i < all.length; i++) {
+      wire.read();
+    }
+    return wire.read();
+  }
+}
