@@ -449,29 +449,33 @@ public final class MetricSpecs {
                 GROUP_STANDBY_LAG,
                 GROUP_LAG_BYTES,
                 GROUP_LAG)),
-        new Section(
-            "Cluster",
-            Scope.CLUSTER,
-            List.of(
-                SHARD_SLOTS,
-                SHARD_COPIES,
-                MAP_REPAIRS,
-                MAP_LEADER,
-                REPAIRS_RUNNING,
-                REPAIRS_BLOCKED,
-                OPERATION_MOVES_LEFT,
-                OPERATION_STALLED,
-                SET_ASIDE_COPIES,
-                TRANSACTIONS,
-                TRANSACTION_CONFLICTS,
-                TRANSACTION_FALLBACKS,
-                TRANSACTIONS_RUNNING,
-                TRANSACTIONS_PREPARED,
-                TRANSACTIONS_OVERDUE,
-                TRANSACTION_PREPARED_AGE,
-                TRANSACTIONS_DECIDED)),
+        sectionOfCluster(),
         new Section("Health", Scope.ALL, List.of(READY, MEMORY_RESIDENT)));
     return all;
+  }
+
+  private static Section sectionOfCluster() {
+    return new Section(
+        "Cluster",
+        Scope.CLUSTER,
+        List.of(
+            SHARD_SLOTS,
+            SHARD_COPIES,
+            MAP_REPAIRS,
+            MAP_LEADER,
+            REPAIRS_RUNNING,
+            REPAIRS_BLOCKED,
+            OPERATION_MOVES_LEFT,
+            OPERATION_STALLED,
+            SET_ASIDE_COPIES,
+            TRANSACTIONS,
+            TRANSACTION_CONFLICTS,
+            TRANSACTION_FALLBACKS,
+            TRANSACTIONS_RUNNING,
+            TRANSACTIONS_PREPARED,
+            TRANSACTIONS_OVERDUE,
+            TRANSACTION_PREPARED_AGE,
+            TRANSACTIONS_DECIDED));
   }
 
   private static List<Section> sectionsOfData() {
