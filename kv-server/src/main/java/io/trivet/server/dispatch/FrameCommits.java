@@ -3,6 +3,7 @@ package io.trivet.server.dispatch;
 import io.trivet.server.session.BlockedCall;
 import io.trivet.server.txnhost.FrameRunner;
 import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.txn.OwnedTxn;
 import java.io.IOException;
 import java.util.Collection;
@@ -43,6 +44,11 @@ final class FrameCommits implements FrameRunner {
             });
     concerned.forEach(call -> call.waiter().retry(call));
     return runner.changedBytes() == 0 ? 0 : txn.observedSequence();
+  }
+
+  @Override
+  public void awaitRoom(NoRoomException need, Consumer<@Nullable IOException> done) {
+    shared.memoryRoom().await(need.bytes(), need.isCollection(), done::accept);
   }
 
   @Override

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 
 /// The requests whose home is this shard, and their running attempts.
 ///
@@ -32,8 +31,8 @@ final class Coordinator {
   }
 
   HomeAttempt newAttempt(RunningRequest request) {
-    RandomGenerator random = context.environment.random();
-    AttemptId id = new AttemptId(context.shard(), random.nextLong(), random.nextLong());
+    ShardEnvironment home = context.environment;
+    AttemptId id = AttemptId.random(home.shard(), home.epoch(), home.random());
     HomeAttempt attempt = new HomeAttempt(context, participant, decisions, request, id);
     attempts.put(id, attempt);
     return attempt;

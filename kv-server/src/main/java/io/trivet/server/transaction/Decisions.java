@@ -42,10 +42,12 @@ final class Decisions {
 
   Decisions(ShardContext context) {
     this.context = context;
-    this.aborts =
-        new Barrier<>(
-            context,
-            (batch, _) -> batch.forEach(each -> each.connection.reply(new Abort(each.attempt))));
+    this.aborts = new Barrier<>(context, (batch, _) -> batch.forEach(this::presumeAbort));
+  }
+
+  private void presumeAbort(Inquirer inquirer) {
+    boolean mayHaveCommitted = inquirer.attempt.epoch() < context.environment.forcedEpoch();
+    inquirer.connection.reply(new Abort(inquirer.attempt, mayHaveCommitted));
   }
 
   /// Takes over the records of earlier epochs. They are committed (I24) but perhaps not fsynced, so

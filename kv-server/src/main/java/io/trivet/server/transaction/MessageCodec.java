@@ -29,7 +29,7 @@ import java.util.List;
 /// | 1 | EXECUTE | attempt, first flag, wait flag, first slot u32, last slot u32, list of watches, list of claims, commands bytes, ending u8 |
 /// | 2 | HEARTBEAT | attempt |
 /// | 3 | COMMIT | attempt, position |
-/// | 4 | ABORT | attempt |
+/// | 4 | ABORT | attempt, may-have-committed flag |
 /// | 5 | EXECUTED | attempt, shard u32, result bytes |
 /// | 6 | CONFIRMED | attempt, shard u32, result bytes |
 /// | 7 | PREPARED | attempt, position, result bytes |
@@ -56,7 +56,7 @@ public final class MessageCodec {
       case Execute m -> writeExecute(out.u8(1), m);
       case Heartbeat m -> out.u8(2).attempt(m.attempt());
       case Commit m -> out.u8(3).attempt(m.attempt()).position(m.decision());
-      case Abort m -> out.u8(4).attempt(m.attempt());
+      case Abort m -> out.u8(4).attempt(m.attempt()).flag(m.mayHaveCommitted());
       case Executed m -> out.u8(5).attempt(m.attempt()).u32(m.shard()).bytes(m.result());
       case Confirmed m -> out.u8(6).attempt(m.attempt()).u32(m.shard()).bytes(m.result());
       case Prepared m -> out.u8(7).attempt(m.attempt()).position(m.position()).bytes(m.result());
@@ -110,7 +110,7 @@ public final class MessageCodec {
           case 1 -> readExecute(in);
           case 2 -> new Heartbeat(in.attempt());
           case 3 -> new Commit(in.attempt(), in.position());
-          case 4 -> new Abort(in.attempt());
+          case 4 -> new Abort(in.attempt(), in.flag());
           case 5 -> new Executed(in.attempt(), in.u32(), in.bytes());
           case 6 -> new Confirmed(in.attempt(), in.u32(), in.bytes());
           case 7 -> new Prepared(in.attempt(), in.position(), in.bytes());

@@ -1,5 +1,6 @@
 package io.trivet.server.transaction;
 
+import io.trivet.server.transaction.TransactionMessage.Abort;
 import io.trivet.server.transaction.TransactionMessage.Commit;
 import io.trivet.server.transaction.TransactionMessage.Execute;
 import io.trivet.server.transaction.TransactionMessage.Finished;
@@ -111,9 +112,12 @@ final class Participant {
     byHome.forEach((home, batch) -> context.send(home, new Finished(position, batch)));
   }
 
-  void abort(AttemptId id) {
-    Participation known = attempts.get(id);
+  void abort(Abort message) {
+    Participation known = attempts.get(message.attempt());
     if (known != null) {
+      if (message.mayHaveCommitted()) {
+        known.warnOfLostDecision();
+      }
       known.abort();
     }
   }

@@ -11,11 +11,15 @@ import io.trivet.server.transaction.TransactionMessage.Prepared;
 import io.trivet.server.transaction.TransactionMessage.Refused;
 import io.trivet.server.transaction.TransactionMessage.Working;
 import io.trivet.server.transaction.TransactionRecord.Prepare;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
+import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// One attempt on one of its shards, from the first request to the release.
 ///
@@ -28,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// Threads: the shard's. Invariants: once it has voted, only home or an operator can end it (T7),
 /// and the reservations last until the frame that deletes the record is appended.
 final class Participation {
+  private static final Logger LOG = LoggerFactory.getLogger(Participation.class);
+
   private static final long INQUIRY_INTERVAL_NS = MILLISECONDS.toNanos(100);
 
   private enum State {
@@ -214,6 +220,29 @@ final class Participation {
             participant.acknowledge(id);
           });
     }
+  }
+
+  /// Tells the operator where to look for half a transaction. Keys are never logged.
+  void warnOfLostDecision() {
+    if (state == State.PREPARED) {
+      LOG.warn(
+          "aborting a prepared transaction whose coordinator may have lost its decision in a"
+              + " forced failover; other shards may have applied it. Check the keys in these slots"
+              + " transaction={} shard={} coordinator={} preparedAt={} slots={}",
+          id,
+          context.shard(),
+          id.home(),
+          Instant.ofEpochMilli(preparedAtMs),
+          writtenSlots());
+    }
+  }
+
+  private List<String> writtenSlots() {
+    return claims.stream()
+        .filter(Claim::isExclusive)
+        .map(claim -> claim instanceof Claim.Key key ? "" + Slot.of(key.key().array()) : "all")
+        .distinct()
+        .toList();
   }
 
   /// Discards the draft. The deletion of a record need not be durable: if the record returns, home

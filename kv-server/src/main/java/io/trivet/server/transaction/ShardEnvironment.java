@@ -8,6 +8,7 @@ import java.util.random.RandomGenerator;
 
 /// What [ShardTransactions] needs of a primary in one epoch.
 ///
+/// @param forcedEpoch the newest epoch that may have begun without some durable frames, or 0
 /// @param slots from the shard's configuration; constant during the epoch (E9)
 /// @param scheduler the shard's thread and its monotonic clock
 /// @param random for attempt ids; seeded differently for every instance
@@ -15,6 +16,7 @@ import java.util.random.RandomGenerator;
 public record ShardEnvironment(
     int shard,
     int epoch,
+    int forcedEpoch,
     SlotRange slots,
     ShardBranches branches,
     ShardLog log,

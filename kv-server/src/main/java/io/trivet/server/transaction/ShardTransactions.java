@@ -109,7 +109,7 @@ public final class ShardTransactions {
       case Execute request -> participant.execute(from, request);
       case Heartbeat(AttemptId id) -> participant.heartbeat(from, id);
       case Commit commit -> participant.commit(commit);
-      case Abort(AttemptId id) -> participant.abort(id);
+      case Abort abort -> participant.abort(abort);
       case Executed(AttemptId id, int shard, Bytes result) ->
           coordinator.deliver(id, attempt -> attempt.replied(shard, false, null, result));
       case Confirmed(AttemptId id, int shard, Bytes result) ->

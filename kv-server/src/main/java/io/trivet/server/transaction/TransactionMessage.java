@@ -49,7 +49,9 @@ public sealed interface TransactionMessage {
   record Commit(AttemptId attempt, LogPosition decision) implements TransactionMessage {}
 
   /// The attempt will never commit.
-  record Abort(AttemptId attempt) implements TransactionMessage {}
+  ///
+  /// @param mayHaveCommitted home has no decision, but may have lost one in a forced failover
+  record Abort(AttemptId attempt, boolean mayHaveCommitted) implements TransactionMessage {}
 
   /// The participant has executed the step and keeps its reservations.
   record Executed(AttemptId attempt, int shard, Bytes result) implements TransactionMessage {}

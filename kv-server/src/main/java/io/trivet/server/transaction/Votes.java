@@ -134,7 +134,7 @@ final class Votes {
   void abort() {
     shards.forEach((shard, vote) -> {
       if (vote.holdsReservations()) {
-        context.send(shard, new Abort(id));
+        context.send(shard, new Abort(id, false));
       }
     });
     shards.clear();

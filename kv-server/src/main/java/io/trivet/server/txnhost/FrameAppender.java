@@ -59,11 +59,11 @@ final class FrameAppender {
   private volatile boolean isOpen;
   private volatile boolean isStopped;
 
-  FrameAppender(TransactionHost host, int epoch, AgentScheduler thread) {
-    this.shard = host.shard();
+  FrameAppender(int shard, int epoch, Storage storage, FrameRunner runner, AgentScheduler thread) {
+    this.shard = shard;
     this.epoch = epoch;
-    this.storage = host.storage();
-    this.runner = host.frames();
+    this.storage = storage;
+    this.runner = runner;
     this.thread = thread;
     this.residence = new Residence(storage.keyspace());
   }
@@ -97,7 +97,10 @@ final class FrameAppender {
     } catch (ColdMissException miss) {
       load(frame, miss.keys());
       return;
-    } catch (SlotTakenException | NoRoomException _) {
+    } catch (NoRoomException need) {
+      runner.awaitRoom(need, failure -> thread.after(FIRST_RETRY_NS, () -> loaded(frame, failure)));
+      return;
+    } catch (SlotTakenException _) {
       retryLater(frame);
       return;
     }

@@ -1,6 +1,7 @@
 package io.trivet.server.txnhost;
 
 import io.trivet.storage.keyspace.ColdKey;
+import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.txn.OwnedTxn;
 import java.io.IOException;
 import java.util.List;
@@ -21,6 +22,11 @@ public interface FrameRunner {
   /// @param work locks the slots that it needs
   /// @return the sequence of the frame, or 0 if the work has changed nothing
   long commit(Consumer<OwnedTxn> work);
+
+  /// Has eviction make room in memory.
+  ///
+  /// @param done gets null if there is room; on any thread
+  void awaitRoom(NoRoomException need, Consumer<@Nullable IOException> done);
 
   /// Loads keys from disk.
   ///

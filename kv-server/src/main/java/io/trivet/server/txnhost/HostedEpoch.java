@@ -45,6 +45,7 @@ public final class HostedEpoch {
   private final Function<RunningShard, Transport> transports;
   private final AgentScheduler thread;
   private final RunningShard shard;
+  private final int forcedEpoch;
   private final FrameAppender appender;
   private final CommitWaits waits;
   private volatile boolean isStopped;
@@ -65,8 +66,16 @@ public final class HostedEpoch {
     this.transports = transports;
     this.thread = new LoopScheduler(host.loop(), host.clock());
     this.shard = new RunningShard(host.shard(), appointed.epoch(), slots, host.loop());
-    this.appender = new FrameAppender(host, appointed.epoch(), thread);
+    this.forcedEpoch = mayHaveLostRecords(host, appointed) ? appointed.forcedEpoch() : 0;
+    this.appender =
+        new FrameAppender(host.shard(), appointed.epoch(), host.storage(), host.frames(), thread);
     this.waits = new CommitWaits(host.gate(), thread, requestDurable);
+  }
+
+  /// An automatic resume loses no durable frame, unless nothing was stored (T12).
+  private static boolean mayHaveLostRecords(TransactionHost host, GroupConfig appointed) {
+    return appointed.forcedEpoch() != appointed.resume().epoch()
+        || host.storage().keyspace().isVolatile();
   }
 
   /// The epoch of a configuration that has made this member primary; null if the node has no
@@ -140,6 +149,7 @@ public final class HostedEpoch {
     return new ShardEnvironment(
         shard.shard(),
         shard.epoch(),
+        forcedEpoch,
         shard.slots(),
         host.branches().apply(shard),
         new StoredShardLog(records, appender, waits),

@@ -8,12 +8,16 @@ import static io.trivet.server.transaction.SimProgram.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.trivet.raft.agent.SimWorld;
 import io.trivet.server.transaction.SimFrame.Kind;
 import io.trivet.server.transaction.TransactionMessage.Commit;
 import io.trivet.server.transaction.TransactionMessage.Executed;
 import io.trivet.server.transaction.TransactionMessage.Prepared;
 import io.trivet.server.transaction.TransactionMonitor.Result;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +26,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /// The protocol's costs, limits and outcomes, one scenario at a time and in simulated time.
 ///
@@ -390,6 +395,40 @@ final class ShardTransactionsTest {
     cluster.pass(40 * MS);
     assertThat(single(2, read(8)).operations.getFirst().seen()).isEmpty();
     assertThat(frames(2)).containsExactly(Kind.PREPARE, Kind.DELETION);
+  }
+
+  @Test
+  void writerWarnsOfAnAbortOnlyIfHomeWasForcedAfterTheAttemptBegan() {
+    Logger logger = (Logger) LoggerFactory.getLogger(Participation.class);
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    logger.addAppender(lines);
+    try {
+      cluster.shard(1).forcedEpoch = primary(1).epoch;
+      crashHomeBeforeItsDecision();
+      assertThat(lines.list).isEmpty();
+
+      cluster.shard(1).forcedEpoch = primary(1).epoch + 1;
+      crashHomeBeforeItsDecision();
+    } finally {
+      logger.detachAppender(lines);
+    }
+    Claim.Key written = (Claim.Key) append(8, 1).claim();
+    assertThat(lines.list)
+        .singleElement()
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .asString()
+        .contains("shard=2 coordinator=1")
+        .endsWith("slots=[" + Slot.of(written.key().array()) + "]");
+  }
+
+  private void crashHomeBeforeItsDecision() {
+    isLost = message -> message instanceof Prepared;
+    submit(1, batch(append(8, 1), read(10)));
+    cluster.pass(40 * MS);
+    crash(1, 0);
+    cluster.pass(1_500 * MS);
+    assertThat(frames(2)).endsWith(Kind.PREPARE, Kind.DELETION);
   }
 
   @Test

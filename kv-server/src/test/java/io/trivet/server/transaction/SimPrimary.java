@@ -75,6 +75,7 @@ final class SimPrimary implements ShardBranches, AgentScheduler {
     return new ShardEnvironment(
         shard.number,
         epoch,
+        shard.forcedEpoch,
         slots,
         this,
         shardLog,

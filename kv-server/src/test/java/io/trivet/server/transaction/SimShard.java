@@ -21,6 +21,9 @@ final class SimShard {
 
   SlotRange slots;
 
+  /// What its primaries are told; no frame is lost for it.
+  int forcedEpoch;
+
   /// Of the current epoch, or of the next while it has no primary.
   SimLog log;
 

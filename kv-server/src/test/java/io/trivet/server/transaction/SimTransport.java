@@ -53,7 +53,7 @@ final class SimTransport implements Transport {
       connectionTo(target).reply(message);
     } else if (message instanceof Inquiry(AttemptId id)
         && cluster.has(TransactionPlant.PREPARED_WRITER_ABORTS_ALONE)) {
-      owner.later(0, () -> owner.transactions.receive(new End(owner, true), new Abort(id)));
+      owner.later(0, () -> owner.transactions.receive(new End(owner, true), new Abort(id, false)));
     } else {
       owner.later(cluster.delayNs(MS), () -> owner.transactions.unreachable(shard));
     }

@@ -68,7 +68,7 @@ final class TransactionCodecTest {
         new Execute(ID, false, false, SLOTS, List.of(), none, Ending.CONFIRM),
         new Heartbeat(ID),
         new Commit(ID, POSITION),
-        new Abort(ID),
+        new Abort(ID, true),
         new Executed(ID, 2, RESULT),
         new Confirmed(ID, 2, RESULT),
         new Prepared(ID, POSITION, RESULT),
