@@ -49,6 +49,7 @@ final class KeyspaceBranch implements DraftBranch {
   private long readSequence;
   private int savepoint;
   private long countedBytes;
+  private long diskBytes;
   private boolean isReleased;
 
   KeyspaceBranch(KeyspaceBranches branches, AttemptId attempt, Draft draft) {
@@ -61,6 +62,7 @@ final class KeyspaceBranch implements DraftBranch {
   void restore(List<Claim> claims) {
     reservation = branches.reservations.restore(toClaims(claims).addAll(draft.changedClaims()));
     var _ = countDraft();
+    var _ = setDiskAside(draft.bytes());
   }
 
   @Override
@@ -267,7 +269,17 @@ final class KeyspaceBranch implements DraftBranch {
   /// The steps have already waited for memory. Neither that nor a full WAL can refuse the finish.
   @Override
   public @Nullable Refusal secureRoom() {
-    return branches.writeRefusal();
+    Refusal refusal = branches.writeRefusal();
+    if (refusal == null && !setDiskAside(2 * draft.bytes())) { // the record and the finish
+      return KeyspaceBranches.rejected(ErrorText.DISK_RESERVE);
+    }
+    return refusal;
+  }
+
+  private boolean setDiskAside(long bytes) {
+    long addedBytes = bytes - diskBytes;
+    diskBytes = bytes;
+    return addedBytes == 0 || branches.shared.logRoom().setAside(addedBytes);
   }
 
   @Override
@@ -293,6 +305,7 @@ final class KeyspaceBranch implements DraftBranch {
   private void free() {
     var _ = branches.memory.add(-countedBytes);
     countedBytes = 0;
+    var _ = setDiskAside(0);
     if (reservation != null) {
       reservation.release();
     }

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import java.util.function.LongPredicate;
 
 /// Who waits for room in the log: a full log stops the reading of sockets, it never drops (I36).
 ///
@@ -20,12 +21,14 @@ public final class LogRoom {
   private final IntPredicate hasRoom;
   private final AtomicBoolean isLookDue = new AtomicBoolean();
   private final BooleanSupplier isDiskShort;
+  private final LongPredicate setAside;
   private final LongAdder stalls = new LongAdder();
   private final ConcurrentLinkedQueue<Client> waiting = new ConcurrentLinkedQueue<>();
 
   /// `hasRoom` tells whether a frame of so many bytes fits; after a no, [#available] is called when
   /// it is worth asking again. `isDiskShort` tells whether writes are refused altogether.
-  public LogRoom(IntPredicate hasRoom, BooleanSupplier isDiskShort) {
+  public LogRoom(IntPredicate hasRoom, BooleanSupplier isDiskShort, LongPredicate setAside) {
+    this.setAside = setAside;
     this.hasRoom = hasRoom;
     this.isDiskShort = isDiskShort;
   }
@@ -34,6 +37,11 @@ public final class LogRoom {
   /// accepted and then stuck.
   boolean isDiskShort() {
     return isDiskShort.getAsBoolean();
+  }
+
+  /// See [io.trivet.storage.upkeep.DiskReserve#setAside].
+  boolean setAside(long bytes) {
+    return setAside.test(bytes);
   }
 
   /// True if there is room; else the client is resumed when there may be, or the disk is short.

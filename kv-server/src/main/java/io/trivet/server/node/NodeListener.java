@@ -32,7 +32,7 @@ final class NodeListener implements StorageListener {
   private volatile @Nullable Storage storage;
   private volatile LogListener progress = new LogListener() {};
   private volatile @Nullable NodeSaves saves;
-  private final LogRoom logRoom = new LogRoom(this::hasRoom, this::isDiskShort);
+  private final LogRoom logRoom = new LogRoom(this::hasRoom, this::isDiskShort, this::setAside);
 
   /// @param restart has the member begin anew, without waiting for that
   NodeListener(StorageTimes times, CopyHealth health, boolean isInGroup, Runnable restart) {
@@ -191,6 +191,11 @@ final class NodeListener implements StorageListener {
   private boolean isDiskShort() {
     Storage opened = storage;
     return opened != null && NodeStorage.isDiskShort(opened);
+  }
+
+  private boolean setAside(long bytes) {
+    Storage opened = storage;
+    return opened == null || isVolatile() || opened.diskReserve().setAside(bytes);
   }
 
   private void tellStorage() {

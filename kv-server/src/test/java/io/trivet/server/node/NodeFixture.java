@@ -112,6 +112,7 @@ public final class NodeFixture implements AutoCloseable {
   private int nextPort = 50_000;
   private boolean isLogHeld;
   private volatile boolean isDiskShort;
+  private final AtomicLong spareDisk = new AtomicLong(Long.MAX_VALUE);
   private volatile boolean mayWrite = true;
   private volatile boolean mayAnswer = true;
   private volatile long roomBytes = Long.MAX_VALUE;
@@ -229,7 +230,7 @@ public final class NodeFixture implements AutoCloseable {
         new BlockedCalls(),
         workers,
         new ColdLoadQueue(disk),
-        new LogRoom(log::hasRoom, () -> isDiskShort),
+        new LogRoom(log::hasRoom, () -> isDiskShort, bytes -> spareDisk.addAndGet(-bytes) >= 0),
         memoryRoom(),
         pause,
         recorder,
@@ -379,6 +380,11 @@ public final class NodeFixture implements AutoCloseable {
   /// Lets the disk have less free space than is reserved, or more again.
   public void diskShort(boolean isShort) {
     isDiskShort = isShort;
+  }
+
+  /// The disk space that transactions across shards can still set aside.
+  public AtomicLong spareDisk() {
+    return spareDisk;
   }
 
   /// Leaves the disk so much space for copies of collections.

@@ -2,6 +2,7 @@ package io.trivet.storage.upkeep;
 
 import io.trivet.storage.disk.Disk;
 import io.trivet.storage.time.Clock;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Whether the disk has so little space left that nothing more may be written for clients.
 ///
@@ -17,6 +18,7 @@ public final class DiskReserve {
   private final Disk disk;
   private final Clock clock;
   private final Listener listener;
+  private final AtomicLong setAsideBytes = new AtomicLong();
   private volatile long reserveBytes;
   private volatile boolean isTouched;
   private volatile long spareBytes = Long.MAX_VALUE;
@@ -54,9 +56,17 @@ public final class DiskReserve {
     return totalBytes;
   }
 
-  /// What was free beyond the reserve at the last look.
+  /// What was free beyond the reserve at the last look, and is not [set aside][#setAside].
   public long spareBytes() {
-    return spareBytes;
+    return Math.max(0, spareBytes - setAsideBytes.get());
+  }
+
+  /// Adds to the reserve for writes that must not be refused later (T10), or takes that back if
+  /// `bytes` is negative.
+  ///
+  /// @return whether the disk has all that is set aside; the bytes count either way
+  public boolean setAside(long bytes) {
+    return setAsideBytes.addAndGet(bytes) <= spareBytes;
   }
 
   /// Changes what is to stay free; counts from the next look on.
@@ -76,7 +86,7 @@ public final class DiskReserve {
     freeBytes = usableBytes;
     totalBytes = disk.totalBytes();
     spareBytes = Math.max(0, usableBytes - reserveBytes);
-    boolean isBelow = usableBytes < reserveBytes;
+    boolean isBelow = usableBytes - setAsideBytes.get() < reserveBytes;
     if (isBelow != isTouched) {
       isTouched = isBelow;
       listener.diskReserve(isBelow, usableBytes);

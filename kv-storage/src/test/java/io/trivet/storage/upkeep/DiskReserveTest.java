@@ -45,6 +45,23 @@ class DiskReserveTest {
   }
 
   @Test
+  void whatIsSetAsideIsNotAvailableToOtherWrites() {
+    disk.limitTo(5000);
+    look();
+    assertThat(reserve.setAside(3000)).isTrue();
+    assertThat(reserve.spareBytes()).isEqualTo(1000);
+    assertThat(reserve.setAside(1001)).isFalse();
+    assertThat(reserve.setAside(-1001)).isTrue();
+
+    disk.limitTo(3999);
+    look();
+    assertThat(reserve.isTouched()).isTrue();
+    assertThat(reserve.setAside(-3000)).isTrue();
+    look();
+    assertThat(reserve.isTouched()).isFalse();
+  }
+
+  @Test
   void theDiskIsNotAskedAtEachTurn() {
     disk.limitTo(999);
     look();
