@@ -62,6 +62,11 @@ final class SimHistory {
     lostBehind.accept(0);
   }
 
+  /// The next primary may lack any of the frames.
+  void mayLoseAny() {
+    laxFrom = 0;
+  }
+
   /// The end of the last committed frame.
   long end() {
     return committed.isEmpty() ? 1 : committed.getLast().endSequence;

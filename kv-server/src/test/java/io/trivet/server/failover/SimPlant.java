@@ -37,5 +37,7 @@ enum SimPlant {
   /// The map drops a member that its shard still counts on (E7).
   MOVE_IS_REPORTED_BEFORE_IT_IS_DONE,
   /// A clone reports a sync that it has not made (E10).
-  SPLIT_NAMES_A_CLONE_THAT_HAS_NOT_SYNCED
+  SPLIT_NAMES_A_CLONE_THAT_HAS_NOT_SYNCED,
+  /// A new primary serves before it has the reservations of its prepare records (T7).
+  TRANSACTION_IS_RESTORED_LATE
 }

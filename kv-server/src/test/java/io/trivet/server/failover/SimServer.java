@@ -65,6 +65,7 @@ final class SimServer implements StorageListener, AgentScheduler {
   private final CommitWatermark watermark;
   private final RoleGate gate;
   private final SimService service;
+  private final @Nullable SimShardHost shardHost;
   private final LinkPort links = new LinkPort();
   private final StandbySessions sessions;
   private final GroupView view;
@@ -94,6 +95,7 @@ final class SimServer implements StorageListener, AgentScheduler {
         new CommitWatermark(
             storage.startReport().redoSequence(), isLeaseIgnored ? ReleasePermit.ALWAYS : gate);
     service = new SimService(this, storage, watermark, this::cutsClients);
+    shardHost = group.ledgers == null ? null : new SimShardHost(group.ledgers, this);
     GroupSettings settings = copy.settings();
     links.transfers().limit(group::transferRate);
     sessions =
@@ -127,7 +129,7 @@ final class SimServer implements StorageListener, AgentScheduler {
                 copy.images,
                 () -> MemberData.NO_ARCHIVE,
                 copy.clones(),
-                null),
+                shardHost == null ? null : shardHost.host(watermark, random)),
             files,
             copy.quorum(run),
             machine.pulse,
@@ -238,6 +240,10 @@ final class SimServer implements StorageListener, AgentScheduler {
 
   Storage storage() {
     return storage;
+  }
+
+  SimShardHost shardHost() {
+    return Objects.requireNonNull(shardHost);
   }
 
   SimService service() {
@@ -599,6 +605,9 @@ final class SimServer implements StorageListener, AgentScheduler {
     if (!loop.isTerminated()) {
       loop.terminate();
       service.end();
+      if (shardHost != null) {
+        shardHost.end();
+      }
     }
   }
 

@@ -265,7 +265,9 @@ final class SimService implements GroupClients {
   private void rearrange(Runnable work) {
     txn.begin(0, server.machine().wallMs());
     txn.lockAll();
-    work.run();
+    if (storage.keyspace().reservations().isEmpty()) { // a real client would wait
+      work.run();
+    }
     txn.commit();
   }
 

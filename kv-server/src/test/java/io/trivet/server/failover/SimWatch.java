@@ -161,6 +161,11 @@ final class SimWatch {
     history.loseAll();
   }
 
+  /// All copies have lost power under a policy that does not wait for fsyncs.
+  void mayLoseUnsynced() {
+    history.mayLoseAny();
+  }
+
   /// What a primary alone had acknowledged is lost.
   private void lostBehind(long sequence) {
     neededSequence = Math.min(neededSequence, sequence);

@@ -56,6 +56,9 @@ final class SimulatedGroup {
   /// The rows of every image that was made for a transfer, by its id.
   final Map<Long, SimStore> imageRows = new HashMap<>();
 
+  /// Set before it starts, if it takes part in transactions across shards.
+  @Nullable SimLedgers ledgers;
+
   private final List<GroupMember> members;
   private final List<Bytes> keys;
   private final CommitPolicy policy;

@@ -64,7 +64,7 @@ final class WholeGroupTest {
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.MATCH_NONE,
-      names = "NONE|NODE_.*|MOVE_.*|SPLIT_.*|CORRUPTION_.*|READERS_.*")
+      names = "NONE|NODE_.*|MOVE_.*|SPLIT_.*|CORRUPTION_.*|READERS_.*|TRANSACTION_.*")
   void isConvicted(SimPlant plant) {
     long first = Long.getLong("trivet.seed", 0);
     assertThat(SimSeeds.conviction(plant, first, SEEDS_TO_CONVICT, (bug, seed) -> run(seed, bug)))

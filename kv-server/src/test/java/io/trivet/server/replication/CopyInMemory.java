@@ -124,7 +124,7 @@ final class CopyInMemory implements StandbyCopy {
 
   @Override
   public void requestSync() {
-    durable = Long.MAX_VALUE;
+    durable = Math.max(durable, end);
   }
 
   @Override

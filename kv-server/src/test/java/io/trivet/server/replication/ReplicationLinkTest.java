@@ -151,6 +151,22 @@ final class ReplicationLinkTest {
   }
 
   @Test
+  void fsyncRequestCoversFramesThatTheCopyHasYetToTake() throws IOException {
+    copy.durable = 0;
+    copy.roomBytes = 1_000;
+    follow();
+    for (int i = 0; i < 100; i++) {
+      sessions.written(log.append(68, i));
+    }
+    Await.until("full", () -> standbys.written == 1_000);
+    sessions.requestSync(log.writtenSequence());
+    Await.until("the first fsync", () -> copy.durableSequence() == 1_000);
+    copy.roomBytes = Long.MAX_VALUE;
+    link.roomAvailable();
+    Await.until("all is fsynced", () -> copy.durableSequence() == log.writtenSequence());
+  }
+
+  @Test
   void standbyConnectsAgainAndGoesOnWhereItWas() throws IOException {
     follow();
     sessions.written(log.append(100, 1));

@@ -70,6 +70,33 @@ class LogSyncerTest {
     assertThat(countSyncs(() -> syncer.step(0))).isZero();
   }
 
+  /// A commit protocol's frame would otherwise wait for the next request (T12).
+  @Test
+  void requestCoversFramesThatCannotBeWrittenYet() throws IOException {
+    log.setSyncPolicy(SyncPolicy.NO);
+    disk.onCall((operation, name) -> {
+      if (operation.startsWith("write") && log.appendedSequence() > 0) {
+        disk.onCall((_, _) -> {});
+        append(1);
+        log.requestSync();
+        stepWhileAnotherThreadWrites();
+      }
+    });
+    log.prepareSegment();
+    append(1);
+    log.write();
+    syncer.step(0);
+    assertThat(log.durableSequence()).isEqualTo(log.appendedSequence()).isEqualTo(2 * 232);
+  }
+
+  private void stepWhileAnotherThreadWrites() {
+    try {
+      syncer.step(0);
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+  }
+
   @Test
   @Timeout(30)
   void whileNoSegmentCanBeMadeItsThreadsSleepAndThenGoOn() throws Exception {
