@@ -122,14 +122,7 @@ final class SimServer implements StorageListener, AgentScheduler {
     member =
         new DataMember(
             settings,
-            new MemberData(
-                storage,
-                watermark,
-                gate,
-                copy.images,
-                () -> MemberData.NO_ARCHIVE,
-                copy.clones(),
-                shardHost == null ? null : shardHost.host(watermark, random)),
+            data(random),
             files,
             copy.quorum(run),
             machine.pulse,
@@ -146,6 +139,17 @@ final class SimServer implements StorageListener, AgentScheduler {
       sessions.withoutData(() -> true);
     }
     copy.log.onCall((operation, name) -> lookMeanwhile(name));
+  }
+
+  private MemberData data(Random random) {
+    return new MemberData(
+        storage,
+        watermark,
+        gate,
+        copy.images,
+        () -> MemberData.NO_ARCHIVE,
+        copy.clones(),
+        shardHost == null ? null : shardHost.host(watermark, random));
   }
 
   private Storage recover(Random random, ImageOutcome image) throws IOException {

@@ -218,7 +218,7 @@ final class TransactionPortTest {
   }
 
   private static TransactionMessage abort(int number) {
-    return new Abort(new AttemptId(1, 0, number));
+    return new Abort(new AttemptId(1, 0, number), false);
   }
 
   private Socket greet(int node, int version, int shard) throws IOException {

@@ -16,7 +16,6 @@ import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.view.FailoverControl;
-import io.trivet.server.view.ForceControl;
 import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.storage.digest.SlotDifference;
@@ -79,11 +78,10 @@ final class Failover {
     if (!isForcedHere(server)) {
       return handOver(server);
     }
-    ForceControl control = FailoverForce.control(server);
     if (acceptedEpoch < 0) {
-      return FailoverForce.report(control.expectedLoss());
+      return FailoverForce.report(server);
     }
-    FailoverForce.force(control, acceptedEpoch, acceptedSequence, answer);
+    FailoverForce.force(FailoverForce.control(server), acceptedEpoch, acceptedSequence, answer);
     return null;
   }
 
@@ -95,7 +93,7 @@ final class Failover {
     if (acceptedEpoch >= 0) {
       throw new CommandError(ErrorText.FORCE_NOT_IN_MULTI);
     }
-    return FailoverForce.report(FailoverForce.control(server).expectedLoss());
+    return FailoverForce.report(server);
   }
 
   /// Whether it asks for a failover to this node: a primary has nobody to take over from.

@@ -5,6 +5,7 @@ import io.trivet.server.command.Answer;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ExpectedLoss;
 import io.trivet.server.view.ForceControl;
 import io.trivet.server.view.ServerAccess;
@@ -28,10 +29,19 @@ final class FailoverForce {
   }
 
   /// What would be lost.
-  static Reply report(ExpectedLoss loss) {
+  static Reply report(ServerAccess server) {
+    ExpectedLoss loss = control(server).expectedLoss();
     List<Reply> fields = facts(loss);
     if (!loss.isWhole()) {
       number(fields, "unfinished_resync", 1);
+    }
+    ClusterAccess cluster = server.cluster();
+    if (cluster != null && cluster.facts().hasCrossShardTransactions()) {
+      fields.add(Reply.bulk("transactions"));
+      fields.add(
+          Reply.bulk(
+              "a cross-shard transaction among the lost writes may stay applied on the other"
+                  + " shards, and this cannot always be detected"));
     }
     fields.add(Reply.bulk("confirm_with"));
     fields.add(
