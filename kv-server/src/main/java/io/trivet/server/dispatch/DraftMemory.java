@@ -8,6 +8,9 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class DraftMemory {
   private static final long MAX_ATTEMPT_BYTES = 256L << 20;
 
+  /// On its way through messages and records, a draft exists in several copies at once.
+  private static final int COPIES = 4;
+
   private final long limitBytes;
   private final AtomicLong usedBytes = new AtomicLong();
 
@@ -15,9 +18,9 @@ public final class DraftMemory {
     this.limitBytes = limitBytes;
   }
 
-  /// The limit of one draft.
+  /// The limit of one draft, and of the commands, copied keys and replies of one step.
   long attemptLimitBytes() {
-    return Math.min(MAX_ATTEMPT_BYTES, limitBytes);
+    return Math.min(MAX_ATTEMPT_BYTES, limitBytes / COPIES);
   }
 
   /// Counts bytes in, or out if they are negative; returns whether the total is within the limit.

@@ -2,7 +2,7 @@ package io.trivet.server.dispatch;
 
 import io.trivet.server.session.Transaction;
 import io.trivet.server.transaction.Watch;
-import io.trivet.storage.reservation.Claims;
+import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.reservation.Reservation;
 import io.trivet.storage.txn.OwnedTxn;
 import java.util.List;
@@ -13,17 +13,18 @@ import java.util.List;
 /// Threads: that of its [BranchTask].
 final class GrantCheck implements BranchTask.Work {
   private final Reservation holder;
-  private final Claims claims;
+  private final List<DatabaseKey> keys;
   private final List<Watch> watches;
   private boolean isDone;
   private boolean hasDeleted;
   private boolean isWatchFailed;
 
-  GrantCheck(Reservation holder, Claims claims, List<Watch> watches) {
+  /// @param keys include the watched ones
+  GrantCheck(Reservation holder, List<DatabaseKey> keys, List<Watch> watches) {
     this.holder = holder;
-    this.claims = claims;
+    this.keys = keys;
     this.watches = watches;
-    this.isDone = claims.keys().isEmpty();
+    this.isDone = keys.isEmpty();
   }
 
   @Override
@@ -47,7 +48,7 @@ final class GrantCheck implements BranchTask.Work {
     txn.actFor(holder);
     txn.expectOnlyReads();
     KeyLocks locks = new KeyLocks();
-    claims.keys().keySet().forEach(key -> locks.add(key.database(), key.key(), false));
+    keys.forEach(key -> locks.add(key.database(), key.key(), false));
     locks.lock(txn);
     try {
       locks.requireResident(txn);

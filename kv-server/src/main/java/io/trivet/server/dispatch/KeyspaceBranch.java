@@ -133,9 +133,12 @@ final class KeyspaceBranch implements DraftBranch {
     }
   }
 
-  /// Deletes the keys that are due, and checks the watches.
+  /// Deletes the keys that are due, and checks the watches. A key that the draft changes must stay
+  /// as the draft found it.
   private void check(Wanted wanted) {
-    GrantCheck check = new GrantCheck(holder(), wanted.claims, wanted.watches);
+    List<DatabaseKey> keys =
+        wanted.claims.keys().keySet().stream().filter(key -> !draft.changes(key)).toList();
+    GrantCheck check = new GrantCheck(holder(), keys, wanted.watches);
     start(
         check,
         () -> {
@@ -171,6 +174,10 @@ final class KeyspaceBranch implements DraftBranch {
 
   @Override
   public void execute(Bytes commands, Consumer<Bytes> result, Consumer<Refusal> refused) {
+    if (commands.length() > branches.memory.attemptLimitBytes()) {
+      refused.accept(new Outcome.TooLarge());
+      return;
+    }
     StepCodec.Content content;
     try {
       content = StepCodec.decode(commands);

@@ -69,7 +69,7 @@ final class StepCommands {
   /// @throws ReservedException if another branch holds those
   Claims scope(List<Run> runs) {
     int databases = branches.server.storage().databases();
-    Claims named = new Claims();
+
     Claims scope = new Claims();
     for (Run run : runs) {
       CommandSpec spec = spec(run);
@@ -81,11 +81,9 @@ final class StepCommands {
       } else if (spec.has(CommandFlag.USES_LIBRARIES)) {
         scope.addAll(reserveLibraries());
       }
-      KeyLocks keys = new KeyLocks();
-      new QueuedKeys(keys, databases, run.database())
-          .add(new Transaction.Queued(spec, run.request()));
-      keys.addTo(named);
     }
+    Claims named = new Claims();
+    keysOf(runs).addTo(named);
     named
         .keys()
         .forEach((key, mode) -> {
@@ -94,6 +92,16 @@ final class StepCommands {
           }
         });
     return requireHeld(scope);
+  }
+
+  private KeyLocks keysOf(List<Run> runs) {
+    int databases = branches.server.storage().databases();
+    KeyLocks keys = new KeyLocks();
+    for (Run run : runs) {
+      new QueuedKeys(keys, databases, run.database())
+          .add(new Transaction.Queued(spec(run), run.request()));
+    }
+    return keys;
   }
 
   private CommandSpec spec(Run run) {
@@ -142,6 +150,10 @@ final class StepCommands {
   ///
   /// @throws CommandError if memory is full and one needs some; a script gets that as its reply
   List<Item> execute(OwnedTxn txn, List<Run> runs) {
+    if (runs.size() > 1) {
+      keysOf(runs)
+          .requireResident(txn); // each miss repeats all commands, so one must name all keys
+    }
     List<Item> results = new ArrayList<>(runs.size());
     ReplySize size = new ReplySize();
     for (Run run : runs) {

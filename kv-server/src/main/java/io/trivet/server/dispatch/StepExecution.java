@@ -3,6 +3,7 @@ package io.trivet.server.dispatch;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.reply.ReplySize;
 import io.trivet.server.step.Caller;
 import io.trivet.server.step.KeyInfo;
 import io.trivet.server.step.Operation;
@@ -12,6 +13,7 @@ import io.trivet.server.step.StepResult;
 import io.trivet.server.step.StepResult.Item;
 import io.trivet.storage.draft.Borrowing;
 import io.trivet.storage.draft.Draft;
+import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.reservation.LockMode;
@@ -29,8 +31,9 @@ import java.util.List;
 ///
 /// Threads: that of its [BranchTask].
 final class StepExecution implements BranchTask.Work {
-  /// An event loop runs no step whose commands and draft are larger, and no more transactions.
-  private static final long LOOP_BYTES = 1 << 20;
+  /// An event loop runs no step whose commands, draft and results are larger, and no more
+  /// transactions.
+  private static final long LOOP_BYTES = 256 << 10;
 
   private static final int LOOP_TRANSACTIONS = 256;
 
@@ -39,11 +42,13 @@ final class StepExecution implements BranchTask.Work {
   private final Caller caller;
   private final List<Operation> operations;
   private final long commandBytes;
+  private final int maxBytes;
   private final StepCommands commands;
   private final Borrowing borrowing;
   private final List<Item> results = new ArrayList<>();
   private int savepoint;
   private int transactions;
+  private long resultBytes;
 
   /// What the last operation has done with borrowed keys, until this shard has adopted its part.
   private Bytes unadopted = Bytes.EMPTY;
@@ -60,6 +65,7 @@ final class StepExecution implements BranchTask.Work {
     this.caller = content.caller();
     this.operations = content.operations();
     this.commandBytes = commandBytes;
+    this.maxBytes = Math.toIntExact(branches.memory.attemptLimitBytes());
     this.savepoint = savepoint;
     this.commands = new StepCommands(branches, holder, caller);
     this.borrowing = new Borrowing(draft, holder, branches.site.slots()::contains);
@@ -72,7 +78,7 @@ final class StepExecution implements BranchTask.Work {
 
   @Override
   public boolean needsWorker() {
-    return commandBytes + draft.bytes() + unadopted.length() > LOOP_BYTES
+    return commandBytes + draft.bytes() + resultBytes > LOOP_BYTES
         || transactions >= LOOP_TRANSACTIONS
         || draft.changesDatabases()
         || (unadopted.isEmpty() && nextRuns().stream().anyMatch(commands::needsWorker));
@@ -104,12 +110,20 @@ final class StepExecution implements BranchTask.Work {
   public void run(TxnRunner runner) {
     OwnedTxn txn = runner.txn();
     if (unadopted.isEmpty()) {
-      results.addAll(runNext(txn));
+      runNext(txn).forEach(this::add);
     } else {
       adopt(txn, unadopted);
       unadopted = Bytes.EMPTY;
     }
     transactions++;
+  }
+
+  private void add(Item result) {
+    resultBytes += ReplySize.bytes(result.reply()) + ReplySize.bytes(result.detail());
+    if (resultBytes > maxBytes) {
+      throw new FrameTooLargeException(resultBytes, maxBytes);
+    }
+    results.add(result);
   }
 
   private List<Item> runNext(OwnedTxn txn) {
@@ -135,7 +149,8 @@ final class StepExecution implements BranchTask.Work {
           List.of(Item.of(inspect(txn, new DatabaseKey(database, key))));
       case Operation.Export(int database, Bytes key, boolean withContent) -> {
         DatabaseKey held = commands.requireHeld(new DatabaseKey(database, key));
-        yield List.of(new Item(Reply.NONE, Reply.bulk(borrowing.export(txn, held, withContent))));
+        Bytes copy = borrowing.export(txn, held, withContent, (int) (maxBytes - resultBytes));
+        yield List.of(new Item(Reply.NONE, Reply.bulk(copy)));
       }
       case Operation.RunBorrowing(Run run, List<Bytes> borrowed) ->
           List.of(runBorrowing(txn, run, borrowed));

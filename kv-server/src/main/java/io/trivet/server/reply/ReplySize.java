@@ -119,7 +119,8 @@ public final class ReplySize {
     return bytes;
   }
 
-  private static long bytes(Reply reply) {
+  /// What a whole answer takes of the heap, about.
+  public static long bytes(Reply reply) {
     return switch (reply) {
       case Reply.Simple(String text) -> text.length();
       case Reply.Failure(String text) -> text.length();

@@ -13,7 +13,12 @@ import io.trivet.server.transaction.Claim;
 import io.trivet.server.transaction.LocalBranch;
 import io.trivet.server.transaction.Refusal;
 import io.trivet.server.transaction.Watch;
+import io.trivet.server.txnhost.DraftBranch;
+import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.page.PageLimits;
+import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.EncodingLimits;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +26,11 @@ import org.jspecify.annotations.Nullable;
 final class BranchDriver {
   static final int HOME = 7;
   static final AttemptId ATTEMPT = new AttemptId(HOME, 1, 1);
+
+  /// Every collection gets tiny pages.
+  static final EncodingLimits PAGED =
+      new EncodingLimits(0, 0, 1, 0, 0, 0, 0, 0, 3000, 100, 4096).with(0, new PageLimits(16, 3));
+
   private static final int MAX_SETTLES = 200;
 
   final LocalBranch branch;
@@ -90,6 +100,26 @@ final class BranchDriver {
       step.run(0, node.commands().find(request).name(), request);
     }
     return step;
+  }
+
+  /// Applies the draft in one frame, loading what that needs; returns its sequence, or 0.
+  long apply() {
+    while (true) {
+      try {
+        return node.frames()
+            .commit(txn -> ((DraftBranch) branch).apply(txn, TransactionRecords.SLOT));
+      } catch (ColdMissException miss) {
+        node.frames().load(miss.keys(), failure -> assertThat(failure).isNull());
+        node.settle();
+      }
+    }
+  }
+
+  /// Applies the draft and releases the branch.
+  void finish() {
+    apply();
+    branch.release();
+    node.settle();
   }
 
   /// Executes commands in one step; returns the last reply.

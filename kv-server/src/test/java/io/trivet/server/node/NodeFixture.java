@@ -52,6 +52,7 @@ import io.trivet.server.session.Session;
 import io.trivet.server.session.SlowLog;
 import io.trivet.server.session.Traffic;
 import io.trivet.server.transaction.ShardBranches;
+import io.trivet.server.txnhost.FrameRunner;
 import io.trivet.server.view.BackupControl;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ServerAccess;
@@ -425,6 +426,11 @@ public final class NodeFixture implements AutoCloseable {
   public ShardBranches branches(int shard, SlotRange slots, DraftMemory memory) {
     return dispatcher.branches(
         access, new KeyspaceBranches.Site(shard, slots, loop, this::writeLog), memory);
+  }
+
+  /// Commits frames as the commit protocol does.
+  public FrameRunner frames() {
+    return dispatcher.frames();
   }
 
   /// Keys that are not in memory.

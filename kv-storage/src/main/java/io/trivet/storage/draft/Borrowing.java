@@ -42,12 +42,13 @@ public final class Borrowing {
   /// A copy of a key as the draft has left it, existing or not.
   ///
   /// @param withContent if false, the copy has only the key's type and expiry
-  public Bytes export(OwnedTxn txn, DatabaseKey key, boolean withContent) {
+  /// @throws FrameTooLargeException if the content is larger than `maxBytes`; it is not loaded then
+  public Bytes export(OwnedTxn txn, DatabaseKey key, boolean withContent, int maxBytes) {
     DraftEditor editor = new DraftEditor(txn);
     List<DraftPart> copy = new ArrayList<>();
     Supplier<Boolean> work =
         () -> {
-          editor.export(key, withContent);
+          editor.export(key, withContent, maxBytes);
           return true;
         };
     draft.run(txn, editor, holder, Claims.of(key, LockMode.SHARED), new Claims(), work, copy::add);

@@ -133,6 +133,11 @@ public final class Draft {
     return changed;
   }
 
+  /// Whether a step has changed a key, by itself or with its database.
+  public boolean changes(DatabaseKey key) {
+    return changesDatabases || partsOfKey.containsKey(key);
+  }
+
   /// Whether each further step locks all slots, because one has flushed or swapped a database.
   public boolean changesDatabases() {
     return changesDatabases;

@@ -2,6 +2,7 @@ package io.trivet.storage.txn;
 
 import io.trivet.storage.Invariant;
 import io.trivet.storage.effect.EffectRecord;
+import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.key.StringEncoding;
 import io.trivet.storage.keyspace.ColdMissException;
@@ -100,10 +101,14 @@ public final class DraftEditor {
   /// Within a [#step]: makes its part one that would create a copy of the key as it is now.
   ///
   /// @param withContent if false, the copy has only the key's type and expiry
-  public void export(DatabaseKey key, boolean withContent) {
+  /// @throws FrameTooLargeException if the content is larger than `maxBytes`
+  public void export(DatabaseKey key, boolean withContent, int maxBytes) {
     txn.useDatabase(key.database());
     Entry entry = withContent ? txn.lookup.whole(key.key()) : txn.lookup.entry(key.key());
-    if (withContent) {
+    if (withContent && entry.isLive()) {
+      if (entry.contentBytes() > maxBytes) {
+        throw new FrameTooLargeException(entry.contentBytes(), maxBytes);
+      }
       ColdPages.requireWhole(txn, entry);
     }
     txn.changes.writeBack(txn.entries);
