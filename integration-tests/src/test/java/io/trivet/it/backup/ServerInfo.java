@@ -10,8 +10,13 @@ import java.util.regex.Pattern;
 record ServerInfo(int port) {
 
   String field(String name) throws IOException {
+    return field("default", name);
+  }
+
+  String field(String section, String name) throws IOException {
     try (Wire wire = Wire.connect(port)) {
-      Matcher line = Pattern.compile("(?m)^" + name + ":(.*)$").matcher(wire.call("INFO").text());
+      Matcher line =
+          Pattern.compile("(?m)^" + name + ":(.*)$").matcher(wire.call("INFO", section).text());
       return line.find() ? line.group(1) : "";
     }
   }

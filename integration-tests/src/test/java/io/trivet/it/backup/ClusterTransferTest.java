@@ -1,0 +1,314 @@
+package io.trivet.it.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.it.group.Patience;
+import io.trivet.it.process.Folder;
+import io.trivet.it.process.KvCommand;
+import io.trivet.it.process.NodeProcess;
+import io.trivet.it.process.ServerProcess;
+import io.trivet.it.wire.Wire;
+import io.trivet.it.wire.WireReply;
+import io.trivet.raft.peer.FreePort;
+import io.trivet.storage.repository.BackupManifest;
+import io.trivet.storage.repository.FolderStore;
+import io.trivet.storage.repository.LogArchive;
+import io.trivet.storage.repository.Repository;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Backups, exports, restores and the operator's tools on three real nodes, while clients run
+/// transactions across shards (T13). `-Dtrivet.restores` sets the number of point-in-time restores.
+@Tag("servers")
+@Timeout(900)
+final class ClusterTransferTest {
+  private static final int RESTORES = Integer.getInteger("trivet.restores", 5);
+  private static final int NODES = 3;
+  private static final int HEAP_MB = 256;
+  private static final long BALANCE = 1_000;
+  private static final List<String> ACCOUNTS =
+      IntStream.range(0, 60).mapToObj(i -> "account:" + i).toList();
+
+  private final int basePort = FreePort.any() - 10_000;
+  private final List<ServerProcess> nodes = new ArrayList<>();
+  private final AtomicLong sent = new AtomicLong();
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path folder;
+
+  @AfterEach
+  void stop() {
+    nodes.forEach(ServerProcess::close);
+  }
+
+  @Test
+  void everyBackupExportAndRestoreKeepsTheTotal() throws IOException {
+    startCluster("--copies=2");
+    try (Wire wire = Wire.connect(port(1))) {
+      for (String account : ACCOUNTS) {
+        Patience.until(() -> "a write", () -> !wire.call("SET", account, "" + BALANCE).isError());
+      }
+    }
+    Path export = folder.resolve("running.rdb");
+    long firstMs;
+    long lastMs;
+    try (Clients clients = new Clients(this::transfer, port(1), port(2), port(3))) {
+      Tool.backup(place(), "--from", address(1), "--no-digests").success();
+      firstMs = System.currentTimeMillis();
+      Tool.export(export, "--from", address(2)).success();
+      done("failover", address(1), "--shard", "2");
+      clients.awaitMore();
+      Tool.backup(place(), "--from", address(3), "--no-digests").success();
+      clients.awaitMore();
+      lastMs = System.currentTimeMillis();
+      assertThat(info(1, "cluster_transaction_prefix0")).startsWith("prefix=account:,requests=");
+      assertThat(Long.parseLong(info(1, "cluster_transactions_completed"))).isPositive();
+      awaitArchive();
+      nodes.forEach(ServerProcess::kill);
+    }
+    restoreIntoOneNode(export, firstMs, lastMs);
+    restoreTheCluster(Instant.ofEpochMilli(lastMs), Instant.ofEpochMilli(firstMs));
+    replaceADisk();
+    done("reshard", address(1), "--shard", "1", "--yes");
+    restoreInto(port(1), "--to-time", Instant.ofEpochMilli((firstMs + lastMs) / 2));
+  }
+
+  private void restoreIntoOneNode(Path export, long firstMs, long lastMs) throws IOException {
+    try (NodeProcess target = NodeProcess.start(Files.createDirectory(folder.resolve("target")))) {
+      importInto(target.port(), export);
+      Path stopped = folder.resolve("stopped.rdb");
+      Tool.export(stopped, "--dir", dir(1), "--dir", dir(2), "--dir", dir(3)).success();
+      importInto(target.port(), stopped);
+      for (BackupManifest backup : new Repository(new FolderStore(place())).someBackups()) {
+        restoreInto(target.port(), "--backup", backup.id());
+      }
+      restoreInto(target.port(), "--to-latest");
+      Random random = new Random(1);
+      for (int i = 0; i < RESTORES; i++) {
+        Instant time = Instant.ofEpochMilli(random.nextLong(firstMs, lastMs));
+        restoreInto(target.port(), "--to-time", time);
+      }
+    }
+  }
+
+  /// The third node is first restored to another time.
+  private void restoreTheCluster(Instant time, Instant otherTime) throws IOException {
+    for (int node = 1; node <= NODES; node++) {
+      restoreNode(node, node == NODES ? otherTime : time);
+    }
+    nodes.forEach(ServerProcess::launch);
+    Patience.until(
+        () -> "a refused handshake; see " + folder,
+        () -> nodes.getLast().log().contains("why=other_cluster"));
+    nodes.getLast().kill();
+    restoreNode(NODES, time);
+    nodes.getLast().launch();
+    awaitHealth();
+    assertTotal(port(3), "the restored cluster");
+    assertThat(done("transactions", address(1))).contains("No transaction is prepared.");
+  }
+
+  /// A node without a map has no restore point either, and must still be admitted.
+  private void replaceADisk() throws IOException {
+    nodes.getLast().kill();
+    Folder.remove(dir(NODES));
+    nodes.getLast().launch();
+    awaitHealth();
+  }
+
+  private void restoreNode(int node, Instant time) throws IOException {
+    Folder.remove(dir(node));
+    Tool.restore(place(), "--to-time", time, "--dir", dir(node), "--node", "n" + node).success();
+  }
+
+  private void restoreInto(int port, Object... point) throws IOException {
+    try (Wire wire = Wire.connect(port)) {
+      Patience.until(() -> "a flush", () -> !wire.call("FLUSHALL").isError());
+    }
+    Stream<Object> target = Stream.of(place(), "--into", "127.0.0.1:" + port);
+    assertTotal(port, Tool.restore(Stream.concat(Stream.of(point), target).toArray()).success());
+  }
+
+  private void importInto(int port, Path file) throws IOException {
+    Tool.importing(file, "--to", "127.0.0.1:" + port, "--flush", "--work-dir", file + ".work")
+        .success();
+    assertTotal(port, file.toString());
+  }
+
+  private static void assertTotal(int port, String what) throws IOException {
+    try (Wire wire = Wire.connect(port)) {
+      List<Long> balances = new ArrayList<>();
+      for (String account : ACCOUNTS) {
+        balances.add(Long.valueOf(wire.call("GET", account).text()));
+      }
+      assertThat(balances).as(what).anyMatch(balance -> balance != BALANCE);
+      assertThat(balances.stream().mapToLong(Long::longValue).sum())
+          .as(what)
+          .isEqualTo(ACCOUNTS.size() * BALANCE);
+    }
+  }
+
+  private WireReply transfer(Wire wire) throws IOException {
+    Random random = ThreadLocalRandom.current();
+    String amount = Integer.toString(1 + random.nextInt(100));
+    wire.call("MULTI");
+    wire.call("DECRBY", ACCOUNTS.get(random.nextInt(ACCOUNTS.size())), amount);
+    wire.call("INCRBY", ACCOUNTS.get(random.nextInt(ACCOUNTS.size())), amount);
+    return wire.call("EXEC");
+  }
+
+  /// Follows docs/runbooks/stuck-transaction.md. Shard 1 has its only copy on n1.
+  @Test
+  void operatorResolvesATransactionWhoseCoordinatorIsDown() throws IOException {
+    startCluster("--copies=1");
+    try (Clients clients = new Clients(this::setNewKeys, port(1));
+        Wire wire = Wire.connect(port(2))) {
+      for (String resolution : List.of("--commit", "--abort")) {
+        Matcher stuck = pauseTheCoordinatorInATransaction(clients);
+        String id = stuck.group(1);
+        String key = stuck.group(2);
+        assertThat(wire.call("GET", key).text()).startsWith("SHARDDOWN");
+        assertThat(wire.call("METRICS").text())
+            .containsPattern("trivet_cluster_transactions_overdue [1-9]")
+            .containsPattern("trivet_cluster_transaction_prepared_age_seconds [1-9]");
+        assertThat(Tool.doctor(address(2))).contains("PROBLEM  transactions: n2 has a prepared");
+        assertThat(kv("transactions", address(2), resolution, id).exitCode()).isEqualTo(2);
+
+        assertThat(done("transactions", address(2), resolution, id, "--accept-loss"))
+            .contains(id + " on the shards [2].");
+        assertThat(wire.call("EXISTS", key).text())
+            .isEqualTo(resolution.equals("--commit") ? "1" : "0");
+        assertThat(kv("transactions", address(2), resolution, id, "--accept-loss").output())
+            .contains("has prepared the transaction " + id);
+        signal("CONT");
+      }
+    } finally {
+      signal("CONT");
+    }
+    Patience.until(
+        () -> "no record",
+        () ->
+            info(2, "cluster_transactions_prepared").equals("0")
+                && info(1, "cluster_transactions_decided").equals("0"));
+  }
+
+  /// Returns the id and the key of an overdue transaction on shard 2.
+  private Matcher pauseTheCoordinatorInATransaction(Clients clients) {
+    Patience.until(
+        () -> "a prepared transaction; see " + folder,
+        () -> {
+          signal("CONT");
+          clients.awaitMore();
+          signal("STOP");
+          Patience.until(
+              () -> "the records to end or to become overdue",
+              () ->
+                  info(2, "cluster_transactions_prepared")
+                      .equals(info(2, "cluster_transactions_overdue")));
+          return !info(2, "cluster_transactions_overdue").equals("0");
+        });
+    KvCommand list = kv("transactions", address(2));
+    Matcher row =
+        Pattern.compile("(?m)^(1-\\w+) +2 +shard 1 .* yes +\"(.*)\"").matcher(list.output());
+    assertThat(list.exitCode()).isOne();
+    assertThat(list.output()).contains("The shards [1] have no primary");
+    assertThat(row.find()).as(list.output()).isTrue();
+    return row;
+  }
+
+  /// The tags b and c are in the shards 1 and 2.
+  private WireReply setNewKeys(Wire wire) throws IOException {
+    long number = sent.incrementAndGet();
+    return wire.call("MSET", "{b}" + number, "x", "{c}" + number, "x");
+  }
+
+  private void signal(String name) throws IOException {
+    Process kill = new ProcessBuilder("kill", "-" + name, "" + nodes.getFirst().pid()).start();
+    assertThat(kill.onExit().join().exitValue()).isZero();
+  }
+
+  private void startCluster(String copies) throws IOException {
+    Files.createDirectory(place());
+    for (int node = 1; node <= NODES; node++) {
+      List<String> command = NodeProcess.command(HEAP_MB);
+      command.add(1, "-Dtrivet.crossShard=true");
+      command.addAll(
+          List.of("--cluster-enabled=yes", "--node-id=n" + node, "--port=" + port(node)));
+      command.addAll(List.of("--dir=" + dir(node), "--metrics-port=0", "--backup-to=" + place()));
+      command.addAll(List.of("--archive-log=yes", "--archive-interval-ms=200"));
+      command.addAll(List.of("--group-promise-ms=3000", "--forward-timeout-ms=2000"));
+      command.add("--cluster-seeds=127.0.0.1:" + (port(1) + 10_000));
+      nodes.add(new ServerProcess("n" + node, command, port(node), folder.resolve(node + ".log")));
+    }
+    nodes.forEach(ServerProcess::launch);
+    for (int node = 1; node <= NODES; node++) {
+      int started = node;
+      Patience.until(
+          () -> "a node; see " + folder, () -> !info(started, "cluster_enabled").isEmpty());
+    }
+    done("create", address(1), address(2), address(3), "--shards=3", copies, "--yes");
+  }
+
+  private void awaitHealth() {
+    Patience.until(
+        () -> kv("status", address(1)).output() + folder,
+        () -> kv("status", address(1)).exitCode() == 0);
+  }
+
+  private void awaitArchive() {
+    long nowMs = System.currentTimeMillis();
+    LogArchive archive = new LogArchive(new FolderStore(place()));
+    Patience.until(
+        () -> "the archive of all shards; see " + folder,
+        () -> archive.histories().stream().filter(each -> each.reachMs() > nowMs).count() == NODES);
+  }
+
+  /// Other sections would wait for a paused node.
+  private String info(int node, String field) throws IOException {
+    return new ServerInfo(port(node)).field("cluster", field);
+  }
+
+  private String done(String... words) {
+    KvCommand command = kv(words);
+    assertThat(command.exitCode()).as("%s; see %s", command.output(), folder).isZero();
+    return command.output();
+  }
+
+  private static KvCommand kv(String... words) {
+    return KvCommand.run(
+        Stream.concat(Stream.of("cluster"), Stream.of(words)).toArray(String[]::new));
+  }
+
+  private int port(int node) {
+    return basePort + 100 * (node - 1);
+  }
+
+  private String address(int node) {
+    return "127.0.0.1:" + port(node);
+  }
+
+  private Path dir(int node) {
+    return folder.resolve("n" + node);
+  }
+
+  private Path place() {
+    return folder.resolve("backups");
+  }
+}
