@@ -34,7 +34,6 @@ final class CrossShardFailoverTest {
             new ThreeNodes(folder, (_, command) -> CrossShardTest.withGate(command));
         ExecutorService threads = Executors.newCachedThreadPool()) {
       nodes.create();
-      nodes.served(1, "SINTER", "{a}", "{c}");
       List<Transfers> clients = new ArrayList<>();
       List<Future<?>> running = new ArrayList<>();
       try {

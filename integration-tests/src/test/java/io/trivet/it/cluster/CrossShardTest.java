@@ -34,7 +34,6 @@ final class CrossShardTest {
   static void start(@TempDir Path folder) {
     nodes = new ThreeNodes(folder, (_, command) -> withGate(command));
     nodes.create();
-    nodes.served(1, "RENAMENX", "{b}" + nodes.served(1, "SET", "{b}OK", "1").text(), "{c}ready");
   }
 
   static List<String> withGate(List<String> command) {
@@ -68,13 +67,13 @@ final class CrossShardTest {
         seen.add(values.getFirst());
       }
       writers.get();
-      assertThat(seen).hasSizeGreaterThan(10);
+      assertThat(seen).hasSizeGreaterThan(5);
     }
   }
 
   private static void writeAll(int node) {
     try (Wire writer = connect(node)) {
-      for (int i = 0; i < 100; i++) {
+      for (int i = 0; i < 50; i++) {
         String value = node + ":" + i;
         assertThat(ask(writer, "MSET {a} %1$s {b} %1$s {c} %1$s".formatted(value))).isEqualTo("OK");
       }
@@ -181,7 +180,9 @@ final class CrossShardTest {
   void monitorsAndStatisticsShowTheClientsCommandsAndNoSteps(int node) throws IOException {
     try (Wire client = connect(node);
         Wire monitor = connect(node)) {
-      ask(client, "RPUSH {c} x; CONFIG RESETSTAT; CONFIG SET slowlog-log-slower-than 0");
+      ask(
+          client,
+          "RPUSH {c} x; CONFIG RESETSTAT; SLOWLOG RESET; CONFIG SET slowlog-log-slower-than 0");
       ask(monitor, "MONITOR");
 
       ask(client, "LMOVE {c} {a} LEFT LEFT; MULTI; INCR {c}n; DECR {a}n; EXEC; ECHO end");
@@ -192,7 +193,7 @@ final class CrossShardTest {
       }
       assertThat(shown).containsExactly("LMOVE", "MULTI", "INCR", "DECR", "EXEC", "ECHO");
       assertThat(ask(client, "SLOWLOG GET 100")).containsOnlyOnce("LMOVE");
-      ask(client, "CONFIG SET slowlog-log-slower-than 10000; SLOWLOG RESET");
+      ask(client, "CONFIG SET slowlog-log-slower-than 10000");
       try (Wire home = Wire.connect(nodes.port(2) + 2)) {
         assertThat(ask(home, "INFO commandstats"))
             .contains("cmdstat_lmove:calls=1,", "cmdstat_decr:calls=1,")

@@ -94,11 +94,13 @@ final class NodePortRules {
     return byKeys(reach, spec, request, facts);
   }
 
-  private static boolean needsAll(CommandSpec spec, Request request, ClusterFacts facts) {
-    return facts.hasCrossShardTransactions()
-        && (facts.shards().size() > 1
-            ? CrossShardRules.reservesAllShards(spec, request)
-            : CrossShardRules.isRefusedByOneShard(spec, request));
+  private boolean needsAll(CommandSpec spec, Request request, ClusterFacts facts) {
+    if (!facts.hasCrossShardTransactions()) {
+      return false;
+    }
+    return (facts.shards().size() > 1 && config.get(ClusterOptions.ATOMIC_MULTI_KEY_COMMANDS))
+        ? CrossShardRules.reservesAllShards(spec, request)
+        : CrossShardRules.isRefusedByOneShard(spec, request);
   }
 
   /// A WATCH from before the upgrade is in a session elsewhere, so its EXEC follows the old rules.
@@ -394,7 +396,7 @@ final class NodePortRules {
       return watchedKeysChanged();
     }
     if (mayCoordinate(facts) && needsHome(transaction, slot, facts)) {
-      return CrossShardRules.isSupported(transaction)
+      return CrossShardRules.isSupported(transaction) || staysInShard(exec, request, slot, facts)
           ? coordinate(exec, request, facts)
           : crossShard();
     }
@@ -427,6 +429,15 @@ final class NodePortRules {
     return shard != null
         && (watchesOtherThan(shard)
             || (localPrimary(shard) == null && boundToSession(transaction) != null));
+  }
+
+  /// Whether home can execute the queue by itself, and so with any commands.
+  private boolean staysInShard(CommandSpec exec, Request request, int slot, ClusterFacts facts) {
+    Transaction transaction = session.transaction();
+    ShardFacts shard = slot < 0 ? null : facts.ofSlot(slot);
+    return shard != null
+        && !needsAllShards(transaction, members::reach)
+        && CrossShardRules.fits(exec, request, transaction, shard.range());
   }
 
   private Route toQueuedKeys(Transaction transaction, int slot, ClusterFacts facts) {

@@ -14,6 +14,10 @@ import io.trivet.server.cluster.Tenure;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.CommandTable;
 import io.trivet.server.commit.StandbyCopies;
+import io.trivet.server.config.Config;
+import io.trivet.server.config.ConfigAccess;
+import io.trivet.server.config.ConfigSetException;
+import io.trivet.server.config.Setting;
 import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.SteppedLoop;
 import io.trivet.server.reply.CommandError;
@@ -186,6 +190,8 @@ final class RouterTest {
           0 | WATCH bar                         | local 1
           0 | WATCH bar; MULTI; GET bar; EXEC   | local 1
           0 | WATCH bar; MULTI; GET c; EXEC     | coordinate 2 remote
+          0 | MULTI; GET c; MIGRATE h 1 c 0 1; CLIENT ID; EXEC | coordinate 2 remote
+          0 | MULTI; GET foo; MIGRATE h 1 c 0 1; EXEC | unroutable CROSSSLOT
           0 | MULTI; GET c; EXEC                | forward TRANSACTION 2
           0 | MULTI; GET c; SET foo 1; EXEC     | coordinate 3 remote
           0 | MULTI; GET c; CLIENT ID; EXEC     | coordinate 2 remote
@@ -204,6 +210,28 @@ final class RouterTest {
     inFlight.shard = busyShard;
 
     assertThat(route(nodePort(), lines)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          MSET c 1 foo 1   | scatter KEYS [1, 2, 3]
+          KEYS *           | scatter ALL [1, 2, 3]
+          MSETNX c 1 foo 1 | coordinate 2 remote
+          SWAPDB 0 1       | coordinate 1 remote
+          """)
+  void splitsWhatItCanIfAtomicityIsOff(String line, String expected) throws ConfigSetException {
+    Maps.allowCrossShard(table);
+    Signpost client = nodePort();
+    Config shared = client.session().server().config();
+    shared.set(List.of(new Setting("atomic-multi-key-commands", "no")), ConfigAccess.LOCAL);
+    try {
+      assertThat(route(client, line)).isEqualTo(expected);
+    } finally {
+      shared.set(List.of(new Setting("atomic-multi-key-commands", "yes")), ConfigAccess.LOCAL);
+    }
   }
 
   @Test
