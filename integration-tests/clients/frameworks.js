@@ -1,4 +1,4 @@
-// node frameworks.js FRAMEWORK PORT: a Framework of FrameworksIT.
+// node frameworks.js FRAMEWORK PORT OTHER_PORT: a Framework of FrameworksIT.
 'use strict';
 const assert = require('node:assert');
 const {once} = require('node:events');
@@ -11,21 +11,57 @@ const patienceMs = 60_000;
 const ignore = () => {};
 
 const frameworks = {
-  // The job waits in its queue until it is asked for.
-  bullmq(port) {
-    const {Queue, QueueEvents, Worker} = require('bullmq');
-    const options = {connection: {host, port}, prefix: '{b}'};
+  // A flow waits in its queue until it is asked for. Each child returns a letter, and the parent joins them.
+  bullmq(port, otherPort) {
+    const {FlowProducer, Queue, QueueEvents, Worker} = require('bullmq');
+    const options = {connection: {host, port}};
+    const producer = new FlowProducer(options).on('error', ignore);
     const queue = new Queue('echo', options).on('error', ignore);
     const events = new QueueEvents('echo', options).on('error', ignore);
+    const work = async job => job.name === 'letter' ? job.data :
+      Object.values(await job.getChildrenValues()).sort((a, b) => a.index - b.index).map(it => it.letter).join('');
     return {
       async leave(text) {
         await events.waitUntilReady();
-        return (await queue.add('echo', {text}, {delay: 10})).id;
+        const children = [...text].map((letter, index) =>
+          ({name: 'letter', queueName: 'echo', data: {letter, index}, opts: {delay: 10 * index}}));
+        return (await producer.add({name: 'text', queueName: 'echo', children})).job.id;
       },
       async fetch(id) {
         const job = await queue.getJob(id);
-        const worker = new Worker('echo', async job => job.data.text, options).on('error', ignore);
-        return job.waitUntilFinished(events, patienceMs).finally(() => worker.close());
+        const workers = [port, otherPort].map(port =>
+          new Worker('echo', work, {connection: {host, port}}).on('error', ignore));
+        const text = await job.waitUntilFinished(events, patienceMs)
+          .finally(() => Promise.all(workers.map(worker => worker.close())));
+        assert.equal(await queue.getJobCountByTypes('waiting', 'delayed', 'active', 'failed'), 0);
+        return text;
+      },
+    };
+  },
+
+  // A browser joins a room on one server. The other server finds it there, and asks it for its text.
+  async socketio(port, otherPort) {
+    const {createAdapter} = require('@socket.io/redis-adapter');
+    const {createClient} = require('redis');
+    const {Server} = require('socket.io');
+    const {io} = require('socket.io-client');
+    async function serve(port) {
+      const connect = () => createClient({socket: {host, port}}).on('error', ignore).connect();
+      const http = require('node:http').createServer().listen(0, host);
+      await once(http, 'listening');
+      return new Server(http, {adapter: createAdapter(await connect(), await connect())})
+        .on('connection', socket => socket.join(socket.handshake.auth.room));
+    }
+    const [near, far] = [await serve(port), await serve(otherPort)];
+    return {
+      async leave(text) {
+        const browser = io(`http://${host}:${near.httpServer.address().port}`, {auth: {room: text}, forceNew: true});
+        await once(browser.on('ask', reply => reply(text)), 'connect');
+        return text;
+      },
+      async fetch(room) {
+        assert.equal((await far.in(room).fetchSockets()).length, 1);
+        return (await far.to(room).timeout(patienceMs).emitWithAck('ask')).join();
       },
     };
   },
@@ -35,7 +71,7 @@ const frameworks = {
     const Redis = require('ioredis');
     const {RateLimiterRedis, RateLimiterRes} = require('rate-limiter-flexible');
     const storeClient = new Redis({host, port}).on('error', ignore);
-    const limiter = new RateLimiterRedis({storeClient, keyPrefix: '{b}', points: 3, duration: 600});
+    const limiter = new RateLimiterRedis({storeClient, points: 3, duration: 600});
     return {
       async leave(text) {
         await limiter.consume(text, 2);
@@ -57,7 +93,7 @@ const frameworks = {
     const {RedisStore} = require(`${process.env.NODE_PATH}/connect-redis/dist/connect-redis.js`);
     const {createClient} = require('redis');
     const client = await createClient({socket: {host, port}}).on('error', ignore).connect();
-    const store = new RedisStore({client, prefix: '{b}session:'});
+    const store = new RedisStore({client});
     const server = express()
       .use(session({store, secret: 'of this test', resave: false, saveUninitialized: false}))
       .put('/:text', (request, response) => response.end(request.session.text = request.params.text))
@@ -76,8 +112,8 @@ const frameworks = {
   },
 };
 
-async function main(name, port) {
-  answerAll(await frameworks[name](Number(port)));
+async function main(name, ...ports) {
+  answerAll(await frameworks[name](...ports.map(Number)));
 }
 
 main(...process.argv.slice(2));

@@ -3,8 +3,8 @@ package io.trivet.it.cluster;
 import java.util.Objects;
 
 /// A library that keeps its state in the server, used as its documentation shows: a text is left
-/// with it, as a job, a session or under a lock, and is fetched later. Its keys have the tag `{b}`,
-/// of the first shard of three, where it lets them have one.
+/// with it, as a job, a session or under a lock, and is fetched later. It has its default key
+/// names. One that takes two ports leaves the text through the first and fetches it through both.
 interface Framework extends AutoCloseable {
 
   /// Returns the ticket when the library has said that it has the text.
@@ -17,13 +17,18 @@ interface Framework extends AutoCloseable {
   void close();
 
   /// One of `frameworks.py`.
-  static Framework python(String name, int port) {
-    return of(new ClientProcess("python", "frameworks.py", name, "" + port));
+  static Framework python(String name, int port, int otherPort) {
+    return of(new ClientProcess("python", "frameworks.py", name, "" + port, "" + otherPort));
   }
 
   /// One of `frameworks.js`.
-  static Framework node(String name, int port) {
-    return of(new ClientProcess("node", "frameworks.js", name, "" + port));
+  static Framework node(String name, int port, int otherPort) {
+    return of(new ClientProcess("node", "frameworks.js", name, "" + port, "" + otherPort));
+  }
+
+  /// Sidekiq, as `sidekiq.rb` uses it.
+  static Framework sidekiq(int port, int otherPort) {
+    return of(new ClientProcess("ruby", "sidekiq.rb", "" + port, "" + otherPort));
   }
 
   private static Framework of(ClientProcess process) {

@@ -32,8 +32,7 @@ final class FrameworksIT {
   @Test
   void workThroughARestartOfASingleNode() throws Exception {
     try (NodeProcess node = NodeProcess.start(folder)) {
-      connect(node.port());
-      frameworks.put("RQ", Framework.python("rq", node.port()));
+      connect(node.port(), node.port());
       fetchAll(leaveAll("first"), "first");
       Map<String, String> tickets = leaveAll("before");
       node.kill();
@@ -43,14 +42,18 @@ final class FrameworksIT {
     }
   }
 
-  /// RQ is left out: its transactions name keys that no tag can keep in one shard.
+  /// Subscribers keep their connections here, so they must miss nothing after the failover.
   @Test
-  void workThroughAFailoverOnTheOwnPortOfANode() throws Exception {
+  void workThroughAFailoverOnThreeShardsWithoutHashTags() throws Exception {
     int killedPort = FreePort.any() - 10_000; // as in ClientLibrariesIT
     KvCluster cluster = new KvCluster(folder);
     try {
       cluster.start(killedPort, PROMISE_MS);
-      connect(killedPort + 100);
+      int port = killedPort + 100;
+      int otherPort = killedPort + 200;
+      connect(port, otherPort);
+      frameworks.put("expiry events", Framework.python("expiry", port, otherPort));
+      frameworks.put("Socket.IO", Framework.node("socketio", port, otherPort));
       cluster.awaitWhole();
       fetchAll(leaveAll("first"), "first");
       Map<String, String> tickets = leaveAll("before");
@@ -64,13 +67,17 @@ final class FrameworksIT {
     }
   }
 
-  private void connect(int port) {
+  private void connect(int port, int otherPort) {
     ClientProcess.install();
-    frameworks.put("Celery", Framework.python("celery", port));
-    frameworks.put("redis-py's lock", Framework.python("lock", port));
-    frameworks.put("BullMQ", Framework.node("bullmq", port));
-    frameworks.put("rate-limiter-flexible", Framework.node("limiter", port));
-    frameworks.put("connect-redis", Framework.node("sessions", port));
+    frameworks.put("Celery", Framework.python("celery", port, otherPort));
+    frameworks.put("RQ", Framework.python("rq", port, otherPort));
+    frameworks.put("redis-py's lock", Framework.python("lock", port, otherPort));
+    frameworks.put("redis-py's pipelines", Framework.python("pipelines", port, otherPort));
+    frameworks.put("django-redis", Framework.python("django", port, otherPort));
+    frameworks.put("BullMQ", Framework.node("bullmq", port, otherPort));
+    frameworks.put("rate-limiter-flexible", Framework.node("limiter", port, otherPort));
+    frameworks.put("connect-redis", Framework.node("sessions", port, otherPort));
+    frameworks.put("Sidekiq", Framework.sidekiq(port, otherPort));
     frameworks.put("Redisson", new RedissonObjects(port));
     frameworks.put("Spring", new SpringStores(port));
   }

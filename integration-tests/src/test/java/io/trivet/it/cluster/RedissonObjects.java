@@ -27,7 +27,7 @@ final class RedissonObjects implements Framework {
 
   @Override
   public String leave(String text) throws Exception {
-    String name = "{b}redisson:" + text;
+    String name = "redisson:" + text;
     for (RLock lock : locks(name)) {
       assertThat(lock.tryLockAsync(0, 10, TimeUnit.MINUTES, OWNER).get()).isTrue();
     }
