@@ -26,6 +26,9 @@ sealed interface Abort {
   /// A long script or walk holds a slot, or the turn that the request needs.
   record SlotTaken() implements Abort {}
 
+  /// A script needs a second shard, so the request must run as a transaction across shards.
+  record OtherShard() implements Abort {}
+
   /// The request writes, and the member may not write any more.
   record ReadOnly() implements Abort {}
 
@@ -47,6 +50,7 @@ sealed interface Abort {
       case NoRoomException need when need.isWorthWaiting() -> new NoRoom(need);
       case ReservedException conflict -> new Reserved(conflict.claims());
       case SlotTakenException _ -> new SlotTaken();
+      case TakeBackException back when back.needsOtherShard() -> new OtherShard();
       case ReadOnlyException _ -> new ReadOnly();
       case CommandError _, WrongTypeException _, NoRoomException _ ->
           new Rejected(Failure.reply(e, name));

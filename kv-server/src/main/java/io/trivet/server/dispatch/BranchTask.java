@@ -160,6 +160,7 @@ final class BranchTask {
         refuse(new Refusal.Conflict());
       }
       case Abort.ReadOnly _ -> refuse(new Refusal.Unavailable(branches.site.shard()));
+      case Abort.OtherShard _ -> throw new IllegalStateException("a step runs no script");
       case Abort.Rejected(Reply reply) -> refuse(KeyspaceBranches.rejected(reply));
       case Abort.Failed(Reply reply) -> refuse(KeyspaceBranches.rejected(reply));
     }

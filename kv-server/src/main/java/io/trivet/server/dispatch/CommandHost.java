@@ -21,10 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// The world as one run of a script sees it: its commands are executed in the attempt, for the
+/// The world as one run of a script sees it: its commands are executed in its transaction, for the
 /// session that has called it.
 ///
-/// Threads: the attempt's.
+/// Threads: the script's.
 final class CommandHost implements ScriptHost, CallingScript {
   private static final Logger LOG = LoggerFactory.getLogger("io.trivet.script");
 
@@ -35,7 +35,7 @@ final class CommandHost implements ScriptHost, CallingScript {
   private static final int MOST_LOGGED_BYTES = 1024;
   private static final long NOT_ASKED = Long.MIN_VALUE;
 
-  private final Attempt attempt;
+  private final ScriptContext context;
   private final RunningScript running;
   private final ScriptRules rules;
 
@@ -44,44 +44,43 @@ final class CommandHost implements ScriptHost, CallingScript {
 
   private long wallUs = NOT_ASKED;
 
-  CommandHost(Attempt attempt, RunningScript running, ScriptRules rules) {
-    this.attempt = attempt;
+  CommandHost(ScriptContext context, RunningScript running, ScriptRules rules) {
+    this.context = context;
     this.running = running;
     this.rules = rules;
   }
 
   @Override
   public Reply execute(List<Bytes> command, int protocol) {
-    long nowNs = attempt.limits().checkTime();
+    long nowNs = context.checkTime();
     Reply reply = execute(Request.of(command), nowNs);
     if (reply instanceof Reply.Failure) {
-      attempt.countError(uncounted);
+      context.countError(uncounted);
       uncounted = reply;
     }
     return reply;
   }
 
   private Reply execute(Request request, long nowNs) {
-    CommandSpec spec = attempt.shared().commands().find(request);
+    CommandSpec spec = context.shared().commands().find(request);
     if (spec == null) {
       return Reply.error(ErrorText.SCRIPT_UNKNOWN_COMMAND);
     }
     CommandError refusal = rules.refusal(spec, request);
     if (refusal != null) {
-      attempt.tell(() -> attempt.shared().observer().rejected(spec));
+      context.tell(() -> context.shared().observer().rejected(spec));
       return refusal.reply();
     }
     if (spec.has(CommandFlag.WRITE) && !running.write()) {
       return Reply.error(ErrorText.SCRIPT_KILLED);
     }
-    attempt.limits().count(spec, request);
-    return attempt.executeCalled(spec, request, this, nowNs);
+    return context.executeCalled(spec, request, this, nowNs);
   }
 
   @Override
   public long wallUs() {
     if (wallUs == NOT_ASKED) {
-      wallUs = attempt.shared().clock().wallUs();
+      wallUs = context.shared().clock().wallUs();
     }
     return wallUs;
   }
@@ -89,11 +88,11 @@ final class CommandHost implements ScriptHost, CallingScript {
   @Override
   public ScriptHost.Permission permission(List<Bytes> command) {
     Request request = Request.of(command);
-    CommandSpec spec = attempt.shared().commands().find(request);
+    CommandSpec spec = context.shared().commands().find(request);
     if (spec == null) {
       return ScriptHost.Permission.UNKNOWN_COMMAND;
     }
-    Session session = attempt.session();
+    Session session = context.session();
     return Permissions.allows(spec, request, session.databaseIndex(), session.user())
         ? ScriptHost.Permission.GRANTED
         : ScriptHost.Permission.DENIED;
@@ -101,12 +100,12 @@ final class CommandHost implements ScriptHost, CallingScript {
 
   @Override
   public double clockSeconds() {
-    return attempt.session().server().scripts().clockSeconds();
+    return context.session().server().scripts().clockSeconds();
   }
 
   @Override
   public void log(int level, Bytes message) {
-    log(attempt::tell, level, message);
+    log(context::tell, level, message);
   }
 
   /// Writes the beginning of a script's message into the server's log, as one line.
@@ -128,14 +127,14 @@ final class CommandHost implements ScriptHost, CallingScript {
 
   @Override
   public @Nullable String poll() {
-    attempt.limits().checkTime();
-    return running.isKilled() ? ErrorText.SCRIPT_KILLED.text() : null;
+    context.checkTime();
+    return running.isKilled() || context.isKilled() ? ErrorText.SCRIPT_KILLED.text() : null;
   }
 
   /// The script has ended so.
   void end(Outcome outcome) {
     if (!outcome.isCommandError()) {
-      attempt.countError(uncounted);
+      context.countError(uncounted);
     }
   }
 }

@@ -15,6 +15,7 @@ import io.trivet.server.strategy.Answer;
 import io.trivet.server.strategy.ReceivedRequest;
 import io.trivet.server.strategy.RunningCommand;
 import io.trivet.server.thread.RootTask;
+import io.trivet.server.tracking.Tracker;
 import io.trivet.server.txnhost.RunningShard;
 import io.trivet.server.view.ServerAccess;
 import java.util.Objects;
@@ -49,6 +50,7 @@ final class CrossShardCall {
   private final Request request;
   private final Runnable whenEnded;
   private final long startedNs;
+  private final CrossShardScripts scripts;
 
   /// Null unless the request is an EXEC.
   private final @Nullable SplitQueue queue;
@@ -81,6 +83,7 @@ final class CrossShardCall {
     this.request = request;
     this.whenEnded = whenEnded;
     this.startedNs = shared.clock().monotonicNs();
+    this.scripts = new CrossShardScripts(shared, session, task -> home.execute(_ -> task.run()));
     this.queue = spec.handler() == FlowHandler.EXEC ? new SplitQueue(shared, session) : null;
     this.blocking = blockingCall(spec, request, session.databaseIndex());
   }
@@ -108,7 +111,8 @@ final class CrossShardCall {
     client.deferred(this::memberStopped);
     ServerAccess server = session.server();
     Consumer<Answer> answered = answer -> client.onLoop(RootTask.of(() -> end(answer)));
-    home.execute(_ -> command = shared.crossShard().of(home, server).start(received, answered));
+    home.execute(
+        _ -> command = shared.crossShard().of(home, server).start(received, scripts, answered));
   }
 
   private ReceivedRequest received() {
@@ -168,6 +172,7 @@ final class CrossShardCall {
       return;
     }
     hasEnded = true;
+    scripts.end(false); // home has done so, unless the member has stopped
     whenEnded.run();
     session.waiting(null);
     session.identity().awaitsElsewhere(null);
@@ -217,6 +222,10 @@ final class CrossShardCall {
       return;
     }
     session.reply(reply, 0);
+    Tracker tracker = session.tracker();
+    if (tracker != null && scripts.hasBegun()) {
+      tracker.pass(null); // steps track nothing, and a script's keys were not known in advance
+    }
     shared.observer().answered(spec, session, request);
     if (isWithdrawn && session.isOtherNode()) {
       session.reply(Reply.error(ErrorText.CLUSTER_DOWN), 0); // for what it has sent since (I28)

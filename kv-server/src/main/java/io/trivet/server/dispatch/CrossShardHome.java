@@ -1,9 +1,6 @@
 package io.trivet.server.dispatch;
 
-import io.trivet.server.reply.ErrorText;
-import io.trivet.server.reply.Reply;
 import io.trivet.server.strategy.HomeRequests;
-import io.trivet.server.strategy.HomeScripts;
 import io.trivet.server.strategy.HomeShard;
 import io.trivet.server.txnhost.LoopScheduler;
 import io.trivet.server.txnhost.RunningShard;
@@ -30,15 +27,9 @@ public final class CrossShardHome {
             server.storage().databases(),
             server.clock()::wallMs,
             new SplittableRandom());
-    HomeScripts scripts =
-        (_, _, _, call, _, failed) -> {
-          Reply error = Reply.error(ErrorText.NOT_ACROSS_SHARDS, call.spec().name());
-          shard.execute(_ -> failed.accept(error));
-          return () -> {};
-        };
     HomeRequests requests =
         new HomeRequests(
-            shard.transactions(), new LoopScheduler(shard.loop(), server.clock()), home, scripts);
+            shard.transactions(), new LoopScheduler(shard.loop(), server.clock()), home);
     shard.whenEnded(() -> {
       epochs.remove(shard);
       requests.close();

@@ -94,7 +94,7 @@ public final class Dispatcher implements AutoCloseable {
     this.keyed = new KeyedExecution(runner, time, blocking, exec, errands);
     this.frames = new FrameCommits(shared, runner, blocking);
     this.retries = new Retries(shared, txn, time, blocking, keyed, residence);
-    this.offload = new Offload(shared, exec, refusals, reservationWaits, txn.random());
+    this.offload = new Offload(shared, exec, refusals, reservationWaits, crossShard, txn.random());
     this.scripting = new Scripting(shared, runner, exec, offload, coldWaits);
     txn.impatient();
   }
@@ -322,7 +322,7 @@ public final class Dispatcher implements AutoCloseable {
       outcome = run(client, spec, request);
     } catch (RuntimeException e) {
       Abort abort = Abort.of(e, spec);
-      outcome = aborted(client, spec, abort);
+      outcome = aborted(client, spec, request, abort);
       if (abort instanceof Abort.SlotTaken && outcome == RequestState.DONE) {
         return outcome; // refused, not executed
       }
@@ -341,7 +341,7 @@ public final class Dispatcher implements AutoCloseable {
   }
 
   /// Parks the client until its request can run again, or answers it.
-  private RequestState aborted(Client client, CommandSpec spec, Abort abort) {
+  private RequestState aborted(Client client, CommandSpec spec, Request request, Abort abort) {
     Session session = client.session();
     return switch (abort) {
       case Abort.Cold(ColdMissException miss) -> load(client, spec, miss);
@@ -351,6 +351,7 @@ public final class Dispatcher implements AutoCloseable {
         yield RequestState.AGAIN;
       }
       case Abort.SlotTaken _ -> awaitLongRun(client, spec);
+      case Abort.OtherShard _ -> crossShard.start(client, spec, request);
       case Abort.ReadOnly _ -> {
         refusals.refuseLate(session, spec);
         yield RequestState.DONE;

@@ -71,6 +71,7 @@ final class Offload {
   private final QueueExecution exec;
   private final Refusals refusals;
   private final ReservationWaits reservationWaits;
+  private final CrossShardCalls crossShard;
   private final Draws draws;
 
   /// @param draws those of the event loop's transaction
@@ -79,7 +80,9 @@ final class Offload {
       QueueExecution exec,
       Refusals refusals,
       ReservationWaits reservationWaits,
+      CrossShardCalls crossShard,
       Draws draws) {
+    this.crossShard = crossShard;
     this.reservationWaits = reservationWaits;
     this.draws = draws;
     this.shared = shared;
@@ -166,6 +169,10 @@ final class Offload {
     } finally {
       attempts.end();
     }
+    if (attempts.needsOtherShard) {
+      job.client.onLoop(() -> restartAcrossShards(job));
+      return;
+    }
     Claims conflict = attempts.conflict;
     if (conflict != null) {
       job.client.onLoop(() -> park(job, conflict));
@@ -186,6 +193,15 @@ final class Offload {
     }
     job.client.routeAgain(job.request);
     reservationWaits.park(job.client, conflict);
+  }
+
+  private void restartAcrossShards(Job job) {
+    if (job.spec.handler() == FlowHandler.EXEC) {
+      job.client.session().transaction().takeBackOpen();
+    }
+    if (crossShard.start(job.client, job.spec, job.request) == RequestState.DONE) {
+      job.client.resume();
+    }
   }
 
   private void answer(
@@ -222,6 +238,7 @@ final class Offload {
     private int longAttempts;
     private int roomWaits;
     private @Nullable Claims conflict;
+    private boolean needsOtherShard;
 
     Attempts(TxnRunner runner, Job job) {
       this.runner = runner;
@@ -239,7 +256,8 @@ final class Offload {
       }
     }
 
-    /// Returns null if it has met a `conflict`, or would write and the node may not any more.
+    /// Returns null if it has met a `conflict`, `needsOtherShard`, or would write and the node may
+    /// not any more.
     @Nullable Reply run() {
       while (true) {
         boolean takesTurn = job.needsTurn(reads);
@@ -258,6 +276,10 @@ final class Offload {
           case Abort.SlotTaken _ -> throw new IllegalStateException("a worker waits for slots");
           case Abort.Reserved(Claims claims) -> {
             conflict = job.admission == null ? claims : job.admission.claims().addAll(claims);
+            return null;
+          }
+          case Abort.OtherShard _ -> {
+            needsOtherShard = true;
             return null;
           }
           case Abort.ReadOnly _ -> {

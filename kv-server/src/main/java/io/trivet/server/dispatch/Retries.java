@@ -102,6 +102,7 @@ final class Retries {
       }
       case Abort.NoRoom(NoRoomException need) ->
           answer(client, reads, Reply.error(Failure.reason(need)), shared.endOfLog());
+      case Abort.OtherShard _ -> throw new IllegalStateException("a blocking command is no script");
       case Abort.Rejected(Reply reply) -> answer(client, reads, reply, txn.observedSequence());
       case Abort.Failed(Reply reply) -> answer(client, reads, reply, shared.endOfLog());
     }

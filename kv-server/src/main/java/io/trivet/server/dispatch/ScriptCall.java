@@ -1,18 +1,16 @@
 package io.trivet.server.dispatch;
 
 import io.trivet.server.command.Call;
+import io.trivet.server.command.CallingScript;
+import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.ScriptScope;
-import io.trivet.server.lua.Interpreter;
-import io.trivet.server.lua.Outcome;
-import io.trivet.server.lua.ScriptHost;
-import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.resp.Request;
 import io.trivet.server.script.Catalog;
 import io.trivet.server.script.Library;
 import io.trivet.server.script.RunningScript;
 import io.trivet.server.script.Script;
 import io.trivet.server.script.Scripts;
-import io.trivet.server.session.Entrance;
 import io.trivet.server.session.Session;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.storage.txn.Libraries;
@@ -23,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// One command of scripts or functions within an attempt.
 ///
 /// Threads: the attempt's.
-final class ScriptCall implements ScriptScope {
+final class ScriptCall implements ScriptScope, ScriptContext {
 
   private final Attempt attempt;
   private final Call call;
@@ -91,48 +89,82 @@ final class ScriptCall implements ScriptScope {
 
   @Override
   public Reply run(Script script, List<Bytes> keys, List<Bytes> arguments) {
-    Shared shared = attempt.shared();
-    int database = session.databaseIndex();
-    long startedNs = attempt.mode() == Attempt.Mode.LONG ? shared.clock().monotonicNs() : 0;
+    long startedNs = attempt.mode() == Attempt.Mode.LONG ? shared().clock().monotonicNs() : 0;
     RunningScript running = new RunningScript(script, call.request(), startedNs);
-    ScriptRules rules = new ScriptRules(attempt, running, call.spec(), keys);
-    rules.admit();
-    attempt.tell(() -> shared.observer().began(call.spec(), session, call.request(), database));
-    CommandHost host = new CommandHost(attempt, running, rules);
-    Outcome outcome = interpret(running, keys, arguments, host);
-    session.select(database);
-    host.end(outcome);
-    return disarmed(outcome.reply());
+    return ScriptRun.run(this, call, running, keys, arguments);
   }
 
-  private Outcome interpret(
-      RunningScript running, List<Bytes> keys, List<Bytes> arguments, ScriptHost host) {
-    Script script = running.script();
-    Interpreter interpreter = scripts.interpreters().borrow();
-    show(running);
-    try {
-      return running.isFunction()
-          ? interpreter.call(script.chunk(), script.name(), keys, arguments, host)
-          : interpreter.run(script.chunk(), script.name(), keys, arguments, host);
-    } finally {
-      show(null);
-      scripts.interpreters().giveBack(interpreter);
-    }
-  }
-
-  private void show(@Nullable RunningScript running) {
+  @Override
+  public void show(@Nullable RunningScript running) {
     if (attempt.mode() == Attempt.Mode.LONG) {
       scripts.longRun().script(running);
     }
   }
 
-  /// Another node takes an error of the role to mean that nothing was executed, and sends the
-  /// command again: a script that has run must not be able to say that (I28).
-  private Reply disarmed(Reply reply) {
-    return session.entrance() == Entrance.PEER
-            && reply instanceof Reply.Failure(String text)
-            && CommandError.isOfRole(text)
-        ? Reply.error("ERR " + text)
-        : reply;
+  @Override
+  public Reply executeCalled(
+      CommandSpec spec, Request request, CallingScript script, long startedNs) {
+    attempt.limits().count(spec, request);
+    return attempt.executeCalled(spec, request, script, startedNs);
+  }
+
+  @Override
+  public Shared shared() {
+    return attempt.shared();
+  }
+
+  @Override
+  public Session session() {
+    return session;
+  }
+
+  @Override
+  public Scratch scratch() {
+    return attempt.scratch();
+  }
+
+  @Override
+  public boolean spansShards() {
+    return false;
+  }
+
+  @Override
+  public boolean isMemoryFull() {
+    return attempt.isMemoryFull();
+  }
+
+  @Override
+  public boolean isReadOnly() {
+    return attempt.txn().isReadOnly();
+  }
+
+  @Override
+  public void requireWritable() {
+    attempt.txn().requireWritable();
+  }
+
+  @Override
+  public long checkTime() {
+    return attempt.limits().checkTime();
+  }
+
+  @Override
+  public boolean isKilled() {
+    return false;
+  }
+
+  @Override
+  public void select(int database) {
+    session.select(database);
+  }
+
+  @Override
+  public void tell(Runnable telling) {
+    attempt.tell(telling);
+  }
+
+  @Override
+  public void countError(Reply reply) {
+    attempt.countError(reply);
   }
 }

@@ -30,7 +30,7 @@ final class ScriptLimits {
   /// The same for a word of a write, to undo it.
   private static final int WORD_BYTES = 64;
 
-  private static final long MOST_BYTES = Runtime.getRuntime().maxMemory() / 4;
+  static final long MOST_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
   private final Shared shared;
   private final Session session;

@@ -13,6 +13,7 @@ import io.trivet.server.resp.Request;
 import io.trivet.server.script.RunningScript;
 import io.trivet.server.script.Script;
 import io.trivet.server.script.ScriptFlag;
+import io.trivet.server.session.CrossShardRules;
 import io.trivet.server.session.Entrance;
 import io.trivet.server.session.KeySlot;
 import io.trivet.server.session.RoleRules;
@@ -30,15 +31,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// What depends on the state of the server is judged before the first write only: a script is not
 /// stopped half-way. One that declares its writes is judged before it begins. On the node port,
-/// where clients know nothing of shards, a script that needs a second shard is rolled back (ADR
+/// where clients know nothing of shards, a script that needs a second shard is rolled back, and
+/// restarts as a transaction across shards (ADR 0098). It fails if the cluster has none yet (ADR
 /// 0046).
 ///
-/// Threads: the attempt's.
+/// Threads: the script's.
 final class ScriptRules {
   /// The hint of commands that a proxy sends to several shards.
   private static final String FAN_OUT = "request_policy:";
 
-  private final Attempt attempt;
+  private final ScriptContext context;
   private final Session session;
   private final RunningScript running;
   private final Script script;
@@ -54,14 +56,14 @@ final class ScriptRules {
   private boolean hasCrossedSlots;
 
   /// @param caller the command that runs it
-  ScriptRules(Attempt attempt, RunningScript running, CommandSpec caller, List<Bytes> keys) {
-    this.attempt = attempt;
-    this.session = attempt.session();
+  ScriptRules(ScriptContext context, RunningScript running, CommandSpec caller, List<Bytes> keys) {
+    this.context = context;
+    this.session = context.session();
     this.running = running;
     this.script = running.script();
     this.isCalledReadOnly = caller.has(CommandFlag.READONLY);
-    this.isMemoryFull = !script.has(ScriptFlag.ALLOW_OOM) && attempt.isMemoryFull();
-    this.staleness = attempt.txn().isReadOnly() ? RoleRules.staleForScript(session) : null;
+    this.isMemoryFull = !script.has(ScriptFlag.ALLOW_OOM) && context.isMemoryFull();
+    this.staleness = context.isReadOnly() ? RoleRules.staleForScript(session) : null;
     boolean hasHome = !keys.isEmpty() && session.server().cluster() != null;
     this.homeSlot = hasHome ? Slot.of(keys.getFirst().array()) : KeySlot.NONE;
   }
@@ -70,7 +72,9 @@ final class ScriptRules {
   ///
   /// @throws CommandError if it may not
   void admit() {
-    if (script.has(ScriptFlag.NO_CLUSTER) && session.server().cluster() != null) {
+    if (script.has(ScriptFlag.NO_CLUSTER)
+        && session.server().cluster() != null
+        && !CrossShardRules.applyTo(session)) {
       throw new CommandError(ErrorText.SCRIPT_NO_CLUSTER);
     }
     if (staleness != null && !script.has(ScriptFlag.ALLOW_STALE)) {
@@ -108,7 +112,7 @@ final class ScriptRules {
     if (refusal == null) {
       refusal =
           LongWords.refusal(
-              spec, request, Dispatcher.frameBytes(request), attempt.scratch().positions());
+              spec, request, Dispatcher.frameBytes(request), context.scratch().positions());
     }
     ClusterAccess cluster = session.server().cluster();
     return refusal == null && cluster != null ? refusalInCluster(spec, request, cluster) : refusal;
@@ -134,7 +138,7 @@ final class ScriptRules {
 
   /// @throws ReadOnlyException if the member was taken for a primary, and is none any more
   private @Nullable CommandError firstWriteRefusal(boolean needsMemory) {
-    if (attempt.txn().isReadOnly()) {
+    if (context.isReadOnly()) {
       ServingState state = session.server().group().serving();
       if (state instanceof ServingState.TooFewCopies) {
         return new CommandError(ErrorText.NO_REPLICAS);
@@ -142,9 +146,9 @@ final class ScriptRules {
       if (state instanceof ServingState.Standby && session.entrance() == Entrance.MEMBER) {
         return new CommandError(ErrorText.READ_ONLY);
       }
-      attempt.txn().requireWritable();
+      context.requireWritable();
     }
-    if (attempt.shared().logRoom().isDiskShort()) {
+    if (context.shared().logRoom().isDiskShort()) {
       return new CommandError(ErrorText.DISK_RESERVE);
     }
     return needsMemory && isMemoryFull ? new CommandError(ErrorText.OUT_OF_MEMORY) : null;
@@ -155,6 +159,13 @@ final class ScriptRules {
   private @Nullable CommandError refusalInCluster(
       CommandSpec spec, Request request, ClusterAccess cluster) {
     CommandError beyondCluster = Session.refusalOfAnyShard(spec, request, cluster);
+    boolean needsAllKeys = beyondCluster != null && spec.refusalInCluster(request) != null;
+    if (context.spansShards()) {
+      return needsAllKeys ? null : beyondCluster;
+    }
+    if (needsAllKeys) {
+      restartAcrossShards();
+    }
     ClusterFacts facts = cluster.facts();
     boolean joinsSlots = session.entrance().joinsSlots();
     boolean hidesShards = joinsSlots && facts.shards().size() > 1;
@@ -167,7 +178,7 @@ final class ScriptRules {
       return beyondCluster;
     }
     int slot =
-        attempt
+        context
             .scratch()
             .keySlot()
             .of(
@@ -181,6 +192,7 @@ final class ScriptRules {
     }
     if (slot == KeySlot.SEVERAL || !isOwn(slot, facts, cluster)) {
       if (hidesShards) {
+        restartAcrossShards();
         throw TakeBackException.forGood(ErrorText.SCRIPT_OTHER_SHARD, spec.name());
       }
       return new CommandError(ErrorText.SCRIPT_NON_LOCAL_KEY);
@@ -199,6 +211,13 @@ final class ScriptRules {
     return slot == homeSlot || mayCross ? null : new CommandError(ErrorText.SCRIPT_CROSS_SLOT);
   }
 
+  /// Returns only if the request cannot be a transaction across shards.
+  private void restartAcrossShards() {
+    if (CrossShardRules.mayRestartAcrossShards(session)) {
+      throw TakeBackException.forOtherShard();
+    }
+  }
+
   /// The group's committed range outranks the map (E9).
   private boolean isOwn(int slot, ClusterFacts facts, ClusterAccess cluster) {
     SlotRange range = session.server().group().range();
@@ -213,11 +232,12 @@ final class ScriptRules {
   /// KEYS or FLUSHALL, or those that a pattern of SORT may form in any shard.
   ///
   /// @param beyondCluster why no shard executes the command, or null
-  private static void requireOneShard(CommandSpec spec, @Nullable CommandError beyondCluster) {
+  private void requireOneShard(CommandSpec spec, @Nullable CommandError beyondCluster) {
     if (spec.hasKeys() && beyondCluster != null) {
       throw TakeBackException.forGood(ErrorText.SCRIPT_OTHER_SHARD, spec.name());
     }
     if (!spec.hasKeys() && spec.hints().stream().anyMatch(hint -> hint.startsWith(FAN_OUT))) {
+      restartAcrossShards();
       throw TakeBackException.forGood(ErrorText.SCRIPT_ALL_SHARDS, spec.name());
     }
   }

@@ -14,8 +14,10 @@ import io.trivet.server.resp.Request;
 import io.trivet.server.script.LongRun;
 import io.trivet.server.script.Script;
 import io.trivet.server.script.ScriptFlag;
+import io.trivet.server.session.CrossShardRules;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
+import io.trivet.server.view.ClusterAccess;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.reservation.ReservedException;
 import io.trivet.storage.txn.Libraries;
@@ -57,9 +59,13 @@ final class Scripting {
   /// a request that [ColdWaits#needsWorker].
   ///
   /// @throws SlotTakenException if it needs the slots or the turn that a long run has
+  /// @throws TakeBackException if it must run across shards
   RequestState run(Client client, CommandSpec spec, Request request, long nowMs) {
     Session session = client.session();
     boolean isRepeatable = Offload.isRepeatable(session, spec);
+    if (!isRepeatable && mayNeedOtherShard(session)) {
+      throw TakeBackException.forOtherShard(); // it could not restart at a key of another shard
+    }
     boolean foundNoRoom = coldWaits.foundNoRoom(client);
     if (isRepeatable
         && !coldWaits.needsWorker(client)
@@ -90,6 +96,14 @@ final class Scripting {
                 own,
                 attemptsLeft),
         true);
+  }
+
+  private static boolean mayNeedOtherShard(Session session) {
+    ClusterAccess cluster = session.server().cluster();
+    return cluster != null
+        && cluster.facts().shards().size() > 1
+        && QueueExecution.queues(session.transaction(), ScriptRunner.class)
+        && CrossShardRules.mayRestartAcrossShards(session);
   }
 
   /// Whether the session's transaction may need a cold page, or a key that SORT finds by a pattern,
@@ -177,7 +191,10 @@ final class Scripting {
     Reply reply;
     try {
       reply = runner.runAndServe(exec.blocking(), () -> attempt(brief, spec, request));
-    } catch (TakeBackException _) {
+    } catch (TakeBackException e) {
+      if (e.needsOtherShard()) {
+        throw e;
+      }
       return false;
     }
     writtenBytes += runner.changedBytes();

@@ -1,6 +1,7 @@
 package io.trivet.server.dispatch;
 
 import io.trivet.server.command.Call;
+import io.trivet.server.command.CallingScript;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.DeferredHandler;
 import io.trivet.server.command.Permissions;
@@ -9,6 +10,7 @@ import io.trivet.server.command.SessionHandler;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
+import io.trivet.server.resp.Request;
 import io.trivet.server.session.RoleRules;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
@@ -17,6 +19,7 @@ import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The queue of an EXEC across shards, in two parts (ADR 0096). Home executes the commands that use
 /// data. The others, such as PUBLISH or CLIENT, run in the client's session after the commit.
@@ -135,16 +138,27 @@ public final class SplitQueue {
   }
 
   private Reply errorAsReply(Transaction.Queued queued) {
+    return executeWithoutData(queued.spec(), queued.request(), session, null);
+  }
+
+  /// Executes a command that does not use the keyspace. Its error is its reply.
+  ///
+  /// @param script that calls it, or null
+  static Reply executeWithoutData(
+      CommandSpec spec, Request request, Session session, @Nullable CallingScript script) {
     try {
-      Call call = queued.spec().parse(queued.request(), session.databaseIndex());
-      return switch (queued.spec().handler()) {
+      Call call = spec.parse(request, session.databaseIndex());
+      if (script != null) {
+        call.script(script);
+      }
+      return switch (spec.handler()) {
         case SessionHandler handler -> handler.execute(call, session);
         case ServerHandler handler -> handler.execute(call, session.server());
         case DeferredHandler handler -> handler.atOnce().apply(call, session);
-        default -> Reply.error(ErrorText.WRONG_ARITY, queued.spec().name());
+        default -> Reply.error(ErrorText.WRONG_ARITY, spec.name());
       };
     } catch (RuntimeException e) {
-      return Failure.reply(e, queued.spec().name());
+      return Failure.reply(e, spec.name());
     }
   }
 }

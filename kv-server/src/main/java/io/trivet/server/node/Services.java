@@ -88,7 +88,7 @@ final class Services implements AutoCloseable {
             config.get(ObservabilityOptions.SLOWLOG_LOG_SLOWER_THAN),
             config.get(ObservabilityOptions.SLOWLOG_MAX_LEN));
     this.latencies = new LatencyMonitor(config.get(ObservabilityOptions.LATENCY_MONITOR_THRESHOLD));
-    this.scripts = new Scripts(config, clock);
+    this.scripts = new Scripts(config, clock, Server.THREADS.daemons("script"));
     this.pause = new ClientPause(clock);
     this.recorder =
         new CommandRecorder(

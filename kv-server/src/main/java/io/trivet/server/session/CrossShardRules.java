@@ -42,6 +42,11 @@ public final class CrossShardRules {
         && cluster.facts().hasCrossShardTransactions();
   }
 
+  /// Whether the session's script, or the EXEC that runs it, may start again as such a transaction.
+  public static boolean mayRestartAcrossShards(Session session) {
+    return applyTo(session) && isSupported(session.transaction());
+  }
+
   /// Whether a command may take part in such a transaction.
   static boolean isSupported(CommandSpec spec) {
     return spec.strategy() != ShardStrategy.Plain.UNSUPPORTED;

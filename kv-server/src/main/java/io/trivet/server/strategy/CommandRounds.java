@@ -1,10 +1,8 @@
 package io.trivet.server.strategy;
 
-import io.trivet.server.command.CommandSpec;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
-import io.trivet.server.resp.Request;
 import io.trivet.server.step.Caller;
 import io.trivet.server.transaction.Execution;
 import io.trivet.storage.value.Bytes;
@@ -20,30 +18,16 @@ import java.util.function.Consumer;
 /// of commands that need one round each takes one round in all.
 ///
 /// Threads: the shard's. One per attempt; one call at a time.
-public final class CommandRounds {
+final class CommandRounds {
   private final Execution execution;
   private final Caller caller;
   private final Planner planner;
 
   /// Commands of this caller.
-  public CommandRounds(Execution execution, Caller caller, HomeShard home) {
+  CommandRounds(Execution execution, Caller caller, HomeShard home) {
     this.execution = execution;
     this.caller = caller;
     this.planner = new Planner(home, execution.ranges());
-  }
-
-  /// Runs a command that uses the keyspace and is no script, and reserves what it needs. A blocking
-  /// command does not wait. Neither callback runs if the attempt is abandoned; either may run
-  /// within the call.
-  ///
-  /// @param request with an accepted number of arguments
-  /// @param done gets the reply; after an error, the command has changed nothing
-  /// @param torn gets the error of a command that was only partly executed; the attempt must roll
-  ///   back
-  public void run(
-      int database, CommandSpec spec, Request request, Consumer<Reply> done, Consumer<Reply> torn) {
-    Plan plan = planner.plan(database, spec, request);
-    run(List.of(plan), false, replies -> done.accept(replies.getFirst()), torn);
   }
 
   Planner planner() {
@@ -53,6 +37,8 @@ public final class CommandRounds {
   /// Runs commands in their order.
   ///
   /// @param endsAttempt whether no other command follows
+  /// @param torn gets the error of a command that was only partly executed; the attempt must roll
+  ///   back
   void run(
       List<Plan> plans, boolean endsAttempt, Consumer<List<Reply>> done, Consumer<Reply> torn) {
     new Sequence(plans, endsAttempt, done, torn).advance();

@@ -35,7 +35,7 @@ final class CommandTransaction implements CrossShardRequest {
   private final Consumer<Answer> answered;
   private final List<Command> commands = new ArrayList<>();
   private final boolean isExec;
-  private Runnable abandonScript = () -> {};
+  private final boolean hasScript;
   private Reply reply = Reply.NONE;
 
   CommandTransaction(
@@ -51,6 +51,7 @@ final class CommandTransaction implements CrossShardRequest {
           case ReceivedRequest.Single single ->
               List.of(new ReceivedRequest.Queued(single.spec(), single.request()));
         });
+    this.hasScript = commands.stream().anyMatch(Command::isScript);
   }
 
   private void parse(List<ReceivedRequest.Queued> queue) {
@@ -85,18 +86,33 @@ final class CommandTransaction implements CrossShardRequest {
 
   @Override
   public void execute(Execution execution) {
-    new Attempt(execution).advance();
+    Attempt attempt = new Attempt(execution);
+    if (hasScript) {
+      scripts.beginAttempt(attempt::advance);
+    } else {
+      attempt.advance();
+    }
+  }
+
+  @Override
+  public boolean retriesAfter(Outcome refusal) {
+    return hasScript
+        && (refusal instanceof Outcome.TooLarge || refusal instanceof Outcome.Rejected)
+        && scripts.stopPredicting();
   }
 
   @Override
   public void abandoned() {
-    Runnable abandon = abandonScript;
-    abandonScript = () -> {};
-    abandon.run();
+    if (hasScript) {
+      scripts.discard();
+    }
   }
 
   @Override
   public void ended(Outcome outcome) {
+    if (hasScript) {
+      scripts.end(outcome instanceof Outcome.Completed);
+    }
     answered.accept(Outcomes.answer(outcome, reply, isExec));
   }
 
@@ -118,9 +134,9 @@ final class CommandTransaction implements CrossShardRequest {
         execution.commit();
       } else if (rest.getFirst().isScript()) {
         Call call = Objects.requireNonNull(rest.getFirst().call());
-        abandonScript =
-            scripts.start(
-                execution, home, request.caller(), call, one -> add(List.of(one)), this::rollBack);
+        ScriptRounds ofScript =
+            new ScriptRounds(execution, request.caller(), home, rest.size() == 1);
+        scripts.start(ofScript, call, one -> add(List.of(one)), this::rollBack);
       } else {
         List<Plan> plans = rest.stream().takeWhile(c -> !c.isScript()).map(this::plan).toList();
         rounds.run(plans, plans.size() == rest.size(), this::add, this::rollBack);
@@ -136,13 +152,12 @@ final class CommandTransaction implements CrossShardRequest {
     }
 
     private void add(List<Reply> more) {
-      abandonScript = () -> {};
       replies.addAll(more);
       advance();
     }
 
     private void rollBack(Reply error) {
-      abandonScript = () -> {};
+      abandoned();
       reply = Outcomes.withoutEffect(error, isExec);
       execution.rollBack();
     }

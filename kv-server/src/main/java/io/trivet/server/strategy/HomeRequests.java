@@ -12,25 +12,21 @@ import java.util.function.Consumer;
 public final class HomeRequests {
   private final ShardTransactions transactions;
   private final HomeShard home;
-  private final HomeScripts scripts;
   private final WaitQueues waits;
 
   /// @param scheduler the shard's thread
-  public HomeRequests(
-      ShardTransactions transactions,
-      AgentScheduler scheduler,
-      HomeShard home,
-      HomeScripts scripts) {
+  public HomeRequests(ShardTransactions transactions, AgentScheduler scheduler, HomeShard home) {
     this.transactions = transactions;
     this.home = home;
-    this.scripts = scripts;
     this.waits = new WaitQueues(transactions, scheduler);
   }
 
   /// Starts a request. A blocking command waits here until its timeout.
   ///
+  /// @param scripts used only if the request has any
   /// @param answered called exactly once, possibly within this call
-  public RunningCommand start(ReceivedRequest request, Consumer<Answer> answered) {
+  public RunningCommand start(
+      ReceivedRequest request, HomeScripts scripts, Consumer<Answer> answered) {
     if (request instanceof ReceivedRequest.Single single && waits(single)) {
       BlockingCommand command = new BlockingCommand(single, home, transactions, waits, answered);
       command.start();

@@ -21,6 +21,12 @@ public interface CrossShardRequest {
   /// [#execute] or [#ended] follows.
   void abandoned();
 
+  /// Whether the next attempt may avoid a refusal that would otherwise end the request. Asked
+  /// before [#abandoned]; true only a bounded number of times.
+  default boolean retriesAfter(Outcome refusal) {
+    return false;
+  }
+
   /// The last call, made exactly once.
   void ended(Outcome outcome);
 }

@@ -32,4 +32,7 @@ public interface Execution {
   /// Discards the writes of all steps. The reads are still confirmed, because an error reply may
   /// depend on them (I21).
   void rollBack();
+
+  /// Abandons this attempt, and starts the request's next.
+  void restart();
 }

@@ -110,6 +110,11 @@ final class HomeAttempt implements Execution {
     whenIdle(() -> collectVotes(false));
   }
 
+  @Override
+  public void restart() {
+    whenIdle(request::restart);
+  }
+
   private void whenIdle(Runnable call) {
     context.run(() -> {
       if (state != State.ENDED) {

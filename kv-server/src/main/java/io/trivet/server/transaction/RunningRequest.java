@@ -79,6 +79,10 @@ final class RunningRequest {
 
   /// Aborts the current attempt, and retries or ends.
   void refused(Refusal refusal) {
+    if (refusal instanceof Outcome outcome && request.retriesAfter(outcome)) {
+      restart();
+      return;
+    }
     boolean isOnNewKey = attempt != null && attempt.isPastFirstRound();
     isRetrying = true;
     abandonAttempt();
@@ -87,6 +91,13 @@ final class RunningRequest {
       case Refusal.Conflict _ -> retryAtOnce(isOnNewKey);
       case Refusal.Unavailable(int shard) -> retryLater(shard);
     }
+  }
+
+  /// Aborts the current attempt and starts the next, although no shard stood in the way.
+  void restart() {
+    isRetrying = true;
+    abandonAttempt();
+    startAttempt();
   }
 
   private void retryAtOnce(boolean isOnNewKey) {

@@ -208,7 +208,7 @@ public final class NodeFixture implements AutoCloseable {
             clients,
             pause,
             sibling == null ? new Channels() : sibling.channels(),
-            new Scripts(config, clock),
+            new Scripts(config, clock, Server.THREADS.daemons("script")),
             slowLog,
             latencies,
             loop,

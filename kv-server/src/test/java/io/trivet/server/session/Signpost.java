@@ -63,7 +63,7 @@ public final class Signpost {
             unasked(),
             unasked(),
             new Channels(),
-            new Scripts(CONFIG, clock),
+            new Scripts(CONFIG, clock, Thread::new),
             unasked(),
             unasked(),
             loop,

@@ -94,7 +94,7 @@ final class FunctionList {
   /// A function that runs holds the libraries, so they are as it has seen them.
   private static Reply stats(Call call, ScriptScope scope) {
     Scripts scripts = scope.server().scripts();
-    RunningScript running = scripts.longRun().script();
+    RunningScript running = scripts.running();
     if (running != null && !running.isFunction()) {
       throw running.busy();
     }

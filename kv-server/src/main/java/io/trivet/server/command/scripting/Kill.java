@@ -33,7 +33,7 @@ final class Kill {
   }
 
   private static Reply kill(ServerAccess server, boolean isFunction) {
-    RunningScript running = server.scripts().longRun().script();
+    RunningScript running = server.scripts().running();
     if (running == null) {
       throw new CommandError(ErrorText.NOT_BUSY);
     }
