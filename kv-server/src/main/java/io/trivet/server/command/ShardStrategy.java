@@ -1,5 +1,7 @@
 package io.trivet.server.command;
 
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.resp.Request;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueType;
 import java.util.List;
@@ -49,4 +51,16 @@ public sealed interface ShardStrategy {
   record BorrowByPatterns(
       Predicate<Call> hasPatterns, BiFunction<Call, List<Bytes>, List<Bytes>> keys)
       implements ShardStrategy {}
+
+  /// Whether a request may use keys that it does not name, in any shard.
+  static boolean usesAllShards(CommandSpec spec, Request request) {
+    if (!(spec.strategy() instanceof BorrowByPatterns patterns)) {
+      return spec.strategy() == Plain.WHOLE_SHARDS;
+    }
+    try {
+      return patterns.hasPatterns().test(spec.parse(request));
+    } catch (CommandError malformed) {
+      return false; // the shard of its keys says so
+    }
+  }
 }

@@ -12,6 +12,7 @@ import io.trivet.server.command.ScriptHandler;
 import io.trivet.server.command.ScriptScope;
 import io.trivet.server.command.ServerHandler;
 import io.trivet.server.command.SessionHandler;
+import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.command.WholeKeyspaceHandler;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
@@ -78,7 +79,7 @@ final class StepCommands {
       }
       if (usesUnnamedKeys(spec, run.request())) {
         scope.addAll(Claims.ofShard(LockMode.SHARED));
-      } else if (spec.has(CommandFlag.USES_LIBRARIES)) {
+      } else if (spec.handler() instanceof ScriptHandler) {
         scope.addAll(reserveLibraries());
       }
     }
@@ -117,7 +118,7 @@ final class StepCommands {
 
   private static boolean usesUnnamedKeys(CommandSpec spec, Request request) {
     return spec.handler() instanceof WholeKeyspaceHandler
-        && (!spec.hasKeys() || spec.refusalWithoutAllKeys(request) != null);
+        && (!spec.hasKeys() || ShardStrategy.usesAllShards(spec, request));
   }
 
   private Claims reserveLibraries() {

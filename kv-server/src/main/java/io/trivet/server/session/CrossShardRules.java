@@ -7,7 +7,6 @@ import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.ScanHandler;
 import io.trivet.server.command.ShardStrategy;
-import io.trivet.server.reply.CommandError;
 import io.trivet.server.resp.Request;
 import io.trivet.server.txnhost.RunningShard;
 import io.trivet.server.view.ClusterAccess;
@@ -69,13 +68,13 @@ public final class CrossShardRules {
   /// snapshot, so they do not.
   static boolean reservesAllShards(CommandSpec spec, Request request) {
     boolean isSampling = spec.handler() instanceof ScanHandler && !spec.name().equals("keys");
-    return usesAllShards(spec, request) && !isSampling;
+    return ShardStrategy.usesAllShards(spec, request) && !isSampling;
   }
 
   /// Whether a queued command needs all shards.
   static boolean reservesAllShards(Transaction transaction) {
     for (Transaction.Queued queued : transaction.queued()) {
-      if (usesAllShards(queued.spec(), queued.request())) {
+      if (ShardStrategy.usesAllShards(queued.spec(), queued.request())) {
         return true;
       }
     }
@@ -90,19 +89,7 @@ public final class CrossShardRules {
 
   /// Whether a request needs coordination even if the cluster has only one shard, as SWAPDB does.
   static boolean isRefusedByOneShard(CommandSpec spec, Request request) {
-    return usesAllShards(spec, request) && spec.refusalInCluster(request) != null;
-  }
-
-  private static boolean usesAllShards(CommandSpec spec, Request request) {
-    ShardStrategy strategy = spec.strategy();
-    if (!(strategy instanceof ShardStrategy.BorrowByPatterns patterns)) {
-      return strategy == ShardStrategy.Plain.WHOLE_SHARDS;
-    }
-    try {
-      return patterns.hasPatterns().test(spec.parse(request));
-    } catch (CommandError malformed) {
-      return false; // the shard of its keys says so
-    }
+    return ShardStrategy.usesAllShards(spec, request) && spec.refusalInCluster(request) != null;
   }
 
   /// Whether a request may run a script, whose keys are not known in advance.
@@ -148,7 +135,8 @@ public final class CrossShardRules {
               || !transaction.watched().stream()
                   .allMatch(each -> own.contains(Slot.of(each.key().array())));
     } else {
-      needsOthers = isAlone ? isRefusedByOneShard(spec, request) : usesAllShards(spec, request);
+      needsOthers =
+          isAlone ? isRefusedByOneShard(spec, request) : ShardStrategy.usesAllShards(spec, request);
     }
     return !needsOthers
         && slots(spec, request, transaction, false).stream().allMatch(own::contains);

@@ -17,8 +17,8 @@ import java.util.stream.IntStream;
 /// @param isInput whether the call needs its value, and not only its existence
 record UsedKey(int database, Bytes key, boolean isWritten, boolean isInput) {
 
-  /// The keys of a call in their order, repeated ones included. MOVE's key appears once for each
-  /// database.
+  /// The keys of a call in their order, repeated ones included. The target of MOVE or COPY appears
+  /// in both databases, as in the locks of one server.
   static List<UsedKey> of(Call call, int databases) {
     CommandSpec spec = call.spec();
     KeyPositions positions = new KeyPositions();
@@ -40,8 +40,7 @@ record UsedKey(int database, Bytes key, boolean isWritten, boolean isInput) {
     }
     int target = namedDatabase(call, databases);
     if (target != call.databaseIndex() && !keys.isEmpty()) {
-      Bytes key = keys.size() == 1 ? keys.getFirst().key() : keys.removeLast().key();
-      keys.add(new UsedKey(target, key, true, false));
+      keys.add(new UsedKey(target, keys.getLast().key(), true, false));
     }
     return keys;
   }
