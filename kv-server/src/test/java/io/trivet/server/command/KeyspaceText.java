@@ -17,13 +17,18 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /// Everything that a keyspace holds, as text that is equal for equal content.
-final class KeyspaceText {
+public final class KeyspaceText {
 
   private KeyspaceText() {}
 
   /// The living keys of all databases at a time, sorted, with expiry and value; unsorted types are
   /// sorted, too.
   static String of(OwnedTxn txn, long nowMs) {
+    return String.join("\n", lines(txn, nowMs));
+  }
+
+  /// The same, with one element per key.
+  public static List<String> lines(OwnedTxn txn, long nowMs) {
     List<String> lines = new ArrayList<>();
     for (int database = 0; database < txn.keyspace().databaseCount(); database++) {
       if (txn.keyspace().size(database) > 0) {
@@ -31,7 +36,7 @@ final class KeyspaceText {
       }
     }
     lines.sort(null);
-    return String.join("\n", lines);
+    return lines;
   }
 
   private static void addDatabase(OwnedTxn txn, int database, long nowMs, List<String> lines) {

@@ -7,6 +7,7 @@ import io.trivet.server.acl.AccessControl;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.CommandTable;
 import io.trivet.server.command.Demands;
+import io.trivet.server.command.KeyspaceText;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.commit.LocalCommit;
 import io.trivet.server.commit.ReleasePermit;
@@ -457,6 +458,13 @@ public final class NodeFixture implements AutoCloseable {
     return keyspace.nativeBytes();
   }
 
+  /// A line for each key of any database, with its expiry, encoding and value; sorted.
+  public List<String> contents() {
+    try (OwnedTxn txn = OwnedTxn.unlogged(keyspace)) {
+      return KeyspaceText.lines(txn, clock.wallMs());
+    }
+  }
+
   /// Checkpoints and syncs, which the test makes happen.
   public FakeSaves saves() {
     return saves;
@@ -589,11 +597,13 @@ public final class NodeFixture implements AutoCloseable {
     settle();
   }
 
-  Dispatcher dispatcher() {
+  /// The dispatcher of its event loop.
+  public Dispatcher dispatcher() {
     return dispatcher;
   }
 
-  SteppedLoop loop() {
+  /// Its event loop.
+  public SteppedLoop loop() {
     return loop;
   }
 

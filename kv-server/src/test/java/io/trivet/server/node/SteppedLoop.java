@@ -20,6 +20,7 @@ public final class SteppedLoop extends AbstractExecutorService implements Schedu
   private final Queue<Runnable> ready = new ConcurrentLinkedQueue<>();
   private final PriorityQueue<Later> later =
       new PriorityQueue<>(Comparator.comparingLong((Later task) -> task.atNs));
+  private long runCount;
 
   public SteppedLoop(SettableClock clock) {
     this.clock = clock;
@@ -36,8 +37,14 @@ public final class SteppedLoop extends AbstractExecutorService implements Schedu
       if (next == null) {
         return;
       }
+      runCount++;
       next.run();
     }
+  }
+
+  /// How many tasks it has run.
+  public long runCount() {
+    return runCount;
   }
 
   /// How many tasks wait for their time.
