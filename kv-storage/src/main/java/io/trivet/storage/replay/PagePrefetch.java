@@ -11,6 +11,7 @@ import io.trivet.storage.table.KeyArena;
 import io.trivet.storage.table.RecordDescriptor;
 import io.trivet.storage.table.SlotTable;
 import io.trivet.storage.table.Space;
+import io.trivet.storage.txn.ColdPages;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.HashValue;
@@ -127,7 +128,7 @@ public final class PagePrefetch implements AutoCloseable {
         && effect instanceof EffectRecord.HashExpire expire) {
       hash.wantFirstToExpire(expire.count());
     } else {
-      ReplayedPages.wantByName(value, effect);
+      ColdPages.wantByName(value, effect);
     }
   }
 

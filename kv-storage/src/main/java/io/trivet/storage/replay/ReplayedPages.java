@@ -3,14 +3,13 @@ package io.trivet.storage.replay;
 import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.page.Page;
+import io.trivet.storage.txn.ColdPages;
 import io.trivet.storage.txn.EffectEditor;
 import io.trivet.storage.txn.Entry;
 import io.trivet.storage.value.CollectionValue;
 import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.ListNeeds;
 import io.trivet.storage.value.ListValue;
-import io.trivet.storage.value.SetValue;
-import io.trivet.storage.value.ZSetValue;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -74,7 +73,7 @@ final class ReplayedPages {
       changes.expiresFields = true;
     } else if (EffectApplier.needsValue(effect)) {
       changes.fields++;
-      wantByName(changes.value, effect);
+      ColdPages.wantByName(changes.value, effect);
     }
   }
 
@@ -100,22 +99,6 @@ final class ReplayedPages {
       collections.put(entry, all.getLast());
     }
     return collections.get(entry);
-  }
-
-  /// Notes the cold pages of the element that an effect names, if it names one.
-  static void wantByName(CollectionValue value, EffectRecord effect) {
-    switch (effect) {
-      case EffectRecord.HashPut e when value instanceof HashValue hash -> hash.want(e.field());
-      case EffectRecord.HashRemove e when value instanceof HashValue hash -> hash.want(e.field());
-      case EffectRecord.HashSetExpiry e when value instanceof HashValue hash ->
-          hash.want(e.field(), e.expiresAtMs());
-      case EffectRecord.SetAdd e when value instanceof SetValue set -> set.want(e.member());
-      case EffectRecord.SetRemove e when value instanceof SetValue set -> set.want(e.member());
-      case EffectRecord.ZSetPut e when value instanceof ZSetValue zset ->
-          zset.want(e.member(), e.score());
-      case EffectRecord.ZSetRemove e when value instanceof ZSetValue zset -> zset.want(e.member());
-      default -> {}
-    }
   }
 
   /// Notes the cold pages of a list that an effect needs after the earlier ones.

@@ -1,14 +1,18 @@
 package io.trivet.storage.txn;
 
+import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.page.Page;
 import io.trivet.storage.page.PageSet;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.CollectionValue;
+import io.trivet.storage.value.HashValue;
 import io.trivet.storage.value.PagedForm;
+import io.trivet.storage.value.SetValue;
 import io.trivet.storage.value.StreamId;
 import io.trivet.storage.value.ValueType;
+import io.trivet.storage.value.ZSetValue;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -48,6 +52,22 @@ public final class ColdPages {
       pages.require(naming);
     } catch (ColdMissException miss) {
       throw new ColdMissException(miss.keys()); // none of its bytes are passing
+    }
+  }
+
+  /// Notes the cold pages of the element that an effect names, if it names one.
+  public static void wantByName(CollectionValue value, EffectRecord effect) {
+    switch (effect) {
+      case EffectRecord.HashPut e when value instanceof HashValue hash -> hash.want(e.field());
+      case EffectRecord.HashRemove e when value instanceof HashValue hash -> hash.want(e.field());
+      case EffectRecord.HashSetExpiry e when value instanceof HashValue hash ->
+          hash.want(e.field(), e.expiresAtMs());
+      case EffectRecord.SetAdd e when value instanceof SetValue set -> set.want(e.member());
+      case EffectRecord.SetRemove e when value instanceof SetValue set -> set.want(e.member());
+      case EffectRecord.ZSetPut e when value instanceof ZSetValue zset ->
+          zset.want(e.member(), e.score());
+      case EffectRecord.ZSetRemove e when value instanceof ZSetValue zset -> zset.want(e.member());
+      default -> {}
     }
   }
 

@@ -69,6 +69,11 @@ public final class DraftEditor {
   ///
   /// @throws ColdMissException if something must be loaded first; an undo covers all of it
   public void apply(List<DraftPart> parts) {
+    if (applied.values().stream().anyMatch(DraftPrefetch::isCold)) { // those of requireKnown
+      applying(() ->
+          DraftPrefetch.require(
+              txn, parts, key -> entry(new Name(spaceOf(key.database()), key.key()))));
+    }
     txn.keepUndo();
     applying(() -> parts.forEach(part -> apply(part, _ -> true)));
     for (DraftPart part : parts) {

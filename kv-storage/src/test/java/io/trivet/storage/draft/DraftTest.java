@@ -166,6 +166,25 @@ final class DraftTest {
   }
 
   @Test
+  void aRestartCostsAMissPerLevelOfATreeAndNotPerPage() throws IOException {
+    keyspace().limits(PAGED);
+    List<Bytes> members = IntStream.range(0, 600).mapToObj(i -> Bytes.utf8("m" + i)).toList();
+    for (Bytes key : List.of(A, B)) {
+      node.change(key.toString(), txn -> members.forEach(txn.edit(CollectionType.SET, key)::add));
+      step(
+          claim(key),
+          txn -> members.subList(0, 200).forEach(txn.edit(CollectionType.SET, key)::remove));
+    }
+    node.checkpoint();
+    restart();
+    holder = keyspace().reservations().tryReserve(claim(A).addAll(claim(B)));
+    misses = 0;
+    finish();
+    assertThat(misses).isBetween(2, 12);
+    assertThat(held(0, B).value()).isEqualTo(Set.copyOf(members.subList(200, 600)));
+  }
+
+  @Test
   void aFullMemoryDoesNotRefuseADraft() throws IOException {
     keyspace().room((_, _) -> true);
     step(claim(A), txn -> txn.putRange(A, 200_000, B));
