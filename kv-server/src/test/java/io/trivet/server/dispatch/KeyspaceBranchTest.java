@@ -151,6 +151,24 @@ final class KeyspaceBranchTest {
     assertThat(writer.branch.secureRoom()).isEqualTo(new Refusal.Unavailable(0));
   }
 
+  /// T10.
+  @Test
+  void aPrepareSetsDiskSpaceAsideUntilItsRelease() {
+    node.spareDisk().set(3_000);
+    BranchDriver first = open().hold(exclusive("a"));
+    BranchDriver second = open().hold(exclusive("b"));
+    first.run("SET a " + "x".repeat(1_000));
+    second.run("SET b " + "x".repeat(1_000));
+
+    assertThat(first.branch.secureRoom()).isNull();
+    assertThat(second.branch.secureRoom())
+        .isEqualTo(KeyspaceBranches.rejected(ErrorText.DISK_RESERVE));
+
+    second.branch.release();
+    first.finish();
+    assertThat(node.spareDisk()).hasValue(3_000);
+  }
+
   @Test
   void fullMemoryRefusesOnlyCommandsThatAddData() {
     client.ask("SET", "old", "1");
