@@ -1,6 +1,7 @@
 package io.trivet.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.trivet.it.group.Patience;
 import io.trivet.it.process.Folder;
@@ -80,7 +81,11 @@ final class ClusterTransferTest {
       lastMs = System.currentTimeMillis();
       assertThat(info(1, "cluster_transaction_prefix0")).startsWith("prefix=account:,requests=");
       assertThat(Long.parseLong(info(1, "cluster_transactions_completed"))).isPositive();
-      awaitArchive();
+      awaitArchives(NODES);
+      done("call", address(1), "--shard", "3", "config", "set", "archive-interval-ms", "600000");
+      awaitArchives(1);
+      clients.awaitMore();
+      awaitArchives(1);
       nodes.forEach(ServerProcess::kill);
     }
     restoreIntoOneNode(export, firstMs, lastMs);
@@ -99,13 +104,20 @@ final class ClusterTransferTest {
       for (BackupManifest backup : new Repository(new FolderStore(place())).someBackups()) {
         restoreInto(target.port(), "--backup", backup.id());
       }
-      restoreInto(target.port(), "--to-latest");
+      restoreBeyondTheArchiveOfShard3(target.port());
       Random random = new Random(1);
       for (int i = 0; i < RESTORES; i++) {
         Instant time = Instant.ofEpochMilli(random.nextLong(firstMs, lastMs));
         restoreInto(target.port(), "--to-time", time);
       }
     }
+  }
+
+  /// Without the dependencies, the same restore must change the total.
+  private void restoreBeyondTheArchiveOfShard3(int port) throws IOException {
+    assertThat(restoreInto(port, "--to-latest")).contains("shard 1: omitted ");
+    assertThatThrownBy(() -> restoreInto(port, "--to-latest", "--keep-partial-transactions"))
+        .hasMessageContaining("expected: " + ACCOUNTS.size() * BALANCE);
   }
 
   /// The third node is first restored to another time.
@@ -138,12 +150,14 @@ final class ClusterTransferTest {
     Tool.restore(place(), "--to-time", time, "--dir", dir(node), "--node", "n" + node).success();
   }
 
-  private void restoreInto(int port, Object... point) throws IOException {
+  private String restoreInto(int port, Object... point) throws IOException {
     try (Wire wire = Wire.connect(port)) {
       Patience.until(() -> "a flush", () -> !wire.call("FLUSHALL").isError());
     }
     Stream<Object> target = Stream.of(place(), "--into", "127.0.0.1:" + port);
-    assertTotal(port, Tool.restore(Stream.concat(Stream.of(point), target).toArray()).success());
+    String output = Tool.restore(Stream.concat(Stream.of(point), target).toArray()).success();
+    assertTotal(port, output);
+    return output;
   }
 
   private void importInto(int port, Path file) throws IOException {
@@ -272,12 +286,13 @@ final class ClusterTransferTest {
         () -> kv("status", address(1)).exitCode() == 0);
   }
 
-  private void awaitArchive() {
+  private void awaitArchives(int shards) {
     long nowMs = System.currentTimeMillis();
     LogArchive archive = new LogArchive(new FolderStore(place()));
     Patience.until(
-        () -> "the archive of all shards; see " + folder,
-        () -> archive.histories().stream().filter(each -> each.reachMs() > nowMs).count() == NODES);
+        () -> "the archives; see " + folder,
+        () ->
+            archive.histories().stream().filter(each -> each.reachMs() > nowMs).count() >= shards);
   }
 
   /// Other sections would wait for a paused node.
