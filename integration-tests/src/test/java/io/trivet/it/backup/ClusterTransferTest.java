@@ -262,7 +262,6 @@ final class ClusterTransferTest {
     Files.createDirectory(place());
     for (int node = 1; node <= NODES; node++) {
       List<String> command = NodeProcess.command(HEAP_MB);
-      command.add(1, "-Dtrivet.crossShard=true");
       command.addAll(
           List.of("--cluster-enabled=yes", "--node-id=n" + node, "--port=" + port(node)));
       command.addAll(List.of("--dir=" + dir(node), "--metrics-port=0", "--backup-to=" + place()));

@@ -30,8 +30,7 @@ final class CrossShardFailoverTest {
 
   @Test
   void transfersStayWholeAndAWaitingClientIsServed() throws Exception {
-    try (ThreeNodes nodes =
-            new ThreeNodes(folder, (_, command) -> CrossShardTest.withGate(command));
+    try (ThreeNodes nodes = new ThreeNodes(folder, (_, command) -> command);
         ExecutorService threads = Executors.newCachedThreadPool()) {
       nodes.create();
       List<Transfers> clients = new ArrayList<>();

@@ -36,8 +36,7 @@ final class CrossShardResizeTest {
   private volatile boolean isOver;
 
   CrossShardResizeTest(@TempDir Path folder) {
-    this.cluster =
-        new ResizableCluster(folder, List.of("--group-promise-ms=1500"), CrossShardTest::withGate);
+    this.cluster = new ResizableCluster(folder, List.of("--group-promise-ms=1500"));
   }
 
   @AfterEach

@@ -72,7 +72,7 @@ final class CrossShardScriptsTest {
 
   @BeforeAll
   static void start(@TempDir Path folder) {
-    nodes = new ThreeNodes(folder, (_, command) -> CrossShardTest.withGate(command));
+    nodes = new ThreeNodes(folder, (_, command) -> command);
     nodes.create();
     for (int node = 1; node <= 3; node++) {
       nodes.served(node, "SINTER", "{a}", "{b}", "{c}");

@@ -32,14 +32,8 @@ final class CrossShardTest {
 
   @BeforeAll
   static void start(@TempDir Path folder) {
-    nodes = new ThreeNodes(folder, (_, command) -> withGate(command));
+    nodes = new ThreeNodes(folder, (_, command) -> command);
     nodes.create();
-  }
-
-  static List<String> withGate(List<String> command) {
-    List<String> all = new ArrayList<>(command);
-    all.add(1, "-Dtrivet.crossShard=true");
-    return all;
   }
 
   @AfterAll

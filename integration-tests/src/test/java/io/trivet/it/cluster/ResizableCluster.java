@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -32,7 +31,6 @@ final class ResizableCluster implements AutoCloseable {
   private final int basePort = FreePort.any() - 10_000;
   private final Path folder;
   private final List<String> options;
-  private final UnaryOperator<List<String>> launcher;
   private final Map<Integer, ServerProcess> processes = new TreeMap<>();
 
   /// Starts nothing yet.
@@ -40,12 +38,6 @@ final class ResizableCluster implements AutoCloseable {
   /// @param folder takes the data directories and the logs
   /// @param options of every node
   ResizableCluster(Path folder, List<String> options) {
-    this(folder, options, command -> command);
-  }
-
-  /// @param launcher makes the command of a node from the usual one
-  ResizableCluster(Path folder, List<String> options, UnaryOperator<List<String>> launcher) {
-    this.launcher = launcher;
     this.folder = folder;
     this.options = options;
   }
@@ -68,7 +60,7 @@ final class ResizableCluster implements AutoCloseable {
     command.addAll(options);
     command.addAll(List.of(more));
     Path log = folder.resolve("n" + node + ".log");
-    processes.put(node, new ServerProcess("n" + node, launcher.apply(command), port(node), log));
+    processes.put(node, new ServerProcess("n" + node, command, port(node), log));
     process(node).launch();
   }
 

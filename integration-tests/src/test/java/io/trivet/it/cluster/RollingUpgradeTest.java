@@ -60,11 +60,13 @@ final class RollingUpgradeTest {
         assertThat(check(1, WAIT).output()).contains("peer version in force: 1");
         assertThat(logs()).doesNotContain("RaisePeerVersion", "ChangeLease");
         until(node, jedis -> addOnce(jedis).startsWith("ERR "));
+        until(1, jedis -> renameAcrossShards(jedis).startsWith("CROSSSLOT "));
         upgrade(node, load);
       }
       Patience.until(() -> check(1).output(), () -> check(1).output().contains("in force: 3"));
       Patience.until(this::logs, () -> logs().contains("ChangeLease"));
       until(1, jedis -> addOnce(jedis).matches("\\d+-\\d+"));
+      NODES.forEach(node -> until(node, jedis -> renameAcrossShards(jedis).equals("OK")));
       load.awaitMore(100);
       assertThat(load.lost()).isEmpty();
     }
@@ -118,6 +120,15 @@ final class RollingUpgradeTest {
     try {
       Object id = jedis.sendCommand(Protocol.Command.XADD, "s", "IDMP", "p", "i", "*", "f", "v");
       return new String((byte[]) id, StandardCharsets.UTF_8);
+    } catch (JedisDataException refused) {
+      return refused.getMessage();
+    }
+  }
+
+  private static String renameAcrossShards(Jedis jedis) {
+    try {
+      jedis.set("{a}old", "v");
+      return jedis.rename("{a}old", "{b}new");
     } catch (JedisDataException refused) {
       return refused.getMessage();
     }

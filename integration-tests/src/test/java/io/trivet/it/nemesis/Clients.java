@@ -22,8 +22,8 @@ final class Clients implements AutoCloseable {
   private static final long ENDS_WITHIN_MS = 30_000;
   private static final long INSISTS_FOR_MS = 60_000;
 
-  /// Leaves out the hash tags of the key groups, so that their transactions span shards.
-  private static final boolean IS_UNTAGGED = Boolean.getBoolean("trivet.nemesis.untagged");
+  /// Gives the key groups hash tags, so that no transaction spans shards.
+  private static final boolean IS_TAGGED = Boolean.getBoolean("trivet.nemesis.tagged");
 
   private final Ground ground;
   private final HistoryRecorder recorder;
@@ -40,7 +40,7 @@ final class Clients implements AutoCloseable {
     this.target = target;
     this.pulse = new Pulse(target);
     this.seed = seed;
-    this.keys = new KeyWindows(target.workloads(), !IS_UNTAGGED);
+    this.keys = new KeyWindows(target.workloads(), IS_TAGGED);
   }
 
   /// What they see.

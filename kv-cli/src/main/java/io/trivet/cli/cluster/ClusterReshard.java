@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Splits shards while they serve. Shards cannot merge again.",
       "Keys of different slots that shared a shard may then be in two, so that a transaction,"
-          + " script or multi-key command on them fails with CROSSSLOT. The plan says whether"
+          + " script or multi-key command on them becomes slower. The plan says whether"
           + " clients have sent such requests."
     },
     footer = ChangeRun.FOOTER)

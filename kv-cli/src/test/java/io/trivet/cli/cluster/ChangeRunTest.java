@@ -147,13 +147,13 @@ final class ChangeRunTest {
   @ParameterizedTest
   @CsvSource({"yes, 0, 2", "no, 1, 1", "'', 1, 1"})
   void splitIsConfirmedAfterItsWarning(String answer, int code, int requests) {
-    cluster.on("PLAN", PLANNED + "|warning0:They may fail with CROSSSLOT.");
+    cluster.on("PLAN", PLANNED + "|warning0:They may span shards.");
     ClusterReshard reshard =
         new ClusterReshard(new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8)));
 
     assertThat(run(reshard, "ADDRESS --shards 2")).isEqualTo(code);
 
-    assertThat(out.toString()).contains("They may fail with CROSSSLOT.\nGo on? (yes/no) ");
+    assertThat(out.toString()).contains("They may span shards.\nGo on? (yes/no) ");
     assertThat(cluster.requests()).hasSize(requests);
   }
 

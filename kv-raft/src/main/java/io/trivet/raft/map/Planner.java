@@ -304,7 +304,7 @@ public final class Planner {
       ShardStatus status = seen.shard(number);
       if (status != null && status.multiSlotCommands() > 0) {
         warnings.add(
-            "Shard %d has run %d commands on keys of several slots; after the split they may fail with CROSSSLOT."
+            "Shard %d has run %d commands on keys of several slots; after the split they may span shards, which is slower."
                 .formatted(number, status.multiSlotCommands()));
       }
     }

@@ -15,7 +15,7 @@ import java.util.Set;
 /// @param missingMs for how long the primary's node has not heard each node that the map lists in
 ///   the shard; those that it hears are left out
 /// @param multiSlotCommands how many commands have used keys of several slots, which a split may
-///   turn into CROSSSLOT errors
+///   turn into transactions across shards
 public record ShardStatus(
     NodeId primary,
     ShardState state,

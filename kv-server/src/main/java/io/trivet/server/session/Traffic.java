@@ -79,7 +79,7 @@ public final class Traffic implements TrafficFacts {
     loops.countTurn(durationNs);
   }
 
-  /// Counts a request that works only while its slots are in one shard.
+  /// Counts a request that a split could turn into a transaction across shards.
   public void countMultiSlot() {
     multiSlot.increment();
   }

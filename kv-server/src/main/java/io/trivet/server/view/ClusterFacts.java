@@ -26,7 +26,6 @@ public final class ClusterFacts {
   private final Set<NodeId> heard;
   private final int layout;
   private final boolean coversAllSlots;
-  private final boolean hasCrossShardTransactions;
   private final @Nullable ShardFacts[] ofSlot = new ShardFacts[SlotRange.SLOTS];
 
   /// @param shards one for each shard of the map, in its order
@@ -48,8 +47,6 @@ public final class ClusterFacts {
                 .mapToInt(SlotRange::count)
                 .sum()
             == SlotRange.SLOTS;
-    this.hasCrossShardTransactions =
-        map != null && map.isElastic() && Boolean.getBoolean("trivet.crossShard");
   }
 
   /// A hash of how the slots are divided among the shards. A split changes it.
@@ -75,7 +72,7 @@ public final class ClusterFacts {
   /// Whether a request on the node port may use several shards (ADR 0096). The map gets format 2
   /// only when it and every shard have committed peer version 3, and never loses it.
   public boolean hasCrossShardTransactions() {
-    return hasCrossShardTransactions;
+    return map != null && map.isElastic();
   }
 
   /// All shards, by number.

@@ -38,7 +38,7 @@ public interface TrafficFacts {
   long evictedClients();
 
   /// Requests since the member's start that used several of its slots as a whole, so that a split
-  /// could turn them into CROSSSLOT. A request that had to wait may count more than once.
+  /// could spread them over shards. A request that had to wait may count more than once.
   long multiSlotRequests();
 
   /// What the event loops did.

@@ -32,12 +32,7 @@ public final class Maps {
 
   /// Gives a table's map format 2, with which requests may use several shards.
   public static void allowCrossShard(ClusterTable table) {
-    String before = System.setProperty("trivet.crossShard", "true");
-    try {
-      table.adopt(active(Objects.requireNonNull(table.facts().map())));
-    } finally {
-      System.setProperty("trivet.crossShard", String.valueOf(before));
-    }
+    table.adopt(active(Objects.requireNonNull(table.facts().map())));
   }
 
   /// A first map in format 2 whose shards have all reported their initial rosters.
