@@ -6,6 +6,7 @@ import io.trivet.raft.Roster;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapShard;
+import io.trivet.server.txnhost.RunningShards;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.HexId;
@@ -122,8 +123,7 @@ public final class ClusterTable {
   /// Whether a map is newer than the one that is known, and of the same cluster.
   public boolean isNews(ClusterMap map) {
     ClusterMap known = facts.map();
-    return known == null
-        || (map.clusterId().equals(known.clusterId()) && map.version() > known.version());
+    return known == null || (map.isOfSameCluster(known) && map.version() > known.version());
   }
 
   /// This node's member of a shard knows a committed roster.
@@ -256,8 +256,9 @@ public final class ClusterTable {
   /// @param shard whose member the port belongs to; [ClusterAccess#NO_SHARD] for the node's own
   /// @param links to the other nodes
   /// @param maps answers those who make the cluster
-  public ClusterAccess seenFrom(int shard, Supplier<List<NodeLinkFacts>> links, MapAccess maps) {
-    return new PortView(this, waits, shard, links, maps);
+  public ClusterAccess seenFrom(
+      int shard, Supplier<List<NodeLinkFacts>> links, MapAccess maps, RunningShards runningShards) {
+    return new PortView(this, waits, shard, links, maps, runningShards);
   }
 
   private void changed() {

@@ -1,6 +1,7 @@
 package io.trivet.server.cluster;
 
 import io.trivet.raft.NodeId;
+import io.trivet.server.txnhost.RunningShards;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.MapAccess;
@@ -15,7 +16,8 @@ record PortView(
     ChangeWaits waits,
     int shard,
     Supplier<List<NodeLinkFacts>> linkFacts,
-    MapAccess maps)
+    MapAccess maps,
+    RunningShards runningShards)
     implements ClusterAccess {
 
   @Override

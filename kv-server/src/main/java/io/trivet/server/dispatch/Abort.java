@@ -26,6 +26,9 @@ sealed interface Abort {
   /// A long script or walk holds a slot, or the turn that the request needs.
   record SlotTaken() implements Abort {}
 
+  /// A script needs a second shard, so the request must run as a transaction across shards.
+  record OtherShard() implements Abort {}
+
   /// The request writes, and the member may not write any more.
   record ReadOnly() implements Abort {}
 
@@ -37,15 +40,21 @@ sealed interface Abort {
 
   /// What an exception of [TxnRunner] or of a handler means.
   static Abort of(RuntimeException e, CommandSpec spec) {
+    return of(e, spec.name());
+  }
+
+  /// The same for work that is not one command.
+  static Abort of(RuntimeException e, String name) {
     return switch (e) {
       case ColdMissException miss -> new Cold(miss);
       case NoRoomException need when need.isWorthWaiting() -> new NoRoom(need);
       case ReservedException conflict -> new Reserved(conflict.claims());
       case SlotTakenException _ -> new SlotTaken();
+      case TakeBackException back when back.needsOtherShard() -> new OtherShard();
       case ReadOnlyException _ -> new ReadOnly();
       case CommandError _, WrongTypeException _, NoRoomException _ ->
-          new Rejected(Failure.reply(e, spec.name()));
-      default -> new Failed(Failure.reply(e, spec.name()));
+          new Rejected(Failure.reply(e, name));
+      default -> new Failed(Failure.reply(e, name));
     };
   }
 }

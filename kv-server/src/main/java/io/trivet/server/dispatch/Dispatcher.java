@@ -27,6 +27,9 @@ import io.trivet.server.session.BlockedCall;
 import io.trivet.server.session.Route;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
+import io.trivet.server.transaction.ShardBranches;
+import io.trivet.server.txnhost.FrameRunner;
+import io.trivet.server.view.ServerAccess;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
@@ -60,9 +63,11 @@ public final class Dispatcher implements AutoCloseable {
   private final Errands errands;
   private final Blocking blocking;
   private final KeyedExecution keyed;
+  private final FrameCommits frames;
   private final Retries retries;
   private final Offload offload;
   private final Scripting scripting;
+  private final CrossShardCalls crossShard;
   private final Prefetcher prefetcher;
   private final KeysAhead keysAhead;
   private final KeyPositions positions = new KeyPositions();
@@ -80,14 +85,16 @@ public final class Dispatcher implements AutoCloseable {
     this.backpressure = new Backpressure(shared, coldWaits);
     this.reservationWaits = new ReservationWaits(txn.keyspace().reservations());
     this.errands = new Errands(shared);
+    this.crossShard = new CrossShardCalls(shared, refusals);
     this.blocking = new Blocking(shared, this);
     QueueExecution exec = new QueueExecution(shared, blocking);
     this.prefetcher = new Prefetcher(txn.keyspace());
     this.keysAhead = new KeysAhead(prefetcher::add, prefetcher::addElement);
     TxnRunner runner = new TxnRunner(shared, txn);
     this.keyed = new KeyedExecution(runner, time, blocking, exec, errands);
+    this.frames = new FrameCommits(shared, runner, blocking);
     this.retries = new Retries(shared, txn, time, blocking, keyed, residence);
-    this.offload = new Offload(shared, exec, refusals, reservationWaits, txn.random());
+    this.offload = new Offload(shared, exec, refusals, reservationWaits, crossShard, txn.random());
     this.scripting = new Scripting(shared, runner, exec, offload, coldWaits);
     txn.impatient();
   }
@@ -97,9 +104,20 @@ public final class Dispatcher implements AutoCloseable {
     return shared.clock();
   }
 
+  /// Writes the frames of transactions across shards on this loop.
+  public FrameRunner frames() {
+    return frames;
+  }
+
   /// Begins a batch of requests: they share one reading of the clock, for a millisecond at most.
   public void beginBatch() {
     time.beginBatch();
+  }
+
+  /// The branches of transactions across shards for one epoch; this loop is the shard's thread.
+  public ShardBranches branches(
+      ServerAccess server, KeyspaceBranches.Site site, DraftMemory memory) {
+    return new KeyspaceBranches(shared, server, txn, site, memory);
   }
 
   /// Begins the requests that a connection has ready: the first one's duration counts from here.
@@ -174,6 +192,7 @@ public final class Dispatcher implements AutoCloseable {
       case Route.Local local -> at(local, client).serve(client, spec, request);
       case Route.Forward forward -> elsewhere(client).forward(forward, spec, request);
       case Route.Scatter scatter -> elsewhere(client).scatter(scatter, spec, request);
+      case Route.Coordinate coordinate -> coordinate(coordinate, client, spec, request);
       case Route.Redirect(CommandError error) -> refuse(session, spec, error);
       case Route.Refuse.Rejected(CommandError error) -> refuse(session, spec, error);
       case Route.Refuse.Unroutable(Reply reply) -> {
@@ -199,6 +218,18 @@ public final class Dispatcher implements AutoCloseable {
     };
   }
 
+  private RequestState coordinate(
+      Route.Coordinate route, Client client, CommandSpec spec, Request request) {
+    Route.Local local = route.local();
+    if (local != null) {
+      return at(local, client).serveAsHome(client, spec, request);
+    }
+    return spec.handler() == FlowHandler.EXEC
+        ? elsewhere(client)
+            .coordinate(route.home(), new SplitQueue(shared, client.session()), request)
+        : elsewhere(client).coordinate(route.home(), spec, request);
+  }
+
   /// The dispatcher of the member that a route names, to which the client is bound from now on.
   private Dispatcher at(Route.Local route, Client client) {
     if (route.shard() == client.session().member().shard()) {
@@ -217,8 +248,29 @@ public final class Dispatcher implements AutoCloseable {
     return RequestState.DONE;
   }
 
-  /// Admits a request that was routed to this member, unless a limit or a pause is in its way.
+  /// Admits a request that was routed to this member.
   private RequestState serve(Client client, CommandSpec spec, Request request) {
+    RequestState stopped = stop(client, spec, request);
+    return stopped == null ? admit(client, spec, request) : stopped;
+  }
+
+  /// The same for a request that this member coordinates.
+  private RequestState serveAsHome(Client client, CommandSpec spec, Request request) {
+    RequestState stopped = stop(client, spec, request);
+    if (stopped != null) {
+      return stopped;
+    }
+    CommandError tooLong = LongWords.refusal(spec, request, frameBytes(request), positions);
+    if (tooLong != null) {
+      return refuse(client.session(), spec, tooLong);
+    }
+    return client.session().isAheadOfDelivery() && client.session().writes(spec)
+        ? Backpressure.awaitDelivery(client)
+        : crossShard.start(client, spec, request);
+  }
+
+  /// Refuses or holds a request if a limit or a pause is in its way; null if none is.
+  private @Nullable RequestState stop(Client client, CommandSpec spec, Request request) {
     Session session = client.session();
     Elsewhere elsewhere = client.elsewhere();
     if (elsewhere != null
@@ -236,7 +288,7 @@ public final class Dispatcher implements AutoCloseable {
       shared.clientPause().hold(spec, session.transaction(), client.loop(), client::retry);
       return RequestState.AGAIN;
     }
-    return admit(client, spec, request);
+    return null;
   }
 
   /// Queues or executes a request that is this member's, once log and memory have room for it.
@@ -252,8 +304,9 @@ public final class Dispatcher implements AutoCloseable {
       return queue(session, spec, request);
     }
     CommandError unreadable = coldWaits.failure(client);
-    if (unreadable != null) {
-      refusals.refuse(session, spec, unreadable);
+    CommandError failure = unreadable != null ? unreadable : reservationWaits.failure(client);
+    if (failure != null) {
+      refusals.refuse(session, spec, failure);
       return RequestState.DONE;
     }
     return backpressure.holds(client, spec, frameBytes)
@@ -269,7 +322,7 @@ public final class Dispatcher implements AutoCloseable {
       outcome = run(client, spec, request);
     } catch (RuntimeException e) {
       Abort abort = Abort.of(e, spec);
-      outcome = aborted(client, spec, abort);
+      outcome = aborted(client, spec, request, abort);
       if (abort instanceof Abort.SlotTaken && outcome == RequestState.DONE) {
         return outcome; // refused, not executed
       }
@@ -288,7 +341,7 @@ public final class Dispatcher implements AutoCloseable {
   }
 
   /// Parks the client until its request can run again, or answers it.
-  private RequestState aborted(Client client, CommandSpec spec, Abort abort) {
+  private RequestState aborted(Client client, CommandSpec spec, Request request, Abort abort) {
     Session session = client.session();
     return switch (abort) {
       case Abort.Cold(ColdMissException miss) -> load(client, spec, miss);
@@ -298,6 +351,7 @@ public final class Dispatcher implements AutoCloseable {
         yield RequestState.AGAIN;
       }
       case Abort.SlotTaken _ -> awaitLongRun(client, spec);
+      case Abort.OtherShard _ -> crossShard.start(client, spec, request);
       case Abort.ReadOnly _ -> {
         refusals.refuseLate(session, spec);
         yield RequestState.DONE;
@@ -441,7 +495,7 @@ public final class Dispatcher implements AutoCloseable {
     DeferredAnswer answer = new DeferredAnswer(client, told);
     Reply reply = handler.start().execute(call, client.session(), answer);
     if (reply == null) {
-      client.deferred(answer);
+      client.deferred(answer::give);
       return RequestState.WAITING;
     }
     client.session().reply(reply, 0);
@@ -497,7 +551,13 @@ public final class Dispatcher implements AutoCloseable {
   /// The client is gone.
   public void disconnected(Client client) {
     var _ = blocking.cancel(client);
+    crossShard.disconnected(client);
     endWaits(client);
+  }
+
+  /// The requests of this loop's clients that this member coordinates.
+  public CrossShardCalls crossShard() {
+    return crossShard;
   }
 
   private RequestState runFlow(Client client, FlowHandler flow, Call call) {

@@ -102,6 +102,7 @@ final class Retries {
       }
       case Abort.NoRoom(NoRoomException need) ->
           answer(client, reads, Reply.error(Failure.reason(need)), shared.endOfLog());
+      case Abort.OtherShard _ -> throw new IllegalStateException("a blocking command is no script");
       case Abort.Rejected(Reply reply) -> answer(client, reads, reply, txn.observedSequence());
       case Abort.Failed(Reply reply) -> answer(client, reads, reply, shared.endOfLog());
     }
@@ -115,7 +116,11 @@ final class Retries {
     }
     Consumer<Reservation> retry =
         admission -> {
-          retry(client, again, new ColdReads(residence), null);
+          if (admission.unavailableShard() == Reservation.NO_SHARD) {
+            retry(client, again, new ColdReads(residence), null);
+          } else if (!isClosed && blocking.take(client, again)) {
+            blocking.postpone(client, again); // it waits for data anyway, until its timeout
+          }
           admission.release();
         };
     txn.keyspace()

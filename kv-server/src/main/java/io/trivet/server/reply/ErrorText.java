@@ -75,6 +75,9 @@ public enum ErrorText {
           + " server changed its role or stopped; retry it on the primary"),
   CHANGE_TOO_LARGE(
       "ERR changes exceed what one command or transaction may make (1 GiB): nothing was changed"),
+  DRAFTS_TOO_LARGE(
+      "OOM the pending changes of transactions across shards take a quarter of a node's heap:"
+          + " nothing was changed, try again"),
   REPLY_TOO_LARGE(
       "ERR the answer would take more memory than the node has for answers: ask for less at a"
           + " time"),
@@ -128,6 +131,14 @@ public enum ErrorText {
   MAP_DECIDES(
       "ERR %s is not served: use kv cluster create, add-node, remove-node, rebalance or reshard"),
   QUORUM_NOT_REBUILT("ERR the quorum is not rebuilt: %s"),
+  TRANSACTIONS_NEED_PRIMARY(
+      "ERR this is not the shard port of a primary. Use kv cluster transactions"),
+  TRANSACTION_UNKNOWN("ERR this shard has no such prepared transaction"),
+  TRANSACTION_NOT_OVERDUE(
+      "ERR the transaction is not overdue, so its coordinator may still resolve it"),
+  RESOLUTION_IN_DOUBT(
+      "INDOUBT the resolution is not yet on the disks of all in-sync copies. List the transactions"
+          + " again"),
   MAP_REFUSED("ERR the map is not taken: %s"),
   CHANGE_INVALID("ERR syntax error: %s"),
   CHANGE_REFUSED("ERR cannot change the cluster: %s"),
@@ -149,6 +160,13 @@ public enum ErrorText {
       "ERR %s is not allowed in cluster mode with a database other than 0 before peer version 3:"
           + " upgrade all nodes and remove max-peer-version"),
   CROSS_SHARD("CROSSSLOT The keys of this command are in different shards"),
+  NOT_ACROSS_SHARDS("ERR '%s' is not possible in a transaction or script that uses several shards"),
+  CROSS_SHARD_TOO_LARGE(
+      "ERR the request moves or changes too much data for a transaction across shards: nothing was"
+          + " changed, split it or give its keys one hash tag"),
+  CROSS_SHARD_TOO_SLOW(
+      "ERR the request took too long for a transaction across shards: nothing was changed, split it"
+          + " or give its keys one hash tag"),
   NOT_FORWARDED_IN_MULTI(
       "ERR '%s' is not possible in a transaction whose keys are on another node: nothing was"
           + " executed"),

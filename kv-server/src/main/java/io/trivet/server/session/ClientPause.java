@@ -113,11 +113,29 @@ public final class ClientPause implements PauseControl {
         || ofBackup.leftNs(nowNs) > 0;
   }
 
+  /// Whether the frames of transactions across shards must wait. They pass an operator's pause,
+  /// like any command that began before it, because their keys would stay reserved.
+  public boolean holdsFrames() {
+    if (!mayBeOn) {
+      return false;
+    }
+    long nowNs = clock.monotonicNs();
+    return ofHandOver.leftNs(nowNs) > 0 || ofBackup.leftNs(nowNs) > 0;
+  }
+
   /// Whether a hand-over has come so far that an answer which is made now and depends on data may
   /// never leave. What the writes before it have seen is committed by then.
   public boolean holdsAnswers() {
     State state = ofHandOver;
     return state.scope() != Scope.WRITE && state.leftNs(clock.monotonicNs()) > 0;
+  }
+
+  /// Whether CLIENT PAUSE holds writes, or reads, now.
+  public boolean isPausedByOperator(boolean forWrites) {
+    State state = ofOperator;
+    return mayBeOn
+        && (forWrites || state.scope() != Scope.WRITE)
+        && state.leftNs(clock.monotonicNs()) > 0;
   }
 
   /// Whether what only reads goes on.

@@ -2,7 +2,9 @@ package io.trivet.server.session;
 
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.resp.Request;
+import io.trivet.server.transaction.Watch;
 import io.trivet.storage.value.Bytes;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,9 +34,29 @@ public final class Transaction {
   /// @param space that the database had: one frame gives its version to keys of several
   /// @param version of the key, or [#ABSENT]
   /// @param sequence up to where the log had come
-  public record Watched(int databaseIndex, Bytes key, int space, long version, long sequence) {
+  /// @param epoch of the primary, if it takes part in transactions across shards; else 0
+  public record Watched(
+      int databaseIndex, Bytes key, int space, long version, long sequence, int epoch) {
     /// There was no such key, or its time had come.
     public static final long ABSENT = -1;
+
+    /// The length of [Watch#state]: space u32, version i64 and sequence u64, big-endian.
+    /// Persistent: never change, never reuse.
+    public static final int STATE_BYTES = Integer.BYTES + 2 * Long.BYTES;
+
+    /// Reverses [#toWatch].
+    public static Watched of(Watch watch) {
+      ByteBuffer in = ByteBuffer.wrap(watch.state().array());
+      return new Watched(
+          watch.database(), watch.key(), in.getInt(), in.getLong(), in.getLong(), watch.epoch());
+    }
+
+    /// The same for the commit protocol.
+    public Watch toWatch() {
+      ByteBuffer state = ByteBuffer.allocate(STATE_BYTES);
+      state.putInt(space).putLong(version).putLong(sequence);
+      return new Watch(databaseIndex, key, epoch, Bytes.of(state.array()));
+    }
   }
 
   private final Runnable whenWatchesChange;
@@ -44,6 +66,7 @@ public final class Transaction {
   private @Nullable Runnable onReturn; // null unless it is lent
   private boolean isWatchLost;
   private int watchedShard;
+  private boolean hasRemoteWatches;
   private boolean isWatchRefused;
   private volatile boolean isOpen;
   private boolean isBroken;
@@ -139,7 +162,25 @@ public final class Transaction {
 
   /// Notes a key that the member of `shard` on this node watches.
   public void watch(Watched key, int shard) {
-    watchedShard = shard;
+    if (watchedShard == 0) {
+      watchedShard = shard;
+    }
+    hasRemoteWatches |= watchedShard != shard;
+    add(key);
+  }
+
+  /// Notes keys whose versions their primaries have told. Those check the epochs at EXEC.
+  public void watchRemotely(List<Watched> keys) {
+    hasRemoteWatches |= !keys.isEmpty();
+    keys.forEach(this::add);
+  }
+
+  /// Whether keys are watched elsewhere than at the member of [#watchedShard].
+  public boolean hasRemoteWatches() {
+    return hasRemoteWatches;
+  }
+
+  private void add(Watched key) {
     watched.add(key);
     long bytes = watchedBytes + WATCHED_BYTES + key.key().length();
     watchedBytes = bytes;
@@ -210,6 +251,7 @@ public final class Transaction {
       whenWatchesChange.run();
     }
     watchedShard = 0;
+    hasRemoteWatches = false;
     isWatchLost = false;
     isWatchRefused = false;
     Runnable end = endElsewhere;

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 
 /// The requests whose home is this shard, and their running attempts.
 ///
@@ -18,8 +17,6 @@ final class Coordinator {
   private final Decisions decisions;
   private final Set<RunningRequest> requests = new LinkedHashSet<>();
   private final Map<AttemptId, HomeAttempt> attempts = new LinkedHashMap<>();
-  private long conflicts;
-  private long fallbacks;
 
   Coordinator(ShardContext context, Participant participant, Decisions decisions) {
     this.context = context;
@@ -34,8 +31,8 @@ final class Coordinator {
   }
 
   HomeAttempt newAttempt(RunningRequest request) {
-    RandomGenerator random = context.environment.random();
-    AttemptId id = new AttemptId(context.shard(), random.nextLong(), random.nextLong());
+    ShardEnvironment home = context.environment;
+    AttemptId id = AttemptId.random(home.shard(), home.epoch(), home.random());
     HomeAttempt attempt = new HomeAttempt(context, participant, decisions, request, id);
     attempts.put(id, attempt);
     return attempt;
@@ -86,19 +83,6 @@ final class Coordinator {
 
   int running() {
     return requests.size();
-  }
-
-  void countConflict(boolean fallsBack) {
-    conflicts++;
-    fallbacks += fallsBack ? 1 : 0;
-  }
-
-  long conflicts() {
-    return conflicts;
-  }
-
-  long fallbacks() {
-    return fallbacks;
   }
 
   void close() {

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.netty.buffer.ByteBuf;
 import io.trivet.raft.SlotRange;
 import io.trivet.server.transaction.TransactionMessage.Abort;
+import io.trivet.server.transaction.TransactionMessage.Await;
+import io.trivet.server.transaction.TransactionMessage.Changed;
 import io.trivet.server.transaction.TransactionMessage.Commit;
 import io.trivet.server.transaction.TransactionMessage.Confirmed;
 import io.trivet.server.transaction.TransactionMessage.Ending;
@@ -27,7 +29,7 @@ import java.util.List;
 /// | 1 | EXECUTE | attempt, first flag, wait flag, first slot u32, last slot u32, list of watches, list of claims, commands bytes, ending u8 |
 /// | 2 | HEARTBEAT | attempt |
 /// | 3 | COMMIT | attempt, position |
-/// | 4 | ABORT | attempt |
+/// | 4 | ABORT | attempt, may-have-committed flag |
 /// | 5 | EXECUTED | attempt, shard u32, result bytes |
 /// | 6 | CONFIRMED | attempt, shard u32, result bytes |
 /// | 7 | PREPARED | attempt, position, result bytes |
@@ -35,6 +37,8 @@ import java.util.List;
 /// | 9 | WORKING | attempt, shard u32 |
 /// | 10 | INQUIRY | attempt |
 /// | 11 | FINISHED | position, list of attempts |
+/// | 12 | AWAIT | home u32, database u32, key bytes, token u64 |
+/// | 13 | CHANGED | database u32, key bytes, token u64 |
 ///
 /// A watch is database u32, key bytes, epoch u32, state bytes. A refusal is a u8: 1 conflict, 2
 /// unavailable with shard u32, 3 watch failed, 4 shard down with shard u32, 5 too large, 6 timed
@@ -52,7 +56,7 @@ public final class MessageCodec {
       case Execute m -> writeExecute(out.u8(1), m);
       case Heartbeat m -> out.u8(2).attempt(m.attempt());
       case Commit m -> out.u8(3).attempt(m.attempt()).position(m.decision());
-      case Abort m -> out.u8(4).attempt(m.attempt());
+      case Abort m -> out.u8(4).attempt(m.attempt()).flag(m.mayHaveCommitted());
       case Executed m -> out.u8(5).attempt(m.attempt()).u32(m.shard()).bytes(m.result());
       case Confirmed m -> out.u8(6).attempt(m.attempt()).u32(m.shard()).bytes(m.result());
       case Prepared m -> out.u8(7).attempt(m.attempt()).position(m.position()).bytes(m.result());
@@ -61,6 +65,8 @@ public final class MessageCodec {
       case Inquiry m -> out.u8(10).attempt(m.attempt());
       case Finished m ->
           out.u8(11).position(m.position()).list(m.attempts(), FieldEncoder::attempt);
+      case Await m -> out.u8(12).u32(m.home()).u32(m.database()).bytes(m.key()).u64(m.token());
+      case Changed m -> out.u8(13).u32(m.database()).bytes(m.key()).u64(m.token());
     }
   }
 
@@ -104,7 +110,7 @@ public final class MessageCodec {
           case 1 -> readExecute(in);
           case 2 -> new Heartbeat(in.attempt());
           case 3 -> new Commit(in.attempt(), in.position());
-          case 4 -> new Abort(in.attempt());
+          case 4 -> new Abort(in.attempt(), in.flag());
           case 5 -> new Executed(in.attempt(), in.u32(), in.bytes());
           case 6 -> new Confirmed(in.attempt(), in.u32(), in.bytes());
           case 7 -> new Prepared(in.attempt(), in.position(), in.bytes());
@@ -112,6 +118,8 @@ public final class MessageCodec {
           case 9 -> new Working(in.attempt(), in.u32());
           case 10 -> new Inquiry(in.attempt());
           case 11 -> new Finished(in.position(), in.list(FieldDecoder::attempt));
+          case 12 -> new Await(in.u32(), in.u32(), in.bytes(), in.u64());
+          case 13 -> new Changed(in.u32(), in.bytes(), in.u64());
           default -> throw new MalformedTransactionException("unknown message type " + type);
         };
     in.requireEnd();

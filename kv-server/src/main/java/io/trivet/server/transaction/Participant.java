@@ -1,5 +1,6 @@
 package io.trivet.server.transaction;
 
+import io.trivet.server.transaction.TransactionMessage.Abort;
 import io.trivet.server.transaction.TransactionMessage.Commit;
 import io.trivet.server.transaction.TransactionMessage.Execute;
 import io.trivet.server.transaction.TransactionMessage.Finished;
@@ -111,10 +112,20 @@ final class Participant {
     byHome.forEach((home, batch) -> context.send(home, new Finished(position, batch)));
   }
 
-  void abort(AttemptId id) {
+  void abort(Abort message) {
+    Participation known = attempts.get(message.attempt());
+    if (known != null) {
+      if (message.mayHaveCommitted()) {
+        known.warnOfLostDecision();
+      }
+      known.abort();
+    }
+  }
+
+  void resolve(AttemptId id, boolean commits, Runnable durable) {
     Participation known = attempts.get(id);
     if (known != null) {
-      known.abort();
+      known.resolve(commits, durable);
     }
   }
 

@@ -11,11 +11,15 @@ import io.trivet.server.transaction.TransactionMessage.Prepared;
 import io.trivet.server.transaction.TransactionMessage.Refused;
 import io.trivet.server.transaction.TransactionMessage.Working;
 import io.trivet.server.transaction.TransactionRecord.Prepare;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
+import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// One attempt on one of its shards, from the first request to the release.
 ///
@@ -25,9 +29,11 @@ import org.jspecify.annotations.Nullable;
 ///                                    +-> APPENDING -> SYNCING -> PREPARED -> FINISHING -> ENDED
 /// ```
 ///
-/// Threads: the shard's. Invariants: once it has voted, only home can end it (T7), and the
-/// reservations last until the frame that deletes the record is appended.
+/// Threads: the shard's. Invariants: once it has voted, only home or an operator can end it (T7),
+/// and the reservations last until the frame that deletes the record is appended.
 final class Participation {
+  private static final Logger LOG = LoggerFactory.getLogger(Participation.class);
+
   private static final long INQUIRY_INTERVAL_NS = MILLISECONDS.toNanos(100);
 
   private enum State {
@@ -74,6 +80,7 @@ final class Participation {
   /// Continues from a record of an earlier epoch.
   void resume(Prepare record) {
     enter(State.PREPARED);
+    claims.addAll(record.claims());
     preparedAtMs = record.preparedAtMs();
     heardNs = context.nowNs();
     inquire();
@@ -102,6 +109,11 @@ final class Participation {
 
   boolean isOverdue() {
     return isOverdue;
+  }
+
+  PreparedTransaction describe() {
+    long ageMs = Math.max(0, context.environment.wallMs().getAsLong() - preparedAtMs);
+    return new PreparedTransaction(id, context.shard(), ageMs, isOverdue, List.copyOf(claims));
   }
 
   /// Starts on a request; it must be [holding][#isHolding].
@@ -177,7 +189,7 @@ final class Participation {
     preparedAtMs = Math.max(0, context.environment.wallMs().getAsLong());
     Prepare record = new Prepare(id, preparedAtMs, List.copyOf(claims), branch.draft());
     context.append(
-        new TransactionFrame(null, record, List.of(), List.of()),
+        new TransactionFrame(null, record, List.of(), List.of(LogPosition.startOf(id.home()))),
         position -> appended(position, result));
   }
 
@@ -210,6 +222,29 @@ final class Participation {
     }
   }
 
+  /// Tells the operator where to look for half a transaction. Keys are never logged.
+  void warnOfLostDecision() {
+    if (state == State.PREPARED) {
+      LOG.warn(
+          "aborting a prepared transaction whose coordinator may have lost its decision in a"
+              + " forced failover; other shards may have applied it. Check the keys in these slots"
+              + " transaction={} shard={} coordinator={} preparedAt={} slots={}",
+          id,
+          context.shard(),
+          id.home(),
+          Instant.ofEpochMilli(preparedAtMs),
+          writtenSlots());
+    }
+  }
+
+  private List<String> writtenSlots() {
+    return claims.stream()
+        .filter(Claim::isExclusive)
+        .map(claim -> claim instanceof Claim.Key key ? "" + Slot.of(key.key().array()) : "all")
+        .distinct()
+        .toList();
+  }
+
   /// Discards the draft. The deletion of a record need not be durable: if the record returns, home
   /// answers the same again.
   void abort() {
@@ -221,6 +256,19 @@ final class Participation {
         context.append(TransactionFrame.deleting(List.of(id), List.of()), _ -> end());
       }
       case FINISHING, ENDED -> {}
+    }
+  }
+
+  /// See [ShardTransactions#resolve].
+  void resolve(boolean commits, Runnable durable) {
+    if (state == State.PREPARED && isOverdue) {
+      enter(State.FINISHING);
+      context.append(
+          new TransactionFrame(commits ? branch : null, null, List.of(id), List.of()),
+          position -> {
+            end();
+            context.whenDurable(position, durable);
+          });
     }
   }
 

@@ -2,6 +2,8 @@ package io.trivet.server.transaction;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -77,6 +79,10 @@ final class RunningRequest {
 
   /// Aborts the current attempt, and retries or ends.
   void refused(Refusal refusal) {
+    if (refusal instanceof Outcome outcome && request.retriesAfter(outcome)) {
+      restart();
+      return;
+    }
     boolean isOnNewKey = attempt != null && attempt.isPastFirstRound();
     isRetrying = true;
     abandonAttempt();
@@ -87,13 +93,20 @@ final class RunningRequest {
     }
   }
 
+  /// Aborts the current attempt and starts the next, although no shard stood in the way.
+  void restart() {
+    isRetrying = true;
+    abandonAttempt();
+    startAttempt();
+  }
+
   private void retryAtOnce(boolean isOnNewKey) {
     boolean fallsBack = isOnNewKey && ++restarts > MOST_RESTARTS;
     if (fallsBack) {
       claims.clear();
       claims.add(new Claim.Shard(true));
     }
-    coordinator.countConflict(fallsBack);
+    context.environment.monitor().countConflict(fallsBack);
     startAttempt();
   }
 
@@ -109,9 +122,24 @@ final class RunningRequest {
     }
   }
 
-  void completed() {
+  void completed(ShardRanges ranges) {
+    countPrefix(ranges);
     removeAttempt();
     end(new Outcome.Completed());
+  }
+
+  /// Scripts pass empty keys for those that they do not use.
+  private void countPrefix(ShardRanges ranges) {
+    List<Bytes> keys = new ArrayList<>();
+    for (Claim claim : claims) {
+      if (claim instanceof Claim.Key named && !named.key().isEmpty()) {
+        keys.add(named.key());
+      }
+    }
+    int first = keys.isEmpty() ? 0 : ranges.shardOf(keys.getFirst());
+    if (keys.stream().anyMatch(key -> ranges.shardOf(key) != first)) {
+      context.environment.monitor().prefixes().add(keys, context.environment.wallMs().getAsLong());
+    }
   }
 
   /// Ends the request without effect, unless it is decided.
@@ -151,6 +179,7 @@ final class RunningRequest {
   private void end(Outcome outcome) {
     hasEnded = true;
     coordinator.remove(this);
+    context.environment.monitor().countEnd(outcome);
     request.ended(outcome);
   }
 }

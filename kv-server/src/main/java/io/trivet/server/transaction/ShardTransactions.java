@@ -3,6 +3,8 @@ package io.trivet.server.transaction;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.trivet.server.transaction.TransactionMessage.Abort;
+import io.trivet.server.transaction.TransactionMessage.Await;
+import io.trivet.server.transaction.TransactionMessage.Changed;
 import io.trivet.server.transaction.TransactionMessage.Commit;
 import io.trivet.server.transaction.TransactionMessage.Confirmed;
 import io.trivet.server.transaction.TransactionMessage.Execute;
@@ -24,7 +26,8 @@ import java.util.List;
 /// It is a deterministic state machine. It sets timers only while it has work, so an idle shard
 /// pays nothing (T1).
 ///
-/// Threads: the shard's, for all methods. All but [#close] may be called from a callback.
+/// Threads: the shard's, for all methods. All but [#stop] and [#close] may be called from a
+/// callback.
 public final class ShardTransactions {
 
   /// The resolution of timeouts, and the interval at which finishes and deletions are batched.
@@ -34,6 +37,8 @@ public final class ShardTransactions {
   private final Participant participant;
   private final Decisions decisions;
   private final Coordinator coordinator;
+  private final KeyWaits waits;
+  private final KeySignals signals;
   private boolean isTickScheduled;
 
   private ShardTransactions(ShardEnvironment environment) {
@@ -41,6 +46,8 @@ public final class ShardTransactions {
     this.participant = new Participant(context);
     this.decisions = new Decisions(context);
     this.coordinator = new Coordinator(context, participant, decisions);
+    this.waits = new KeyWaits(context);
+    this.signals = new KeySignals(context);
   }
 
   /// Starts an epoch from the stored records, whose reservations are held again on return.
@@ -81,6 +88,17 @@ public final class ShardTransactions {
     handle(() -> coordinator.cancel(request));
   }
 
+  /// Calls back once, when a key of any shard may have changed since the previous callback for that
+  /// key; soon if there was none. It replaces a callback that is pending for the key.
+  public void awaitChange(int database, Bytes key, Runnable changed) {
+    handle(() -> waits.await(new KeyWaits.Key(database, key), changed));
+  }
+
+  /// Drops the callback of [#awaitChange].
+  public void cancelAwait(int database, Bytes key) {
+    handle(() -> waits.cancel(new KeyWaits.Key(database, key)));
+  }
+
   /// Handles a message of another shard.
   public void receive(Transport.Connection from, TransactionMessage message) {
     handle(() -> dispatch(from, message));
@@ -91,7 +109,7 @@ public final class ShardTransactions {
       case Execute request -> participant.execute(from, request);
       case Heartbeat(AttemptId id) -> participant.heartbeat(from, id);
       case Commit commit -> participant.commit(commit);
-      case Abort(AttemptId id) -> participant.abort(id);
+      case Abort abort -> participant.abort(abort);
       case Executed(AttemptId id, int shard, Bytes result) ->
           coordinator.deliver(id, attempt -> attempt.replied(shard, false, null, result));
       case Confirmed(AttemptId id, int shard, Bytes result) ->
@@ -104,13 +122,18 @@ public final class ShardTransactions {
           coordinator.deliver(id, attempt -> attempt.working(shard));
       case Inquiry(AttemptId id) -> coordinator.inquire(from, id);
       case Finished finished -> decisions.finished(finished);
+      case Await await -> signals.await(from, await);
+      case Changed changed -> waits.changed(changed);
     }
   }
 
   /// The connection to a shard has failed, or the shard has another primary. This only speeds up
   /// what the timeouts would do.
   public void unreachable(int shard) {
-    handle(() -> coordinator.unreachable(shard));
+    handle(() -> {
+      coordinator.unreachable(shard);
+      waits.unreachable(shard);
+    });
   }
 
   /// A connection on which messages have arrived is closed. This only speeds up what the timeouts
@@ -141,17 +164,37 @@ public final class ShardTransactions {
         prepared.size(),
         (int) prepared.stream().filter(Participation::isOverdue).count(),
         Math.max(0, nowMs - oldestMs),
-        decisions.count(),
-        coordinator.conflicts(),
-        coordinator.fallbacks());
+        decisions.count());
   }
 
-  /// Ends the epoch: ends all requests and releases all branches, including prepared ones. By then
-  /// the member must have stopped serving, and its [ShardLog] must append nothing more.
-  public void close() {
+  /// The prepare records, in the order in which their attempts arrived.
+  public List<PreparedTransaction> prepared() {
+    return participant.prepared().stream().map(Participation::describe).toList();
+  }
+
+  /// Decides an overdue prepare record in place of its home, which may have decided otherwise. This
+  /// is an operator's exception to T7.
+  ///
+  /// @param durable runs when that is on all in-sync copies; never if the record is not overdue or
+  ///   is already being finished, or if the epoch ends first
+  public void resolve(AttemptId id, boolean commits, Runnable durable) {
+    handle(() -> participant.resolve(id, commits, durable));
+  }
+
+  /// Ends the epoch and all requests, but keeps the reservations. Its [ShardLog] must append
+  /// nothing more.
+  public void stop() {
     context.close();
     coordinator.close();
+  }
+
+  /// [Stops][#stop], and releases all branches, including prepared ones. By then nothing may change
+  /// the member's keys any more (T3).
+  public void close() {
+    stop();
     participant.close();
+    signals.close();
+    context.environment.monitor().remove(this);
   }
 
   private void handle(Runnable event) {
@@ -165,7 +208,11 @@ public final class ShardTransactions {
   }
 
   private boolean needsTick() {
-    return coordinator.running() > 0 || participant.needsTick() || decisions.needsTick();
+    return coordinator.running() > 0
+        || participant.needsTick()
+        || decisions.needsTick()
+        || waits.needsTick()
+        || signals.needsTick();
   }
 
   private void tick() {
@@ -173,5 +220,8 @@ public final class ShardTransactions {
     coordinator.tick();
     participant.tick();
     decisions.tick();
+    waits.tick();
+    signals.tick();
+    context.environment.monitor().report(this, stats());
   }
 }

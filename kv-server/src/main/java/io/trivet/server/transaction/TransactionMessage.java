@@ -49,7 +49,9 @@ public sealed interface TransactionMessage {
   record Commit(AttemptId attempt, LogPosition decision) implements TransactionMessage {}
 
   /// The attempt will never commit.
-  record Abort(AttemptId attempt) implements TransactionMessage {}
+  ///
+  /// @param mayHaveCommitted home has no decision, but may have lost one in a forced failover
+  record Abort(AttemptId attempt, boolean mayHaveCommitted) implements TransactionMessage {}
 
   /// The participant has executed the step and keeps its reservations.
   record Executed(AttemptId attempt, int shard, Bytes result) implements TransactionMessage {}
@@ -75,4 +77,11 @@ public sealed interface TransactionMessage {
   ///
   /// @param position at or after the frames that applied them
   record Finished(LogPosition position, List<AttemptId> attempts) implements TransactionMessage {}
+
+  /// Home asks for a [Changed] as soon as the key's token differs from this one. Repeated while
+  /// clients wait for the key. It belongs to no attempt.
+  record Await(int home, int database, Bytes key, long token) implements TransactionMessage {}
+
+  /// The answer to an [Await]: the key may have changed, and now has this token.
+  record Changed(int database, Bytes key, long token) implements TransactionMessage {}
 }

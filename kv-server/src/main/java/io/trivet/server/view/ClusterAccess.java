@@ -1,6 +1,7 @@
 package io.trivet.server.view;
 
 import io.trivet.raft.NodeId;
+import io.trivet.server.txnhost.RunningShards;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -33,4 +34,7 @@ public interface ClusterAccess {
 
   /// The map itself, for those who make and change it.
   MapAccess maps();
+
+  /// The primaries on this node that take part in transactions across shards.
+  RunningShards runningShards();
 }

@@ -69,6 +69,12 @@ public final class ClusterFacts {
     return map != null && map.peerVersion() >= PeerVersions.WITH_RECOVERY;
   }
 
+  /// Whether a request on the node port may use several shards (ADR 0096). The map gets format 2
+  /// only when it and every shard have committed peer version 3, and never loses it.
+  public boolean hasCrossShardTransactions() {
+    return map != null && map.isElastic();
+  }
+
   /// All shards, by number.
   public List<ShardFacts> shards() {
     return shards;

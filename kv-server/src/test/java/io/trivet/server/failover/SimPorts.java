@@ -13,6 +13,7 @@ import io.trivet.server.session.LocalMember;
 import io.trivet.server.session.LocalShards;
 import io.trivet.server.session.Route;
 import io.trivet.server.session.Signpost;
+import io.trivet.server.txnhost.RunningShards;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.FormerMember;
@@ -150,7 +151,7 @@ final class SimPorts {
   }
 
   private Signpost signpost(int shard, GroupAccess group, SimLoop loop, Entrance entrance) {
-    ClusterAccess seen = node.table.seenFrom(shard, List::of, new FakeMaps());
+    ClusterAccess seen = node.table.seenFrom(shard, List::of, new FakeMaps(), new RunningShards());
     return new Signpost(group, seen, node.machine, loop, entrance);
   }
 

@@ -65,6 +65,7 @@ final class SimServer implements StorageListener, AgentScheduler {
   private final CommitWatermark watermark;
   private final RoleGate gate;
   private final SimService service;
+  private final @Nullable SimShardHost shardHost;
   private final LinkPort links = new LinkPort();
   private final StandbySessions sessions;
   private final GroupView view;
@@ -94,6 +95,7 @@ final class SimServer implements StorageListener, AgentScheduler {
         new CommitWatermark(
             storage.startReport().redoSequence(), isLeaseIgnored ? ReleasePermit.ALWAYS : gate);
     service = new SimService(this, storage, watermark, this::cutsClients);
+    shardHost = group.ledgers == null ? null : new SimShardHost(group.ledgers, this);
     GroupSettings settings = copy.settings();
     links.transfers().limit(group::transferRate);
     sessions =
@@ -120,8 +122,7 @@ final class SimServer implements StorageListener, AgentScheduler {
     member =
         new DataMember(
             settings,
-            new MemberData(
-                storage, watermark, gate, copy.images, () -> MemberData.NO_ARCHIVE, copy.clones()),
+            data(random),
             files,
             copy.quorum(run),
             machine.pulse,
@@ -138,6 +139,17 @@ final class SimServer implements StorageListener, AgentScheduler {
       sessions.withoutData(() -> true);
     }
     copy.log.onCall((operation, name) -> lookMeanwhile(name));
+  }
+
+  private MemberData data(Random random) {
+    return new MemberData(
+        storage,
+        watermark,
+        gate,
+        copy.images,
+        () -> MemberData.NO_ARCHIVE,
+        copy.clones(),
+        shardHost == null ? null : shardHost.host(watermark, random));
   }
 
   private Storage recover(Random random, ImageOutcome image) throws IOException {
@@ -232,6 +244,10 @@ final class SimServer implements StorageListener, AgentScheduler {
 
   Storage storage() {
     return storage;
+  }
+
+  SimShardHost shardHost() {
+    return Objects.requireNonNull(shardHost);
   }
 
   SimService service() {
@@ -593,6 +609,9 @@ final class SimServer implements StorageListener, AgentScheduler {
     if (!loop.isTerminated()) {
       loop.terminate();
       service.end();
+      if (shardHost != null) {
+        shardHost.end();
+      }
     }
   }
 

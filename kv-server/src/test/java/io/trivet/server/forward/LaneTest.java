@@ -9,6 +9,7 @@ import io.trivet.raft.NodeId;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestEncoder;
 import io.trivet.server.thread.BufferShortage;
+import io.trivet.server.txnhost.RunningShards;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.MapAccess;
@@ -125,6 +126,11 @@ final class LaneTest {
       MapAccess maps,
       List<Runnable> waits)
       implements ClusterAccess {
+    @Override
+    public RunningShards runningShards() {
+      return new RunningShards();
+    }
+
     @Override
     public void await(
         ClusterFacts seen, long timeoutMs, ScheduledExecutorService loop, Runnable resume) {

@@ -25,6 +25,7 @@ import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeFixture;
 import io.trivet.server.redis.RedisTalk;
 import io.trivet.server.session.Session;
+import io.trivet.server.txnhost.RunningShards;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.HexId;
 import io.trivet.server.view.ServingState;
@@ -243,7 +244,7 @@ final class LiveMembers implements AutoCloseable {
   }
 
   private ClusterAccess view(int node, int shard) {
-    return tables.get(node - 1).seenFrom(shard, List::of, new FakeMaps());
+    return tables.get(node - 1).seenFrom(shard, List::of, new FakeMaps(), new RunningShards());
   }
 
   private void listen() throws IOException {

@@ -2,10 +2,12 @@ package io.trivet.server.node;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
+import io.trivet.raft.SlotRange;
 import io.trivet.server.acl.AccessControl;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.CommandTable;
 import io.trivet.server.command.Demands;
+import io.trivet.server.command.KeyspaceText;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.commit.LocalCommit;
 import io.trivet.server.commit.ReleasePermit;
@@ -17,7 +19,10 @@ import io.trivet.server.config.ObservabilityOptions;
 import io.trivet.server.dispatch.ColdLoadQueue;
 import io.trivet.server.dispatch.ColdLoader;
 import io.trivet.server.dispatch.CommandRecorder;
+import io.trivet.server.dispatch.CrossShardHome;
 import io.trivet.server.dispatch.Dispatcher;
+import io.trivet.server.dispatch.DraftMemory;
+import io.trivet.server.dispatch.KeyspaceBranches;
 import io.trivet.server.dispatch.LogRoom;
 import io.trivet.server.dispatch.MemoryRoom;
 import io.trivet.server.dispatch.Shared;
@@ -47,6 +52,8 @@ import io.trivet.server.session.ServerParts;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.SlowLog;
 import io.trivet.server.session.Traffic;
+import io.trivet.server.transaction.ShardBranches;
+import io.trivet.server.txnhost.FrameRunner;
 import io.trivet.server.view.BackupControl;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ServerAccess;
@@ -107,6 +114,7 @@ public final class NodeFixture implements AutoCloseable {
   private int nextPort = 50_000;
   private boolean isLogHeld;
   private volatile boolean isDiskShort;
+  private final AtomicLong spareDisk = new AtomicLong(Long.MAX_VALUE);
   private volatile boolean mayWrite = true;
   private volatile boolean mayAnswer = true;
   private volatile long roomBytes = Long.MAX_VALUE;
@@ -201,7 +209,7 @@ public final class NodeFixture implements AutoCloseable {
             clients,
             pause,
             sibling == null ? new Channels() : sibling.channels(),
-            new Scripts(config, clock),
+            new Scripts(config, clock, Server.THREADS.daemons("script")),
             slowLog,
             latencies,
             loop,
@@ -224,12 +232,13 @@ public final class NodeFixture implements AutoCloseable {
         new BlockedCalls(),
         workers,
         new ColdLoadQueue(disk),
-        new LogRoom(log::hasRoom, () -> isDiskShort),
+        new LogRoom(log::hasRoom, () -> isDiskShort, bytes -> spareDisk.addAndGet(-bytes) >= 0),
         memoryRoom(),
         pause,
         recorder,
         log::appendedSequence,
         () -> mayWrite,
+        new CrossShardHome(),
         clock);
   }
 
@@ -375,6 +384,11 @@ public final class NodeFixture implements AutoCloseable {
     isDiskShort = isShort;
   }
 
+  /// The disk space that transactions across shards can still set aside.
+  public AtomicLong spareDisk() {
+    return spareDisk;
+  }
+
   /// Leaves the disk so much space for copies of collections.
   public void spareDiskBytes(long bytes) {
     keyspace.transfers().spareDiskBytes(bytes);
@@ -409,6 +423,17 @@ public final class NodeFixture implements AutoCloseable {
     return keyspace.reservations();
   }
 
+  /// The branches of transactions across shards, for a shard with these slots.
+  public ShardBranches branches(int shard, SlotRange slots, DraftMemory memory) {
+    return dispatcher.branches(
+        access, new KeyspaceBranches.Site(shard, slots, loop, this::writeLog), memory);
+  }
+
+  /// Commits frames as the commit protocol does.
+  public FrameRunner frames() {
+    return dispatcher.frames();
+  }
+
   /// Keys that are not in memory.
   public FakeColdStore disk() {
     return disk;
@@ -431,6 +456,13 @@ public final class NodeFixture implements AutoCloseable {
   /// The native memory of all keys and values.
   public long usedBytes() {
     return keyspace.nativeBytes();
+  }
+
+  /// A line for each key of any database, with its expiry, encoding and value; sorted.
+  public List<String> contents() {
+    try (OwnedTxn txn = OwnedTxn.unlogged(keyspace)) {
+      return KeyspaceText.lines(txn, clock.wallMs());
+    }
   }
 
   /// Checkpoints and syncs, which the test makes happen.
@@ -565,11 +597,13 @@ public final class NodeFixture implements AutoCloseable {
     settle();
   }
 
-  Dispatcher dispatcher() {
+  /// The dispatcher of its event loop.
+  public Dispatcher dispatcher() {
     return dispatcher;
   }
 
-  SteppedLoop loop() {
+  /// Its event loop.
+  public SteppedLoop loop() {
     return loop;
   }
 

@@ -14,11 +14,16 @@ import io.trivet.server.cluster.Tenure;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.CommandTable;
 import io.trivet.server.commit.StandbyCopies;
+import io.trivet.server.config.Config;
+import io.trivet.server.config.ConfigAccess;
+import io.trivet.server.config.ConfigSetException;
+import io.trivet.server.config.Setting;
 import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.SteppedLoop;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
+import io.trivet.server.txnhost.RunningShards;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.FailoverControl;
@@ -167,6 +172,76 @@ final class RouterTest {
     assertThat(route(nodePort(), lines)).isEqualTo(expected);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          0 | MGET bar hello                    | local 1
+          0 | MGET c c foo                      | coordinate 2 remote
+          0 | RENAME c foo                      | coordinate 2 remote
+          0 | MSET bar 1 c                      | unroutable ERR
+          0 | BLPOP c foo 0                     | coordinate 2 remote
+          0 | FLUSHALL                          | coordinate 1 remote
+          0 | SWAPDB 0 1                        | coordinate 1 remote
+          0 | SORT c BY w*                      | coordinate 2 remote
+          0 | DBSIZE                            | scatter ALL [1, 2, 3]
+          0 | WATCH c                           | scatter VERSIONS [1, 2, 3]
+          0 | WATCH bar                         | local 1
+          0 | WATCH bar; MULTI; GET bar; EXEC   | local 1
+          0 | WATCH bar; MULTI; GET c; EXEC     | coordinate 2 remote
+          0 | MULTI; GET c; MIGRATE h 1 c 0 1; CLIENT ID; EXEC | coordinate 2 remote
+          0 | MULTI; GET foo; MIGRATE h 1 c 0 1; EXEC | unroutable CROSSSLOT
+          0 | MULTI; GET c; EXEC                | forward TRANSACTION 2
+          0 | MULTI; GET c; SET foo 1; EXEC     | coordinate 3 remote
+          0 | MULTI; GET c; CLIENT ID; EXEC     | coordinate 2 remote
+          0 | MULTI; SWAPDB 0 1                 | local 1
+          0 | MULTI; DBSIZE; EXEC               | coordinate 1 remote
+          0 | MSET c 1 foo 1; WAIT 1 0          | scatter COPIES [2, 3]
+          2 | MGET c foo                        | wait Earlier
+          2 | EVAL x 1 c                        | forward COMMAND 2
+          2 | EVAL x 1 bar                      | wait Earlier
+          2 | EVAL x 1 c; GET c                 | forward COMMAND 2
+          2 | EVAL x 1 c; GET bar               | wait Earlier
+          2 | EVAL x 1 c; GET foo               | wait Earlier
+          """)
+  void coordinatesOnceEveryShardIsUpgraded(int busyShard, String lines, String expected) {
+    Maps.allowCrossShard(table);
+    inFlight.shard = busyShard;
+
+    assertThat(route(nodePort(), lines)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          MSET c 1 foo 1   | scatter KEYS [1, 2, 3]
+          KEYS *           | scatter ALL [1, 2, 3]
+          MSETNX c 1 foo 1 | coordinate 2 remote
+          SWAPDB 0 1       | coordinate 1 remote
+          """)
+  void splitsWhatItCanIfAtomicityIsOff(String line, String expected) throws ConfigSetException {
+    Maps.allowCrossShard(table);
+    Signpost client = nodePort();
+    Config shared = client.session().server().config();
+    shared.set(List.of(new Setting("atomic-multi-key-commands", "no")), ConfigAccess.LOCAL);
+    try {
+      assertThat(route(client, line)).isEqualTo(expected);
+    } finally {
+      shared.set(List.of(new Setting("atomic-multi-key-commands", "yes")), ConfigAccess.LOCAL);
+    }
+  }
+
+  @Test
+  void shardPortsKeepTheRulesOfRedisCluster() {
+    Maps.allowCrossShard(table);
+
+    assertThat(route(port(1, first, Entrance.MEMBER), "MGET bar c")).isEqualTo("refuse CROSSSLOT");
+    assertThat(route(port(1, first, Entrance.MEMBER), "MULTI; SWAPDB 0 1")).isEqualTo("refuse ERR");
+  }
+
   /// Shard 1 has given slots from 5000 on, among them that of `bar`, to a shard that is not known
   /// yet.
   @ParameterizedTest
@@ -220,7 +295,7 @@ final class RouterTest {
   }
 
   private Signpost port(int shard, GroupAccess group, Entrance entrance) {
-    ClusterAccess cluster = table.seenFrom(shard, List::of, new FakeMaps());
+    ClusterAccess cluster = table.seenFrom(shard, List::of, new FakeMaps(), new RunningShards());
     return new Signpost(group, cluster, clock, loop, entrance);
   }
 
@@ -247,7 +322,7 @@ final class RouterTest {
       } else if (transaction.isOpen()) {
         transaction.queue(new Transaction.Queued(spec, request));
       } else if (line.startsWith("WATCH") && route instanceof Route.Local(int shard)) {
-        transaction.watch(new Transaction.Watched(0, request.word(1), 0, 1, 1), shard);
+        transaction.watch(new Transaction.Watched(0, request.word(1), 0, 1, 1, 1), shard);
       }
       last = describe(route);
     }
@@ -263,6 +338,8 @@ final class RouterTest {
               + scatter.kind()
               + " "
               + scatter.shards().stream().map(ShardFacts::number).toList();
+      case Route.Coordinate to ->
+          "coordinate " + to.home().number() + (to.local() == null ? " remote" : " local");
       case Route.Redirect(CommandError error) -> "redirect " + error.text();
       case Route.Wait wait -> "wait " + wait.getClass().getSimpleName();
       case Route.Refuse.Rejected(CommandError error) -> "refuse " + code(error.text());

@@ -8,11 +8,16 @@ import static io.trivet.server.transaction.SimProgram.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.trivet.raft.agent.SimWorld;
 import io.trivet.server.transaction.SimFrame.Kind;
 import io.trivet.server.transaction.TransactionMessage.Commit;
 import io.trivet.server.transaction.TransactionMessage.Executed;
 import io.trivet.server.transaction.TransactionMessage.Prepared;
+import io.trivet.server.transaction.TransactionMonitor.Result;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +26,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /// The protocol's costs, limits and outcomes, one scenario at a time and in simulated time.
 ///
@@ -119,6 +125,14 @@ final class ShardTransactionsTest {
   }
 
   @Test
+  void prepareIsRestoredOnlyWithItsHome() {
+    run(batch(append(8, 1)));
+
+    assertThat(cluster.shard(2).log.frames.getFirst().dependencies())
+        .containsExactly(new LogPosition(1, 0, 0));
+  }
+
+  @Test
   void rollBackDiscardsPreparedWritesAndStillConfirmsReads() {
     SimRequest request = run(batch(append(0, 1), append(8, 2), read(16)).rollingBack());
 
@@ -143,8 +157,8 @@ final class ShardTransactionsTest {
     hold(8, 100 * MS);
 
     assertThat(run(script(List.of(read(0), append(8, 1)), 1)).attempts).isEqualTo(2);
-    assertThat(stats(1).conflicts()).isOne();
-    assertThat(stats(1).fallbacks()).isZero();
+    assertThat(primary(1).monitor.conflicts()).isOne();
+    assertThat(primary(1).monitor.fallbacks()).isZero();
   }
 
   @Test
@@ -161,7 +175,7 @@ final class ShardTransactionsTest {
 
     assertThat(request.outcome).isEqualTo(COMPLETED);
     assertThat(request.attempts).isEqualTo(5);
-    assertThat(stats(1).fallbacks()).isOne();
+    assertThat(primary(1).monitor.fallbacks()).isOne();
   }
 
   @Test
@@ -328,6 +342,93 @@ final class ShardTransactionsTest {
 
     cluster.pass(8_000 * MS);
     assertThat(single(2, read(8)).operations.getFirst().seen()).containsExactly(2L);
+  }
+
+  @Test
+  void monitorCountsResultsAndFollowsThePrepareRecords() {
+    run(batch(append(0, 5), append(16, 6)));
+    assertThat(primary(1).monitor.ended(Result.COMPLETED)).isOne();
+    TransactionMonitor home = primary(1).monitor;
+    decideWithoutFsync(500 * MS);
+    cluster.pass(100 * MS);
+    assertThat(home.stats().running()).isOne();
+    crash(1, 3_000 * MS);
+    cluster.pass(2_500 * MS);
+
+    assertThat(primary(2).monitor.stats().overdue()).isOne();
+    assertThat(primary(2).monitor.stats().oldestPreparedAgeMs()).isBetween(2_500L, 2_700L);
+    cluster.pass(2_000 * MS);
+    assertThat(primary(2).monitor.stats()).isEqualTo(TransactionStats.IDLE);
+  }
+
+  @Test
+  void operatorCommitsOnlyAnOverdueRecordAndHearsOfItAfterAnFsync() {
+    decideWithoutFsync(500 * MS);
+    crash(1, 10_000 * MS);
+    crash(2, 0);
+    cluster.pass(1_000 * MS);
+    PreparedTransaction prepared = primary(2).transactions.prepared().getFirst();
+    assertThat(prepared.claims()).containsExactly(append(8, 2).claim());
+    List<String> replies = new ArrayList<>();
+    primary(2).transactions.resolve(prepared.attempt(), false, () -> replies.add("too early"));
+    cluster.pass(2_000 * MS);
+
+    cluster.shard(2).log.syncStalledUntilNs = cluster.world.nowNs() + 200 * MS;
+    primary(2).transactions.resolve(prepared.attempt(), true, () -> replies.add("committed"));
+    cluster.pass(100 * MS);
+    assertThat(replies).isEmpty();
+    cluster.pass(200 * MS);
+    assertThat(replies).containsExactly("committed");
+    assertThat(single(2, read(8)).operations.getFirst().seen()).containsExactly(2L);
+  }
+
+  @Test
+  void operatorAbortsAnOverdueRecord() {
+    isLost = message -> message instanceof Prepared;
+    submit(1, batch(append(0, 1), append(8, 2)));
+    cluster.pass(40 * MS);
+    crash(1, 10_000 * MS);
+    cluster.pass(2_500 * MS);
+
+    AttemptId id = primary(2).transactions.prepared().getFirst().attempt();
+    primary(2).transactions.resolve(id, false, () -> {});
+    cluster.pass(40 * MS);
+    assertThat(single(2, read(8)).operations.getFirst().seen()).isEmpty();
+    assertThat(frames(2)).containsExactly(Kind.PREPARE, Kind.DELETION);
+  }
+
+  @Test
+  void writerWarnsOfAnAbortOnlyIfHomeWasForcedAfterTheAttemptBegan() {
+    Logger logger = (Logger) LoggerFactory.getLogger(Participation.class);
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    logger.addAppender(lines);
+    try {
+      cluster.shard(1).forcedEpoch = primary(1).epoch;
+      crashHomeBeforeItsDecision();
+      assertThat(lines.list).isEmpty();
+
+      cluster.shard(1).forcedEpoch = primary(1).epoch + 1;
+      crashHomeBeforeItsDecision();
+    } finally {
+      logger.detachAppender(lines);
+    }
+    Claim.Key written = (Claim.Key) append(8, 1).claim();
+    assertThat(lines.list)
+        .singleElement()
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .asString()
+        .contains("shard=2 coordinator=1")
+        .endsWith("slots=[" + Slot.of(written.key().array()) + "]");
+  }
+
+  private void crashHomeBeforeItsDecision() {
+    isLost = message -> message instanceof Prepared;
+    submit(1, batch(append(8, 1), read(10)));
+    cluster.pass(40 * MS);
+    crash(1, 0);
+    cluster.pass(1_500 * MS);
+    assertThat(frames(2)).endsWith(Kind.PREPARE, Kind.DELETION);
   }
 
   @Test

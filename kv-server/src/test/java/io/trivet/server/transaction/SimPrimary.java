@@ -5,6 +5,7 @@ import static io.trivet.raft.agent.SimWorld.MS;
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.raft.agent.SimWorld;
+import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,6 +19,7 @@ final class SimPrimary implements ShardBranches, AgentScheduler {
   final SimLog log;
   final SimData data;
   final SimReservations reservations = new SimReservations();
+  final TransactionMonitor monitor = new TransactionMonitor();
   final SimTransport transport;
   final ShardTransactions transactions;
 
@@ -73,6 +75,7 @@ final class SimPrimary implements ShardBranches, AgentScheduler {
     return new ShardEnvironment(
         shard.number,
         epoch,
+        shard.forcedEpoch,
         slots,
         this,
         shardLog,
@@ -80,7 +83,8 @@ final class SimPrimary implements ShardBranches, AgentScheduler {
         this,
         () -> world.nowNs() / MS,
         world.random.split(),
-        () -> cluster.limits);
+        () -> cluster.limits,
+        monitor);
   }
 
   boolean isRunning() {
@@ -179,5 +183,10 @@ final class SimPrimary implements ShardBranches, AgentScheduler {
             reservations.holders.size(),
             data.records.size(),
             timers);
+  }
+
+  @Override
+  public Runnable listen(int database, Bytes key, Runnable changed) {
+    throw new AssertionError("the simulated clients never block");
   }
 }

@@ -22,6 +22,12 @@ public final class Space {
   /// What that has in place of the number of a database; part of digests.
   public static final int OF_LIBRARIES = -2;
 
+  /// The space of the `TransactionRecords`, from peer version 3 on. Persistent: never change.
+  public static final int RECORDS_ID = Integer.MAX_VALUE - 1;
+
+  /// What that has in place of the number of a database; part of digests.
+  public static final int OF_RECORDS = -3;
+
   private final int id;
   private final KeyCounts counts = new KeyCounts();
   private final LongAdder expiringKeys = new LongAdder();
@@ -46,6 +52,11 @@ public final class Space {
     this.nativeBytes = nativeBytes;
   }
 
+  /// Whether a space belongs to the whole shard, so that both halves of a split keep all its slots.
+  public static boolean isShardWide(int id) {
+    return id == LIBRARIES_ID || id == RECORDS_ID;
+  }
+
   public int id() {
     return id;
   }
@@ -58,6 +69,14 @@ public final class Space {
       twin = new Space(id, nativeBytes, dirtyEntries);
       hidden = twin;
     }
+    return twin;
+  }
+
+  /// A temporary twin for keys of other shards. It has the same number and database, so that
+  /// effects and events name those, but counters of its own.
+  public Space newScratch() {
+    Space twin = new Space(id, nativeBytes, dirtyEntries);
+    twin.database = database;
     return twin;
   }
 

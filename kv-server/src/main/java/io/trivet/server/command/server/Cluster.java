@@ -3,6 +3,7 @@ package io.trivet.server.command.server;
 import static io.trivet.server.command.Arguments.block;
 import static io.trivet.server.command.Arguments.bytes;
 import static io.trivet.server.command.Arguments.repeated;
+import static io.trivet.server.command.ShardStrategy.Plain.UNSUPPORTED;
 
 import io.trivet.server.command.AclCategory;
 import io.trivet.server.command.Argument;
@@ -76,6 +77,7 @@ final class Cluster {
                   .summary("Tells how many keys this member has in a slot.")
                   .flags(CommandFlag.NAMES_SLOT)
                   .arguments(SlotKeys.SLOT)
+                  .acrossShards(UNSUPPORTED)
                   .wholeKeyspaceHandler(SlotKeys.COUNT_KEYS),
               changing("DELSLOTS", "3.0.0", "slot", "..."),
               changing("DELSLOTSRANGE", "7.0.0", "start-slot", "end-slot", "..."),
@@ -100,6 +102,7 @@ final class Cluster {
                   .complexity("O(N) where N is the number of keys asked for")
                   .flags(CommandFlag.NAMES_SLOT)
                   .arguments(SlotKeys.SLOT, SlotKeys.COUNT)
+                  .acrossShards(UNSUPPORTED)
                   .wholeKeyspaceHandler(SlotKeys.GET_KEYS),
               subcommand("GETSLOTMIGRATIONS", "9.0.0")
                   .summary("Returns an empty list: slots are not migrated.")
@@ -165,6 +168,9 @@ final class Cluster {
               replicas("REPLICAS", "5.0.0"),
               changing("REPLICATE", "3.0.0", "node-id"),
               reset(),
+              request("RESOLVE-TRANSACTION", "Commits or aborts an overdue prepared transaction.")
+                  .arguments(ClusterTransactions.ID, ClusterTransactions.RESOLUTION)
+                  .workingHandler(ClusterTransactions::resolve, Cluster::notInMulti),
               changing("SAVECONFIG", "3.0.0"),
               subcommand("SELF", "7.2.0")
                   .summary("Tells how a map describes this node.")
@@ -185,7 +191,10 @@ final class Cluster {
                   .summary("Tells which members have which slots, the primary first.")
                   .flags(CommandFlag.LOADING)
                   .handler(inGroupToo(ClusterTopology::slots, GroupTopology::slots)),
-              changing("SYNCSLOTS", "8.4.0", "subcommand", "..."))
+              changing("SYNCSLOTS", "8.4.0", "subcommand", "..."),
+              request("TRANSACTIONS", "Lists the transactions that this shard has prepared.")
+                  .hints(NONDETERMINISTIC)
+                  .workingHandler(ClusterTransactions::list, Cluster::notInMulti))
           .container();
 
   /// Redis deletes the keys of migrated slots with it.
