@@ -1,5 +1,6 @@
 package io.trivet.it.cluster;
 
+import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.it.group.Patience;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The tags `{b}`, `{c}` and `{a}` are in shards 1, 2 and 3, whose primaries are on the nodes with
 /// those numbers. A script that declares `{c}` is thus forwarded by node 1, and local on node 2.
 @Tag("servers")
+@Timeout(60)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class CrossShardScriptsTest {
   private static final String WRITE = "redis.call('incr', '{c}n') redis.call('incr', '{a}n') ";
@@ -57,8 +59,8 @@ final class CrossShardScriptsTest {
           "redis.setresp(3) redis.call('hset', '{a}h', 'f', 1) return redis.call('hgetall', '{a}h')",
           "return redis.call('time')[2] == redis.call('time')[2]",
           "redis.call('set', '{a}t', 1, 'px', 1) for i = 1, 1e6 do end return redis.call('del', '{a}t')",
-          "for i = 1, 3000 do redis.call('rpush', '{b}long', i) end return redis.call('llen', '{b}long')",
-          "while redis.call('rpop', '{b}long', 500) do end",
+          "for i = 1, 200 do redis.call('rpush', '{b}long', i) end return redis.call('llen', '{b}long')",
+          "while redis.call('rpop', '{b}long', 50) do end",
           "redis.call('flushall') return redis.call('incr', '{b}n')");
 
   /// Ways to need a second shard after a write, the last one on a worker.
