@@ -55,7 +55,7 @@ const frameworks = {
     const [near, far] = [await serve(port), await serve(otherPort)];
     return {
       async leave(text) {
-        const browser = io(`http://${host}:${near.httpServer.address().port}`, {auth: {room: text}, forceNew: true});
+        const browser = io(`http://${host}:${near.server.httpServer.address().port}`, {auth: {room: text}, forceNew: true});
         await once(browser.on('ask', reply => reply(text)), 'connect');
         return text;
       },
