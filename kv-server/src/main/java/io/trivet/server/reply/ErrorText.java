@@ -160,7 +160,7 @@ public enum ErrorText {
       "ERR %s is not allowed in cluster mode with a database other than 0 before peer version 3:"
           + " upgrade all nodes and remove max-peer-version"),
   CROSS_SHARD("CROSSSLOT The keys of this command are in different shards"),
-  NOT_ACROSS_SHARDS("ERR '%s' is not possible in a transaction or script that uses several shards"),
+  NOT_ACROSS_SHARDS("ERR '%s' is not possible in a request that uses several shards"),
   CROSS_SHARD_TOO_LARGE(
       "ERR the request moves or changes too much data for a transaction across shards: nothing was"
           + " changed, split it or give its keys one hash tag"),

@@ -51,17 +51,28 @@ public final class CrossShardRules {
     return spec.strategy() != ShardStrategy.Plain.UNSUPPORTED;
   }
 
-  /// Whether all queued commands may. Without data, a command runs only on the client's node, which
-  /// is not enough for SCRIPT FLUSH or KILL.
+  /// Whether all queued commands may.
   static boolean isSupported(Transaction transaction) {
+    return firstUnsupported(transaction) == null;
+  }
+
+  /// The first queued command that may not; null if there is none.
+  static @Nullable CommandSpec firstUnsupported(Transaction transaction) {
     return transaction.queued().stream()
         .map(Transaction.Queued::spec)
-        .allMatch(spec ->
-            RoleRules.usesKeyspace(spec)
-                ? isSupported(spec)
-                : spec.has(CommandFlag.BRINGS_SCRIPT)
-                    || spec.has(CommandFlag.NAMES_SCRIPTS)
-                    || Reach.of(spec) != Reach.EVERYTHING);
+        .filter(spec -> !mayBeQueued(spec))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /// Without data, a command runs only on the client's node, which is not enough for SCRIPT FLUSH
+  /// or KILL.
+  private static boolean mayBeQueued(CommandSpec spec) {
+    return RoleRules.usesKeyspace(spec)
+        ? isSupported(spec)
+        : spec.has(CommandFlag.BRINGS_SCRIPT)
+            || spec.has(CommandFlag.NAMES_SCRIPTS)
+            || Reach.of(spec) != Reach.EVERYTHING;
   }
 
   /// Whether a command outside MULTI reserves all shards. SCAN, RANDOMKEY and DBSIZE promise no

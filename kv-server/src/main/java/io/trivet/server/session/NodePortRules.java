@@ -147,9 +147,10 @@ final class NodePortRules {
         reach == Reach.PARTS && spec.isDivisible(request) && spec.keys(request, positions);
     if (facts.hasCrossShardTransactions()
         && reach != Reach.WATCHED
-        && CrossShardRules.isSupported(spec)
         && (!isDivisible || config.get(ClusterOptions.ATOMIC_MULTI_KEY_COMMANDS))) {
-      return coordinate(spec, request, facts);
+      return CrossShardRules.isSupported(spec)
+          ? coordinate(spec, request, facts)
+          : notAcrossShards(spec);
     }
     return isDivisible ? parts(spec, request, facts) : crossShard();
   }
@@ -398,10 +399,10 @@ final class NodePortRules {
     if (mayCoordinate(facts) && needsHome(transaction, slot, facts)) {
       return CrossShardRules.isSupported(transaction) || staysInShard(exec, request, slot, facts)
           ? coordinate(exec, request, facts)
-          : crossShard();
+          : notAcrossShards(transaction, facts);
     }
     if (facts.shards().size() > 1 && needsAllShards(transaction, members::reach)) {
-      return crossShard();
+      return notAcrossShards(transaction, facts);
     }
     if (!reachesOthers(transaction)) {
       return toQueuedKeys(transaction, slot, facts);
@@ -532,6 +533,18 @@ final class NodePortRules {
 
   private static Route watchedKeysChanged() {
     return new Route.Refuse.Unroutable(Reply.absentArray());
+  }
+
+  /// Names the command that prevents a transaction across shards, if the cluster has those.
+  static Route notAcrossShards(Transaction transaction, ClusterFacts facts) {
+    CommandSpec unsupported = CrossShardRules.firstUnsupported(transaction);
+    return unsupported != null && facts.hasCrossShardTransactions()
+        ? notAcrossShards(unsupported)
+        : crossShard();
+  }
+
+  private static Route notAcrossShards(CommandSpec spec) {
+    return unroutable(new CommandError(ErrorText.NOT_ACROSS_SHARDS, spec.name()));
   }
 
   static Route crossShard() {

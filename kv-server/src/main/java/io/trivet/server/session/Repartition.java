@@ -57,7 +57,7 @@ public final class Repartition {
     }
     return facts.hasCrossShardTransactions() && CrossShardRules.isSupported(transaction)
         ? coordinate(facts)
-        : NodePortRules.crossShard();
+        : NodePortRules.notAcrossShards(transaction, facts);
   }
 
   private Route coordinate(ClusterFacts facts) {

@@ -191,7 +191,8 @@ final class RouterTest {
           0 | WATCH bar; MULTI; GET bar; EXEC   | local 1
           0 | WATCH bar; MULTI; GET c; EXEC     | coordinate 2 remote
           0 | MULTI; GET c; MIGRATE h 1 c 0 1; CLIENT ID; EXEC | coordinate 2 remote
-          0 | MULTI; GET foo; MIGRATE h 1 c 0 1; EXEC | unroutable CROSSSLOT
+          0 | MULTI; GET foo; MIGRATE h 1 c 0 1; EXEC | unroutable ERR
+          0 | MULTI; SCRIPT FLUSH; EXEC         | unroutable ERR
           0 | MULTI; GET c; EXEC                | forward TRANSACTION 2
           0 | MULTI; GET c; SET foo 1; EXEC     | coordinate 3 remote
           0 | MULTI; GET c; CLIENT ID; EXEC     | coordinate 2 remote
