@@ -4,6 +4,7 @@ import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
+import io.trivet.server.command.Permissions;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -118,7 +119,13 @@ final class CrossShardCall {
   private ReceivedRequest received() {
     Caller caller = new Caller(session.traits().leavesAccessClock(), false, false);
     if (queue == null) {
-      return new ReceivedRequest.Single(caller, session.databaseIndex(), spec, request);
+      int database = session.databaseIndex();
+      return new ReceivedRequest.Single(
+          caller,
+          database,
+          spec,
+          request,
+          () -> Permissions.allows(spec, request, database, session.user()));
     }
     queue.checkPermissions();
     return new ReceivedRequest.Exec(

@@ -100,6 +100,8 @@ final class BlockingCommand implements CrossShardRequest, RunningCommand {
   void wake() {
     if (leftNs() <= 0) {
       end(timedOut());
+    } else if (!request.isPermitted().getAsBoolean()) {
+      reroute(); // it is then refused like a new command
     } else {
       state = State.ATTEMPTING;
       queues.attempting(this);

@@ -5,6 +5,7 @@ import io.trivet.server.resp.Request;
 import io.trivet.server.step.Caller;
 import io.trivet.server.transaction.Watch;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /// A client's request at its home. Its permissions and its number of arguments have been checked,
 /// and it owns its requests.
@@ -16,7 +17,11 @@ public sealed interface ReceivedRequest {
   int database();
 
   /// One command that uses the keyspace.
-  record Single(Caller caller, int database, CommandSpec spec, Request request)
+  ///
+  /// @param isPermitted whether the user may still run it; asked on the shard's thread, after a
+  ///   wait
+  record Single(
+      Caller caller, int database, CommandSpec spec, Request request, BooleanSupplier isPermitted)
       implements ReceivedRequest {}
 
   /// An EXEC. Its reply has one element for each queued command.

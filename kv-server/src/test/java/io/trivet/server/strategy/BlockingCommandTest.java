@@ -2,11 +2,14 @@ package io.trivet.server.strategy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.server.resp.Request;
+import io.trivet.server.step.Caller;
 import io.trivet.server.strategy.ThreeShards.Started;
 import io.trivet.server.transaction.TransactionMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -93,6 +96,25 @@ final class BlockingCommandTest {
 
     cluster.pass(7_000);
     assertThat(cluster.shards).allMatch(shard -> shard.node.loop().scheduledCount() == 0);
+  }
+
+  @Test
+  void aClientThatHasLostItsPermissionLeavesTheElementToTheNext() {
+    AtomicBoolean isPermitted = new AtomicBoolean(true);
+    Request request = Request.of("BLPOP", "{c}", "{a}", "0");
+    Started first =
+        cluster.start(
+            1,
+            new ReceivedRequest.Single(
+                Caller.PLAIN, 0, cluster.spec(request), request, isPermitted::get));
+    cluster.settle();
+    Started second = blocked("BLPOP {c} {a} 0");
+
+    isPermitted.set(false);
+    cluster.local("RPUSH {a} 1");
+
+    assertThat(first.answer).isInstanceOf(Answer.Reroute.class);
+    assertThat(second.text()).isEqualTo("{a} 1");
   }
 
   @Test

@@ -129,7 +129,7 @@ final class ThreeShards implements AutoCloseable {
   }
 
   ReceivedRequest single(int database, Request request) {
-    return new ReceivedRequest.Single(Caller.PLAIN, database, spec(request), request);
+    return new ReceivedRequest.Single(Caller.PLAIN, database, spec(request), request, () -> true);
   }
 
   ReceivedRequest exec(int database, List<Request> queue, List<Watch> watches) {
