@@ -39,7 +39,7 @@ final class DifferentialTest {
   private static final int STEPS = 100;
   private static final int MOST_FAILURES = Integer.getInteger("trivet.diff.failures", 10);
 
-  private static final List<String> PROTOCOLS = List.of("2", "3");
+  static final List<String> PROTOCOLS = List.of("2", "3");
   private static final int CLIENT_ROUNDS = 300;
 
   /// What cannot happen between these two servers, or is too rare to be demanded.
@@ -146,7 +146,8 @@ final class DifferentialTest {
         Coverage coverage = new Coverage();
         Difference difference = servers.run(steps, PROTOCOLS.get(protocol(seed)), coverage);
         if (difference != null && !failures.containsKey(difference.kind())) {
-          failures.put(difference.kind(), shrunk(servers, seed, steps, difference));
+          failures.put(
+              difference.kind(), shrunk(DifferentialTest.class, servers, seed, steps, difference));
         }
         byProtocol.get(protocol(seed)).addAll(coverage);
         all.addAll(coverage);
@@ -199,16 +200,18 @@ final class DifferentialTest {
     assertThat(String.join("\n\n", problems)).isEmpty();
   }
 
-  private static List<Step> steps(Documentation commands, Reference reference, long seed) {
+  static List<Step> steps(Documentation commands, Reference reference, long seed) {
     return new StreamWriter(commands, reference, seed).steps(STEPS);
   }
 
   /// The index in [#PROTOCOLS].
-  private static int protocol(long seed) {
+  static int protocol(long seed) {
     return Math.floorMod(seed, PROTOCOLS.size());
   }
 
-  private static String shrunk(ServerPair servers, long seed, List<Step> steps, Difference seen)
+  /// The shortest stream that shows a difference, and the line that repeats it.
+  static String shrunk(
+      Class<?> test, ServerPair servers, long seed, List<Step> steps, Difference seen)
       throws IOException {
     String protocol = PROTOCOLS.get(protocol(seed));
     List<Step> shortest =
@@ -220,11 +223,12 @@ final class DifferentialTest {
             });
     Difference difference = servers.run(shortest, protocol, new Coverage());
     return """
-    -Dtest=DifferentialTest -Dtrivet.diff.seed=%d -Dtrivet.diff.commands=1   (RESP%s)
+    -Dtest=%s -Dtrivet.diff.seed=%d -Dtrivet.diff.commands=1   (RESP%s)
     %s
     -> %s\
     """
         .formatted(
+            test.getSimpleName(),
             seed,
             protocol,
             shortest.stream().map(Step::toString).collect(Collectors.joining("\n")),
