@@ -15,7 +15,8 @@ import io.trivet.storage.value.PagedForm;
 ///
 /// A round over all slots begins when an eighth of what they take could be freed so. The allocator
 /// is that of the process, and what a round leaves may be another member's: the next one waits
-/// until there is more, unless this one has helped.
+/// until there is more, unless this one has helped. It may also have met only busy slots, or leaves
+/// that a checkpoint was reading, so it is repeated at growing intervals.
 ///
 /// Threads: one, which holds no slot.
 public final class Defragmenter {
@@ -23,6 +24,8 @@ public final class Defragmenter {
   private static final long LEAST_BYTES = 4 << 20;
   private static final int SHARE = 8;
   private static final long IDLE_NS = 5_000 * Clock.NS_PER_MS;
+  private static final long FIRST_RETRY_NS = 5_000 * Clock.NS_PER_MS;
+  private static final long LONGEST_RETRY_NS = 128 * FIRST_RETRY_NS;
   private static final int CELLS_OF_A_LOCK = 512;
   private static final int CELLS_OF_A_STEP = 16 * CELLS_OF_A_LOCK;
 
@@ -36,6 +39,8 @@ public final class Defragmenter {
   private long knownBytes;
 
   private long compactedBeforeBytes;
+  private long endedNs;
+  private long retryNs;
   private boolean isIdle;
   private long idleSinceNs;
   private int slot = Slot.COUNT;
@@ -55,7 +60,7 @@ public final class Defragmenter {
   /// Goes on with the round, or begins one if it is worth it.
   public void step(long nowNs) {
     releaseIdle(nowNs);
-    if (!isActive() && !begins()) {
+    if (!isActive() && !begins(nowNs)) {
       return;
     }
     for (int cells = 0; cells < CELLS_OF_A_STEP && isActive(); ) {
@@ -65,6 +70,8 @@ public final class Defragmenter {
       // What is left does not tell: keys may have gone meanwhile.
       boolean hasHelped = Native.compactedBytes() - compactedBeforeBytes > knownBytes / SHARE;
       knownBytes = hasHelped ? 0 : Math.min(knownBytes, Native.fragmentedBytes());
+      retryNs = hasHelped ? 0 : Math.clamp(2 * retryNs, FIRST_RETRY_NS, LONGEST_RETRY_NS);
+      endedNs = nowNs;
     }
   }
 
@@ -81,9 +88,9 @@ public final class Defragmenter {
     }
   }
 
-  private boolean begins() {
+  private boolean begins(long nowNs) {
     long bytes = Native.fragmentedBytes();
-    knownBytes = Math.min(knownBytes, bytes);
+    knownBytes = nowNs - endedNs >= retryNs ? 0 : Math.min(knownBytes, bytes);
     if (bytes - knownBytes > Math.max(LEAST_BYTES, keyspace.nativeBytes() / SHARE)) {
       knownBytes = bytes;
       compactedBeforeBytes = Native.compactedBytes();

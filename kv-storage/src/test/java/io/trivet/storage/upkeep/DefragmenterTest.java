@@ -3,10 +3,13 @@ package io.trivet.storage.upkeep;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.storage.checkpoint.SimCheckpoint;
+import io.trivet.storage.key.Slot;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.table.SlotLocks;
 import io.trivet.storage.txn.CollectionType;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -82,6 +85,38 @@ class DefragmenterTest {
       keepOneOf(9, node, KEYS);
       for (int step = 0; step < 100; step++) {
         defragmenter.step(0);
+      }
+
+      assertThat(Native.fragmentedBytes() - ofOthers).isLessThanOrEqualTo(4 << 20);
+    }
+  }
+
+  @Test
+  void roundThatMetABusySlotIsRepeatedLater() throws IOException {
+    try (SimCheckpoint node = new SimCheckpoint()) {
+      long ofOthers = Native.fragmentedBytes();
+      for (int i = 0; i < KEYS; i++) {
+        node.set("{busy}" + i, value(i));
+      }
+      for (int i = 0; i < KEYS; i++) {
+        if (i % 9 > 0) {
+          node.remove("{busy}" + i);
+        }
+      }
+      SlotLocks locks = node.recovery.keyspace().locks();
+      int slot = Slot.of("busy".getBytes(StandardCharsets.UTF_8));
+      Defragmenter defragmenter = new Defragmenter(node.recovery.keyspace());
+      locks.lock(slot);
+      for (int step = 0; step < 100; step++) {
+        defragmenter.step(0);
+      }
+      locks.unlock(slot);
+      defragmenter.step(TimeUnit.SECONDS.toNanos(1));
+      assertThat(defragmenter.isActive()).isFalse();
+      assertThat(Native.fragmentedBytes() - ofOthers).isGreaterThan(15 << 20);
+
+      for (int step = 0; step < 100; step++) {
+        defragmenter.step(TimeUnit.SECONDS.toNanos(10));
       }
 
       assertThat(Native.fragmentedBytes() - ofOthers).isLessThanOrEqualTo(4 << 20);
