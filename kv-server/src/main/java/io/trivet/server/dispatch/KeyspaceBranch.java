@@ -312,6 +312,7 @@ final class KeyspaceBranch implements DraftBranch {
   private void free() {
     var _ = branches.memory.add(-countedBytes);
     countedBytes = 0;
+    draft.close();
     var _ = setDiskAside(0);
     if (reservation != null) {
       reservation.release();

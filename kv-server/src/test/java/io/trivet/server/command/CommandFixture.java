@@ -104,7 +104,8 @@ public final class CommandFixture implements AutoCloseable {
   void beginDraft() {
     text(); // deletes what is due, which the reservation would prevent
     holder = keyspace.reservations().tryReserve(new Claims());
-    draft = new Draft(Long.MAX_VALUE);
+    boolean usesCopies = seed % 2 == 0;
+    draft = new Draft(Long.MAX_VALUE, usesCopies ? 1 : Integer.MAX_VALUE);
     isDrafted = true;
   }
 
@@ -126,6 +127,7 @@ public final class CommandFixture implements AutoCloseable {
     }
     evicted.clear();
     holder.release();
+    draft.close();
     draft = null;
     String after = text();
     assertThat(comparable(mirror.text(clock.wallMs())))

@@ -151,6 +151,17 @@ final class BorrowedKeysTest {
   }
 
   @Test
+  void aKeyThatIsDueTravelsAsAbsent() {
+    create("{a}string");
+    shards.getLast().pass(100_000);
+    List<BranchDriver> branches = List.of(open(0), open(1));
+
+    Reply reply = run(branches, 0, "COPY {a}string {b}none", List.of("{a}string", "{b}none"));
+
+    assertThat(reply).isEqualTo(Reply.integer(0));
+  }
+
+  @Test
   void aValueAboveTheLimitIsRefusedBeforeItsPagesAreRead() {
     NodeFixture owner = shards.getLast();
     owner.limits(PAGED);

@@ -30,6 +30,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// Reservations, steps and the finish of a branch on a real keyspace (ADR 0094).
 final class KeyspaceBranchTest {
@@ -379,6 +380,43 @@ final class KeyspaceBranchTest {
     writer.execute(second);
 
     assertThat(writer.run("GET k")).isEqualTo(Reply.bulk(Bytes.utf8("kept")));
+  }
+
+  /// A step that repeated all earlier effects would take minutes.
+  @Test
+  @Timeout(30)
+  void manyStepsOnOneKeyTakeLinearTime() {
+    int steps = 14_000;
+    client.ask("RPUSH", "k", "first");
+    BranchDriver writer = open().hold(exclusive("k"));
+    for (int i = 1; i < steps; i++) {
+      writer.run("RPUSH k " + i);
+    }
+    assertThat(writer.run("LINDEX k 12345")).isEqualTo(Reply.bulk(Bytes.utf8("12345")));
+    writer.finish();
+    assertThat(client.ask("LLEN", "k")).isEqualTo(":" + steps + "\r\n");
+  }
+
+  @Test
+  void aWorkingCopyFollowsARollbackAndIsFreed() {
+    client.ask("SET", "k", "0");
+    long usedBytes = node.usedBytes();
+    BranchDriver writer = open().hold(exclusive("k"));
+    for (int i = 0; i < 50; i++) {
+      writer.run("INCR k");
+    }
+    assertThat(node.usedBytes()).isGreaterThan(usedBytes);
+    StepBuilder mark = new StepBuilder(Caller.PLAIN);
+    mark.savepoint();
+    writer.execute(mark);
+    writer.run("INCR k");
+    StepBuilder undone = writer.step(Caller.PLAIN, "INCR k");
+    undone.rollBack();
+    writer.execute(undone);
+
+    assertThat(writer.run("INCR k")).isEqualTo(Reply.integer(51));
+    writer.branch.release();
+    assertThat(node.usedBytes()).isEqualTo(usedBytes);
   }
 
   @Test

@@ -13,13 +13,16 @@ import io.trivet.storage.txn.DraftEditor;
 import io.trivet.storage.txn.DraftPart;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The pending effects and events of one transaction on one shard (ADR 0088).
@@ -33,19 +36,26 @@ import org.jspecify.annotations.Nullable;
 /// must not be released during a call.
 ///
 /// Threads: one at a time.
-public final class Draft {
+public final class Draft implements AutoCloseable {
   private final long maxBytes;
   private final List<DraftPart> parts = new ArrayList<>();
 
   /// The indexes of the parts that change each key, ascending.
   private final Map<DatabaseKey, List<Integer>> partsOfKey = new HashMap<>();
 
+  private final WorkingCopies copies;
   private boolean changesDatabases;
   private long bytes;
 
   /// @param maxBytes up to which steps may let [#bytes] grow; never more than half of a frame
   public Draft(long maxBytes) {
+    this(maxBytes, WorkingCopies.MIN_REPETITIONS);
+  }
+
+  /// @param minRepetitions after how many repeated parts a key gets a working copy; at least 1
+  public Draft(long maxBytes, int minRepetitions) {
     this.maxBytes = maxBytes;
+    this.copies = new WorkingCopies(this::partsOf, minRepetitions, maxBytes);
   }
 
   /// A draft as [#encode] has left it, which takes no further changes.
@@ -85,6 +95,7 @@ public final class Draft {
     changesDatabases = false;
     bytes = 0;
     kept.forEach(part -> add(part, changedBy(part)));
+    copies.rolledBack();
   }
 
   /// Runs work and saves its changes. If it changes what is only reserved as shared, as the expiry
@@ -98,7 +109,23 @@ public final class Draft {
   public <R extends @Nullable Object> R step(
       OwnedTxn txn, Reservation holder, Claims scope, Supplier<R> work) {
     DraftEditor editor = new DraftEditor(txn);
-    return run(txn, editor, holder, scope, new Claims(), work, part -> save(part, holder, editor));
+    if (changesDatabases || scope.shard() != null) {
+      return run(
+          txn, editor, holder, scope, new Claims(), work, part -> save(part, holder, editor));
+    }
+    lock(txn, holder, scope);
+    Set<DatabaseKey> keys = scope.keys().keySet();
+    Set<DatabaseKey> copied = copies.use(txn.keyspace(), editor, keys);
+    List<DraftPart> earlier = partsOfAny(keys.stream().filter(key -> !copied.contains(key)));
+    return editor.step(
+        scope,
+        earlier,
+        work,
+        part -> {
+          Map<DatabaseKey, DraftPart> creations = copies.describe(editor, keys);
+          save(part, holder, editor);
+          copies.add(creations);
+        });
   }
 
   /// A [#step] whose changes and events are discarded.
@@ -156,6 +183,12 @@ public final class Draft {
     editor.apply(parts);
   }
 
+  /// Frees the working copies, while no step is running.
+  @Override
+  public void close() {
+    copies.close();
+  }
+
   private static void lock(OwnedTxn txn, Reservation holder, Claims needed, int... more) {
     Invariant.check(holder.holds(needed), "a draft uses unreserved keys", needed.keys().size(), 0);
     txn.actFor(holder);
@@ -172,11 +205,27 @@ public final class Draft {
   }
 
   private List<DraftPart> partsIn(Claims scope) {
-    if (scope.shard() != null) {
-      return parts;
-    }
-    return scope.keys().keySet().stream()
-        .flatMap(key -> partsOfKey.getOrDefault(key, List.of()).stream())
+    return scope.shard() != null ? parts : partsOfAny(scope.keys().keySet().stream());
+  }
+
+  /// A view, which takes constant time.
+  private List<DraftPart> partsOf(DatabaseKey key) {
+    List<Integer> indexes = partsOfKey.getOrDefault(key, List.of());
+    return new AbstractList<>() {
+      @Override
+      public DraftPart get(int i) {
+        return parts.get(indexes.get(i));
+      }
+
+      @Override
+      public int size() {
+        return indexes.size();
+      }
+    };
+  }
+
+  private List<DraftPart> partsOfAny(Stream<DatabaseKey> keys) {
+    return keys.flatMap(key -> partsOfKey.getOrDefault(key, List.of()).stream())
         .distinct()
         .sorted()
         .map(parts::get)

@@ -11,12 +11,14 @@ import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.table.Databases;
 import io.trivet.storage.table.Space;
 import io.trivet.storage.value.Bytes;
+import io.trivet.storage.value.ValueType;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -33,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: the transaction's, which holds the slots of all keys. Made for one transaction.
 public final class DraftEditor {
+  /// The effect that creates a collection of tiny elements is up to so many times its content.
+  private static final int MAX_ROW_OVERHEAD = 8;
+
   private record Name(Space space, Bytes key) {}
 
   private final OwnedTxn txn;
@@ -46,6 +51,8 @@ public final class DraftEditor {
   private boolean wasEdited;
   private List<DraftPart> borrowed = List.of();
   private IntPredicate ownsSlot = _ -> true;
+  private @Nullable ScratchTables borrowedTables;
+  private Set<DatabaseKey> copied = Set.of();
 
   public DraftEditor(OwnedTxn txn) {
     this.txn = txn;
@@ -89,9 +96,50 @@ public final class DraftEditor {
   /// Lets the next [#step] use keys of other shards, as these parts create them. Their clock is
   /// their owner's, so they do not expire here.
   public void borrow(List<DraftPart> copies, IntPredicate ownsSlot) {
-    txn.lookup.borrowAllBut(ownsSlot);
+    ScratchTables tables = new ScratchTables(txn.keyspace());
+    txn.lookup.redirect(key -> !ownsSlot.test(Slot.of(key.key().array())), tables, tables::close);
+    borrowedTables = tables;
     borrowed = copies;
     this.ownsSlot = ownsSlot;
+  }
+
+  /// Lets the next [#step] use working copies in place of some keys.
+  ///
+  /// @param missing the parts that each copy lacks. Their effects on it stay after the step
+  public void useCopies(ScratchTables tables, Map<DatabaseKey, List<DraftPart>> missing) {
+    copied = missing.keySet();
+    txn.lookup.redirect(copied::contains, tables, () -> {});
+    try {
+      applying(() ->
+          missing.forEach((key, parts) ->
+              parts.forEach(part -> apply(part, effect -> key.equals(part.keyOf(effect))))));
+      txn.changes.finish(txn.entries);
+    } finally {
+      txn.frame.clear(txn.entries);
+      applied.values().forEach(Entry::unchanged);
+      txn.events.forget();
+    }
+  }
+
+  /// After the work of a [#step] that has applied effects on a key: a part that creates a working
+  /// copy of it. Null if the value is larger than `maxBytes`, or not wholly in memory.
+  public @Nullable DraftPart describe(DatabaseKey key, long maxBytes) {
+    Entry entry = applied.get(new Name(spaceOf(key.database()), key.key()));
+    if (entry == null
+        || isCold(entry)
+        || (entry.isLive()
+            && entry.contentBytes() > Math.min(maxBytes, maxDraftBytes() / MAX_ROW_OVERHEAD))) {
+      return null;
+    }
+    txn.frame.clear(txn.entries);
+    KeyExport.write(txn, entry, true);
+    return newPart(labels());
+  }
+
+  private static boolean isCold(Entry entry) {
+    ValueType type = entry.kind().type();
+    return entry.isValueCold()
+        || (entry.isExpanded() && type != null && entry.value(type).hasColdPages());
   }
 
   /// Within a [#step]: repeats what a part has done to some keys, with their events.
@@ -118,14 +166,13 @@ public final class DraftEditor {
     }
     txn.changes.writeBack(txn.entries);
     txn.frame.clear(txn.entries); // what has expired is for a later step to delete
-    txn.events.forget();
     KeyExport.write(txn, entry, withContent);
   }
 
   /// Runs work on the data as earlier parts have left it, and then rolls everything back.
   ///
   /// @param scope all keys that the work may look at
-  /// @param earlier of which only the effects on those keys are applied
+  /// @param earlier of which only the effects on those keys are applied that have no working copy
   /// @param save gets what the work has changed, and may still throw
   public <R extends @Nullable Object> R step(
       Claims scope, List<DraftPart> earlier, Supplier<R> work, Consumer<DraftPart> save) {
@@ -133,8 +180,8 @@ public final class DraftEditor {
     txn.reserved.stepScope(scope);
     txn.keepUndo();
     try {
-      applying(
-          () -> earlier.forEach(part -> apply(part, effect -> isIn(scope, part.keyOf(effect)))));
+      applying(() ->
+          earlier.forEach(part -> apply(part, effect -> isRepeated(scope, part.keyOf(effect)))));
       applying(() -> borrowed.forEach(part -> apply(part, this::isOfOtherShard)));
       txn.frame.clear(txn.entries);
       txn.events.forget();
@@ -149,6 +196,10 @@ public final class DraftEditor {
       txn.events.forget();
       txn.databases.forget();
     }
+  }
+
+  private boolean isRepeated(Claims scope, @Nullable DatabaseKey key) {
+    return isIn(scope, key) && (key == null || !copied.contains(key));
   }
 
   private boolean isOfOtherShard(EffectRecord effect) {
@@ -251,7 +302,7 @@ public final class DraftEditor {
   /// This is the work's first look at these keys: their lookup has expired nothing.
   private void expireApplied() {
     for (Entry entry : applied.values()) {
-      boolean isBorrowed = txn.lookup.isBorrowed(entry);
+      boolean isBorrowed = borrowedTables != null && borrowedTables.has(entry);
       entry.announced(isBorrowed && entry.isLive());
       if (entry.isLive() && !isBorrowed) {
         txn.lookup.meet(entry);

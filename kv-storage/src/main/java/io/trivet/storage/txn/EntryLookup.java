@@ -8,6 +8,7 @@ import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.memory.Native;
+import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.table.KeyArena;
 import io.trivet.storage.table.RecordDescriptor;
 import io.trivet.storage.table.ReplacedRecord;
@@ -16,7 +17,7 @@ import io.trivet.storage.table.Space;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the entry of a key for a transaction. The first look notes the version that the answer
@@ -31,6 +32,15 @@ final class EntryLookup implements Keyspace.ReadCounts {
   private static final int MOST_READS = 16;
   private static final int NO_KEY = -1;
 
+  private record Redirection(
+      Predicate<DatabaseKey> keys, ScratchTables tables, Runnable whenUnused) {
+    boolean covers(Space space, long key, int keyLength) {
+      byte[] name = new byte[keyLength];
+      Native.copyOut(key, name, 0, keyLength);
+      return keys.test(new DatabaseKey(space.database(), Bytes.of(name)));
+    }
+  }
+
   private final KeyspaceTxn txn;
   private final Keyspace keyspace;
   private final EntrySet entries;
@@ -42,7 +52,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
   private long expectedKey;
   private int expectedLength = NO_KEY;
   private @Nullable Runnable pageReadCheck;
-  private @Nullable ScratchTables scratch;
+  private @Nullable Redirection scratch;
   private boolean raisesMisses;
   private long hits;
   private long misses;
@@ -67,25 +77,22 @@ final class EntryLookup implements Keyspace.ReadCounts {
     expectedLength = NO_KEY;
     pageReadCheck = null;
     if (scratch != null) {
-      scratch.free();
+      scratch.whenUnused.run();
       scratch = null;
     }
   }
 
-  /// Keeps the keys of all other slots in [ScratchTables], until [#forget].
-  void borrowAllBut(IntPredicate ownsSlot) {
-    scratch = new ScratchTables(keyspace, ownsSlot);
+  /// Looks for some keys in other tables than the keyspace's, until [#forget].
+  ///
+  /// @param whenUnused runs then
+  void redirect(Predicate<DatabaseKey> keys, ScratchTables tables, Runnable whenUnused) {
+    scratch = new Redirection(keys, tables, whenUnused);
   }
 
-  /// Whether an entry is the copy of another shard's key.
-  boolean isBorrowed(Entry entry) {
-    return scratch != null && scratch.has(entry.table().slot());
-  }
-
-  private SlotTable table(int slot, Space space) {
-    ScratchTables borrowed = scratch;
-    return borrowed != null && borrowed.has(slot)
-        ? borrowed.table(slot, space)
+  private SlotTable table(Space space, int slot, long key, int keyLength) {
+    Redirection other = scratch;
+    return other != null && other.covers(space, key, keyLength)
+        ? other.tables.table(slot, space)
         : keyspace.table(slot, space);
   }
 
@@ -139,7 +146,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
   @Nullable Entry met(Bytes key) {
     long address = keys.copy(key.array());
     Space space = keyspace.databases().space(txn.database());
-    SlotTable table = table(Slot.of(key.array()), space);
+    SlotTable table = table(space, Slot.of(key.array()), address, key.length());
     long hash = KeyHash.of(address, key.length(), keyspace.hashSeed());
     Entry entry = entries.find(table, address, key.length(), hash);
     keys.giveBack(address, key.length());
@@ -302,7 +309,7 @@ final class EntryLookup implements Keyspace.ReadCounts {
   }
 
   private Entry find(Space space, int slot, long key, int keyLength, long hash, boolean withValue) {
-    SlotTable table = table(slot, space);
+    SlotTable table = table(space, slot, key, keyLength);
     Entry entry = entries.find(table, key, keyLength, hash);
     if (entry != null) {
       return again(entry, withValue);

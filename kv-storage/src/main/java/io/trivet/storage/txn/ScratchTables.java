@@ -6,28 +6,20 @@ import io.trivet.storage.table.SlotTable;
 import io.trivet.storage.table.Space;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.IntPredicate;
 
-/// The tables in which one step of a draft keeps keys of other shards (ADR 0094). They are not part
-/// of the keyspace, so no checkpoint, scan or eviction sees them, and they need no lock.
+/// Tables in which the steps of a draft keep copies of keys (ADR 0094). They are not part of the
+/// keyspace, so no checkpoint, scan or eviction sees them, but they count as its memory.
 ///
-/// Threads: the transaction's.
-final class ScratchTables {
+/// Threads: one at a time.
+public final class ScratchTables implements AutoCloseable {
   private record Place(int slot, Space space) {}
 
   private final Keyspace keyspace;
-  private final IntPredicate ownsSlot;
   private final Map<Space, Space> twins = new HashMap<>();
   private final Map<Place, SlotTable> tables = new HashMap<>();
 
-  ScratchTables(Keyspace keyspace, IntPredicate ownsSlot) {
+  public ScratchTables(Keyspace keyspace) {
     this.keyspace = keyspace;
-    this.ownsSlot = ownsSlot;
-  }
-
-  /// Whether the keys of a slot are kept here.
-  boolean has(int slot) {
-    return !ownsSlot.test(slot);
   }
 
   /// The table that stands in for that of a slot and space.
@@ -38,8 +30,15 @@ final class ScratchTables {
         _ -> new SlotTable(slot, twin, keyspace.hashSeed(), StoredKeys.NONE, SlotTable.UNKNOWN));
   }
 
+  /// Whether an entry is in one of these tables.
+  boolean has(Entry entry) {
+    return twins.containsValue(entry.table().space());
+  }
+
   /// Frees all tables, when no entry refers to them any more.
-  void free() {
+  @Override
+  public void close() {
     tables.values().forEach(keyspace::free);
+    tables.clear();
   }
 }
