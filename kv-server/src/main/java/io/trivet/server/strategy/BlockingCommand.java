@@ -159,6 +159,7 @@ final class BlockingCommand implements CrossShardRequest, RunningCommand {
       memory = Objects.requireNonNullElse(call.remembered(), reply);
       foundNothing();
     } else if (outcome instanceof Outcome.NotPrimary) {
+      queues.close(); // first, or each command that leaves would wake the next, recursively
       reroute();
     } else {
       end(Outcomes.answer(outcome, reply, false));

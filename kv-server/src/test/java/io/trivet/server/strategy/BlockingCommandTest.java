@@ -7,9 +7,11 @@ import io.trivet.server.step.Caller;
 import io.trivet.server.strategy.ThreeShards.Started;
 import io.trivet.server.transaction.TransactionMessage;
 import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -42,6 +44,24 @@ final class BlockingCommandTest {
     Started started = cluster.run(1, command);
     assertThat(started.answer).isNull();
     return started;
+  }
+
+  @Test
+  void homesFailoverReturnsAllDueClientsWithoutRecursion() {
+    IntSummaryStatistics stackDepths = new IntSummaryStatistics();
+    Consumer<Answer> answered = _ -> stackDepths.accept(new Throwable().getStackTrace().length);
+    ReceivedRequest pop = cluster.single(0, Request.of("BLPOP", "{c}", "{a}", "0"));
+    for (int i = 0; i < 50; i++) {
+      var _ = cluster.shard(1).requests.start(pop, null, answered);
+      cluster.settle();
+    }
+    cluster.isLost = TransactionMessage.Execute.class::isInstance;
+    cluster.local("RPUSH {a} 1");
+
+    cluster.failOver(1);
+
+    assertThat(stackDepths.getCount()).isEqualTo(50);
+    assertThat(stackDepths.getMax() - stackDepths.getMin()).isLessThan(20);
   }
 
   @Test
