@@ -84,11 +84,12 @@ final class RunningRequest {
       return;
     }
     boolean isOnNewKey = attempt != null && attempt.isPastFirstRound();
+    boolean hasWaited = isRetrying;
     isRetrying = true;
     abandonAttempt();
     switch (refusal) {
       case Outcome outcome -> end(outcome);
-      case Refusal.Conflict _ -> retryAtOnce(isOnNewKey);
+      case Refusal.Conflict _ -> retryAtOnce(isOnNewKey, hasWaited);
       case Refusal.Unavailable(int shard) -> retryLater(shard);
     }
   }
@@ -100,14 +101,25 @@ final class RunningRequest {
     startAttempt();
   }
 
-  private void retryAtOnce(boolean isOnNewKey) {
-    boolean fallsBack = isOnNewKey && ++restarts > MOST_RESTARTS;
+  /// A first round that has waited conflicts only if a step must change a key that it shares, as a
+  /// read that finds an expired field does. The same claims would be granted and conflict again.
+  private void retryAtOnce(boolean isOnNewKey, boolean hasWaited) {
+    boolean fallsBack = (isOnNewKey || hasWaited) && ++restarts > MOST_RESTARTS;
     if (fallsBack) {
       claims.clear();
       claims.add(new Claim.Shard(true));
+    } else if (hasWaited && !isOnNewKey) {
+      claims.addAll(claims.stream().map(RunningRequest::exclusive).toList());
     }
     context.environment.monitor().countConflict(fallsBack);
     startAttempt();
+  }
+
+  private static Claim exclusive(Claim claim) {
+    return switch (claim) {
+      case Claim.Key key -> new Claim.Key(key.database(), key.key(), true);
+      case Claim.Shard _ -> new Claim.Shard(true);
+    };
   }
 
   private void retryLater(int shard) {

@@ -40,7 +40,7 @@ final class ComparedServers implements AutoCloseable {
   private static final Pattern EVENT =
       Pattern.compile("__keyspace@(\\d+__:[^\r]*)\r\n\\$\\d+\r\n([^\r]*)");
 
-  private static final EncodingLimits SMALL =
+  static final EncodingLimits SMALL =
       new EncodingLimits(2, 8, 2, 2, 2, 8, 2, 8, 3000, 2, 4096).with(0, new PageLimits(48, 3));
 
   private final int seed;

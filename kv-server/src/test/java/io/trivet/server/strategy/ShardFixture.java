@@ -17,6 +17,7 @@ import io.trivet.server.transaction.TransactionLimits;
 import io.trivet.server.transaction.TransactionMonitor;
 import io.trivet.server.transaction.Transport;
 import io.trivet.server.txnhost.DraftBranch;
+import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.time.SettableClock;
 import io.trivet.storage.txn.TransactionRecords;
 import io.trivet.storage.value.Bytes;
@@ -96,13 +97,25 @@ final class ShardFixture implements ShardLog, AgentScheduler {
   @Override
   public void append(TransactionFrame frame, LongConsumer appended) {
     if (frame.applied() instanceof DraftBranch branch) {
-      node.dispatcher().frames().commit(txn -> branch.apply(txn, TransactionRecords.SLOT));
+      apply(branch);
     }
     if (frame.stored() != null) {
       records.put(frame.stored().attempt(), RecordCodec.encode(frame.stored()));
     }
     frame.deleted().forEach(records::remove);
     appended.accept(++sequence);
+  }
+
+  /// The fake disk loads within the call.
+  private void apply(DraftBranch branch) {
+    while (true) {
+      try {
+        node.frames().commit(txn -> branch.apply(txn, TransactionRecords.SLOT));
+        return;
+      } catch (ColdMissException miss) {
+        node.disk().load(miss.keys(), _ -> {});
+      }
+    }
   }
 
   @Override
