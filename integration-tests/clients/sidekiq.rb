@@ -25,7 +25,7 @@ end
 
 # A server that is in the process set has completed a heartbeat, which is a transaction on several keys.
 def fetch(ticket)
-  server = spawn({"REDIS_URL" => url(ARGV[1])}, "sidekiq", "-r", File.expand_path(__FILE__), "-t", "1", out: :err)
+  server = spawn({"REDIS_URL" => url(ARGV[1])}, "sidekiq", "-r", File.expand_path(__FILE__), "-t", "1", out: File::NULL)
   await("a heartbeat") { Sidekiq::ProcessSet.new.any? { |process| process["pid"] == server } }
   Sidekiq::Scheduled::Enq.new.enqueue_jobs
   await("both jobs") { Sidekiq.redis { |redis| redis.llen("echo:#{ticket}") } == 2 }
@@ -46,7 +46,7 @@ end
 
 unless Sidekiq.server?
   require "sidekiq/scheduled"
-  Sidekiq.logger = Sidekiq::Logger.new($stderr)
+  Sidekiq.logger = Sidekiq::Logger.new($stderr, level: :warn)
   Sidekiq.redis = {url: url(ARGV[0])}
   $stdout.sync = true
   $stdin.each_line(chomp: true) do |line|
