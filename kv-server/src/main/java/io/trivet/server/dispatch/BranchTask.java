@@ -84,7 +84,10 @@ final class BranchTask {
       reads.end();
       done.accept(observedSequence);
     } else if (!isLasting && !work.needsWorker()) {
-      ended(runAll(branches.runner, false));
+      long startedNs = branches.shared.clock().monotonicNs();
+      RuntimeException failure = runAll(branches.runner, false);
+      branches.heldLoopSince(startedNs);
+      ended(failure);
     } else if (isLasting ? turn.tryBegin() : !turn.isTaken()) {
       isOnWorker = true;
       branches.shared.workers().submit(this::runOnWorker);

@@ -20,6 +20,7 @@ import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Creates the branches of transactions across shards on one primary, and has what they share (ADR
@@ -29,6 +30,11 @@ import org.jspecify.annotations.Nullable;
 public final class KeyspaceBranches implements ShardBranches {
   /// Memory is checked once per so many bytes of drafts, as it is for requests.
   private static final int UNCHECKED_BYTES = 256 << 10;
+
+  /// An event loop that is held for so long sends and answers heartbeats too late.
+  private static final long STALL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private static final long AFTER_STALL_NS = TimeUnit.SECONDS.toNanos(30);
 
   /// The shard, and the thread that runs its commit protocol.
   ///
@@ -44,6 +50,7 @@ public final class KeyspaceBranches implements ShardBranches {
   final Reservations reservations;
   final Residence residence;
   private long uncheckedBytes;
+  private long avoidsLoopUntilNs;
 
   KeyspaceBranches(
       Shared shared, ServerAccess server, OwnedTxn txn, Site site, DraftMemory memory) {
@@ -54,6 +61,7 @@ public final class KeyspaceBranches implements ShardBranches {
     this.runner = new TxnRunner(shared, txn);
     this.reservations = txn.keyspace().reservations();
     this.residence = new Residence(txn.keyspace());
+    this.avoidsLoopUntilNs = shared.clock().monotonicNs();
   }
 
   @Override
@@ -82,6 +90,20 @@ public final class KeyspaceBranches implements ShardBranches {
     } catch (RejectedExecutionException _) {
       // The node is stopping, and no branch outlives it.
     }
+  }
+
+  /// A branch has used the event loop until now.
+  void heldLoopSince(long startedNs) {
+    long nowNs = shared.clock().monotonicNs();
+    if (nowNs - startedNs >= STALL_NS) {
+      avoidsLoopUntilNs = nowNs + AFTER_STALL_NS;
+    }
+  }
+
+  /// Whether steps go to a worker because one has stalled the loop. That may have cost it its
+  /// attempt, and the next one would end in the same way.
+  boolean avoidsLoop() {
+    return shared.clock().monotonicNs() - avoidsLoopUntilNs < 0;
   }
 
   /// Whether memory has room for a draft that has grown to this size, and for its record.

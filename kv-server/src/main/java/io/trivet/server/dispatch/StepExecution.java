@@ -43,6 +43,7 @@ final class StepExecution implements BranchTask.Work {
   private final List<Operation> operations;
   private final long commandBytes;
   private final int maxBytes;
+  private final boolean avoidsLoop;
   private final StepCommands commands;
   private final Borrowing borrowing;
   private final List<Item> results = new ArrayList<>();
@@ -67,6 +68,7 @@ final class StepExecution implements BranchTask.Work {
     this.commandBytes = commandBytes;
     this.maxBytes = Math.toIntExact(branches.memory.attemptLimitBytes());
     this.savepoint = savepoint;
+    this.avoidsLoop = branches.avoidsLoop();
     this.commands = new StepCommands(branches, holder, caller);
     this.borrowing = new Borrowing(draft, holder, branches.site.slots()::contains);
   }
@@ -78,7 +80,8 @@ final class StepExecution implements BranchTask.Work {
 
   @Override
   public boolean needsWorker() {
-    return commandBytes + draft.bytes() + resultBytes > LOOP_BYTES
+    return avoidsLoop
+        || commandBytes + draft.bytes() + resultBytes > LOOP_BYTES
         || transactions >= LOOP_TRANSACTIONS
         || draft.changesDatabases()
         || (unadopted.isEmpty() && nextRuns().stream().anyMatch(commands::needsWorker));

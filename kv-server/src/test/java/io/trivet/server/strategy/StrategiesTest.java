@@ -64,6 +64,29 @@ final class StrategiesTest {
   }
 
   @Test
+  void aCommandThatWouldDelayHeartbeatsSucceedsOnAWorker() {
+    slowDownSetrange(Thread.currentThread());
+
+    ThreeShards.Started exec = cluster.exec(1, List.of(), "SETRANGE {a} 100000 x", "INCR {c}");
+    cluster.pass(8_000);
+
+    assertThat(exec.text()).isEqualTo(":100001 :1");
+  }
+
+  /// It takes 1.5 s on shard 3, which the other shards notice only if it holds the event loop.
+  private void slowDownSetrange(Thread loop) {
+    cluster
+        .shard(3)
+        .node
+        .duringRoomCheck(_ -> {
+          if (Thread.currentThread().equals(loop)) {
+            cluster.clock.advanceMs(1_500);
+          }
+          slowDownSetrange(loop);
+        });
+  }
+
+  @Test
   void aPopThatFindsDataAtHomeSendsNothing() {
     cluster.local("RPUSH {b} x");
 
