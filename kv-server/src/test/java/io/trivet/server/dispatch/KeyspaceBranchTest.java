@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -384,6 +385,7 @@ final class KeyspaceBranchTest {
 
   /// A step that repeated all earlier effects would take minutes.
   @Test
+  @Tag("simulations")
   @Timeout(30)
   void manyStepsOnOneKeyTakeLinearTime() {
     int steps = 14_000;
