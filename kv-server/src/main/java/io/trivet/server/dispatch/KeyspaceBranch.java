@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// reservation lasts until that task has returned.
 final class KeyspaceBranch implements DraftBranch {
   private static final long PAUSE_POLL_MS = 10;
+  private static final long SMALL_BYTES = 16 << 10;
 
   /// One call of [#reserve].
   private record Wanted(
@@ -49,6 +50,8 @@ final class KeyspaceBranch implements DraftBranch {
   private long readSequence;
   private int savepoint;
   private long countedBytes;
+  private long largestMessageBytes;
+  private long checkedDraftBytes;
   private long diskBytes;
   private boolean isReleased;
 
@@ -61,7 +64,7 @@ final class KeyspaceBranch implements DraftBranch {
   /// Holds the claims of its record again, and what its steps have extended those by.
   void restore(List<Claim> claims) {
     reservation = branches.reservations.restore(toClaims(claims).addAll(draft.changedClaims()));
-    var _ = countDraft();
+    var _ = count(0);
     var _ = setDiskAside(draft.bytes());
   }
 
@@ -178,6 +181,10 @@ final class KeyspaceBranch implements DraftBranch {
       refused.accept(new Outcome.TooLarge());
       return;
     }
+    if (!count(commands.length())) {
+      refused.accept(KeyspaceBranches.rejected(ErrorText.DRAFTS_TOO_LARGE));
+      return;
+    }
     StepCodec.Content content;
     try {
       content = StepCodec.decode(commands);
@@ -191,7 +198,11 @@ final class KeyspaceBranch implements DraftBranch {
         step,
         () -> {
           savepoint = step.savepoint();
-          awaitRoom(() -> result.accept(step.result()), refused);
+          if (count(step.resultBytes())) {
+            awaitRoom(() -> result.accept(step.result()), refused);
+          } else {
+            refused.accept(KeyspaceBranches.rejected(ErrorText.DRAFTS_TOO_LARGE));
+          }
         },
         refused);
   }
@@ -216,10 +227,9 @@ final class KeyspaceBranch implements DraftBranch {
 
   /// Lets eviction make room for what the draft has grown by, as for a large request.
   private void awaitRoom(Runnable done, Consumer<Refusal> refused) {
-    long grownBytes = draft.bytes() - countedBytes;
-    if (!countDraft() && grownBytes > 0) {
-      refused.accept(KeyspaceBranches.rejected(ErrorText.DRAFTS_TOO_LARGE));
-    } else if (grownBytes <= 0 || branches.hasRoom(grownBytes, draft.bytes())) {
+    long grownBytes = draft.bytes() - checkedDraftBytes;
+    checkedDraftBytes = draft.bytes();
+    if (grownBytes <= 0 || branches.hasRoom(grownBytes, draft.bytes())) {
       done.run();
     } else {
       branches
@@ -244,10 +254,13 @@ final class KeyspaceBranch implements DraftBranch {
     }
   }
 
-  private boolean countDraft() {
-    long grownBytes = draft.bytes() - countedBytes;
-    countedBytes = draft.bytes();
-    return branches.memory.add(grownBytes);
+  /// Counts its draft or its largest message until the release, whichever is larger; returns false
+  /// if that has grown beyond what the node has left. Small branches always pass.
+  private boolean count(long messageBytes) {
+    largestMessageBytes = Math.max(largestMessageBytes, messageBytes);
+    long grownBytes = Math.max(draft.bytes(), largestMessageBytes) - countedBytes;
+    countedBytes += grownBytes;
+    return branches.memory.add(grownBytes) || grownBytes <= 0 || countedBytes <= SMALL_BYTES;
   }
 
   /// Home's branch may have no claims, and then holds an empty reservation.

@@ -201,6 +201,11 @@ final class StepExecution implements BranchTask.Work {
     return savepoint;
   }
 
+  /// About the size of [#result].
+  long resultBytes() {
+    return resultBytes;
+  }
+
   /// The encoded results, once it is done.
   Bytes result() {
     return new StepResult(results).encode();

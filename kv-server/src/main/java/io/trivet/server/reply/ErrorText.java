@@ -76,7 +76,7 @@ public enum ErrorText {
   CHANGE_TOO_LARGE(
       "ERR changes exceed what one command or transaction may make (1 GiB): nothing was changed"),
   DRAFTS_TOO_LARGE(
-      "OOM the pending changes of transactions across shards take a quarter of a node's heap:"
+      "OOM too many large transactions across shards are in progress on a node:"
           + " nothing was changed, try again"),
   REPLY_TOO_LARGE(
       "ERR the answer would take more memory than the node has for answers: ask for less at a"

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class BorrowedKeysTest {
   private static final List<SlotRange> RANGES =
       List.of(new SlotRange(0, 8191), new SlotRange(8192, 16_383));
-  private static final int DRAFTS_BYTES = 1 << 20;
+  private static final int DRAFTS_BYTES = 2 << 20;
 
   /// Each is run for both tags.
   private static final List<String> DATA =

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 /// Reservations, steps and the finish of a branch on a real keyspace (ADR 0094).
 final class KeyspaceBranchTest {
   private static final SlotRange ALL_SLOTS = new SlotRange(0, SlotRange.SLOTS - 1);
-  private static final int DRAFTS_BYTES = 4 << 20;
+  private static final int DRAFTS_BYTES = 8 << 20;
   private static final String NIL = "$-1\r\n";
   private static final String LIBRARY =
       "#!lua name=lib\nredis.register_function('f', function() return 7 end)";
@@ -459,8 +459,8 @@ final class KeyspaceBranchTest {
   }
 
   @Test
-  void allDraftsShareOneLimit() {
-    client.ask("SETRANGE", "large", "900000", "x");
+  void allDraftsAndRepliesShareOneLimit() {
+    client.ask("SETRANGE", "large", "250000", "x");
     Function<String, Object> copy =
         key -> {
           BranchDriver writer = open().hold(shared("large"), exclusive(key));
@@ -471,6 +471,11 @@ final class KeyspaceBranchTest {
     assertThat(copy.apply("fifth"))
         .isEqualTo(KeyspaceBranches.rejected(ErrorText.DRAFTS_TOO_LARGE));
     opened.getLast().branch.release();
+    BranchDriver reader = open().hold(shared("large"));
+    assertThat(reader.run("STRLEN large")).isEqualTo(Reply.integer(250_001));
+    assertThat(reader.attempt(reader.step(Caller.PLAIN, "GET large")))
+        .isEqualTo(KeyspaceBranches.rejected(ErrorText.DRAFTS_TOO_LARGE));
+    reader.branch.release();
     opened.getFirst().branch.release();
 
     assertThat(copy.apply("fifth")).isInstanceOf(StepResult.class);
