@@ -364,7 +364,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   public void routeAgain(Request request) {
     isExecuting = false;
     if (!isClosing) {
-      putBack(request);
+      putBack(session.identity().asReceived(request));
     }
     onLoop(this::retry); // not now: the connection may be about to close
   }

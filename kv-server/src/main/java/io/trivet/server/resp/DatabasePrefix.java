@@ -2,6 +2,9 @@ package io.trivet.server.resp;
 
 import io.trivet.server.bytes.Int64Text;
 import io.trivet.server.bytes.Octets;
+import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
+import java.util.List;
 
 /// The argument with which a forwarded request names its database, from peer version 3 on (ADR
 /// 0052).
@@ -18,6 +21,16 @@ public final class DatabasePrefix {
   static final byte MARK = '@';
 
   private DatabasePrefix() {}
+
+  /// A request with the prefix of a database, unless that is 0.
+  public static Request before(Request request, int database) {
+    if (database == 0) {
+      return request;
+    }
+    List<Bytes> words = new ArrayList<>(request.words(0, request.count()));
+    words.addFirst(Bytes.utf8("" + (char) MARK + database));
+    return Request.of(words);
+  }
 
   /// The database that a request from another node names; 0 if it has no prefix.
   public static long of(Request request) {

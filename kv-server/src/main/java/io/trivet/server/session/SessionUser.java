@@ -69,6 +69,18 @@ public final class SessionUser {
     return other == null ? request : request.tail(OnBehalf.WORDS);
   }
 
+  /// Reverses [#admit] for the present request, which is to be read again.
+  public Request asReceived(Request admitted) {
+    if (behalf == null) {
+      return admitted;
+    }
+    Request request = OnBehalf.of(user(), admitted);
+    if (session.router().isCrossShard()) {
+      request = CrossShardPrefix.of(session.transaction().watched(), request);
+    }
+    return DatabasePrefix.before(request, session.databaseIndex());
+  }
+
   /// Selects the database of a forwarded request, and returns the request without its prefix.
   ///
   /// A request for a database that this member lacks is replaced by the SELECT that reports this.

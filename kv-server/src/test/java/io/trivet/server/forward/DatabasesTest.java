@@ -3,9 +3,15 @@ package io.trivet.server.forward;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.server.node.NodeClient;
+import io.trivet.server.node.NodeFixture;
 import io.trivet.server.redis.RedisTalk;
 import io.trivet.server.session.Entrance;
 import io.trivet.storage.key.Slot;
+import io.trivet.storage.reservation.Claims;
+import io.trivet.storage.reservation.DatabaseKey;
+import io.trivet.storage.reservation.LockMode;
+import io.trivet.storage.reservation.Reservation;
+import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -102,6 +108,29 @@ final class DatabasesTest {
     assertThat(client.ask("EXEC")).startsWith("[NOPERM").endsWith(", OK]");
     assertThat(client.ask("EVAL", "return redis.call('get', KEYS[1])", "1", there)).isEqualTo("v");
     assertThat(client.ask("CLIENT", "INFO")).contains(" db=3 ");
+  }
+
+  @Test
+  void aLongScriptKeepsItsDatabaseAndUserAfterItHasWaitedForAReservation() throws Exception {
+    NodeFixture primary = members.member(2, 2).node();
+    other.ask("ACL", "SETUSER", "u", "on", "nopass", "+@all", "~*", "-del");
+    ask("AUTH u x", "SELECT 3");
+    Claims key = Claims.of(new DatabaseKey(3, Bytes.utf8(there)), LockMode.SHARED);
+    Reservation reservation = primary.reservations().tryReserve(key);
+    String script =
+        "for i = 1, 6000 do redis.call('ping') end redis.call('incr', ARGV[1])"
+            + " return redis.pcall('del', ARGV[1])";
+
+    send("EVAL \"" + script + "\" 1 {" + there + "}declared " + there + "\r\nGET " + there);
+    while (primary.reservations().waitingCount() == 0) {
+      Thread.sleep(1);
+    }
+    reservation.release();
+
+    assertThat(List.of(client.next(), client.next()))
+        .satisfiesExactly(
+            reply -> assertThat(reply).contains("no permissions to run the 'del' command"),
+            reply -> assertThat(reply).isEqualTo("1"));
   }
 
   @Test
