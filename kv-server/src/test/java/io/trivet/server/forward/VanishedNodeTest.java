@@ -95,7 +95,7 @@ final class VanishedNodeTest {
 
   private static RedisTalk talk(Listener member) throws IOException {
     InetAddress host = InetAddress.getLoopbackAddress();
-    member.bind(new ListenAddress(new InetSocketAddress(host, 0), false), 10, null);
+    member.bind(new ListenAddress(new InetSocketAddress(host, 0), false), 10);
     return new RedisTalk(new Socket(host, member.addresses().getFirst().getPort()));
   }
 
