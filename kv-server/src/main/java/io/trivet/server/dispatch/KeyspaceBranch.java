@@ -17,7 +17,6 @@ import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.reservation.Reservation;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
-import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -199,7 +198,7 @@ final class KeyspaceBranch implements DraftBranch {
         () -> {
           savepoint = step.savepoint();
           if (count(step.resultBytes())) {
-            awaitRoom(() -> result.accept(step.result()), refused);
+            awaitRoom(step, () -> result.accept(step.result()), refused);
           } else {
             refused.accept(KeyspaceBranches.rejected(ErrorText.DRAFTS_TOO_LARGE));
           }
@@ -226,10 +225,10 @@ final class KeyspaceBranch implements DraftBranch {
   }
 
   /// Lets eviction make room for what the draft has grown by, as for a large request.
-  private void awaitRoom(Runnable done, Consumer<Refusal> refused) {
+  private void awaitRoom(StepExecution step, Runnable done, Consumer<Refusal> refused) {
     long grownBytes = draft.bytes() - checkedDraftBytes;
     checkedDraftBytes = draft.bytes();
-    if (grownBytes <= 0 || branches.hasRoom(grownBytes, draft.bytes())) {
+    if (grownBytes <= 0 || !waitsForRoom(step) || branches.hasRoom(grownBytes, draft.bytes())) {
       done.run();
     } else {
       branches
@@ -238,16 +237,22 @@ final class KeyspaceBranch implements DraftBranch {
           .await(
               2 * draft.bytes(),
               false,
-              failure -> branches.onLoop(() -> roomAwaited(failure, done, refused)));
+              failure ->
+                  branches.onLoop(
+                      () -> roomAwaited(failure == null || step.allowsOom(), done, refused)));
     }
   }
 
-  private void roomAwaited(
-      @Nullable IOException failure, Runnable done, Consumer<Refusal> refused) {
+  /// As in [Backpressure], a script that may exceed the limit does not wait once memory is full.
+  private boolean waitsForRoom(StepExecution step) {
+    return step.addsData() && !(step.allowsOom() && branches.server.storage().isMemoryFull());
+  }
+
+  private void roomAwaited(boolean mayGoOn, Runnable done, Consumer<Refusal> refused) {
     if (isReleased) {
       return;
     }
-    if (failure == null) {
+    if (mayGoOn) {
       done.run();
     } else {
       refused.accept(KeyspaceBranches.rejected(ErrorText.OUT_OF_MEMORY));

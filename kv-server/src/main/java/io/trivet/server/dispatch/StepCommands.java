@@ -50,6 +50,7 @@ final class StepCommands {
   private final Reservation holder;
   private final Caller caller;
   private final Scratch scratch = new Scratch();
+  private boolean addsData;
 
   StepCommands(KeyspaceBranches branches, Reservation holder, Caller caller) {
     this.branches = branches;
@@ -147,6 +148,11 @@ final class StepCommands {
     return !caller.allowsOom() && branches.server.storage().isMemoryFull();
   }
 
+  /// Whether an executed command may have added data.
+  boolean addsData() {
+    return addsData;
+  }
+
   /// Executes commands within a step of the draft.
   ///
   /// @throws CommandError if memory is full and one needs some; a script gets that as its reply
@@ -163,6 +169,7 @@ final class StepCommands {
         Item result = execute(txn, spec, run);
         size.add(result.reply());
         results.add(result);
+        addsData |= spec.has(CommandFlag.DENY_OOM);
       } else if (caller.isScript()) {
         results.add(Item.of(Reply.error(ErrorText.OUT_OF_MEMORY)));
       } else {

@@ -50,6 +50,7 @@ final class StepExecution implements BranchTask.Work {
   private int savepoint;
   private int transactions;
   private long resultBytes;
+  private boolean adoptsData;
 
   /// What the last operation has done with borrowed keys, until this shard has adopted its part.
   private Bytes unadopted = Bytes.EMPTY;
@@ -190,10 +191,22 @@ final class StepExecution implements BranchTask.Work {
     if (changes.isEmpty()) {
       return;
     }
-    if (commands.isMemoryFull() && borrowing.addsData(changes)) {
+    boolean addsData = borrowing.addsData(changes);
+    if (addsData && commands.isMemoryFull()) {
       throw new CommandError(ErrorText.OUT_OF_MEMORY);
     }
     borrowing.adopt(txn, changes);
+    adoptsData |= addsData;
+  }
+
+  /// False for a step that has only read or removed data, which must work when memory is full.
+  boolean addsData() {
+    return adoptsData || commands.addsData();
+  }
+
+  /// Whether the step goes on even if no memory can be freed for it.
+  boolean allowsOom() {
+    return caller.allowsOom();
   }
 
   /// The mark for the branch's next step.

@@ -188,6 +188,18 @@ final class KeyspaceBranchTest {
   }
 
   @Test
+  void aScriptThatHasWrittenGoesOnWithoutRoom() {
+    node.memoryRoom(0);
+    String write = "SET k " + "x".repeat(300_000);
+    BranchDriver script = open().hold(exclusive("k"));
+
+    assertThat(script.execute(script.step(new Caller(false, true, true), write)).reply(0))
+        .isEqualTo(Reply.OK);
+    assertThat(script.attempt(script.step(Caller.PLAIN, write)))
+        .isEqualTo(KeyspaceBranches.rejected(ErrorText.OUT_OF_MEMORY));
+  }
+
+  @Test
   void eventsInvalidationsAndBlockedClientsWaitForTheCommitOfTheFinish() {
     NodeClient subscriber = node.connect();
     client.ask("CONFIG", "SET", "notify-keyspace-events", "KEl");

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a comparison with one server cannot show: costs, failures, and replies that may differ.
 final class StrategiesTest {
@@ -104,6 +106,20 @@ final class StrategiesTest {
     assertThat(cluster.run(1, "LMOVE {c} {a} LEFT LEFT").text()).startsWith("-OOM");
     assertThat(cluster.exec(1, List.of(), "DEL {c}", "SET {a} 1").text()).startsWith("-EXECABORT");
     assertThat(cluster.contents()).isEqualTo(before);
+  }
+
+  /// Memory is checked once per 256 KiB of drafts, which the large value has passed.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"DEL {a} {b}", "FLUSHALL", "BLPOP {c} {a} 0", "SUNIONSTORE {a} {b}1 {c}1"})
+  void commandsThatFreeMemoryDoNotWaitForIt(String command) {
+    cluster.local("RPUSH {a} x");
+    cluster.shard(3).node.memoryRoom(0);
+    assertThat(cluster.run(1, "MSET {b} 1 {a}1 " + "x".repeat(300_000)).text()).startsWith("-OOM");
+
+    assertThat(cluster.run(1, command).text()).isNotEmpty().doesNotStartWith("-");
+
+    assertThat(cluster.contents()).isEmpty();
   }
 
   @Test
