@@ -154,7 +154,7 @@ public final class ClusterOptions {
           .atRunTime()
           .byDefault(true)
           .means(
-              "Whether MGET, MSET, MSETEX, DEL, UNLINK, EXISTS, TOUCH, KEYS, FLUSHDB, FLUSHALL and"
+              "Whether MGET, MSET, MSETEX, DEL, UNLINK, EXISTS, TOUCH, FLUSHDB, FLUSHALL and"
                   + " changes of function libraries on a node port are atomic across shards. With"
                   + " no, each shard executes its part separately, which is faster but can partly"
                   + " fail. Transactions and scripts are atomic either way.");

@@ -75,11 +75,10 @@ public final class CrossShardRules {
             || Reach.of(spec) != Reach.EVERYTHING;
   }
 
-  /// Whether a command outside MULTI reserves all shards. SCAN, RANDOMKEY and DBSIZE promise no
-  /// snapshot, so they do not.
+  /// Whether a command outside MULTI reserves all shards. KEYS, SCAN, RANDOMKEY and DBSIZE promise
+  /// no snapshot even on a single node, so they do not.
   static boolean reservesAllShards(CommandSpec spec, Request request) {
-    boolean isSampling = spec.handler() instanceof ScanHandler && !spec.name().equals("keys");
-    return ShardStrategy.usesAllShards(spec, request) && !isSampling;
+    return ShardStrategy.usesAllShards(spec, request) && !(spec.handler() instanceof ScanHandler);
   }
 
   /// Whether a queued command needs all shards.

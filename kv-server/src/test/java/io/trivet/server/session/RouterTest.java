@@ -186,6 +186,8 @@ final class RouterTest {
           0 | SWAPDB 0 1                        | coordinate 1 remote
           0 | SORT c BY w*                      | coordinate 2 remote
           0 | DBSIZE                            | scatter ALL [1, 2, 3]
+          0 | KEYS *                            | scatter ALL [1, 2, 3]
+          0 | MULTI; KEYS *; EXEC               | coordinate 1 remote
           0 | WATCH c                           | scatter VERSIONS [1, 2, 3]
           0 | WATCH bar                         | local 1
           0 | WATCH bar; MULTI; GET bar; EXEC   | local 1
@@ -219,7 +221,7 @@ final class RouterTest {
       textBlock =
           """
           MSET c 1 foo 1   | scatter KEYS [1, 2, 3]
-          KEYS *           | scatter ALL [1, 2, 3]
+          FLUSHALL         | scatter ALL [1, 2, 3]
           MSETNX c 1 foo 1 | coordinate 2 remote
           SWAPDB 0 1       | coordinate 1 remote
           """)
