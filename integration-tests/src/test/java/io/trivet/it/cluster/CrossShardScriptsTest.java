@@ -1,6 +1,5 @@
 package io.trivet.it.cluster;
 
-import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.it.group.Patience;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,7 +57,8 @@ final class CrossShardScriptsTest {
           "local k = redis.call('keys', '*') table.sort(k) return {k, redis.call('dbsize')}",
           "redis.call('rpush', '{c}t', 'a', 'b') return redis.call('sort', '{c}t', 'alpha', 'get', '{*}n')",
           "redis.setresp(3) redis.call('hset', '{a}h', 'f', 1) return redis.call('hgetall', '{a}h')",
-          "return redis.call('time')[2] == redis.call('time')[2]",
+          "local t = redis.call('time')[2] for i = 1, 300 do redis.call('exists', '{c}n') end"
+              + " return t == redis.call('time')[2]",
           "redis.call('set', '{a}t', 1, 'px', 1) for i = 1, 1e6 do end return redis.call('del', '{a}t')",
           "for i = 1, 200 do redis.call('rpush', '{b}long', i) end return redis.call('llen', '{b}long')",
           "while redis.call('rpop', '{b}long', 50) do end",
@@ -123,6 +124,22 @@ final class CrossShardScriptsTest {
         }
       }
     }
+  }
+
+  /// Half of the runs restart. If those drew again, only a quarter would reach the other shard. The
+  /// bounds are six standard deviations away.
+  @ParameterizedTest
+  @ValueSource(strings = {"", "redis.call('sort', '{c}none') "})
+  void aRestartedScriptDrawsTheSameRandomNumbers(String moveToWorker) throws IOException {
+    String script = moveToWorker + "return math.random(2) == 1 and redis.call('exists', '{a}n')";
+    int crossed = 0;
+    try (Wire client = connect(2)) {
+      for (int run = 0; run < 1_000; run++) {
+        String reply = client.call("EVAL", script, "1", "{c}n").text();
+        crossed += reply.equals(client.call("EXISTS", "{c}n").text()) ? 1 : 0;
+      }
+    }
+    assertThat(crossed).isBetween(405, 595);
   }
 
   @ParameterizedTest

@@ -17,6 +17,7 @@ import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.reservation.ReservedException;
+import io.trivet.storage.txn.Draws;
 import io.trivet.storage.txn.Libraries;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.txn.ReadOnlyException;
@@ -50,6 +51,7 @@ final class Attempt {
   private final Scratch scratch;
   private final List<Runnable> untold = new ArrayList<>();
   private final ScriptLimits limits;
+  private int scriptCount;
 
   /// @param foundNoRoom whether its request has waited for memory in vain
   Attempt(
@@ -92,6 +94,11 @@ final class Attempt {
 
   Scratch scratch() {
     return scratch;
+  }
+
+  /// See [ScriptContext#randomSeed].
+  long nextScriptSeed() {
+    return Draws.derive(txn.random().seed(), scriptCount++);
   }
 
   ScriptLimits limits() {

@@ -99,6 +99,11 @@ final class CommandHost implements ScriptHost, CallingScript {
   }
 
   @Override
+  public long randomSeed() {
+    return context.randomSeed();
+  }
+
+  @Override
   public double clockSeconds() {
     return context.session().server().scripts().clockSeconds();
   }

@@ -74,6 +74,7 @@ final class CrossShardCall {
       Client client,
       CommandSpec spec,
       Request request,
+      long seed,
       Runnable whenEnded) {
     this.shared = shared;
     this.refusals = refusals;
@@ -84,7 +85,8 @@ final class CrossShardCall {
     this.request = request;
     this.whenEnded = whenEnded;
     this.startedNs = shared.clock().monotonicNs();
-    this.scripts = new CrossShardScripts(shared, session, task -> home.execute(_ -> task.run()));
+    this.scripts =
+        new CrossShardScripts(shared, session, seed, task -> home.execute(_ -> task.run()));
     this.queue = spec.handler() == FlowHandler.EXEC ? new SplitQueue(shared, session) : null;
     this.blocking = blockingCall(spec, request, session.databaseIndex());
   }

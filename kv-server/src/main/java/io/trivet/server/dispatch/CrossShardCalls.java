@@ -24,7 +24,9 @@ public final class CrossShardCalls {
   }
 
   /// Starts a command, or the EXEC of an open transaction, with this member as its home.
-  RequestState start(Client client, CommandSpec spec, Request request) {
+  ///
+  /// @param seed of the request's random numbers
+  RequestState start(Client client, CommandSpec spec, Request request, long seed) {
     RunningShard home = CrossShardRules.homeOf(client.session());
     if (home == null && client.session().isOnOwnPort()) {
       client.routeAgain(request.copy()); // the member has just stepped down
@@ -36,7 +38,14 @@ public final class CrossShardCalls {
     }
     CrossShardCall call =
         new CrossShardCall(
-            shared, refusals, home, client, spec, request.copy(), () -> running.remove(client));
+            shared,
+            refusals,
+            home,
+            client,
+            spec,
+            request.copy(),
+            seed,
+            () -> running.remove(client));
     running.put(client, call);
     call.start();
     return RequestState.WAITING;

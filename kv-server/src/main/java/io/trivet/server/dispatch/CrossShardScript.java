@@ -46,15 +46,21 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
   private final ScriptBatches batches;
   private final CallLog log;
   private final KillSwitch killSwitch;
+  private final long seed;
   private final Scratch scratch = new Scratch();
   private final List<Runnable> untold = new ArrayList<>();
   private @Nullable Script script;
   private List<Bytes> keys = List.of();
   private boolean hasRound;
 
+  /// The first pass that has run a command without data. All passes tell its time.
+  private @Nullable CallingScript clock;
+
   /// A function never gets predicted replies, because it could keep one in a local variable of its
   /// library.
-  CrossShardScript(CrossShardScripts owner, ScriptRounds rounds, Call call, boolean mayPredict) {
+  CrossShardScript(
+      CrossShardScripts owner, ScriptRounds rounds, Call call, boolean mayPredict, long seed) {
+    this.seed = seed;
     this.owner = owner;
     this.session = owner.session;
     this.rounds = rounds;
@@ -183,9 +189,12 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
   }
 
   private Reply executeHere(Command command, CallingScript caller) {
+    if (clock == null) {
+      clock = caller;
+    }
     Reply reply =
-        whileWanted(() ->
-            SplitQueue.executeWithoutData(command.spec(), command.request(), session, caller));
+        whileWanted(
+            () -> SplitQueue.executeWithoutData(command.spec(), command.request(), session, clock));
     if (session.publishedBytes() > ScriptLimits.MOST_BYTES) {
       throw TakeBackException.forGood(ErrorText.SCRIPT_TOO_LARGE);
     }
@@ -218,6 +227,11 @@ final class CrossShardScript implements ScriptScope, ScriptContext {
     }
     log.poll();
     return shared().clock().monotonicNs();
+  }
+
+  @Override
+  public long randomSeed() {
+    return seed;
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.trivet.server.session.Session;
 import io.trivet.server.strategy.HomeScripts;
 import io.trivet.server.strategy.ScriptRounds;
 import io.trivet.server.view.ServerAccess;
+import io.trivet.storage.txn.Draws;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -25,20 +26,23 @@ final class CrossShardScripts implements HomeScripts {
   final ServerAccess server;
   final Executor shardThread;
   private final int database;
+  private final long seed;
   private ScriptThreads.@Nullable Lease lease;
   private boolean hasThread;
   private @Nullable Runnable whenLeased;
   private @Nullable CrossShardScript running;
   private boolean mayPredict = true;
+  private int scriptCount;
   private boolean hasEnded;
 
   /// On the client's event loop.
-  CrossShardScripts(Shared shared, Session session, Executor shardThread) {
+  CrossShardScripts(Shared shared, Session session, long seed, Executor shardThread) {
     this.shared = shared;
     this.session = session;
     this.server = session.server();
     this.shardThread = shardThread;
     this.database = session.databaseIndex();
+    this.seed = seed;
   }
 
   @Override
@@ -48,6 +52,7 @@ final class CrossShardScripts implements HomeScripts {
         return;
       }
       whenLeased = ready;
+      scriptCount = 0;
       if (lease == null) {
         lease = server.scripts().threads().lease(() -> shardThread.execute(this::leased));
       }
@@ -74,7 +79,8 @@ final class CrossShardScripts implements HomeScripts {
   public synchronized void start(
       ScriptRounds rounds, Call call, Consumer<Reply> done, Consumer<Reply> failed) {
     if (!hasEnded) {
-      CrossShardScript script = new CrossShardScript(this, rounds, call, mayPredict);
+      CrossShardScript script =
+          new CrossShardScript(this, rounds, call, mayPredict, Draws.derive(seed, scriptCount++));
       running = script;
       Objects.requireNonNull(lease).execute(() -> script.run(done, failed));
     }

@@ -266,7 +266,7 @@ public final class Dispatcher implements AutoCloseable {
     }
     return client.session().isAheadOfDelivery() && client.session().writes(spec)
         ? Backpressure.awaitDelivery(client)
-        : crossShard.start(client, spec, request);
+        : crossShard.start(client, spec, request, txn.random().nextLong());
   }
 
   /// Refuses or holds a request if a limit or a pause is in its way; null if none is.
@@ -351,7 +351,7 @@ public final class Dispatcher implements AutoCloseable {
         yield RequestState.AGAIN;
       }
       case Abort.SlotTaken _ -> awaitLongRun(client, spec);
-      case Abort.OtherShard _ -> crossShard.start(client, spec, request);
+      case Abort.OtherShard _ -> crossShard.start(client, spec, request, txn.random().seed());
       case Abort.ReadOnly _ -> {
         refusals.refuseLate(session, spec);
         yield RequestState.DONE;

@@ -45,6 +45,12 @@ final class LibraryHost implements ScriptHost {
     return ScriptHost.Permission.DENIED;
   }
 
+  /// Every copy must load a library alike.
+  @Override
+  public long randomSeed() {
+    return 0;
+  }
+
   @Override
   public double clockSeconds() {
     return server.scripts().clockSeconds();

@@ -27,6 +27,7 @@ final class ScriptCall implements ScriptScope, ScriptContext {
   private final Call call;
   private final Session session;
   private final Scripts scripts;
+  private final long seed;
   private @Nullable Catalog pinned;
 
   ScriptCall(Attempt attempt, Call call) {
@@ -34,6 +35,7 @@ final class ScriptCall implements ScriptScope, ScriptContext {
     this.call = call;
     this.session = attempt.session();
     this.scripts = session.server().scripts();
+    this.seed = attempt.nextScriptSeed();
   }
 
   @Override
@@ -141,6 +143,11 @@ final class ScriptCall implements ScriptScope, ScriptContext {
   @Override
   public void requireWritable() {
     attempt.txn().requireWritable();
+  }
+
+  @Override
+  public long randomSeed() {
+    return seed;
   }
 
   @Override

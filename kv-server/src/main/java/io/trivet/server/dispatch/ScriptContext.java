@@ -30,6 +30,10 @@ interface ScriptContext {
   /// Throws a `ReadOnlyException` if [#isReadOnly].
   void requireWritable();
 
+  /// The seed of `math.random`, which a restart keeps. Otherwise the numbers that lead to a cold
+  /// key or to another shard would be drawn too rarely.
+  long randomSeed();
+
   /// Enforces the time limit, and returns the monotonic time.
   long checkTime();
 

@@ -7,7 +7,6 @@ import io.trivet.storage.value.Bytes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.random.RandomGenerator;
 
 /// Compiles and runs chunks in one Lua state, and words their errors. See [Interpreter], which
 /// replaces an engine that is [spent][#isSpent].
@@ -22,10 +21,10 @@ final class Engine implements AutoCloseable {
   private final LuaToReply results;
   private final ChunkCache cache;
 
-  Engine(long memoryLimitBytes, RandomGenerator seeds) {
+  Engine(long memoryLimitBytes) {
     state = new LuaState(memoryLimitBytes);
     lua = state.stack();
-    sandbox = new Sandbox(state, seeds);
+    sandbox = new Sandbox(state);
     results = new LuaToReply(state);
     cache = new ChunkCache(lua, state.allocator().limitBytes() / 32);
   }

@@ -6,8 +6,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.SplittableRandom;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// Runs scripts and functions. It costs nothing, and Lua's library is not loaded, until it is given
@@ -28,20 +26,13 @@ public final class Interpreter implements AutoCloseable {
       ThreadLocal.withInitial(Interpreter::newSha1);
 
   private final long memoryLimitBytes;
-  private final RandomGenerator seeds;
   private volatile @Nullable Engine engine;
 
   /// An interpreter whose scripts fail when it would hold more than `memoryLimitBytes`, garbage
   /// included, which may be as much as what is in use. The limit is at least 1 MiB and at most 2
   /// GiB.
   public Interpreter(long memoryLimitBytes) {
-    this(memoryLimitBytes, new SplittableRandom());
-  }
-
-  /// The same, with the `seeds` of `math.random`.
-  public Interpreter(long memoryLimitBytes, RandomGenerator seeds) {
     this.memoryLimitBytes = Math.max(memoryLimitBytes, LEAST_LIMIT_BYTES);
-    this.seeds = seeds;
   }
 
   /// The SHA-1 of `text` in 40 lower-case digits: the name of a script.
@@ -112,7 +103,7 @@ public final class Interpreter implements AutoCloseable {
       if (LibraryFile.find().isEmpty()) {
         throw new ChunkException("ERR Scripts need " + LibraryFile.NAME + " in java.library.path");
       }
-      current = new Engine(memoryLimitBytes, seeds);
+      current = new Engine(memoryLimitBytes);
       engine = current;
     }
     return current;

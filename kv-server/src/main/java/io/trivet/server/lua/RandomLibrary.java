@@ -1,9 +1,7 @@
 package io.trivet.server.lua;
 
-import java.util.random.RandomGenerator;
-
 /// `math.random` and `math.randomseed`: POSIX's `lrand48`, so that a seed gives the numbers that it
-/// gives in Redis. A run that sets no seed gets a new one.
+/// gives in Redis. A run that sets no seed gets its host's.
 ///
 /// Threads: the interpreter's.
 final class RandomLibrary {
@@ -13,12 +11,11 @@ final class RandomLibrary {
   private static final long MASK = (1L << 48) - 1;
 
   private final LuaState state;
-  private final RandomGenerator seeds;
+  private boolean isSeeded;
   private long bits;
 
-  RandomLibrary(LuaState state, RandomGenerator seeds) {
+  RandomLibrary(LuaState state) {
     this.state = state;
-    this.seeds = seeds;
   }
 
   /// Puts the functions into the table on top.
@@ -28,15 +25,20 @@ final class RandomLibrary {
   }
 
   void beforeRun() {
-    bits = seeds.nextLong();
+    isSeeded = false;
   }
 
   private int seed() {
     bits = state.arguments().integer(1) << 16 | LOW_BITS_OF_SEED;
+    isSeeded = true;
     return 0;
   }
 
   private int random() {
+    if (!isSeeded) {
+      bits = state.run().host().randomSeed();
+      isSeeded = true;
+    }
     bits = (bits * MULTIPLIER + INCREMENT) & MASK;
     double fraction = (double) ((bits >>> 17) % Integer.MAX_VALUE) / Integer.MAX_VALUE;
     int count = state.stack().top();

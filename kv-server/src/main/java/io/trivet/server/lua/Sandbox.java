@@ -3,7 +3,6 @@ package io.trivet.server.lua;
 import io.trivet.server.lua.ChunkCache.LibraryFunction;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
-import java.util.random.RandomGenerator;
 
 /// All that scripts can reach: their global variables, none of which they can change.
 ///
@@ -41,13 +40,13 @@ final class Sandbox {
   /// What that view shows.
   private int shownToLibraries;
 
-  Sandbox(LuaState state, RandomGenerator seeds) {
+  Sandbox(LuaState state) {
     this.state = state;
     lua = state.stack();
     readOnly = new ReadOnlyTables(state);
     collector = new Collector(state);
     compiler = new SourceCompiler(state, collector);
-    random = new RandomLibrary(state, seeds);
+    random = new RandomLibrary(state);
     json = new JsonLibrary(state);
     RedisLibrary redis = new RedisLibrary(state);
     registrations = new Registrations(state, redis);

@@ -30,6 +30,9 @@ public interface ScriptHost {
   /// `os.clock`: seconds since some fixed time, which never go back.
   double clockSeconds();
 
+  /// The seed of `math.random`, unless the script sets one.
+  long randomSeed();
+
   /// Whether a library that is loaded for this host finds `server` and `os`. An older node could
   /// not load one that needs them.
   default boolean allowsNewerGlobals() {

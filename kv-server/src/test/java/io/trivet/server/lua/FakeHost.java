@@ -39,6 +39,11 @@ final class FakeHost implements ScriptHost {
   }
 
   @Override
+  public long randomSeed() {
+    return 1;
+  }
+
+  @Override
   public double clockSeconds() {
     return 1.5;
   }

@@ -29,6 +29,11 @@ public final class Draws implements RandomGenerator {
     return seed;
   }
 
+  /// The seed of a request's part with this index, whatever the request has drawn before.
+  public static long derive(long seed, int index) {
+    return mix(mix(seed) - index);
+  }
+
   @Override
   public long nextLong() {
     state += GOLDEN_GAMMA;
