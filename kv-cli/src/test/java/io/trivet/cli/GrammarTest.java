@@ -49,6 +49,7 @@ final class GrammarTest {
           Map.entry("cluster reshard", "[ADDRESS] --shards 4"),
           Map.entry("cluster set-copies", "[ADDRESS] 3"),
           Map.entry("cluster status", "[ADDRESS]"),
+          Map.entry("cluster transactions", "[ADDRESS]"),
           Map.entry("cluster upgrade-check", "[ADDRESS]"),
           Map.entry("cluster wait", "[ADDRESS]"),
           Map.entry("doctor", "[ADDRESS]"),

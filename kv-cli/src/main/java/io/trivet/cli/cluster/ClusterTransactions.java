@@ -7,6 +7,7 @@ import io.trivet.cli.node.JsonObject;
 import io.trivet.cli.node.JsonOption;
 import io.trivet.cli.node.LoginOptions;
 import io.trivet.cli.node.SideBySide;
+import io.trivet.cli.node.TimeoutOption;
 import io.trivet.cli.resp.RespValue;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -36,7 +37,8 @@ final class ClusterTransactions implements Callable<Integer> {
   private static final int TIMEOUT_MS = 15_000;
 
   @Spec private @Nullable CommandSpec spec;
-  @Mixin private ClusterTarget target = new ClusterTarget(new LoginOptions());
+  @Mixin private TimeoutOption timeout = new TimeoutOption();
+  @Mixin private ClusterTarget target = new ClusterTarget(new LoginOptions(timeout));
   @Mixin private JsonOption json = new JsonOption();
 
   @Option(names = "--commit", paramLabel = "ID", description = "Apply this overdue transaction.")
