@@ -19,8 +19,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A client that wants more heap than a node of 512 MB has is refused, while large collections
-/// already take most of their share. The node goes on.
+/// A client that wants more heap than a node of 512 MB has is refused, while the node holds a large
+/// collection. The node goes on.
 @Timeout(180)
 @EnabledOnOs(OS.LINUX)
 @Tag("small-machines")
@@ -52,15 +52,16 @@ final class GreedyClientTest {
 
   @Test
   void longOrManyArgumentsAreRefused() throws IOException {
-    List<String> longWord = List.of("w".repeat(40_000_000));
+    List<String> longWord = List.of("w".repeat(60_000_000));
     for (String command :
         List.of("KEYS", "GET", "EXPIRE set 1", "PUBLISH c", "EVAL return 0", "CLIENT SETNAME")) {
       assertThat(call(client, command, longWord)).as(command).startsWith("OOM the arguments");
     }
     List<String> many = names("", 1_000_000);
-    for (String command : List.of("SADD new", "SUBSCRIBE", "WATCH", "BLPOP", "EVAL return 0")) {
+    for (String command : List.of("SUBSCRIBE", "WATCH", "BLPOP", "EVAL return 0")) {
       assertThat(call(client, command, many)).as(command).startsWith("OOM the arguments");
     }
+    assertThat(call(client, "SADD new", many)).as("stored outside the heap").isEqualTo("1000000");
     assertThat(call(client, "COMMAND DOCS", Collections.nCopies(40_000, "client")))
         .startsWith("ERR the answer would take more memory");
     assertThat(call(client, "ACL SETUSER u", Collections.nCopies(40_000, "(+@all)")))
