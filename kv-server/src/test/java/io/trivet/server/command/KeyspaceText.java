@@ -41,7 +41,7 @@ public final class KeyspaceText {
 
   private static void addDatabase(OwnedTxn txn, int database, long nowMs, List<String> lines) {
     txn.begin(database, nowMs);
-    txn.keepAccessClock();
+    txn.inspect();
     List<Bytes> keys = new ArrayList<>();
     new KeyspaceScan(txn, (space, slot, fromOrder, toOrder, visitor) -> {})
         .scan(0, Long.MAX_VALUE, (key, kind, expiresAtMs) -> keys.add(key));

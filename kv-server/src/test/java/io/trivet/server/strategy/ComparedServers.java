@@ -27,6 +27,7 @@ import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Sends each request to [ThreeShards] and to one server, and fails at the first difference.
 final class ComparedServers implements AutoCloseable {
@@ -217,12 +218,22 @@ final class ComparedServers implements AutoCloseable {
   }
 
   void compareData() {
-    List<String> found = cluster.contents();
     List<String> expected = single.contents();
+    List<String> found = cluster.contents().stream().map(key -> expanded(key, expected)).toList();
     assertThat(found.stream().filter(key -> !expected.contains(key)).toList())
         .as(this::describe)
         .isEqualTo(expected.stream().filter(key -> !found.contains(key)).toList());
     assertThat(found).hasSameSizeAs(expected);
+  }
+
+  /// The expected line of a key that differs only by a more compact encoding; else the key's own. A
+  /// collection that has shrunk gets the encoding of its size when it moves to another shard.
+  private static String expanded(String key, List<String> expected) {
+    return Stream.of("QUICKLIST", "SKIPLIST", "HASHTABLE")
+        .map(large -> key.replaceFirst(" encoding=(LISTPACK|INTSET) ", " encoding=" + large + " "))
+        .filter(expected::contains)
+        .findFirst()
+        .orElse(key);
   }
 
   private String describe() {
