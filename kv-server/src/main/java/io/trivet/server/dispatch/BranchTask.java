@@ -148,6 +148,8 @@ final class BranchTask {
       start();
     } else if (failure instanceof FrameTooLargeException) {
       refuse(new Outcome.TooLarge());
+    } else if (failure instanceof DraftMemory.ExceededException) {
+      refuse(new Outcome.HeapShort());
     } else {
       aborted(Abort.of(failure, "step"));
     }

@@ -17,6 +17,7 @@ import io.trivet.server.strategy.ReceivedRequest;
 import io.trivet.server.strategy.RunningCommand;
 import io.trivet.server.thread.RootTask;
 import io.trivet.server.tracking.Tracker;
+import io.trivet.server.transaction.RequestMemory;
 import io.trivet.server.txnhost.RunningShard;
 import io.trivet.server.view.ServerAccess;
 import java.util.Objects;
@@ -52,6 +53,8 @@ final class CrossShardCall {
   private final Runnable whenEnded;
   private final long startedNs;
   private final CrossShardScripts scripts;
+  private final RequestMemory.Lease arguments;
+  private final RequestMemory.Lease results;
 
   /// Null unless the request is an EXEC.
   private final @Nullable SplitQueue queue;
@@ -67,6 +70,7 @@ final class CrossShardCall {
   private boolean hasEnded;
 
   /// @param request owns its arguments
+  /// @param arguments counts them; released when the request has ended
   CrossShardCall(
       Shared shared,
       Refusals refusals,
@@ -74,6 +78,7 @@ final class CrossShardCall {
       Client client,
       CommandSpec spec,
       Request request,
+      RequestMemory.Lease arguments,
       long seed,
       Runnable whenEnded) {
     this.shared = shared;
@@ -83,6 +88,8 @@ final class CrossShardCall {
     this.session = client.session();
     this.spec = spec;
     this.request = request;
+    this.arguments = arguments;
+    this.results = shared.crossShard().memory.results.lease();
     this.whenEnded = whenEnded;
     this.startedNs = shared.clock().monotonicNs();
     this.scripts =
@@ -113,9 +120,9 @@ final class CrossShardCall {
     }
     client.deferred(this::memberStopped);
     ServerAccess server = session.server();
-    Consumer<Answer> answered = answer -> client.onLoop(RootTask.of(() -> end(answer)));
-    home.execute(
-        _ -> command = shared.crossShard().of(home, server).start(received, scripts, answered));
+    Consumer<Answer> answered = answer -> client.onLoop(RootTask.of(() -> homeAnswered(answer)));
+    home.execute(_ ->
+        command = shared.crossShard().of(home, server).start(received, scripts, results, answered));
   }
 
   private ReceivedRequest received() {
@@ -174,6 +181,13 @@ final class CrossShardCall {
   private void memberStopped(Reply error) {
     tellHome(RunningCommand::cancel);
     client.onLoop(RootTask.of(() -> end(new Answer.Replied(error))));
+  }
+
+  /// Home answers even after its member has stopped, and uses the memory until then.
+  private void homeAnswered(Answer answer) {
+    end(answer);
+    results.release();
+    arguments.release();
   }
 
   private void end(Answer answer) {

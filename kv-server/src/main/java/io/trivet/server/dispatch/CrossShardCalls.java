@@ -1,10 +1,14 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.FlowHandler;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.CrossShardRules;
+import io.trivet.server.thread.RootTask;
+import io.trivet.server.transaction.RequestMemory;
 import io.trivet.server.txnhost.RunningShard;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,19 +18,36 @@ import java.util.Map;
 ///
 /// Threads: that event loop. Bounded by the clients, each of which has at most one.
 public final class CrossShardCalls {
+  /// For the objects that parsing, claims and steps make of each argument.
+  private static final int WORD_BYTES = 32;
+
   private final Shared shared;
   private final Refusals refusals;
   private final Map<Client, CrossShardCall> running = new HashMap<>();
+
+  /// The memory that a client was granted, while it gives its request again.
+  private final Map<Client, RequestMemory.Lease> granted = new HashMap<>();
 
   CrossShardCalls(Shared shared, Refusals refusals) {
     this.shared = shared;
     this.refusals = refusals;
   }
 
-  /// Starts a command, or the EXEC of an open transaction, with this member as its home.
+  /// Starts a command, or the EXEC of an open transaction, with this member as its home. A large
+  /// request stays in its client's input until the node has heap for its arguments.
   ///
   /// @param seed of the request's random numbers
   RequestState start(Client client, CommandSpec spec, Request request, long seed) {
+    return start(client, spec, request, seed, true);
+  }
+
+  /// The same for a request that has left its client's input, and therefore does not wait.
+  RequestState restart(Client client, CommandSpec spec, Request request, long seed) {
+    return start(client, spec, request, seed, false);
+  }
+
+  private RequestState start(
+      Client client, CommandSpec spec, Request request, long seed, boolean mayWait) {
     RunningShard home = CrossShardRules.homeOf(client.session());
     if (home == null && client.session().isOnOwnPort()) {
       client.routeAgain(request.copy()); // the member has just stepped down
@@ -36,6 +57,22 @@ public final class CrossShardCalls {
       refusals.refuse(client.session(), spec, new CommandError(ErrorText.CLUSTER_DOWN));
       return RequestState.DONE;
     }
+    RequestMemory memory = shared.crossShard().memory.arguments;
+    long bytes = argumentBytes(client, spec, request);
+    if (bytes > memory.maxBytes()) {
+      refusals.refuse(client.session(), spec, new CommandError(ErrorText.CROSS_SHARD_TOO_LARGE));
+      return RequestState.DONE;
+    }
+    RequestMemory.Lease arguments = granted.remove(client);
+    if (arguments == null) {
+      arguments = memory.lease();
+    }
+    if (!mayWait) {
+      arguments.hold(bytes);
+    } else if (!arguments.tryHold(bytes)) {
+      awaitMemory(client, arguments, bytes);
+      return RequestState.AGAIN;
+    }
     CrossShardCall call =
         new CrossShardCall(
             shared,
@@ -44,11 +81,39 @@ public final class CrossShardCalls {
             client,
             spec,
             request.copy(),
+            arguments,
             seed,
             () -> running.remove(client));
     running.put(client, call);
     call.start();
     return RequestState.WAITING;
+  }
+
+  /// A blocking command may wait forever, so its keys count against its client's limit instead.
+  private static long argumentBytes(Client client, CommandSpec spec, Request request) {
+    if (spec.handler() == FlowHandler.EXEC) {
+      return client.session().transaction().queued().stream()
+          .mapToLong(each -> argumentBytes(each.request()))
+          .sum();
+    }
+    return spec.handler() instanceof BlockingHandler ? 0 : argumentBytes(request);
+  }
+
+  private static long argumentBytes(Request request) {
+    return request.extentBytes() + (long) WORD_BYTES * request.count();
+  }
+
+  /// The client may have left by the time of the grant, or its request may take another route.
+  private void awaitMemory(Client client, RequestMemory.Lease lease, long bytes) {
+    Runnable retry =
+        () -> {
+          granted.put(client, lease);
+          client.retry();
+          if (granted.remove(client, lease)) {
+            lease.release();
+          }
+        };
+    lease.await(bytes, () -> client.onLoop(RootTask.of(retry)));
   }
 
   /// This member stops serving. A client's request is routed again unless it has had an effect.

@@ -15,6 +15,13 @@ import java.util.SplittableRandom;
 public final class CrossShardHome {
   private final Map<RunningShard, HomeRequests> epochs = new HashMap<>();
 
+  /// The node's; for any thread.
+  final DraftMemory memory;
+
+  public CrossShardHome(DraftMemory memory) {
+    this.memory = memory;
+  }
+
   /// The instance of an epoch. If that has ended, it reroutes every request.
   HomeRequests of(RunningShard shard, ServerAccess server) {
     return epochs.computeIfAbsent(shard, _ -> open(shard, server));

@@ -1,8 +1,12 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.server.transaction.RequestMemory;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Bounds the heap that the drafts and steps of all shards of a node take together (I36).
+///
+/// The requests that the node coordinates have two budgets of their own. A request keeps its
+/// arguments while it waits for room for its results, so one budget for both could deadlock.
 ///
 /// Threads: any.
 public final class DraftMemory {
@@ -11,11 +15,28 @@ public final class DraftMemory {
   /// On its way through messages and records, data exists in up to so many copies at once.
   private static final int COPIES = 8;
 
+  /// A message that waits exists once, and is being encoded or decoded at most.
+  private static final int WAITING_COPIES = 2;
+
+  /// Ends a step whose results exceed the limit.
+  static final class ExceededException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    ExceededException() {
+      super(null, null, false, false);
+    }
+  }
+
+  final RequestMemory arguments;
+  final RequestMemory results;
+
   private final long limitBytes;
   private final AtomicLong usedBytes = new AtomicLong();
 
   public DraftMemory(long limitBytes) {
     this.limitBytes = limitBytes;
+    this.arguments = new RequestMemory(limitBytes / COPIES);
+    this.results = new RequestMemory(limitBytes / COPIES);
   }
 
   /// The limit of one draft, and of the commands, copied keys and replies of one step.
@@ -26,5 +47,10 @@ public final class DraftMemory {
   /// Counts bytes in, or out if they are negative; returns whether the total is within the limit.
   boolean add(long bytes) {
     return bytes == 0 || usedBytes.addAndGet(COPIES * bytes) <= limitBytes;
+  }
+
+  /// The same for a message that waits for reservations, a confirmation or a connection.
+  boolean addWaiting(long bytes) {
+    return usedBytes.addAndGet(WAITING_COPIES * bytes) <= limitBytes;
   }
 }

@@ -8,6 +8,7 @@ import io.trivet.server.transaction.Claim;
 import io.trivet.server.transaction.MalformedTransactionException;
 import io.trivet.server.transaction.Outcome;
 import io.trivet.server.transaction.Refusal;
+import io.trivet.server.transaction.RequestMemory;
 import io.trivet.server.transaction.Watch;
 import io.trivet.server.txnhost.DraftBranch;
 import io.trivet.storage.draft.Draft;
@@ -25,11 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The reservation and the draft of one attempt on this primary (ADR 0094).
 ///
-/// Threads: the shard's. While a [BranchTask] is on a worker, that has the draft. Invariants: the
-/// reservation lasts until that task has returned.
+/// Threads: the shard's. While a [BranchTask] is on a worker, that has the draft and its count.
+/// Invariants: the reservation lasts until that task has returned.
 final class KeyspaceBranch implements DraftBranch {
   private static final long PAUSE_POLL_MS = 10;
-  private static final long SMALL_BYTES = 16 << 10;
 
   /// One call of [#reserve].
   private record Wanted(
@@ -181,7 +181,7 @@ final class KeyspaceBranch implements DraftBranch {
       return;
     }
     if (!count(commands.length())) {
-      refused.accept(KeyspaceBranches.rejected(ErrorText.DRAFTS_TOO_LARGE));
+      refused.accept(new Outcome.HeapShort());
       return;
     }
     StepCodec.Content content;
@@ -192,7 +192,8 @@ final class KeyspaceBranch implements DraftBranch {
       return;
     }
     StepExecution step =
-        new StepExecution(branches, draft, holder(), content, commands.length(), savepoint);
+        new StepExecution(
+            branches, draft, holder(), content, commands.length(), savepoint, this::count);
     start(
         step,
         () -> {
@@ -200,7 +201,7 @@ final class KeyspaceBranch implements DraftBranch {
           if (count(step.resultBytes())) {
             awaitRoom(step, () -> result.accept(step.result()), refused);
           } else {
-            refused.accept(KeyspaceBranches.rejected(ErrorText.DRAFTS_TOO_LARGE));
+            refused.accept(new Outcome.HeapShort());
           }
         },
         refused);
@@ -265,7 +266,9 @@ final class KeyspaceBranch implements DraftBranch {
     largestMessageBytes = Math.max(largestMessageBytes, messageBytes);
     long grownBytes = Math.max(draft.bytes(), largestMessageBytes) - countedBytes;
     countedBytes += grownBytes;
-    return branches.memory.add(grownBytes) || grownBytes <= 0 || countedBytes <= SMALL_BYTES;
+    return branches.memory.add(grownBytes)
+        || grownBytes <= 0
+        || countedBytes <= RequestMemory.SMALL_BYTES;
   }
 
   /// Home's branch may have no claims, and then holds an empty reservation.

@@ -79,6 +79,11 @@ public final class KeyspaceBranches implements ShardBranches {
   }
 
   @Override
+  public boolean countWaiting(long bytes) {
+    return memory.addWaiting(bytes);
+  }
+
+  @Override
   public Runnable listen(int database, Bytes key, Runnable changed) {
     return shared.blockedCalls().listen(database, key, this::onLoop, changed);
   }

@@ -199,7 +199,7 @@ final class Offload {
     if (job.spec.handler() == FlowHandler.EXEC) {
       job.client.session().transaction().takeBackOpen();
     }
-    if (crossShard.start(job.client, job.spec, job.request, job.seed) == RequestState.DONE) {
+    if (crossShard.restart(job.client, job.spec, job.request, job.seed) == RequestState.DONE) {
       job.client.resume();
     }
   }

@@ -11,6 +11,7 @@ import io.trivet.server.step.Operation.Run;
 import io.trivet.server.step.StepCodec;
 import io.trivet.server.step.StepResult;
 import io.trivet.server.step.StepResult.Item;
+import io.trivet.server.transaction.RequestMemory;
 import io.trivet.storage.draft.Borrowing;
 import io.trivet.storage.draft.Draft;
 import io.trivet.storage.frame.FrameTooLargeException;
@@ -23,6 +24,7 @@ import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 
 /// Executes the operations of one step on a branch's draft (ADR 0094).
 ///
@@ -46,6 +48,7 @@ final class StepExecution implements BranchTask.Work {
   private final boolean avoidsLoop;
   private final StepCommands commands;
   private final Borrowing borrowing;
+  private final LongPredicate countsResults;
   private final List<Item> results = new ArrayList<>();
   private int savepoint;
   private int transactions;
@@ -55,13 +58,16 @@ final class StepExecution implements BranchTask.Work {
   /// What the last operation has done with borrowed keys, until this shard has adopted its part.
   private Bytes unadopted = Bytes.EMPTY;
 
+  /// @param countsResults whether the node has room for results of this size in all
   StepExecution(
       KeyspaceBranches branches,
       Draft draft,
       Reservation holder,
       StepCodec.Content content,
       long commandBytes,
-      int savepoint) {
+      int savepoint,
+      LongPredicate countsResults) {
+    this.countsResults = countsResults;
     this.draft = draft;
     this.holder = holder;
     this.caller = content.caller();
@@ -126,6 +132,10 @@ final class StepExecution implements BranchTask.Work {
     resultBytes += ReplySize.bytes(result.reply()) + ReplySize.bytes(result.detail());
     if (resultBytes > maxBytes) {
       throw new FrameTooLargeException(resultBytes, maxBytes);
+    }
+    // Counted here, because a worker can produce results faster than the event loop takes them.
+    if (resultBytes > RequestMemory.SMALL_BYTES && !countsResults.test(resultBytes)) {
+      throw new DraftMemory.ExceededException();
     }
     results.add(result);
   }

@@ -131,7 +131,7 @@ final class MemberRun {
             services.recorder(),
             data::appendedSequence,
             services::mayWrite,
-            new CrossShardHome(),
+            new CrossShardHome(node.shares().drafts()),
             node.clock());
     this.listener =
         new Listener(

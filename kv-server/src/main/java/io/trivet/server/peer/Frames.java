@@ -44,18 +44,12 @@ final class Frames {
 
   /// A large buffer grows in fixed steps, each of which copies all of it.
   private static long expectedBytes(TransactionMessage message) {
-    return FIELD_BYTES
-        + switch (message) {
-          case TransactionMessage.Execute request -> stepBytes(request);
-          case TransactionMessage.Executed reply -> reply.result().length();
-          case TransactionMessage.Confirmed reply -> reply.result().length();
-          case TransactionMessage.Prepared reply -> reply.result().length();
-          default -> 0;
-        };
+    long keyBytes = message instanceof TransactionMessage.Execute request ? claimBytes(request) : 0;
+    return FIELD_BYTES + keyBytes + message.payloadBytes();
   }
 
-  private static long stepBytes(TransactionMessage.Execute request) {
-    long bytes = request.step().commands().length();
+  private static long claimBytes(TransactionMessage.Execute request) {
+    long bytes = 0;
     for (Claim claim : request.step().claims()) {
       bytes += claim instanceof Claim.Key key ? FIELD_BYTES / 4 + key.key().length() : 0;
     }

@@ -32,7 +32,11 @@ final class LocalConnection implements ShardConnection {
   @Override
   public void reply(TransactionMessage message) {
     if (!isClosed) {
-      other.owner.execute(() -> other.deliver(message));
+      owner.queued(message);
+      other.owner.execute(() -> {
+        owner.dequeued(message);
+        other.deliver(message);
+      });
     }
   }
 

@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.trivet.raft.peer.PeerTransport;
 import io.trivet.server.thread.RootTask;
+import io.trivet.server.transaction.RequestMemory;
 import io.trivet.server.transaction.ShardRanges;
 import io.trivet.server.transaction.TransactionMessage;
 import io.trivet.server.transaction.Transport;
@@ -29,6 +30,8 @@ final class ShardEndpoint implements Transport {
     void disconnected(Transport.Connection connection);
 
     void unreachable(int shard);
+
+    void countQueued(long bytes);
   }
 
   private final TransactionPort port;
@@ -139,6 +142,23 @@ final class ShardEndpoint implements Transport {
     incoming.add(connection);
     if (isClosed) {
       connection.close();
+    }
+  }
+
+  /// A connection keeps a message from now on; from any thread.
+  void queued(TransactionMessage message) {
+    count(message, 1);
+  }
+
+  /// It has passed the message on, or dropped it; from any thread.
+  void dequeued(TransactionMessage message) {
+    count(message, -1);
+  }
+
+  private void count(TransactionMessage message, int sign) {
+    long bytes = message.payloadBytes();
+    if (bytes > RequestMemory.SMALL_BYTES) {
+      receiver.countQueued(sign * bytes);
     }
   }
 

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /// One end of a connection between the primaries of two nodes, which carries [Frames].
 ///
-/// The messages of one turn of the loop leave in one write. They stay objects, which their attempts
-/// hold anyway, until the socket can take them.
+/// The messages of one turn of the loop leave in one write. They stay objects, which count against
+/// the node's heap for transactions, until the socket can take them.
 ///
 /// An empty frame says that its sender is reading: it answers the greeting, and is repeated while a
 /// large frame arrives. The sender of that frame cannot see otherwise that it makes progress.
@@ -136,6 +136,7 @@ final class SocketConnection extends ChannelInboundHandlerAdapter implements Sha
       return;
     }
     queue.add(message);
+    owner.queued(message);
     if (!isFlushDue) {
       isFlushDue = true;
       owner.execute(flush);
@@ -165,7 +166,9 @@ final class SocketConnection extends ChannelInboundHandlerAdapter implements Sha
     ByteBuf batch = open.alloc().directBuffer();
     try {
       while (!queue.isEmpty() && batch.readableBytes() < BATCH_BYTES) {
-        Frames.write(queue.remove(), batch);
+        TransactionMessage next = queue.remove();
+        owner.dequeued(next);
+        Frames.write(next, batch);
       }
       return batch;
     } catch (OutOfMemoryError e) {
@@ -283,6 +286,7 @@ final class SocketConnection extends ChannelInboundHandlerAdapter implements Sha
       return;
     }
     isClosed = true;
+    queue.forEach(owner::dequeued);
     queue.clear();
     owner.execute(frames::release); // this may be called while a frame is delivered
     if (link != null) {

@@ -104,6 +104,11 @@ public final class TransactionPort {
     public void unreachable(int other) {
       shard.transactions().unreachable(other);
     }
+
+    @Override
+    public void countQueued(long bytes) {
+      shard.transactions().countQueued(bytes);
+    }
   }
 
   void remove(ShardEndpoint endpoint) {

@@ -9,6 +9,7 @@ import io.trivet.server.transaction.Claim;
 import io.trivet.server.transaction.CrossShardRequest;
 import io.trivet.server.transaction.Execution;
 import io.trivet.server.transaction.Outcome;
+import io.trivet.server.transaction.RequestMemory;
 import io.trivet.server.transaction.ShardTransactions;
 import io.trivet.server.transaction.Watch;
 import io.trivet.storage.value.ValueType;
@@ -38,6 +39,7 @@ final class BlockingCommand implements CrossShardRequest, RunningCommand {
   private final HomeShard home;
   private final ShardTransactions transactions;
   private final WaitQueues queues;
+  private final RequestMemory.Lease results;
   private final Consumer<Answer> answered;
   private final long timeoutMs;
   private final long startedNs;
@@ -59,11 +61,13 @@ final class BlockingCommand implements CrossShardRequest, RunningCommand {
       HomeShard home,
       ShardTransactions transactions,
       WaitQueues queues,
+      RequestMemory.Lease results,
       Consumer<Answer> answered) {
     this.request = request;
     this.home = home;
     this.transactions = transactions;
     this.queues = queues;
+    this.results = results;
     this.answered = answered;
     this.call = newCall();
     this.timeoutMs = Math.min(LONGEST_MS, handler().timeoutMs().applyAsLong(call));
@@ -130,6 +134,11 @@ final class BlockingCommand implements CrossShardRequest, RunningCommand {
   }
 
   @Override
+  public RequestMemory.Lease resultMemory() {
+    return results;
+  }
+
+  @Override
   public void execute(Execution execution) {
     call = newCall();
     CommandRounds rounds = new CommandRounds(execution, request.caller(), home);
@@ -175,6 +184,7 @@ final class BlockingCommand implements CrossShardRequest, RunningCommand {
       reroute();
     } else {
       state = State.SLEEPING;
+      results.release();
       queues.foundNothing(this, Math.min(leftNs(), untilRetryNs()));
     }
   }

@@ -8,6 +8,7 @@ import io.trivet.server.transaction.Claim;
 import io.trivet.server.transaction.CrossShardRequest;
 import io.trivet.server.transaction.Execution;
 import io.trivet.server.transaction.Outcome;
+import io.trivet.server.transaction.RequestMemory;
 import io.trivet.server.transaction.Watch;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,7 @@ final class CommandTransaction implements CrossShardRequest {
   private final ReceivedRequest request;
   private final HomeShard home;
   private final HomeScripts scripts;
+  private final RequestMemory.Lease results;
   private final Consumer<Answer> answered;
   private final List<Command> commands = new ArrayList<>();
   private final boolean isExec;
@@ -39,10 +41,15 @@ final class CommandTransaction implements CrossShardRequest {
   private Reply reply = Reply.NONE;
 
   CommandTransaction(
-      ReceivedRequest request, HomeShard home, HomeScripts scripts, Consumer<Answer> answered) {
+      ReceivedRequest request,
+      HomeShard home,
+      HomeScripts scripts,
+      RequestMemory.Lease results,
+      Consumer<Answer> answered) {
     this.request = request;
     this.home = home;
     this.scripts = scripts;
+    this.results = results;
     this.answered = answered;
     this.isExec = request instanceof ReceivedRequest.Exec;
     parse(
@@ -85,6 +92,11 @@ final class CommandTransaction implements CrossShardRequest {
   }
 
   @Override
+  public RequestMemory.Lease resultMemory() {
+    return results;
+  }
+
+  @Override
   public void execute(Execution execution) {
     Attempt attempt = new Attempt(execution);
     if (hasScript) {
@@ -103,6 +115,7 @@ final class CommandTransaction implements CrossShardRequest {
 
   @Override
   public void abandoned() {
+    reply = Reply.NONE; // a request that waits for memory must hold none
     if (hasScript) {
       scripts.discard();
     }

@@ -3,6 +3,7 @@ package io.trivet.server.strategy;
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.reply.CommandError;
+import io.trivet.server.transaction.RequestMemory;
 import io.trivet.server.transaction.ShardTransactions;
 import java.util.function.Consumer;
 
@@ -24,15 +25,21 @@ public final class HomeRequests {
   /// Starts a request. A blocking command waits here until its timeout.
   ///
   /// @param scripts used only if the request has any
+  /// @param results counts the results of its steps; the caller releases it after the answer
   /// @param answered called exactly once, possibly within this call
   public RunningCommand start(
-      ReceivedRequest request, HomeScripts scripts, Consumer<Answer> answered) {
+      ReceivedRequest request,
+      HomeScripts scripts,
+      RequestMemory.Lease results,
+      Consumer<Answer> answered) {
     if (request instanceof ReceivedRequest.Single single && waits(single)) {
-      BlockingCommand command = new BlockingCommand(single, home, transactions, waits, answered);
+      BlockingCommand command =
+          new BlockingCommand(single, home, transactions, waits, results, answered);
       command.start();
       return command;
     }
-    CommandTransaction transaction = new CommandTransaction(request, home, scripts, answered);
+    CommandTransaction transaction =
+        new CommandTransaction(request, home, scripts, results, answered);
     transactions.submit(transaction);
     return new RunningCommand() {
       @Override

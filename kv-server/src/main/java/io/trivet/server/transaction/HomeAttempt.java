@@ -49,6 +49,8 @@ final class HomeAttempt implements Execution {
   private ArrayDeque<Map<Integer, Execute>> waves = new ArrayDeque<>();
   private Map<Integer, Bytes> results = new TreeMap<>();
   private Runnable afterWaves = () -> {};
+  private long resultBytes;
+  private long roundResultBytes;
 
   /// Whether the current round may wait for reservations, which does not count as execution time.
   private boolean mayWait;
@@ -161,12 +163,19 @@ final class HomeAttempt implements Execution {
 
   /// Takes a shard's answer to its request; see [Votes#replied].
   void replied(int shard, boolean isVote, @Nullable LogPosition prepared, Bytes result) {
-    if (votes.replied(shard, isVote, prepared)) {
+    if (votes.replied(shard, isVote, prepared) && keeps(result)) {
       results.put(shard, result);
       if (!votes.awaitsReply()) {
         sendNextWave();
       }
     }
+  }
+
+  /// Counts a result, or ends the attempt. Those of earlier rounds may be part of the reply.
+  private boolean keeps(Bytes result) {
+    resultBytes += result.length();
+    roundResultBytes += result.length();
+    return request.holdsResults(resultBytes, roundResultBytes);
   }
 
   private void endRound(Map<Integer, Step> steps, Consumer<Map<Integer, Bytes>> done) {
@@ -177,6 +186,7 @@ final class HomeAttempt implements Execution {
     }
     Map<Integer, Bytes> complete = results;
     results = new TreeMap<>();
+    roundResultBytes = 0;
     complete.keySet().retainAll(steps.keySet());
     done.accept(complete);
   }

@@ -42,8 +42,8 @@ import java.util.List;
 ///
 /// A watch is database u32, key bytes, epoch u32, state bytes. A refusal is a u8: 1 conflict, 2
 /// unavailable with shard u32, 3 watch failed, 4 shard down with shard u32, 5 too large, 6 timed
-/// out, 7 rejected with error bytes. Any unknown value is an error. Persistent: never change, never
-/// reuse.
+/// out, 7 rejected with error bytes, 8 heap short. Any unknown value is an error. Persistent: never
+/// change, never reuse.
 public final class MessageCodec {
   private static final List<Ending> ENDINGS = List.of(Ending.values());
 
@@ -95,6 +95,7 @@ public final class MessageCodec {
       case Outcome.ShardDown(int shard) -> out.u8(4).u32(shard);
       case Outcome.TooLarge _ -> out.u8(5);
       case Outcome.TimedOut _ -> out.u8(6);
+      case Outcome.HeapShort _ -> out.u8(8);
       case Outcome.Rejected(String error) -> out.u8(7).bytes(Bytes.of(error.getBytes(ISO_8859_1)));
     }
   }
@@ -160,6 +161,7 @@ public final class MessageCodec {
       case 5 -> new Outcome.TooLarge();
       case 6 -> new Outcome.TimedOut();
       case 7 -> new Outcome.Rejected(in.bytes().toString());
+      case 8 -> new Outcome.HeapShort();
       default -> throw new MalformedTransactionException("unknown refusal " + type);
     };
   }

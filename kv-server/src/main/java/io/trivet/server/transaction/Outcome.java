@@ -29,6 +29,10 @@ public sealed interface Outcome {
   /// The attempt has exceeded [TransactionLimits#executionMs].
   record TimedOut() implements Outcome, Refusal {}
 
+  /// Other large transactions have left a shard's node no heap for the attempt. Home retries for a
+  /// while before it ends the request with this.
+  record HeapShort() implements Outcome, Refusal {}
+
   /// A shard cannot take the writes, for example for lack of memory, disk space or copies.
   ///
   /// @param error the error reply, one character per byte

@@ -57,6 +57,9 @@ final class Participation {
   private State state = State.HOLDING;
   private long stateSinceNs;
 
+  /// Of the step or result that it keeps in this state, and that its branch does not count.
+  private long waitingBytes;
+
   /// Of the latest request; the loopback if the attempt was restored from its record.
   private Transport.Connection connection;
 
@@ -127,6 +130,8 @@ final class Participation {
     }
     if (asked.isEmpty()) {
       granted(request);
+    } else if (!countWaiting(request.step().commands())) {
+      refuse(new Outcome.HeapShort());
     } else {
       branch.reserve(
           asked,
@@ -169,6 +174,7 @@ final class Participation {
     long readSequence = branch.readSequence();
     branch.release();
     enter(State.CONFIRMING);
+    var _ = countWaiting(result);
     context.whenConfirmed(
         readSequence,
         () -> {
@@ -360,7 +366,20 @@ final class Participation {
     participant.remove(id);
   }
 
+  /// Counts a message until the state changes; returns whether the node has room for it.
+  private boolean countWaiting(Bytes message) {
+    if (message.length() <= RequestMemory.SMALL_BYTES) {
+      return true;
+    }
+    waitingBytes = message.length();
+    return context.environment.branches().countWaiting(waitingBytes);
+  }
+
   private void enter(State next) {
+    if (waitingBytes != 0) {
+      var _ = context.environment.branches().countWaiting(-waitingBytes);
+      waitingBytes = 0;
+    }
     state = next;
     stateSinceNs = context.nowNs();
   }

@@ -9,6 +9,7 @@ public sealed interface Refusal
         Outcome.ShardDown,
         Outcome.TooLarge,
         Outcome.TimedOut,
+        Outcome.HeapShort,
         Outcome.Rejected {
 
   /// A claim that may not wait conflicts with another attempt.

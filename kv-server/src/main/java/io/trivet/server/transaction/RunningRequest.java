@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// write nothing. A request that keeps conflicting on new keys reserves all shards, which leaves
 /// nothing to conflict on.
 ///
+/// An attempt never waits for heap, because it holds reservations. It is aborted, and the request
+/// queues for more [RequestMemory] than it has needed so far.
+///
 /// Threads: the shard's. Invariants: at most one attempt runs, and the request ends exactly once.
 final class RunningRequest {
   private static final int MOST_RESTARTS = 3;
@@ -27,6 +30,12 @@ final class RunningRequest {
 
   private static final long LONGEST_PAUSE_NS = MILLISECONDS.toNanos(160);
 
+  /// How often a shard may be short of heap before the request fails; about 2 s of pauses.
+  private static final int MOST_SHORTAGES = 16;
+
+  /// Results that have yet to arrive are of unknown size, so a retry asks for this many times more.
+  private static final int RESULT_GROWTH = 4;
+
   private final ShardContext context;
   private final Coordinator coordinator;
   private final CrossShardRequest request;
@@ -34,6 +43,7 @@ final class RunningRequest {
   private @Nullable HomeAttempt attempt;
   private boolean isRetrying;
   private int restarts;
+  private int shortages;
   private long pauseNs = FIRST_PAUSE_NS;
 
   /// Null until a shard has been unavailable.
@@ -77,8 +87,43 @@ final class RunningRequest {
     }
   }
 
+  /// Counts the results of the current attempt; if they do not fit, aborts it and returns false.
+  boolean holdsResults(long attemptBytes, long roundBytes) {
+    RequestMemory.Lease memory = request.resultMemory();
+    if (roundBytes > memory.maxBytes()) {
+      refused(new Outcome.TooLarge());
+      return false;
+    }
+    if (memory.tryHold(attemptBytes)) {
+      return true;
+    }
+    isRetrying = true;
+    abandonAttempt();
+    retryWithMemory(RESULT_GROWTH * attemptBytes);
+    return false;
+  }
+
+  private void retryWithMemory(long bytes) {
+    if (!hasEnded) {
+      request.resultMemory().await(bytes, () -> context.post(this::startAttempt));
+    }
+  }
+
+  /// Each shortage doubles the part of home's budget that the request takes, up to all of it, so
+  /// that fewer large requests of this node compete for the shard's heap.
+  private void retryAfterShortage() {
+    long bytes = request.resultMemory().limitBytes() >> Math.max(0, 2 - shortages++);
+    isRetrying = true;
+    abandonAttempt();
+    pause(() -> retryWithMemory(bytes));
+  }
+
   /// Aborts the current attempt, and retries or ends.
   void refused(Refusal refusal) {
+    if (refusal instanceof Outcome.HeapShort && shortages < MOST_SHORTAGES) {
+      retryAfterShortage();
+      return;
+    }
     if (refusal instanceof Outcome outcome && request.retriesAfter(outcome)) {
       restart();
       return;
@@ -129,9 +174,13 @@ final class RunningRequest {
     if (context.isDue(givesUpAtNs)) {
       end(new Outcome.ShardDown(shard));
     } else {
-      context.runAfter(pauseNs, this::startAttempt);
-      pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS);
+      pause(this::startAttempt);
     }
+  }
+
+  private void pause(Runnable next) {
+    context.runAfter(pauseNs, next);
+    pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS);
   }
 
   void completed(ShardRanges ranges) {

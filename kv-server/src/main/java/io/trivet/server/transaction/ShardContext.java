@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.trivet.storage.Invariant;
 import java.util.ArrayDeque;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -81,6 +82,15 @@ final class ShardContext {
       }
     } finally {
       isHandling = false;
+    }
+  }
+
+  /// Handles an event in a later task; from any thread.
+  void post(Runnable event) {
+    try {
+      environment.scheduler().execute(() -> run(event));
+    } catch (RejectedExecutionException _) {
+      // The node is stopping, and its requests have ended.
     }
   }
 

@@ -142,6 +142,12 @@ public final class ShardTransactions {
     handle(() -> participant.disconnected(connection));
   }
 
+  /// Counts a large message while the transport queues it, or ends that if the bytes are negative.
+  /// Large steps are refused while too many wait. From any thread.
+  public void countQueued(long bytes) {
+    var _ = context.environment.branches().countWaiting(bytes);
+  }
+
   /// Refuses new attempts, or admits them again. Their homes retry meanwhile.
   public void drain(boolean isDraining) {
     handle(() -> participant.drain(isDraining));

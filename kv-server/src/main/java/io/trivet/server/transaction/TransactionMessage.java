@@ -9,6 +9,16 @@ import java.util.List;
 /// Home has at most one [Execute] outstanding per attempt and shard, so the attempt's id and the
 /// shard identify the request that a reply answers.
 public sealed interface TransactionMessage {
+  /// The size of its commands or its result; the other fields are small, or held by the attempt.
+  default int payloadBytes() {
+    return switch (this) {
+      case Execute request -> request.step().commands().length();
+      case Executed reply -> reply.result().length();
+      case Confirmed reply -> reply.result().length();
+      case Prepared reply -> reply.result().length();
+      default -> 0;
+    };
+  }
 
   /// What a participant does after the step of an [Execute].
   ///

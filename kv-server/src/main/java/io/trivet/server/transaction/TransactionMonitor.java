@@ -37,7 +37,7 @@ public final class TransactionMonitor {
         case Outcome.ShardDown _ -> SHARD_DOWN;
         case Outcome.TooLarge _ -> TOO_LARGE;
         case Outcome.TimedOut _ -> TIMED_OUT;
-        case Outcome.Rejected _ -> REJECTED;
+        case Outcome.Rejected _, Outcome.HeapShort _ -> REJECTED;
       };
     }
   }

@@ -480,13 +480,12 @@ final class KeyspaceBranchTest {
         };
     assertThat(numbered("copy", 4).stream().map(copy)).allMatch(StepResult.class::isInstance);
 
-    assertThat(copy.apply("fifth"))
-        .isEqualTo(KeyspaceBranches.rejected(ErrorText.DRAFTS_TOO_LARGE));
+    assertThat(copy.apply("fifth")).isEqualTo(new Outcome.HeapShort());
     opened.getLast().branch.release();
     BranchDriver reader = open().hold(shared("large"));
     assertThat(reader.run("STRLEN large")).isEqualTo(Reply.integer(250_001));
     assertThat(reader.attempt(reader.step(Caller.PLAIN, "GET large")))
-        .isEqualTo(KeyspaceBranches.rejected(ErrorText.DRAFTS_TOO_LARGE));
+        .isEqualTo(new Outcome.HeapShort());
     reader.branch.release();
     opened.getFirst().branch.release();
 

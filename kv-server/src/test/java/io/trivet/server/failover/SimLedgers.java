@@ -13,6 +13,7 @@ import io.trivet.server.transaction.Claim;
 import io.trivet.server.transaction.CrossShardRequest;
 import io.trivet.server.transaction.Execution;
 import io.trivet.server.transaction.Outcome;
+import io.trivet.server.transaction.RequestMemory;
 import io.trivet.server.transaction.ShardRanges;
 import io.trivet.server.transaction.Step;
 import io.trivet.server.transaction.Watch;
@@ -198,6 +199,7 @@ final class SimLedgers {
   private static final class Entry implements CrossShardRequest {
     private final long number;
     private final int ledger;
+    private final RequestMemory.Lease results = new RequestMemory(1 << 30).lease();
     private @Nullable Outcome outcome;
 
     Entry(long number, int ledger) {
@@ -221,6 +223,11 @@ final class SimLedgers {
     @Override
     public List<Watch> watches() {
       return List.of();
+    }
+
+    @Override
+    public RequestMemory.Lease resultMemory() {
+      return results;
     }
 
     @Override

@@ -173,6 +173,11 @@ final class SimShardHost implements FrameRunner, ShardBranches {
   }
 
   @Override
+  public boolean countWaiting(long bytes) {
+    return true;
+  }
+
+  @Override
   public Runnable listen(int database, Bytes key, Runnable changed) {
     throw new UnsupportedOperationException("no ledger request blocks");
   }

@@ -238,7 +238,7 @@ public final class NodeFixture implements AutoCloseable {
         recorder,
         log::appendedSequence,
         () -> mayWrite,
-        new CrossShardHome(),
+        new CrossShardHome(new DraftMemory(1 << 30)),
         clock);
   }
 

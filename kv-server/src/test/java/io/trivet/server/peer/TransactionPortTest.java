@@ -40,6 +40,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -85,6 +86,29 @@ final class TransactionPortTest {
     }
     other.run(() -> other.lastSender.reply(abort(7)));
     assertThat(home.events.take()).isEqualTo(abort(7));
+  }
+
+  @Test
+  void largeMessagesCountUntilTheyHaveLeftOrAreDropped() throws Exception {
+    open(null);
+    Primary home = serve(1, 1, 1);
+    Primary local = serve(1, 2, 1);
+    Primary remote = serve(2, 3, 1);
+    TransactionMessage large = new Executed(new AttemptId(1, 0, 0), 1, Bytes.of(new byte[1 << 20]));
+
+    home.send(2, large);
+    assertThat(local.events.take()).isEqualTo(large);
+    assertThat(home.mostQueuedBytes).hasValue(1 << 20);
+    home.send(3, large);
+    assertThat(remote.events.take()).isEqualTo(large);
+    home.run(() -> {
+      home.endpoint.send(3, large);
+      home.endpoint.send(3, large);
+      home.endpoint.close();
+    });
+
+    assertThat(home.mostQueuedBytes).hasValue(2 << 20);
+    assertThat(home.queuedBytes).hasValue(0);
   }
 
   @Tag("servers")
@@ -268,6 +292,8 @@ final class TransactionPortTest {
   /// Records what its endpoint reports.
   private static final class Primary implements ShardEndpoint.Receiver {
     final BlockingQueue<Object> events = new LinkedBlockingQueue<>();
+    final AtomicLong queuedBytes = new AtomicLong();
+    final AtomicLong mostQueuedBytes = new AtomicLong();
     final EventLoop loop;
     ShardEndpoint endpoint;
     volatile Transport.Connection lastSender;
@@ -298,6 +324,11 @@ final class TransactionPortTest {
     @Override
     public void unreachable(int shard) {
       events.add("unreachable " + shard);
+    }
+
+    @Override
+    public void countQueued(long bytes) {
+      mostQueuedBytes.accumulateAndGet(queuedBytes.addAndGet(bytes), Math::max);
     }
   }
 }

@@ -52,7 +52,8 @@ final class BlockingCommandTest {
     Consumer<Answer> answered = _ -> stackDepths.accept(new Throwable().getStackTrace().length);
     ReceivedRequest pop = cluster.single(0, Request.of("BLPOP", "{c}", "{a}", "0"));
     for (int i = 0; i < 50; i++) {
-      var _ = cluster.shard(1).requests.start(pop, null, answered);
+      var _ =
+          cluster.shard(1).requests.start(pop, null, cluster.shard(1).results.lease(), answered);
       cluster.settle();
     }
     cluster.isLost = TransactionMessage.Execute.class::isInstance;

@@ -9,6 +9,7 @@ import io.trivet.server.node.NodeFixture;
 import io.trivet.server.transaction.AttemptId;
 import io.trivet.server.transaction.MalformedTransactionException;
 import io.trivet.server.transaction.RecordCodec;
+import io.trivet.server.transaction.RequestMemory;
 import io.trivet.server.transaction.ShardEnvironment;
 import io.trivet.server.transaction.ShardLog;
 import io.trivet.server.transaction.ShardTransactions;
@@ -44,6 +45,8 @@ final class ShardFixture implements ShardLog, AgentScheduler {
   private final Map<AttemptId, Bytes> records = new LinkedHashMap<>();
   private long sequence;
   int epoch;
+  RequestMemory results = new RequestMemory(1 << 27);
+  long heapBytes = 1 << 30; // for the branches of the next epoch
   ShardTransactions transactions;
   HomeRequests requests;
 
@@ -64,7 +67,7 @@ final class ShardFixture implements ShardLog, AgentScheduler {
             ++epoch,
             0,
             slots,
-            node.branches(number, slots, new DraftMemory(1 << 30)),
+            node.branches(number, slots, new DraftMemory(heapBytes)),
             this,
             transport,
             this,

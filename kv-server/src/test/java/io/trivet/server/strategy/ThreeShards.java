@@ -13,6 +13,7 @@ import io.trivet.server.resp.RespEncoder;
 import io.trivet.server.step.Caller;
 import io.trivet.server.transaction.MalformedTransactionException;
 import io.trivet.server.transaction.MessageCodec;
+import io.trivet.server.transaction.RequestMemory;
 import io.trivet.server.transaction.ShardRanges;
 import io.trivet.server.transaction.TransactionMessage;
 import io.trivet.server.transaction.Transport;
@@ -100,15 +101,18 @@ final class ThreeShards implements AutoCloseable {
 
   Started start(int home, ReceivedRequest request) {
     Started started = new Started();
+    RequestMemory.Lease results = shard(home).results.lease();
     started.command =
         shard(home)
             .requests
             .start(
                 request,
                 null, // no scripts
+                results,
                 answer -> {
                   assertThat(started.answer).as("an earlier answer").isNull();
                   started.answer = answer;
+                  results.release();
                 });
     return started;
   }

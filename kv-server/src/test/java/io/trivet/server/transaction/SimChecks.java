@@ -104,7 +104,7 @@ final class SimChecks {
   private boolean isPlausible(Outcome outcome) {
     return switch (outcome) {
       case Outcome.Completed _, Outcome.WatchFailed _, Outcome.Cancelled _ -> true;
-      case Outcome.TimedOut _, Outcome.TooLarge _ -> false;
+      case Outcome.TimedOut _, Outcome.TooLarge _, Outcome.HeapShort _ -> false;
       case Outcome.InDoubt _, Outcome.NotPrimary _, Outcome.ShardDown _, Outcome.Rejected _ ->
           !cluster.settings.isCalm();
     };

@@ -186,6 +186,11 @@ final class SimPrimary implements ShardBranches, AgentScheduler {
   }
 
   @Override
+  public boolean countWaiting(long bytes) {
+    return true;
+  }
+
+  @Override
   public Runnable listen(int database, Bytes key, Runnable changed) {
     throw new AssertionError("the simulated clients never block");
   }

@@ -17,6 +17,7 @@ final class SimRequest implements CrossShardRequest {
   final int number;
   final SimPrimary home;
   final long startInstant;
+  private final RequestMemory.Lease results = new RequestMemory(1 << 30).lease();
 
   /// The completed operations of the latest attempt, with their results.
   final List<SimOperation> operations = new ArrayList<>();
@@ -114,6 +115,11 @@ final class SimRequest implements CrossShardRequest {
   @Override
   public List<Watch> watches() {
     return program.watches();
+  }
+
+  @Override
+  public RequestMemory.Lease resultMemory() {
+    return results;
   }
 
   @Override

@@ -78,6 +78,7 @@ final class TransactionCodecTest {
         new Refused(ID, new Outcome.ShardDown(1)),
         new Refused(ID, new Outcome.TooLarge()),
         new Refused(ID, new Outcome.TimedOut()),
+        new Refused(ID, new Outcome.HeapShort()),
         new Refused(ID, new Outcome.Rejected("OOM")),
         new Working(ID, 2),
         new Inquiry(ID),
