@@ -52,16 +52,22 @@ final class GrantCheck implements BranchTask.Work {
     locks.lock(txn);
     try {
       locks.requireResident(txn);
+      checkWatches(txn);
     } finally {
       hasDeleted |= runner.commit() != 0; // also before a miss, after which they are not due again
     }
+    isDone = true;
+  }
+
+  /// Before the commit, which would make the deletion of a key that was due at WATCH look like a
+  /// change.
+  private void checkWatches(OwnedTxn txn) {
     for (Watch watch : watches) {
       txn.useDatabase(watch.database());
       isWatchFailed |=
           watch.state().length() != Transaction.Watched.STATE_BYTES
               || QueueExecution.isChanged(Transaction.Watched.of(watch), txn);
     }
-    isDone = true;
   }
 
   /// Whether it has appended a frame.

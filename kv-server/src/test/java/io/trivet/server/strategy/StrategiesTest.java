@@ -155,6 +155,22 @@ final class StrategiesTest {
   }
 
   @Test
+  void anExpiredKeyFailsAWatchOnlyIfItWasWrittenSince() {
+    cluster.local("SET {a} 1 PX 1");
+    cluster.clock.advanceMs(2);
+    Watch swappedIn = cluster.watch(1, "{a}");
+    cluster.run(1, "SWAPDB 0 1");
+    assertThat(cluster.exec(1, List.of(swappedIn), "SET {b} 1").text()).isEqualTo("+OK");
+
+    Watch absent = cluster.watch(0, "{c}");
+    cluster.local("SET {c} 1 PX 1");
+    Watch alive = cluster.watch(0, "{c}");
+    cluster.clock.advanceMs(2);
+    assertThat(cluster.exec(1, List.of(absent), "SET {b} 2").text()).isEqualTo("*-1");
+    assertThat(cluster.exec(1, List.of(alive), "SET {b} 2").text()).isEqualTo("*-1");
+  }
+
+  @Test
   void scanAndRandomkeyInAnExecReachEveryShard() {
     cluster.run(1, "MSET {a} 1 {b} 1 {c} 1 {c}2 1");
     List<String> scanned = new ArrayList<>();
