@@ -1,4 +1,4 @@
-"""The sections of `elastic` that compare the CPU per GET and SET with that of an earlier release.
+"""The sections of `elastic` and `cost` that compare the CPU per GET and SET with that of an earlier release.
 
 Both builds run on one core and are loaded at the same time from another, so whatever disturbs the
 machine disturbs both.
@@ -10,6 +10,7 @@ import subprocess
 import time
 from pathlib import Path
 
+from goals import COLUMNS, Goal
 from harness import KV, Cluster, Failure, call, find, ratio, table
 
 KEYS = 100_000
@@ -17,7 +18,8 @@ LEAST_REQUESTS = 2_000
 HEADER = ["Load", "This build", "The release", "Ratio", "Event loops alone"]
 
 # A cluster of three shards has the tag b in shard 1, whose primary is on n1, and c in shard 2, on n2.
-LOCAL, FORWARDED = "{b}", "{c}"
+NODE_PORT_TAGS = {" of local keys": "{b}", " of forwarded keys": "{c}"}
+NODE_PORT_METHOD = "CPU of all three nodes per operation through a node port:"
 
 
 class Build:
@@ -78,10 +80,9 @@ def load_both(builds, command, *load):
     return [sum(ns for name, ns in threads if name.startswith(prefix)) for prefix in ("", "loop-") for threads in used]
 
 
-def compare(section, arguments, builds, tags):
-    """A row for each load."""
+def compare(section, builds, tags, seconds, goal=None):
+    """A row for each load, whose turns last so many seconds."""
     cores = sorted(os.sched_getaffinity(0))
-    seconds = arguments.seconds or section.size(3, 0.2)
     loads = [(name, (command, tag, pipeline)) for name, tag in tags.items() for pipeline in (16, 1) for command in ("SET", "GET")]
     requests = {load: LEAST_REQUESTS for _, load in loads}
 
@@ -102,21 +103,36 @@ def compare(section, arguments, builds, tags):
     for (name, (command, _, pipeline)), turns in zip(loads, zip(*rounds)):
         new, old, new_loops, old_loops = zip(*turns)
         rows.append([f"{command}{name}, pipeline {pipeline}", *(f"{statistics.median(ns) / 1000:.2f} µs" for ns in (new, old)),
-                     ratio(zip(new, old)), ratio(zip(new_loops, old_loops))])
+                     ratio(zip(new, old)), ratio(zip(new_loops, old_loops)), *(goal.ratio_cells(zip(new, old))[1:] if goal else [])])
     return rows
+
+
+def turn_seconds(section, arguments):
+    return arguments.seconds or section.size(3, 0.2)
 
 
 def single_node(section, arguments):
     builds = [Build([section.server(kv, "server", "--metrics-port", 0)]) for kv in (KV, arguments.released)]
-    return table("CPU per operation of a single node:", HEADER, compare(section, arguments, builds, {"": ""}))
+    return table("CPU per operation of a single node:", HEADER, compare(section, builds, {"": ""}, turn_seconds(section, arguments)))
 
 
-def node_port(section, arguments):
+def start_clusters(section, released):
     builds = []
-    for kv in (KV, arguments.released):
+    for kv in (KV, released):
         cluster = Cluster(section, kv=kv)
         cluster.create("--shards", 3)
         builds.append(Build(list(cluster.nodes.values())))
         find("^master\n", call(builds[-1].ports[0] + 1, "role"))
-    rows = compare(section, arguments, builds, {" of local keys": LOCAL, " of forwarded keys": FORWARDED})
-    return table("CPU of all three nodes per operation through a node port:", HEADER, rows)
+    return builds
+
+
+def node_port(section, arguments):
+    builds = start_clusters(section, arguments.released)
+    return table(NODE_PORT_METHOD, HEADER, compare(section, builds, NODE_PORT_TAGS, turn_seconds(section, arguments)))
+
+
+def single_shard(section, arguments):
+    """The same with a goal, against a build that has no transactions across shards."""
+    builds = start_clusters(section, arguments.released)
+    rows = compare(section, builds, NODE_PORT_TAGS, section.scaled(3_000, 50) / 1000, Goal(1.03, 1.0))
+    return table(NODE_PORT_METHOD, [*HEADER, *COLUMNS], rows)

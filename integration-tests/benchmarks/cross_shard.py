@@ -1,0 +1,84 @@
+"""The section of `cost` that measures transactions across shards against their cheaper alternatives, on one cluster."""
+import statistics
+from typing import Callable, NamedTuple
+
+from command_cpu import Build
+from goals import COLUMNS, Goal
+from harness import HERE, Cluster, bench, call, find, populate, ratio, run, table
+
+KEYS = 100_000
+KEY = "key:__rand_int__"  # as kv bench names them
+LEAST_REQUESTS = 500
+WARM_UP_ROUNDS = 3
+COMMANDS_PER_EXEC = 4
+
+
+def multi_key(is_atomic, command, pipeline):
+    arguments = 10 * ([KEY, "v" * 64] if command == "MSET" else [KEY])
+
+    def load(port, requests):
+        call(port, "config", "set", "atomic-multi-key-commands", "yes" if is_atomic else "no")
+        output = run("redis-benchmark", "-p", port, "-q", "-c", 50, "-P", pipeline, "-r", KEYS, "-n", requests, command, *arguments)
+        return float(find(r"([\d.]+) requests per second", output)[0])
+
+    return load
+
+
+def transaction(workload, clients):
+    def load(port, requests):
+        row = bench(port, "--workload", HERE / "workloads" / f"{workload}.txt", "-c", clients, "-P", COMMANDS_PER_EXEC, "-r", KEYS,
+                    "-n", COMMANDS_PER_EXEC * requests, "--warmup", "0s")[0]
+        return float(row["ops_per_second"]) / COMMANDS_PER_EXEC
+
+    return load
+
+
+class Comparison(NamedTuple):
+    """A load takes a port and a number of requests, and returns the requests per second."""
+    name: str
+    across: Callable
+    alternative: Callable
+    goal: Goal | None = None
+
+
+COMPARISONS = [
+    Comparison("MGET", multi_key(True, "MGET", 1), multi_key(False, "MGET", 1), Goal(0.5, 0.9)),
+    Comparison("MSET", multi_key(True, "MSET", 1), multi_key(False, "MSET", 1), Goal(0.3, 0.6)),
+    Comparison("MGET, pipeline 16", multi_key(True, "MGET", 16), multi_key(False, "MGET", 16)),
+    Comparison("EXEC", transaction("exec-two-shards", 50), transaction("exec-one-shard", 50), Goal(0.25, 0.5)),
+    Comparison("EXEC, one client", transaction("exec-two-shards", 1), transaction("exec-one-shard", 1), Goal(0.25, 0.5)),
+]
+
+
+def cross_shard(section, arguments):
+    cluster = Cluster(section)
+    cluster.create("--shards", 3)
+    return compare(section, Build(list(cluster.nodes.values())), COMPARISONS)
+
+
+def compare(section, build, comparisons):
+    port = build.ports[0]
+    seconds = section.scaled(3_000, 100) / 1000
+    requests = {}
+    populate(port, KEYS)
+
+    def turn(load):
+        """Requests per second, and microseconds of the nodes' CPU per request. Also sizes the next turn of this load."""
+        count, before = requests.get(load, LEAST_REQUESTS), build.cpu_ns()
+        rate = load(port, count)
+        requests[load] = max(LEAST_REQUESTS, round(rate * seconds))
+        return rate, sum(ns - before.get(thread, 0) for thread, ns in build.cpu_ns().items()) / count / 1000
+
+    def pair(comparison, number):
+        """The two loads take turns at going first."""
+        order = 1 if number % 2 else -1
+        return [turn(load) for load in (comparison.across, comparison.alternative)[::order]][::order]
+
+    rounds = [[pair(each, number) for each in comparisons] for number in range(WARM_UP_ROUNDS + section.rounds)]
+    rows = []
+    for comparison, pairs in zip(comparisons, zip(*rounds[WARM_UP_ROUNDS:])):
+        rates = [(across[0], alternative[0]) for across, alternative in pairs]
+        medians = ["{:,.0f}/s, {:.0f} µs".format(*map(statistics.median, zip(*turns))) for turns in zip(*pairs)]
+        rows.append([comparison.name, *medians, *(comparison.goal.ratio_cells(rates) if comparison.goal else [ratio(rates), "-", "-", "-"])])
+    method = "Throughput of one node port of three shards, and CPU of all nodes per request:"
+    return table(method, ["Load", "Atomic across shards", "Not atomic, or one shard", "Ratio", *COLUMNS], rows)
