@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The slots of the keys of one or several requests, collected and then locked together.
@@ -74,9 +75,13 @@ final class KeyLocks {
     return keys.size();
   }
 
-  /// Adds its keys to the scope of a step.
-  void addTo(Claims scope) {
-    keys.forEach(key -> scope.add(new DatabaseKey(key.database(), key.key()), LockMode.SHARED));
+  /// Adds the keys of some slots to the scope of a step.
+  void addTo(Claims scope, IntPredicate ownsSlot) {
+    for (Key key : keys) {
+      if (ownsSlot.test(key.slot())) {
+        scope.add(new DatabaseKey(key.database(), key.key()), LockMode.SHARED);
+      }
+    }
   }
 
   void forEachSlot(IntConsumer action) {

@@ -18,6 +18,7 @@ import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.reservation.Reservation;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -76,11 +77,15 @@ final class KeyspaceBranch implements DraftBranch {
       Consumer<Refusal> refused) {
     Wanted wanted = new Wanted(toClaims(claims), watches, mayWait, granted, refused);
     int databases = branches.server.storage().databases();
-    if (wanted.claims.keys().keySet().stream().anyMatch(key -> key.database() >= databases)) {
-      refused.accept(KeyspaceBranches.rejected(ErrorText.DB_INDEX));
-    } else {
-      request(wanted, claims.stream().anyMatch(Claim::isExclusive));
+    boolean writes = false;
+    for (Claim claim : claims) {
+      if (claim instanceof Claim.Key key && key.database() >= databases) {
+        refused.accept(KeyspaceBranches.rejected(ErrorText.DB_INDEX));
+        return;
+      }
+      writes |= claim.isExclusive();
     }
+    request(wanted, writes);
   }
 
   private static Claims toClaims(List<Claim> claims) {
@@ -138,8 +143,10 @@ final class KeyspaceBranch implements DraftBranch {
   /// Deletes the keys that are due, and checks the watches. A key that the draft changes must stay
   /// as the draft found it.
   private void check(Wanted wanted) {
-    List<DatabaseKey> keys =
-        wanted.claims.keys().keySet().stream().filter(key -> !draft.changes(key)).toList();
+    List<DatabaseKey> keys = new ArrayList<>(wanted.claims.keys().keySet());
+    if (draft.hasEffects()) {
+      keys.removeIf(draft::changes);
+    }
     GrantCheck check = new GrantCheck(holder(), keys, wanted.watches);
     start(
         check,

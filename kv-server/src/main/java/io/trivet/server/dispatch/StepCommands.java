@@ -27,7 +27,6 @@ import io.trivet.server.step.Caller;
 import io.trivet.server.step.Operation.Run;
 import io.trivet.server.step.StepResult.Item;
 import io.trivet.server.view.ServerAccess;
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.reservation.LockMode;
@@ -58,12 +57,17 @@ final class StepCommands {
     this.caller = caller;
   }
 
-  /// Whether a command may walk the keyspace or run Lua.
-  boolean needsWorker(Run run) {
-    CommandSpec spec = branches.shared.commands().findDeclared(run.command());
-    return spec != null
-        && (spec.handler() instanceof WholeKeyspaceHandler
-            || spec.handler() instanceof ScriptHandler);
+  /// Whether any of the commands may walk the keyspace or run Lua.
+  boolean needWorker(List<Run> runs) {
+    for (Run run : runs) {
+      CommandSpec spec = branches.shared.commands().findDeclared(run.command());
+      if (spec != null
+          && (spec.handler() instanceof WholeKeyspaceHandler
+              || spec.handler() instanceof ScriptHandler)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// All that the commands may look at on this shard. The libraries are reserved as needed.
@@ -84,15 +88,7 @@ final class StepCommands {
         scope.addAll(reserveLibraries());
       }
     }
-    Claims named = new Claims();
-    keysOf(runs).addTo(named);
-    named
-        .keys()
-        .forEach((key, mode) -> {
-          if (branches.site.slots().contains(Slot.of(key.key().array()))) {
-            scope.add(key, mode);
-          }
-        });
+    keysOf(runs).addTo(scope, branches.site.slots()::contains);
     return requireHeld(scope);
   }
 

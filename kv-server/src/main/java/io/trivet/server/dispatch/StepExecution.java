@@ -91,21 +91,26 @@ final class StepExecution implements BranchTask.Work {
         || commandBytes + draft.bytes() + resultBytes > LOOP_BYTES
         || transactions >= LOOP_TRANSACTIONS
         || draft.changesDatabases()
-        || (unadopted.isEmpty() && nextRuns().stream().anyMatch(commands::needsWorker));
+        || (unadopted.isEmpty() && commands.needWorker(nextRuns()));
   }
 
   /// The commands of the next transaction.
   private List<Run> nextRuns() {
-    int from = results.size();
-    int to = from;
-    while (to < operations.size() && operations.get(to) instanceof Run) {
-      to++;
-    }
-    return switch (operations.get(from)) {
+    return switch (operations.get(results.size())) {
       case Operation.DryRun(Run run) -> List.of(run);
       case Operation.RunBorrowing(Run run, _) -> List.of(run);
-      default -> operations.subList(from, to).stream().map(Run.class::cast).toList();
+      default -> consecutiveRuns();
     };
+  }
+
+  private List<Run> consecutiveRuns() {
+    List<Run> runs = new ArrayList<>();
+    for (int i = results.size();
+        i < operations.size() && operations.get(i) instanceof Run run;
+        i++) {
+      runs.add(run);
+    }
+    return runs;
   }
 
   @Override

@@ -229,7 +229,10 @@ final class NodePortRules {
     ShardFacts best = null;
     long bestScore = 0;
     for (ShardFacts shard : facts.shards()) {
-      long keys = slots.stream().filter(shard.range()::contains).count();
+      long keys = 0;
+      for (int slot : slots) {
+        keys += shard.range().contains(slot) ? 1 : 0;
+      }
       long bonus = localHome(shard) == null ? 0 : runsScript ? 1 : Integer.MAX_VALUE;
       long score = keys == 0 && !slots.isEmpty() ? 0 : 2 * keys + bonus;
       if (score > bestScore) {

@@ -78,12 +78,14 @@ final class CommandTransaction implements CrossShardRequest {
 
   @Override
   public List<Claim> claims() {
-    return commands.stream()
-        .map(Command::call)
-        .filter(Objects::nonNull)
-        .flatMap(call ->
-            (isExec ? Planner.claims(call, home) : Planner.claimsAlone(call, home)).stream())
-        .toList();
+    List<Claim> claims = new ArrayList<>();
+    for (Command command : commands) {
+      Call call = command.call();
+      if (call != null) {
+        claims.addAll(isExec ? Planner.claims(call, home) : Planner.claimsAlone(call, home));
+      }
+    }
+    return claims;
   }
 
   @Override

@@ -32,8 +32,10 @@ final class Merging {
   }
 
   private static Reply byKey(List<Reply> replies, int[] order) {
-    List<? extends Iterator<? extends Reply>> parts =
-        replies.stream().map(reply -> elements(reply).iterator()).toList();
+    List<Iterator<? extends Reply>> parts = new ArrayList<>(replies.size());
+    for (Reply reply : replies) {
+      parts.add(elements(reply).iterator());
+    }
     List<Reply> merged = new ArrayList<>(order.length);
     for (int part : order) {
       merged.add(parts.get(part).next());

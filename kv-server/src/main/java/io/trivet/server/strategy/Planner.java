@@ -135,7 +135,11 @@ final class Planner {
   Plan.Part run(Call call) {
     List<UsedKey> keys = keys(call);
     int shard = keys.isEmpty() ? home.number() : shardOf(keys.getFirst());
-    return run(shard, keys.stream().map(UsedKey::claim).toList(), call);
+    List<Claim> claims = new ArrayList<>(keys.size());
+    for (UsedKey key : keys) {
+      claims.add(key.claim());
+    }
+    return run(shard, claims, call);
   }
 
   static Plan.Part run(int shard, List<Claim> claims, Call call) {

@@ -9,7 +9,6 @@ import io.trivet.server.transaction.Claim;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /// A key that a call names, and what the call does with it.
 ///
@@ -24,10 +23,10 @@ record UsedKey(int database, Bytes key, boolean isWritten, boolean isInput) {
     KeyPositions positions = new KeyPositions();
     spec.keys(call, positions);
     // XREADGROUP writes keys that it declares as only read.
-    boolean writesAll =
-        spec.has(CommandFlag.WRITE)
-            && IntStream.range(0, positions.count())
-                .noneMatch(i -> KeyFlag.writes(positions.flagBits(i)));
+    boolean writesAll = spec.has(CommandFlag.WRITE);
+    for (int i = 0; writesAll && i < positions.count(); i++) {
+      writesAll = !KeyFlag.writes(positions.flagBits(i));
+    }
     List<UsedKey> keys = new ArrayList<>(positions.count());
     for (int i = 0; i < positions.count(); i++) {
       int bits = positions.flagBits(i);

@@ -15,6 +15,8 @@ public final class FieldDecoder {
     T read(FieldDecoder fields) throws MalformedTransactionException;
   }
 
+  private static final List<Boolean> FLAGS = List.of(false, true);
+
   private final ByteBuf in;
 
   public FieldDecoder(ByteBuf in) {
@@ -39,7 +41,7 @@ public final class FieldDecoder {
   }
 
   public boolean flag() throws MalformedTransactionException {
-    return oneOf(List.of(false, true));
+    return oneOf(FLAGS);
   }
 
   /// One byte, which is an index into the list.

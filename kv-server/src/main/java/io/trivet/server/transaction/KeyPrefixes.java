@@ -8,7 +8,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /// The most frequent common prefixes of the keys of recent transactions. A hash tag on such a
 /// prefix would keep those transactions within one shard (ADR 0097).
@@ -21,10 +20,8 @@ public final class KeyPrefixes {
   private static final int MOST_COUNTERS = 32;
   private static final int MOST_REPORTED = 5;
   private static final int MOST_BYTES = 128;
+  private static final int MOST_NAME_BYTES = 20;
   private static final long PERIOD_MS = MINUTES.toMillis(1);
-
-  /// Any other segment may be an id, an address or a token, and is shown as `*`.
-  private static final Pattern NAME = Pattern.compile("[A-Za-z_-]{0,20}");
 
   /// A prefix and its count.
   ///
@@ -63,12 +60,22 @@ public final class KeyPrefixes {
     StringBuilder prefix = new StringBuilder();
     for (int from = 0, at = 0; at < length; at++) {
       if (first.at(at) == ':') {
-        String segment = first.slice(from, at).toString();
-        prefix.append(NAME.matcher(segment).matches() ? segment : "*").append(':');
+        Bytes segment = first.slice(from, at);
+        prefix.append(isName(segment) ? segment.toString() : "*").append(':');
         from = at + 1;
       }
     }
     return prefix.toString();
+  }
+
+  /// Any other segment may be an id, an address or a token, and is shown as `*`.
+  private static boolean isName(Bytes segment) {
+    for (byte b : segment.array()) {
+      if (!((b >= 'a' && b <= 'z') || (b >= 'A' && b <= 'Z') || b == '_' || b == '-')) {
+        return false;
+      }
+    }
+    return segment.length() <= MOST_NAME_BYTES;
   }
 
   private synchronized void count(String prefix, long nowMs) {

@@ -4,6 +4,7 @@ import io.trivet.raft.SlotRange;
 import io.trivet.storage.Invariant;
 import io.trivet.storage.key.Slot;
 import io.trivet.storage.value.Bytes;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
@@ -15,7 +16,11 @@ import java.util.TreeMap;
 /// Threads: immutable.
 public final class ShardRanges {
   private final TreeMap<Integer, SlotRange> byShard;
-  private final TreeMap<Integer, Integer> byFirstSlot = new TreeMap<>();
+
+  /// Ascending, and the shard of each.
+  private final int[] firstSlots;
+
+  private final int[] owners;
 
   /// @param ranges by shard number; they must cover each slot exactly once (E11)
   public ShardRanges(Map<Integer, SlotRange> ranges) {
@@ -26,7 +31,10 @@ public final class ShardRanges {
       next = range.last() + 1;
     }
     Invariant.check(next == Slot.COUNT, "slot ranges cover all slots", next, Slot.COUNT);
-    ranges.forEach((shard, range) -> byFirstSlot.put(range.first(), shard));
+    firstSlots = ranges.values().stream().mapToInt(SlotRange::first).sorted().toArray();
+    owners = new int[firstSlots.length];
+    ranges.forEach(
+        (shard, range) -> owners[Arrays.binarySearch(firstSlots, range.first())] = shard);
   }
 
   /// The shard numbers, ascending.
@@ -41,7 +49,8 @@ public final class ShardRanges {
 
   /// The number of the shard that owns a slot.
   public int ownerOf(int slot) {
-    return Objects.requireNonNull(byFirstSlot.floorEntry(slot)).getValue();
+    int index = Arrays.binarySearch(firstSlots, slot);
+    return owners[index >= 0 ? index : -index - 2];
   }
 
   /// The slots of one of the [#shards].

@@ -2,7 +2,6 @@ package io.trivet.storage.draft;
 
 import io.trivet.storage.Invariant;
 import io.trivet.storage.frame.FrameTooLargeException;
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.DatabaseKey;
@@ -21,7 +20,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -109,7 +107,7 @@ public final class Draft implements AutoCloseable {
   public <R extends @Nullable Object> R step(
       OwnedTxn txn, Reservation holder, Claims scope, Supplier<R> work) {
     DraftEditor editor = new DraftEditor(txn);
-    if (changesDatabases || scope.shard() != null) {
+    if (parts.isEmpty() || changesDatabases || scope.shard() != null) { // no working copy is used
       return run(
           txn, editor, holder, scope, new Claims(), work, part -> save(part, holder, editor));
     }
@@ -146,7 +144,7 @@ public final class Draft implements AutoCloseable {
       Supplier<R> work,
       Consumer<DraftPart> changes) {
     Claims used = changesDatabases ? Claims.ofShard(LockMode.EXCLUSIVE) : scope;
-    lock(txn, holder, used, slotsOf(foreign).toArray());
+    lock(txn, holder, used, foreign.slots());
     Claims visible = foreign.keys().isEmpty() ? used : new Claims().addAll(used).addAll(foreign);
     return editor.step(visible, partsIn(used), work, changes);
   }
@@ -196,16 +194,14 @@ public final class Draft implements AutoCloseable {
       txn.lockAll();
       return;
     }
-    int[] slots = IntStream.concat(slotsOf(needed), IntStream.of(more)).toArray();
+    int[] slots = needed.slots(more);
     txn.lock(slots, slots.length);
   }
 
-  private static IntStream slotsOf(Claims claims) {
-    return claims.keys().keySet().stream().mapToInt(key -> Slot.of(key.key().array()));
-  }
-
   private List<DraftPart> partsIn(Claims scope) {
-    return scope.shard() != null ? parts : partsOfAny(scope.keys().keySet().stream());
+    return (parts.isEmpty() || scope.shard() != null)
+        ? parts
+        : partsOfAny(scope.keys().keySet().stream());
   }
 
   /// A view, which takes constant time.

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: under the monitor of [Reservations].
 final class ClaimCounts {
-  private static final Claims NONE = new Claims();
+  /// Never changed.
+  static final Claims NONE = new Claims();
 
   private final Map<DatabaseKey, Count> keys = new HashMap<>();
   private final Count allKeys = new Count();
@@ -19,7 +20,9 @@ final class ClaimCounts {
 
   /// Counts claims in with a `delta` of 1, or out with -1.
   void add(Claims claims, int delta) {
-    claims.keys().forEach((key, mode) -> add(key, mode, delta));
+    for (Map.Entry<DatabaseKey, LockMode> claim : claims.keys.entrySet()) {
+      add(claim.getKey(), claim.getValue(), delta);
+    }
     shard.add(claims.shard(), delta);
   }
 
@@ -44,14 +47,18 @@ final class ClaimCounts {
             || allKeys.blocks(whole, own.keyCount(SHARED), own.keyCount(EXCLUSIVE)))) {
       return true;
     }
-    for (Map.Entry<DatabaseKey, LockMode> claim : wanted.keys().entrySet()) {
-      Count count = keys.get(claim.getKey());
-      if (shard.blocks(claim.getValue(), own.shard())
-          || (count != null && count.blocks(claim.getValue(), own.keys().get(claim.getKey())))) {
+    for (Map.Entry<DatabaseKey, LockMode> claim : wanted.keys.entrySet()) {
+      if (conflicts(claim.getKey(), claim.getValue(), own)) {
         return true;
       }
     }
     return false;
+  }
+
+  boolean conflicts(DatabaseKey key, LockMode mode, Claims own) {
+    Count count = keys.get(key);
+    return shard.blocks(mode, own.shard())
+        || (count != null && count.blocks(mode, own.keys.get(key)));
   }
 
   private static final class Count {

@@ -1,5 +1,6 @@
 package io.trivet.storage.reservation;
 
+import io.trivet.storage.key.Slot;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -9,7 +10,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Threads: one at a time.
 public final class Claims {
-  private final Map<DatabaseKey, LockMode> keys = new LinkedHashMap<>();
+  /// Its package reads it without the view of [#keys], whose calls the compiler cannot inline.
+  final Map<DatabaseKey, LockMode> keys = new LinkedHashMap<>();
+
   private @Nullable LockMode shard;
   private int exclusiveKeys;
 
@@ -27,16 +30,19 @@ public final class Claims {
 
   /// Adds a key, or raises its mode; returns this.
   public Claims add(DatabaseKey key, LockMode mode) {
-    if (!includes(keys.get(key), mode)) {
-      keys.put(key, mode);
-      exclusiveKeys += mode == LockMode.EXCLUSIVE ? 1 : 0;
+    if (mode == LockMode.SHARED) {
+      keys.putIfAbsent(key, mode);
+    } else if (keys.put(key, mode) != mode) {
+      exclusiveKeys++;
     }
     return this;
   }
 
   /// Adds all that `other` claims; returns this.
   public Claims addAll(Claims other) {
-    other.keys.forEach(this::add);
+    for (Map.Entry<DatabaseKey, LockMode> claim : other.keys.entrySet()) {
+      add(claim.getKey(), claim.getValue());
+    }
     if (other.shard != null && !includes(shard, other.shard)) {
       shard = other.shard;
     }
@@ -60,8 +66,23 @@ public final class Claims {
 
   /// Whether all that `other` claims is claimed here too.
   public boolean covers(Claims other) {
-    return (other.shard == null || includes(shard, other.shard))
-        && other.keys.entrySet().stream().allMatch(key -> covers(key.getKey(), key.getValue()));
+    for (Map.Entry<DatabaseKey, LockMode> claim : other.keys.entrySet()) {
+      if (!covers(claim.getKey(), claim.getValue())) {
+        return false;
+      }
+    }
+    return other.shard == null || includes(shard, other.shard);
+  }
+
+  /// The slot of each key that is claimed by name, followed by `more`.
+  public int[] slots(int... more) {
+    int[] slots = new int[keys.size() + more.length];
+    int count = 0;
+    for (DatabaseKey key : keys.keySet()) {
+      slots[count++] = Slot.of(key.key().array());
+    }
+    System.arraycopy(more, 0, slots, count, more.length);
+    return slots;
   }
 
   /// How many keys are claimed by name in exactly this mode.

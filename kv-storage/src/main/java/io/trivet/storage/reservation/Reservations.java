@@ -64,9 +64,19 @@ public final class Reservations {
 
   /// Whether a granted reservation other than `holder` is in the way of a transaction.
   public synchronized boolean excludes(Claims wanted, @Nullable Reservation holder) {
+    return granted.reservations.conflicts(wanted, reservedBy(holder));
+  }
+
+  /// The same for one key.
+  public synchronized boolean excludes(
+      DatabaseKey key, LockMode mode, @Nullable Reservation holder) {
+    return granted.reservations.conflicts(key, mode, reservedBy(holder));
+  }
+
+  private static Claims reservedBy(@Nullable Reservation holder) {
     return (holder != null && holder.state == State.GRANTED && !holder.isAdmission)
-        ? granted.reservations.conflicts(wanted, holder.claims)
-        : granted.reservations.conflicts(wanted);
+        ? holder.claims
+        : ClaimCounts.NONE;
   }
 
   /// How many reservations and admissions wait.
@@ -235,7 +245,7 @@ public final class Reservations {
   @SuppressWarnings("NonAtomicVolatileUpdate") // written under the monitor only
   private void countReserved(Claims claims, int delta) {
     granted.reservations.add(claims, delta);
-    for (DatabaseKey key : claims.keys().keySet()) {
+    for (DatabaseKey key : claims.keys.keySet()) {
       buckets.addAndGet(bucket(KeyHash.of(key.key().array(), hashSeed)), delta);
     }
     wholeShardCount += claims.shard() == null ? 0 : delta;

@@ -12,6 +12,7 @@ import io.trivet.storage.table.Databases;
 import io.trivet.storage.table.Space;
 import io.trivet.storage.value.Bytes;
 import io.trivet.storage.value.ValueType;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -24,7 +25,6 @@ import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the parts of a draft in one transaction, and saves a new part (ADR 0088).
@@ -185,7 +185,7 @@ public final class DraftEditor {
       applying(() -> borrowed.forEach(part -> apply(part, this::isOfOtherShard)));
       txn.frame.clear(txn.entries);
       txn.events.forget();
-      Map<Integer, Integer> labels = labels();
+      int[] labels = labels();
       expireApplied();
       R result = work.get();
       save.accept(newPart(labels));
@@ -310,17 +310,26 @@ public final class DraftEditor {
     }
   }
 
-  /// The databases by the numbers of their present spaces.
-  private Map<Integer, Integer> labels() {
-    Map<Integer, Integer> labels = new HashMap<>();
-    labels.put(Space.LIBRARIES_ID, Space.OF_LIBRARIES);
-    for (int database = 0; database < databases.length(); database++) {
-      labels.put(databases.space(database).id(), database);
+  /// The number of each database's present space.
+  private int[] labels() {
+    int[] labels = new int[databases.length()];
+    for (int database = 0; database < labels.length; database++) {
+      labels[database] = databases.space(database).id();
     }
     return labels;
   }
 
-  private DraftPart newPart(Map<Integer, Integer> labels) {
+  /// Null for the new space of a flush.
+  private static @Nullable Integer databaseOf(int label, int[] labels) {
+    for (int database = 0; database < labels.length; database++) {
+      if (labels[database] == label) {
+        return database;
+      }
+    }
+    return label == Space.LIBRARIES_ID ? Space.OF_LIBRARIES : null;
+  }
+
+  private DraftPart newPart(int[] labels) {
     txn.changes.writeBack(txn.entries);
     Map<Integer, Integer> used = new TreeMap<>();
     DraftPart part =
@@ -331,21 +340,23 @@ public final class DraftEditor {
             txn.events.saved(),
             txn.events.areLost(),
             txn.databases.isFlushed());
-    part.forEachEffect(effect -> {
-      Integer database = labels.get(effect.space());
-      if (database != null) {
-        used.put(effect.space(), database);
-      }
-    });
+    part.forEachEffect(
+        effect -> used.computeIfAbsent(effect.space(), label -> databaseOf(label, labels)));
     return part;
   }
 
   private List<Integer> accesses() {
-    return IntStream.range(0, txn.entries.size())
-        .mapToObj(txn.entries::get)
-        .filter(entry -> entry.numberInFrame() != 0)
-        .sorted(Comparator.comparingInt(Entry::numberInFrame))
-        .map(entry -> entry.isLive() ? entry.access() : 0)
-        .toList();
+    List<Entry> named = new ArrayList<>();
+    for (int i = 0; i < txn.entries.size(); i++) {
+      if (txn.entries.get(i).numberInFrame() != 0) {
+        named.add(txn.entries.get(i));
+      }
+    }
+    named.sort(Comparator.comparingInt(Entry::numberInFrame));
+    List<Integer> accesses = new ArrayList<>(named.size());
+    for (Entry entry : named) {
+      accesses.add(entry.isLive() ? entry.access() : 0);
+    }
+    return accesses;
   }
 }

@@ -71,7 +71,7 @@ final class ReservationCheck {
         && (stepScope != null || table.mayCover(hash))) {
       byte[] name = new byte[keyLength];
       Native.copyOut(key, name, 0, keyLength);
-      require(Claims.of(new DatabaseKey(space.database(), Bytes.of(name)), intent()));
+      require(new DatabaseKey(space.database(), Bytes.of(name)), intent());
     }
   }
 
@@ -82,7 +82,7 @@ final class ReservationCheck {
   /// The transaction is about to change a key that it has looked at, though it may be a reader.
   void requireChangeable(Entry entry) {
     if (onlyReads && !table.isEmpty() && !isExempt && table.mayCover(entry.hash())) {
-      require(Claims.of(keyOf(entry), LockMode.EXCLUSIVE));
+      require(keyOf(entry), LockMode.EXCLUSIVE);
     }
   }
 
@@ -100,20 +100,27 @@ final class ReservationCheck {
 
   /// The transaction is about to list or to replace keys that it does not name.
   void requireShard(LockMode mode) {
-    if (!table.isEmpty() && !isExempt) {
-      require(Claims.ofShard(mode));
+    if (table.isEmpty() || isExempt) {
+      return;
+    }
+    if (stepScope != null) {
+      requireInScope(stepScope.shard() != null);
+    } else if (table.excludes(Claims.ofShard(mode), holder)) {
+      throw new ReservedException(Claims.ofShard(mode));
+    }
+  }
+
+  private void require(DatabaseKey key, LockMode mode) {
+    if (stepScope != null) {
+      requireInScope(stepScope.covers(key, LockMode.SHARED));
+    } else if (table.excludes(key, mode, holder)) {
+      throw new ReservedException(Claims.of(key, mode));
     }
   }
 
   /// A step is rolled back in any case, so its draft checks afterwards what it has changed.
-  private void require(Claims wanted) {
-    Claims scope = stepScope;
-    if (scope == null) {
-      if (table.excludes(wanted, holder)) {
-        throw new ReservedException(wanted);
-      }
-    } else if (scope.shard() == null
-        && (wanted.shard() != null || !scope.keys().keySet().containsAll(wanted.keys().keySet()))) {
+  private static void requireInScope(boolean isInScope) {
+    if (!isInScope) {
       throw new IllegalStateException("a step of a draft uses keys outside its scope");
     }
   }
