@@ -39,7 +39,7 @@ final class BranchTask {
     void begin(TxnRunner runner, long nowMs);
 
     /// Locks its slots and runs it.
-    void run(TxnRunner runner);
+    void run(TxnRunner runner, Scratch scratch);
   }
 
   private final KeyspaceBranches branches;
@@ -85,7 +85,7 @@ final class BranchTask {
       done.accept(observedSequence);
     } else if (!isLasting && !work.needsWorker()) {
       long startedNs = branches.shared.clock().monotonicNs();
-      RuntimeException failure = runAll(branches.runner, false);
+      RuntimeException failure = runAll(branches.runner, branches.scratch, false);
       branches.heldLoopSince(startedNs);
       ended(failure);
     } else if (isLasting ? turn.tryBegin() : !turn.isTaken()) {
@@ -97,7 +97,7 @@ final class BranchTask {
   }
 
   private void runOnWorker(OwnedTxn txn) {
-    RuntimeException failure = runAll(new TxnRunner(branches.shared, txn), true);
+    RuntimeException failure = runAll(new TxnRunner(branches.shared, txn), new Scratch(), true);
     if (isLasting) {
       turn.end();
     }
@@ -113,12 +113,12 @@ final class BranchTask {
   }
 
   /// Runs transactions while this thread may; returns what ended one early, or null.
-  private @Nullable RuntimeException runAll(TxnRunner runner, boolean isWorker) {
+  private @Nullable RuntimeException runAll(TxnRunner runner, Scratch scratch, boolean isWorker) {
     try {
       while (!work.isDone() && afterCancel == null && (isWorker || !work.needsWorker())) {
         work.begin(runner, nowMs);
         runner.txn().random().seed(seed); // a repetition draws the same, or it would miss anew
-        runner.run(() -> runOne(runner));
+        runner.run(() -> runOne(runner, scratch));
         observedSequence = Math.max(observedSequence, runner.txn().observedSequence());
         seed++;
       }
@@ -128,12 +128,12 @@ final class BranchTask {
     }
   }
 
-  private boolean runOne(TxnRunner runner) {
+  private boolean runOne(TxnRunner runner, Scratch scratch) {
     if (isLasting) {
       runner.txn().lasting();
       ColdPages.checkBeforeReads(runner.txn(), this::requireWanted);
     }
-    work.run(runner);
+    work.run(runner, scratch);
     return true;
   }
 

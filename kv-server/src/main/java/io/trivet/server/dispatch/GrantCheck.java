@@ -43,11 +43,11 @@ final class GrantCheck implements BranchTask.Work {
   }
 
   @Override
-  public void run(TxnRunner runner) {
+  public void run(TxnRunner runner, Scratch scratch) {
     OwnedTxn txn = runner.txn();
     txn.actFor(holder);
     txn.expectOnlyReads();
-    KeyLocks locks = new KeyLocks();
+    KeyLocks locks = scratch.noKeys();
     keys.forEach(key -> locks.add(key.database(), key.key(), false));
     locks.lock(txn);
     try {

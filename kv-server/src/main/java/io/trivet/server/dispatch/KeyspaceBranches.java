@@ -47,6 +47,7 @@ public final class KeyspaceBranches implements ShardBranches {
   final Site site;
   final DraftMemory memory;
   final TxnRunner runner;
+  final Scratch scratch = new Scratch();
   final Reservations reservations;
   final Residence residence;
   private long uncheckedBytes;

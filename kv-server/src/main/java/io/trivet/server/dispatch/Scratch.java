@@ -24,6 +24,12 @@ final class Scratch {
     return positions;
   }
 
+  /// The object that [#keys] returns, emptied.
+  KeyLocks noKeys() {
+    locks.clear();
+    return locks;
+  }
+
   KeySlot keySlot() {
     return keySlot;
   }

@@ -48,7 +48,6 @@ final class StepCommands {
   private final KeyspaceBranches branches;
   private final Reservation holder;
   private final Caller caller;
-  private final Scratch scratch = new Scratch();
   private boolean addsData;
 
   StepCommands(KeyspaceBranches branches, Reservation holder, Caller caller) {
@@ -152,7 +151,7 @@ final class StepCommands {
   /// Executes commands within a step of the draft.
   ///
   /// @throws CommandError if memory is full and one needs some; a script gets that as its reply
-  List<Item> execute(OwnedTxn txn, List<Run> runs) {
+  List<Item> execute(OwnedTxn txn, Scratch scratch, List<Run> runs) {
     if (runs.size() > 1) {
       keysOf(runs)
           .requireResident(txn); // each miss repeats all commands, so one must name all keys
@@ -162,7 +161,7 @@ final class StepCommands {
     for (Run run : runs) {
       CommandSpec spec = spec(run);
       if (!spec.has(CommandFlag.DENY_OOM) || !isMemoryFull()) {
-        Item result = execute(txn, spec, run);
+        Item result = execute(txn, scratch, spec, run);
         size.add(result.reply());
         results.add(result);
         addsData |= spec.has(CommandFlag.DENY_OOM);
@@ -175,7 +174,7 @@ final class StepCommands {
     return results;
   }
 
-  private Item execute(OwnedTxn txn, CommandSpec spec, Run run) {
+  private Item execute(OwnedTxn txn, Scratch scratch, CommandSpec spec, Run run) {
     Call call;
     try {
       call = spec.parse(run.request(), run.database());
@@ -185,11 +184,11 @@ final class StepCommands {
     if (caller.isScript()) {
       call.script(() -> TimeUnit.MILLISECONDS.toMicros(txn.nowMs()));
     }
-    Reply reply = Attempt.errorAsReply(txn, spec, () -> execute(txn, call));
+    Reply reply = Attempt.errorAsReply(txn, spec, () -> execute(txn, scratch, call));
     return new Item(reply, detail(call.remembered()));
   }
 
-  private Reply execute(OwnedTxn txn, Call call) {
+  private Reply execute(OwnedTxn txn, Scratch scratch, Call call) {
     CommandSpec spec = call.spec();
     txn.useDatabase(call.databaseIndex());
     txn.raiseMisses(spec.readsKeys());

@@ -122,10 +122,10 @@ final class StepExecution implements BranchTask.Work {
   }
 
   @Override
-  public void run(TxnRunner runner) {
+  public void run(TxnRunner runner, Scratch scratch) {
     OwnedTxn txn = runner.txn();
     if (unadopted.isEmpty()) {
-      runNext(txn).forEach(this::add);
+      runNext(txn, scratch).forEach(this::add);
     } else {
       adopt(txn, unadopted);
       unadopted = Bytes.EMPTY;
@@ -145,16 +145,20 @@ final class StepExecution implements BranchTask.Work {
     results.add(result);
   }
 
-  private List<Item> runNext(OwnedTxn txn) {
+  private List<Item> runNext(OwnedTxn txn, Scratch scratch) {
     return switch (operations.get(results.size())) {
       case Run _ -> {
         List<Run> runs = nextRuns();
-        yield draft.step(txn, holder, commands.scope(runs), () -> commands.execute(txn, runs));
+        yield draft.step(
+            txn, holder, commands.scope(runs), () -> commands.execute(txn, scratch, runs));
       }
       case Operation.DryRun(Run run) -> {
         txn.keepAccessClock();
         yield draft.dryRun(
-            txn, holder, commands.scope(List.of(run)), () -> commands.execute(txn, List.of(run)));
+            txn,
+            holder,
+            commands.scope(List.of(run)),
+            () -> commands.execute(txn, scratch, List.of(run)));
       }
       case Operation.Savepoint _ -> {
         savepoint = draft.savepoint();
@@ -172,7 +176,7 @@ final class StepExecution implements BranchTask.Work {
         yield List.of(new Item(Reply.NONE, Reply.bulk(copy)));
       }
       case Operation.RunBorrowing(Run run, List<Bytes> borrowed) ->
-          List.of(runBorrowing(txn, run, borrowed));
+          List.of(runBorrowing(txn, scratch, run, borrowed));
       case Operation.Adopt(Bytes changes) -> {
         adopt(txn, changes);
         yield List.of(Item.NONE);
@@ -191,11 +195,14 @@ final class StepExecution implements BranchTask.Work {
         });
   }
 
-  private Item runBorrowing(OwnedTxn txn, Run run, List<Bytes> borrowed) {
+  private Item runBorrowing(OwnedTxn txn, Scratch scratch, Run run, List<Bytes> borrowed) {
     List<Run> runs = List.of(run);
     Borrowing.Result<Item> result =
         borrowing.step(
-            txn, commands.scope(runs), borrowed, () -> commands.execute(txn, runs).getFirst());
+            txn,
+            commands.scope(runs),
+            borrowed,
+            () -> commands.execute(txn, scratch, runs).getFirst());
     unadopted = result.changes();
     return unadopted.isEmpty()
         ? result.value()
