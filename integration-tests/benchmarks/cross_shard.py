@@ -9,7 +9,7 @@ from harness import HERE, Cluster, bench, call, find, populate, ratio, run, tabl
 KEYS = 100_000
 KEY = "key:__rand_int__"  # as kv bench names them
 LEAST_REQUESTS = 500
-WARM_UP_ROUNDS = 3
+WARM_UP_ROUNDS = 8  # three JVMs on two cores compile for minutes
 COMMANDS_PER_EXEC = 4
 
 
