@@ -8,6 +8,7 @@ import io.trivet.server.transaction.Claim;
 import io.trivet.server.transaction.MalformedTransactionException;
 import io.trivet.server.transaction.Outcome;
 import io.trivet.server.transaction.Refusal;
+import io.trivet.server.transaction.RequestMemory;
 import io.trivet.server.transaction.Watch;
 import io.trivet.server.txnhost.DraftBranch;
 import io.trivet.storage.draft.Draft;
@@ -17,6 +18,7 @@ import io.trivet.storage.reservation.LockMode;
 import io.trivet.storage.reservation.Reservation;
 import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -25,11 +27,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The reservation and the draft of one attempt on this primary (ADR 0094).
 ///
-/// Threads: the shard's. While a [BranchTask] is on a worker, that has the draft. Invariants: the
-/// reservation lasts until that task has returned.
+/// Threads: the shard's. While a [BranchTask] is on a worker, that has the draft and its count.
+/// Invariants: the reservation lasts until that task has returned.
 final class KeyspaceBranch implements DraftBranch {
   private static final long PAUSE_POLL_MS = 10;
-  private static final long SMALL_BYTES = 16 << 10;
 
   /// One call of [#reserve].
   private record Wanted(
@@ -76,11 +77,15 @@ final class KeyspaceBranch implements DraftBranch {
       Consumer<Refusal> refused) {
     Wanted wanted = new Wanted(toClaims(claims), watches, mayWait, granted, refused);
     int databases = branches.server.storage().databases();
-    if (wanted.claims.keys().keySet().stream().anyMatch(key -> key.database() >= databases)) {
-      refused.accept(KeyspaceBranches.rejected(ErrorText.DB_INDEX));
-    } else {
-      request(wanted, claims.stream().anyMatch(Claim::isExclusive));
+    boolean writes = false;
+    for (Claim claim : claims) {
+      if (claim instanceof Claim.Key key && key.database() >= databases) {
+        refused.accept(KeyspaceBranches.rejected(ErrorText.DB_INDEX));
+        return;
+      }
+      writes |= claim.isExclusive();
     }
+    request(wanted, writes);
   }
 
   private static Claims toClaims(List<Claim> claims) {
@@ -138,8 +143,10 @@ final class KeyspaceBranch implements DraftBranch {
   /// Deletes the keys that are due, and checks the watches. A key that the draft changes must stay
   /// as the draft found it.
   private void check(Wanted wanted) {
-    List<DatabaseKey> keys =
-        wanted.claims.keys().keySet().stream().filter(key -> !draft.changes(key)).toList();
+    List<DatabaseKey> keys = new ArrayList<>(wanted.claims.keys().keySet());
+    if (draft.hasEffects()) {
+      keys.removeIf(draft::changes);
+    }
     GrantCheck check = new GrantCheck(holder(), keys, wanted.watches);
     start(
         check,
@@ -181,7 +188,7 @@ final class KeyspaceBranch implements DraftBranch {
       return;
     }
     if (!count(commands.length())) {
-      refused.accept(KeyspaceBranches.rejected(ErrorText.DRAFTS_TOO_LARGE));
+      refused.accept(new Outcome.HeapShort());
       return;
     }
     StepCodec.Content content;
@@ -192,7 +199,8 @@ final class KeyspaceBranch implements DraftBranch {
       return;
     }
     StepExecution step =
-        new StepExecution(branches, draft, holder(), content, commands.length(), savepoint);
+        new StepExecution(
+            branches, draft, holder(), content, commands.length(), savepoint, this::count);
     start(
         step,
         () -> {
@@ -200,7 +208,7 @@ final class KeyspaceBranch implements DraftBranch {
           if (count(step.resultBytes())) {
             awaitRoom(step, () -> result.accept(step.result()), refused);
           } else {
-            refused.accept(KeyspaceBranches.rejected(ErrorText.DRAFTS_TOO_LARGE));
+            refused.accept(new Outcome.HeapShort());
           }
         },
         refused);
@@ -265,7 +273,9 @@ final class KeyspaceBranch implements DraftBranch {
     largestMessageBytes = Math.max(largestMessageBytes, messageBytes);
     long grownBytes = Math.max(draft.bytes(), largestMessageBytes) - countedBytes;
     countedBytes += grownBytes;
-    return branches.memory.add(grownBytes) || grownBytes <= 0 || countedBytes <= SMALL_BYTES;
+    return branches.memory.add(grownBytes)
+        || grownBytes <= 0
+        || countedBytes <= RequestMemory.SMALL_BYTES;
   }
 
   /// Home's branch may have no claims, and then holds an empty reservation.

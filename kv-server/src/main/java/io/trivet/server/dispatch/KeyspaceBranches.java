@@ -47,6 +47,7 @@ public final class KeyspaceBranches implements ShardBranches {
   final Site site;
   final DraftMemory memory;
   final TxnRunner runner;
+  final Scratch scratch = new Scratch();
   final Reservations reservations;
   final Residence residence;
   private long uncheckedBytes;
@@ -76,6 +77,11 @@ public final class KeyspaceBranches implements ShardBranches {
         new KeyspaceBranch(this, record.attempt(), Draft.decode(record.draft()));
     branch.restore(record.claims());
     return branch;
+  }
+
+  @Override
+  public boolean countWaiting(long bytes) {
+    return memory.addWaiting(bytes);
   }
 
   @Override

@@ -27,7 +27,6 @@ import io.trivet.server.step.Caller;
 import io.trivet.server.step.Operation.Run;
 import io.trivet.server.step.StepResult.Item;
 import io.trivet.server.view.ServerAccess;
-import io.trivet.storage.key.Slot;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.reservation.LockMode;
@@ -49,7 +48,6 @@ final class StepCommands {
   private final KeyspaceBranches branches;
   private final Reservation holder;
   private final Caller caller;
-  private final Scratch scratch = new Scratch();
   private boolean addsData;
 
   StepCommands(KeyspaceBranches branches, Reservation holder, Caller caller) {
@@ -58,12 +56,17 @@ final class StepCommands {
     this.caller = caller;
   }
 
-  /// Whether a command may walk the keyspace or run Lua.
-  boolean needsWorker(Run run) {
-    CommandSpec spec = branches.shared.commands().findDeclared(run.command());
-    return spec != null
-        && (spec.handler() instanceof WholeKeyspaceHandler
-            || spec.handler() instanceof ScriptHandler);
+  /// Whether any of the commands may walk the keyspace or run Lua.
+  boolean needWorker(List<Run> runs) {
+    for (Run run : runs) {
+      CommandSpec spec = branches.shared.commands().findDeclared(run.command());
+      if (spec != null
+          && (spec.handler() instanceof WholeKeyspaceHandler
+              || spec.handler() instanceof ScriptHandler)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// All that the commands may look at on this shard. The libraries are reserved as needed.
@@ -84,15 +87,7 @@ final class StepCommands {
         scope.addAll(reserveLibraries());
       }
     }
-    Claims named = new Claims();
-    keysOf(runs).addTo(named);
-    named
-        .keys()
-        .forEach((key, mode) -> {
-          if (branches.site.slots().contains(Slot.of(key.key().array()))) {
-            scope.add(key, mode);
-          }
-        });
+    keysOf(runs).addTo(scope, branches.site.slots()::contains);
     return requireHeld(scope);
   }
 
@@ -156,7 +151,7 @@ final class StepCommands {
   /// Executes commands within a step of the draft.
   ///
   /// @throws CommandError if memory is full and one needs some; a script gets that as its reply
-  List<Item> execute(OwnedTxn txn, List<Run> runs) {
+  List<Item> execute(OwnedTxn txn, Scratch scratch, List<Run> runs) {
     if (runs.size() > 1) {
       keysOf(runs)
           .requireResident(txn); // each miss repeats all commands, so one must name all keys
@@ -166,7 +161,7 @@ final class StepCommands {
     for (Run run : runs) {
       CommandSpec spec = spec(run);
       if (!spec.has(CommandFlag.DENY_OOM) || !isMemoryFull()) {
-        Item result = execute(txn, spec, run);
+        Item result = execute(txn, scratch, spec, run);
         size.add(result.reply());
         results.add(result);
         addsData |= spec.has(CommandFlag.DENY_OOM);
@@ -179,7 +174,7 @@ final class StepCommands {
     return results;
   }
 
-  private Item execute(OwnedTxn txn, CommandSpec spec, Run run) {
+  private Item execute(OwnedTxn txn, Scratch scratch, CommandSpec spec, Run run) {
     Call call;
     try {
       call = spec.parse(run.request(), run.database());
@@ -189,11 +184,11 @@ final class StepCommands {
     if (caller.isScript()) {
       call.script(() -> TimeUnit.MILLISECONDS.toMicros(txn.nowMs()));
     }
-    Reply reply = Attempt.errorAsReply(txn, spec, () -> execute(txn, call));
+    Reply reply = Attempt.errorAsReply(txn, spec, () -> execute(txn, scratch, call));
     return new Item(reply, detail(call.remembered()));
   }
 
-  private Reply execute(OwnedTxn txn, Call call) {
+  private Reply execute(OwnedTxn txn, Scratch scratch, Call call) {
     CommandSpec spec = call.spec();
     txn.useDatabase(call.databaseIndex());
     txn.raiseMisses(spec.readsKeys());

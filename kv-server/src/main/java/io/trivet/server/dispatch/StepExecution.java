@@ -11,6 +11,7 @@ import io.trivet.server.step.Operation.Run;
 import io.trivet.server.step.StepCodec;
 import io.trivet.server.step.StepResult;
 import io.trivet.server.step.StepResult.Item;
+import io.trivet.server.transaction.RequestMemory;
 import io.trivet.storage.draft.Borrowing;
 import io.trivet.storage.draft.Draft;
 import io.trivet.storage.frame.FrameTooLargeException;
@@ -23,6 +24,7 @@ import io.trivet.storage.txn.OwnedTxn;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 
 /// Executes the operations of one step on a branch's draft (ADR 0094).
 ///
@@ -46,6 +48,7 @@ final class StepExecution implements BranchTask.Work {
   private final boolean avoidsLoop;
   private final StepCommands commands;
   private final Borrowing borrowing;
+  private final LongPredicate countsResults;
   private final List<Item> results = new ArrayList<>();
   private int savepoint;
   private int transactions;
@@ -55,13 +58,16 @@ final class StepExecution implements BranchTask.Work {
   /// What the last operation has done with borrowed keys, until this shard has adopted its part.
   private Bytes unadopted = Bytes.EMPTY;
 
+  /// @param countsResults whether the node has room for results of this size in all
   StepExecution(
       KeyspaceBranches branches,
       Draft draft,
       Reservation holder,
       StepCodec.Content content,
       long commandBytes,
-      int savepoint) {
+      int savepoint,
+      LongPredicate countsResults) {
+    this.countsResults = countsResults;
     this.draft = draft;
     this.holder = holder;
     this.caller = content.caller();
@@ -85,21 +91,26 @@ final class StepExecution implements BranchTask.Work {
         || commandBytes + draft.bytes() + resultBytes > LOOP_BYTES
         || transactions >= LOOP_TRANSACTIONS
         || draft.changesDatabases()
-        || (unadopted.isEmpty() && nextRuns().stream().anyMatch(commands::needsWorker));
+        || (unadopted.isEmpty() && commands.needWorker(nextRuns()));
   }
 
   /// The commands of the next transaction.
   private List<Run> nextRuns() {
-    int from = results.size();
-    int to = from;
-    while (to < operations.size() && operations.get(to) instanceof Run) {
-      to++;
-    }
-    return switch (operations.get(from)) {
+    return switch (operations.get(results.size())) {
       case Operation.DryRun(Run run) -> List.of(run);
       case Operation.RunBorrowing(Run run, _) -> List.of(run);
-      default -> operations.subList(from, to).stream().map(Run.class::cast).toList();
+      default -> consecutiveRuns();
     };
+  }
+
+  private List<Run> consecutiveRuns() {
+    List<Run> runs = new ArrayList<>();
+    for (int i = results.size();
+        i < operations.size() && operations.get(i) instanceof Run run;
+        i++) {
+      runs.add(run);
+    }
+    return runs;
   }
 
   @Override
@@ -111,10 +122,10 @@ final class StepExecution implements BranchTask.Work {
   }
 
   @Override
-  public void run(TxnRunner runner) {
+  public void run(TxnRunner runner, Scratch scratch) {
     OwnedTxn txn = runner.txn();
     if (unadopted.isEmpty()) {
-      runNext(txn).forEach(this::add);
+      runNext(txn, scratch).forEach(this::add);
     } else {
       adopt(txn, unadopted);
       unadopted = Bytes.EMPTY;
@@ -127,19 +138,27 @@ final class StepExecution implements BranchTask.Work {
     if (resultBytes > maxBytes) {
       throw new FrameTooLargeException(resultBytes, maxBytes);
     }
+    // Counted here, because a worker can produce results faster than the event loop takes them.
+    if (resultBytes > RequestMemory.SMALL_BYTES && !countsResults.test(resultBytes)) {
+      throw new DraftMemory.ExceededException();
+    }
     results.add(result);
   }
 
-  private List<Item> runNext(OwnedTxn txn) {
+  private List<Item> runNext(OwnedTxn txn, Scratch scratch) {
     return switch (operations.get(results.size())) {
       case Run _ -> {
         List<Run> runs = nextRuns();
-        yield draft.step(txn, holder, commands.scope(runs), () -> commands.execute(txn, runs));
+        yield draft.step(
+            txn, holder, commands.scope(runs), () -> commands.execute(txn, scratch, runs));
       }
       case Operation.DryRun(Run run) -> {
         txn.keepAccessClock();
         yield draft.dryRun(
-            txn, holder, commands.scope(List.of(run)), () -> commands.execute(txn, List.of(run)));
+            txn,
+            holder,
+            commands.scope(List.of(run)),
+            () -> commands.execute(txn, scratch, List.of(run)));
       }
       case Operation.Savepoint _ -> {
         savepoint = draft.savepoint();
@@ -157,7 +176,7 @@ final class StepExecution implements BranchTask.Work {
         yield List.of(new Item(Reply.NONE, Reply.bulk(copy)));
       }
       case Operation.RunBorrowing(Run run, List<Bytes> borrowed) ->
-          List.of(runBorrowing(txn, run, borrowed));
+          List.of(runBorrowing(txn, scratch, run, borrowed));
       case Operation.Adopt(Bytes changes) -> {
         adopt(txn, changes);
         yield List.of(Item.NONE);
@@ -176,11 +195,14 @@ final class StepExecution implements BranchTask.Work {
         });
   }
 
-  private Item runBorrowing(OwnedTxn txn, Run run, List<Bytes> borrowed) {
+  private Item runBorrowing(OwnedTxn txn, Scratch scratch, Run run, List<Bytes> borrowed) {
     List<Run> runs = List.of(run);
     Borrowing.Result<Item> result =
         borrowing.step(
-            txn, commands.scope(runs), borrowed, () -> commands.execute(txn, runs).getFirst());
+            txn,
+            commands.scope(runs),
+            borrowed,
+            () -> commands.execute(txn, scratch, runs).getFirst());
     unadopted = result.changes();
     return unadopted.isEmpty()
         ? result.value()
