@@ -4,8 +4,10 @@ import static io.trivet.cli.node.Amounts.bytes;
 import static io.trivet.cli.node.Amounts.time;
 
 import io.trivet.cli.cluster.Activity;
+import io.trivet.cli.doctor.Finding.Severity;
 import io.trivet.cli.group.Overview;
 import io.trivet.cli.node.Columns;
+import io.trivet.cli.node.ExitStatus;
 import io.trivet.cli.node.JsonObject;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ExitCode;
 
 /// All that was learnt, what is wrong with it, and the page that says so.
 ///
@@ -56,8 +59,17 @@ record Checkup(
             BackupChecks.ofFailures(nodes, view))
         .flatMap(List::stream)
         .distinct()
-        .sorted(Comparator.comparing(finding -> !finding.isProblem()))
+        .sorted(Comparator.comparing(Finding::severity))
         .toList();
+  }
+
+  int exitCode() {
+    List<Finding> findings = findings();
+    return switch (findings.isEmpty() ? Severity.ADVICE : findings.getFirst().severity()) {
+      case PROBLEM -> ExitCode.SOFTWARE;
+      case WARNING -> ExitStatus.ATTENTION.code();
+      case ADVICE -> ExitCode.OK;
+    };
   }
 
   String page() {
@@ -84,10 +96,11 @@ record Checkup(
     text.append(findings.isEmpty() ? "" : "\n");
     findings.forEach(finding -> text.append(finding.text()));
     long problems = findings.stream().filter(Finding::isProblem).count();
+    long warnings = findings.stream().filter(each -> each.severity() == Severity.WARNING).count();
     text.append('\n')
         .append(count(problems, "problem"))
         .append(", ")
-        .append(count(findings.size() - problems, "warning"));
+        .append(count(warnings, "warning"));
     return text.append(unseen.isEmpty() ? "\n" : ". Not examined: " + unseen + "\n").toString();
   }
 
@@ -96,7 +109,7 @@ record Checkup(
     List<Finding> findings = findings();
     double backup = BackupChecks.lastSeconds(nodes);
     return new JsonObject()
-        .with("healthy", findings.isEmpty())
+        .with("healthy", exitCode() == ExitCode.OK)
         .with("examined", title)
         .withText("not_examined", unseen)
         .with("last_backup", backup > 0 ? Instant.ofEpochSecond((long) backup).toString() : null)

@@ -5,7 +5,6 @@ import io.trivet.cli.group.GroupSurvey;
 import io.trivet.cli.group.LocalGroup;
 import io.trivet.cli.group.Overview;
 import io.trivet.cli.node.AddressOptions;
-import io.trivet.cli.node.ExitStatus;
 import io.trivet.cli.node.JsonOption;
 import io.trivet.cli.node.LocalNode;
 import io.trivet.cli.node.LocalNodes;
@@ -21,7 +20,6 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -38,7 +36,7 @@ import picocli.CommandLine.Spec;
       "It checks versions, placement, lag, disk, memory, clocks, certificates, settings and"
           + " backups, and changes nothing."
     },
-    footer = {"", "Exit code 0: no findings. 1: a problem. 3: warnings only."})
+    footer = {"", "Exit code 0: healthy, even with advice. 1: a problem. 3: warnings only."})
 public final class Doctor implements Callable<Integer> {
 
   @Spec private @Nullable CommandSpec spec;
@@ -67,11 +65,7 @@ public final class Doctor implements Callable<Integer> {
   public Integer call() throws IOException {
     Checkup checkup = examine();
     json.print(checkup.page(), checkup.json());
-    List<Finding> findings = checkup.findings();
-    if (findings.isEmpty()) {
-      return ExitCode.OK;
-    }
-    return findings.getFirst().isProblem() ? ExitCode.SOFTWARE : ExitStatus.ATTENTION.code();
+    return checkup.exitCode();
   }
 
   private Checkup examine() throws IOException {

@@ -36,7 +36,7 @@ final class TransactionChecks {
         .forEach((prefix, requests) -> {
           if (requests >= FREQUENT_REQUESTS) {
             found.add(
-                Finding.warning(
+                Finding.advice(
                     "hash tags",
                     "%d transactions in the last two minutes used keys of several shards that start with %s"
                         .formatted(requests, prefix),

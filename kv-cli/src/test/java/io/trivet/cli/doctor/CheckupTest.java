@@ -93,6 +93,19 @@ final class CheckupTest {
   }
 
   @Test
+  void adviceChangesNeitherExitCodeNorHealth() {
+    info.put("cluster_transaction_prefix0", "prefix=job:*:,requests=5000");
+    assertThat(checkup().exitCode()).isZero();
+    assertThat(checkup().page()).contains("as in job:{*}:").endsWith("no problems, no warnings\n");
+    assertThat(checkup().json().text())
+        .containsIgnoringWhitespaces("\"healthy\":true", "\"severity\":\"advice\"");
+
+    settings.put("cluster-replica-no-failover", "yes");
+    assertThat(checkup().exitCode()).isEqualTo(3);
+    assertThat(checkup().page()).containsSubsequence("warning  ", "advice  ", "1 warning\n");
+  }
+
+  @Test
   void problemsStandFirstEachWithWhatToDo() {
     settings.put("cluster-replica-no-failover", "yes");
     cluster.member(2, "n2", "in_sync", "n2");
@@ -129,7 +142,7 @@ final class CheckupTest {
           metric  | trivet_group_tls_valid_seconds              | 2592000 | -600.0  | PROBLEM  certificate: n1 has one that expired 10 min ago
           info    | cluster_transaction_prepared_age_ms         | 9999    | 10000   | PROBLEM  transactions: n1 has a prepared transaction that has waited for 10 s
           info    | cluster_transactions_overdue                | 0       | 2       | PROBLEM  transactions: n1 has a prepared transaction
-          info    | cluster_transaction_prefix0 | prefix=job:*:,requests=999 | prefix=job:*:,requests=1000 | warning  hash tags: 1000 transactions in the last two minutes used keys of several shards that start with job:*:
+          info    | cluster_transaction_prefix0 | prefix=job:*:,requests=999 | prefix=job:*:,requests=1000 | advice   hash tags: 1000 transactions in the last two minutes used keys of several shards that start with job:*:
           setting | tls-port                                    | 0       | 6380    | warning  settings: n1 has tls-port without
           setting | cluster-replica-no-failover                 | no      | yes     | warning  settings: n1 has cluster-replica-no-failover
           setting | group-election-timeout-ms                   | 500     | 501     | warning  settings: n1 has group-election-timeout-ms above
