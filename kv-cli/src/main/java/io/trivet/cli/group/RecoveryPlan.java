@@ -22,6 +22,11 @@ final class RecoveryPlan {
 
   private static final String START_THEM = ", with an empty dir if the disk is lost";
 
+  private static final String PARTIAL_TRANSACTIONS =
+      "a cross-shard transaction among the lost writes may stay applied on only some shards, and"
+          + " this cannot always be detected. The recovery aborts prepared transactions whose"
+          + " decision is lost; to keep one, first run kv cluster transactions";
+
   /// A node is to rebuild a quorum from its own state.
   record Rebuild(String name, String node, String groupId) {}
 
@@ -36,6 +41,7 @@ final class RecoveryPlan {
   private final List<String> lines = new ArrayList<>();
   private final List<JsonObject> steps = new ArrayList<>();
   private final List<String> obstacles = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
   private final List<String> unsettled = new ArrayList<>();
 
   RecoveryPlan(RecoverySurvey survey) {
@@ -53,6 +59,10 @@ final class RecoveryPlan {
         .forEach(this::planSplit);
     if (hasWork()) {
       nodesWithoutMap().forEach(node -> lines.addFirst(node + ": is empty; give it the map"));
+    }
+    if (!promotions.isEmpty() && hasCrossShardTransactions()) {
+      warnings.add(PARTIAL_TRANSACTIONS);
+      lines.add("warning: " + PARTIAL_TRANSACTIONS);
     }
   }
 
@@ -93,12 +103,21 @@ final class RecoveryPlan {
 
   /// The plan for `--json`.
   JsonObject json() {
-    return new JsonObject().with("steps", steps).with("obstacles", obstacles);
+    return new JsonObject()
+        .with("steps", steps)
+        .with("obstacles", obstacles)
+        .with("warnings", warnings);
   }
 
   /// The plan for the operator; the same as long as the plan is.
   String text() {
     return String.join("\n", lines);
+  }
+
+  private boolean hasCrossShardTransactions() {
+    Overview overview = survey.overview();
+    return overview.parts().size() > 1
+        && overview.mapPeerVersion() >= PeerVersions.WITH_TRANSACTIONS;
   }
 
   private void planMap() {

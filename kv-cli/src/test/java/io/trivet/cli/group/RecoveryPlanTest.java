@@ -219,6 +219,28 @@ final class RecoveryPlanTest {
     assertThat(plan.text()).contains("ALL ITS KEYS ARE LOST");
   }
 
+  @Test
+  void lossInOneOfSeveralShardsWarnsOfPartialTransactions() {
+    String warning = "may stay applied on only some shards";
+    waits("n2", "missing-copy", 900, 1500);
+    assertThat(planOfShards(2, 3).text()).contains(warning, "kv cluster transactions");
+    assertThat(planOfShards(2, 3).json().text()).contains(warning);
+    assertThat(planOfShards(1, 3).text()).contains("loss:").doesNotContain(warning);
+    assertThat(planOfShards(2, 2).text()).contains("loss:").doesNotContain(warning);
+
+    infos.put("n2", Map.of("member_role", "primary", "primary_serves", "1"));
+    assertThat(planOfShards(2, 3).text()).doesNotContain(warning);
+  }
+
+  private RecoveryPlan planOfShards(int count, int peerVersion) {
+    GroupSurvey all = new GroupSurvey(Stream.of("n1", "n2", "n3").map(this::view).toList());
+    List<Overview.Part> parts =
+        Stream.of(1, 2).limit(count).map(n -> new Overview.Part(n, all, List.of("n3"))).toList();
+    Overview overview = new Overview(Overview.of(all).nodes(), parts, List.of(), peerVersion, "");
+    List<Copy> ofFirst = List.of(new Copy(1, "n2", 1, 900, 900, 1500, true));
+    return new RecoveryPlan(new RecoverySurvey(overview, List.of(), quorums, ofFirst));
+  }
+
   /// Of five nodes with one shard, whose metadata voters are n1 to n3.
   private RecoveryPlan planOfShard(List<String> holders, String... voters) {
     GroupSurvey all =
