@@ -1,17 +1,20 @@
 package io.trivet.server.transaction;
 
+import io.trivet.storage.value.Bytes;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The requests whose home is this shard, and their running attempts.
 ///
 /// Threads: the shard's. Bounded by the cluster's clients, each of which has one request at a time.
 /// Invariants: an attempt counts as running until it is aborted or [Decisions] has it (T8).
 final class Coordinator {
+  final ShardOutages outages;
   private final ShardContext context;
   private final Participant participant;
   private final Decisions decisions;
@@ -19,6 +22,7 @@ final class Coordinator {
   private final Map<AttemptId, HomeAttempt> attempts = new LinkedHashMap<>();
 
   Coordinator(ShardContext context, Participant participant, Decisions decisions) {
+    this.outages = new ShardOutages(context);
     this.context = context;
     this.participant = participant;
     this.decisions = decisions;
@@ -59,6 +63,13 @@ final class Coordinator {
     if (attempt != null) {
       reply.accept(attempt);
     }
+  }
+
+  /// See [HomeAttempt#replied].
+  void replied(
+      AttemptId id, int shard, boolean isCast, @Nullable LogPosition prepared, Bytes result) {
+    outages.replied(shard);
+    deliver(id, attempt -> attempt.replied(shard, isCast, prepared, result));
   }
 
   /// A running attempt gets no answer yet; the participant asks again.

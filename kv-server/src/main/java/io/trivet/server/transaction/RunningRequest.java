@@ -171,7 +171,8 @@ final class RunningRequest {
     if (givesUpAtNs == null) {
       givesUpAtNs = context.nowNs() + MILLISECONDS.toNanos(context.limits().timeoutMs());
     }
-    if (context.isDue(givesUpAtNs)) {
+    if (context.isDue(givesUpAtNs) || coordinator.outages.isDown(shard)) {
+      coordinator.outages.failed(shard);
       end(new Outcome.ShardDown(shard));
     } else {
       pause(this::startAttempt);

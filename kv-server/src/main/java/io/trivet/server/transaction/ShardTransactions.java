@@ -111,11 +111,11 @@ public final class ShardTransactions {
       case Commit commit -> participant.commit(commit);
       case Abort abort -> participant.abort(abort);
       case Executed(AttemptId id, int shard, Bytes result) ->
-          coordinator.deliver(id, attempt -> attempt.replied(shard, false, null, result));
+          coordinator.replied(id, shard, false, null, result);
       case Confirmed(AttemptId id, int shard, Bytes result) ->
-          coordinator.deliver(id, attempt -> attempt.replied(shard, true, null, result));
+          coordinator.replied(id, shard, true, null, result);
       case Prepared(AttemptId id, LogPosition at, Bytes result) ->
-          coordinator.deliver(id, attempt -> attempt.replied(at.shard(), true, at, result));
+          coordinator.replied(id, at.shard(), true, at, result);
       case Refused(AttemptId id, Refusal refusal) ->
           coordinator.deliver(id, attempt -> attempt.refused(refusal));
       case Working(AttemptId id, int shard) ->

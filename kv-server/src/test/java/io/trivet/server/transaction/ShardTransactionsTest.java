@@ -266,6 +266,34 @@ final class ShardTransactionsTest {
   }
 
   @Test
+  void onlyTheFirstRequestWaitsForAShardThatStaysDown() {
+    crash(3, 6_000 * MS);
+    assertThat(run(batch(read(8), read(16))).attempts).isGreaterThan(1);
+    for (int i = 1; i <= 3; i++) {
+      cluster.pass(1_000 * MS);
+      long startNs = cluster.world.nowNs();
+      assertThat(run(batch(append(8, i), append(16, 10 + i))).outcome)
+          .isEqualTo(new Outcome.ShardDown(3));
+      assertThat(cluster.world.nowNs() - startNs).isLessThan(100 * MS);
+    }
+    assertThat(run(batch(read(0), read(8))).outcome).isEqualTo(COMPLETED);
+  }
+
+  @Test
+  void requestWaitsForAFailoverAfterAnOutageHasEnded() {
+    for (boolean isUsedBetween : List.of(true, false)) {
+      crash(3, 2_500 * MS);
+      assertThat(run(batch(read(8), read(16))).outcome).isEqualTo(new Outcome.ShardDown(3));
+      cluster.pass((isUsedBetween ? 1_200 : 2_100) * MS);
+      if (isUsedBetween) {
+        assertThat(run(batch(read(8), read(16))).outcome).isEqualTo(COMPLETED);
+      }
+      crash(3, 500 * MS);
+      assertThat(run(batch(read(8), read(16))).outcome).isEqualTo(COMPLETED);
+    }
+  }
+
+  @Test
   void writerThatCannotFsyncIsReportedAsDown() {
     cluster.shard(2).log.syncStalledUntilNs = 5_000 * MS;
 
