@@ -82,9 +82,13 @@ final class ClusterTransactions implements Callable<Integer> {
   private int list(ClusterSurvey cluster, List<PreparedView> prepared) {
     List<List<String>> rows = new ArrayList<>(List.of(PreparedView.HEADING));
     prepared.forEach(each -> rows.add(each.row()));
+    String none =
+        withoutPrimary(cluster).isEmpty()
+            ? "No transaction is prepared.\n"
+            : "Found no prepared transaction, but not every shard could be asked.\n";
     print(
         cluster,
-        prepared.isEmpty() ? "No transaction is prepared.\n" : Columns.render(rows),
+        prepared.isEmpty() ? none : Columns.render(rows),
         new JsonObject().with("transactions", prepared.stream().map(PreparedView::json).toList()));
     boolean isWell =
         withoutPrimary(cluster).isEmpty() && prepared.stream().noneMatch(PreparedView::isOverdue);

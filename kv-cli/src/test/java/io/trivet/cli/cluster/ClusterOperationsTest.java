@@ -96,6 +96,18 @@ final class ClusterOperationsTest {
   }
 
   @Test
+  void noTransactionIsPreparedOnlyIfEveryShardSaysSo() throws IOException {
+    try (FakeCluster cluster = new FakeCluster()) {
+      assertThat(run("transactions " + cluster.address(2))).isZero();
+      assertThat(out.toString()).isEqualTo("No transaction is prepared.\n");
+
+      cluster.kill(1);
+      assertThat(run("transactions " + cluster.address(2))).isOne();
+      assertThat(out.toString()).contains("[1] have no primary").doesNotContain("No transaction");
+    }
+  }
+
+  @Test
   void verifyComparesOneShard() throws IOException {
     try (FakeCluster cluster = new FakeCluster()) {
       assertThat(run(new Verify(), cluster.address(1) + " --shard 3 --json")).isZero();

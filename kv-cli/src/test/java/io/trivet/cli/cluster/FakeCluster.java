@@ -103,6 +103,9 @@ final class FakeCluster implements AutoCloseable {
     if (words.contains("FAILOVER")) {
       return failover(node, shard, words);
     }
+    if (words.contains("TRANSACTIONS")) {
+      return array();
+    }
     if (words.contains("echo")) {
       return array(words.getLast(), address(node, shard));
     }
