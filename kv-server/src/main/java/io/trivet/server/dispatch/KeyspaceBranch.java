@@ -252,8 +252,11 @@ final class KeyspaceBranch implements DraftBranch {
   }
 
   /// As in [Backpressure], a script that may exceed the limit does not wait once memory is full.
+  /// Nor does a branch that holds the whole shard, of which a cache could evict nothing.
   private boolean waitsForRoom(StepExecution step) {
-    return step.addsData() && !(step.allowsOom() && branches.server.storage().isMemoryFull());
+    return step.addsData()
+        && !holder().holds(Claims.ofShard(LockMode.SHARED))
+        && !(step.allowsOom() && branches.server.storage().isMemoryFull());
   }
 
   private void roomAwaited(boolean mayGoOn, Runnable done, Consumer<Refusal> refused) {

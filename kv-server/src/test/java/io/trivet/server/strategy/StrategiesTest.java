@@ -123,6 +123,16 @@ final class StrategiesTest {
   }
 
   @Test
+  void aRequestThatHoldsAllKeysDoesNotWaitForTheirEviction() {
+    cluster.shard(3).node.memoryRoom(0); // a wait would fail
+
+    ThreeShards.Started exec =
+        cluster.exec(1, List.of(), "FLUSHDB", "SET {a} " + "x".repeat(300_000));
+
+    assertThat(exec.text()).isEqualTo("+OK +OK");
+  }
+
+  @Test
   void aLibraryThatOnlyOneShardRefusesIsLoadedNowhere() {
     String code = "#!lua name=lib\nredis.register_function('f', function() return 1 end)";
     cluster.shard(2).client.ask("FUNCTION", "LOAD", code);
