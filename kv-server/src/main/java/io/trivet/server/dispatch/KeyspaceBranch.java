@@ -270,11 +270,12 @@ final class KeyspaceBranch implements DraftBranch {
     }
   }
 
-  /// Counts its draft or its largest message until the release, whichever is larger; returns false
-  /// if that has grown beyond what the node has left. Small branches always pass.
+  /// Counts its draft or half of its largest message until the release, whichever is larger: a
+  /// message is not copied into records and frames. Returns false if that has grown beyond what the
+  /// node has left. Small branches always pass.
   private boolean count(long messageBytes) {
     largestMessageBytes = Math.max(largestMessageBytes, messageBytes);
-    long grownBytes = Math.max(draft.bytes(), largestMessageBytes) - countedBytes;
+    long grownBytes = Math.max(draft.bytes(), largestMessageBytes / 2) - countedBytes;
     countedBytes += grownBytes;
     return branches.memory.add(grownBytes)
         || grownBytes <= 0

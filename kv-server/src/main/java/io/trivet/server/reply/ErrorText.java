@@ -77,7 +77,7 @@ public enum ErrorText {
       "ERR changes exceed what one command or transaction may make (1 GiB): nothing was changed"),
   DRAFTS_TOO_LARGE(
       "OOM too many large transactions across shards are in progress on a node:"
-          + " nothing was changed, try again"),
+          + " nothing was changed; try again, or use less data in one request"),
   REPLY_TOO_LARGE(
       "ERR the answer would take more memory than the node has for answers: ask for less at a"
           + " time"),

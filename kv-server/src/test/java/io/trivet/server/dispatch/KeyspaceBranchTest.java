@@ -27,6 +27,7 @@ import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -490,6 +491,21 @@ final class KeyspaceBranchTest {
     opened.getFirst().branch.release();
 
     assertThat(copy.apply("fifth")).isInstanceOf(StepResult.class);
+  }
+
+  /// As for one MGET on a node with two primaries.
+  @Test
+  void twoReadersFitWithRepliesOfNearlyTheLimitOfAStep() {
+    client.ask("SETRANGE", "large", Long.toString(DRAFTS_BYTES / 9), "x");
+    Supplier<Object> read =
+        () -> {
+          BranchDriver reader = open().hold(shared("large"));
+          return reader.attempt(reader.step(Caller.PLAIN, "GET large"));
+        };
+
+    assertThat(read.get()).isInstanceOf(StepResult.class);
+    assertThat(read.get()).isInstanceOf(StepResult.class);
+    assertThat(read.get()).isEqualTo(new Outcome.HeapShort());
   }
 
   @Test
