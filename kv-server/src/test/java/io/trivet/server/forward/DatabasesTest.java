@@ -1,5 +1,6 @@
 package io.trivet.server.forward;
 
+import static io.trivet.server.forward.Conditions.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.server.node.NodeClient;
@@ -122,9 +123,7 @@ final class DatabasesTest {
             + " return redis.pcall('del', ARGV[1])";
 
     send("EVAL \"" + script + "\" 1 {" + there + "}declared " + there + "\r\nGET " + there);
-    while (primary.reservations().waitingCount() == 0) {
-      Thread.sleep(1);
-    }
+    await(() -> primary.reservations().waitingCount() > 0);
     reservation.release();
 
     assertThat(List.of(client.next(), client.next()))

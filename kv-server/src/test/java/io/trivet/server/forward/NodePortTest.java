@@ -1,5 +1,6 @@
 package io.trivet.server.forward;
 
+import static io.trivet.server.forward.Conditions.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.server.lua.Interpreter;
@@ -12,7 +13,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -238,12 +238,5 @@ final class NodePortTest {
 
   private void send(String... lines) throws IOException {
     client.send((String.join("\r\n", lines) + "\r\n").getBytes(StandardCharsets.US_ASCII));
-  }
-
-  private static void await(BooleanSupplier condition) {
-    while (!condition.getAsBoolean()) {
-      assertThat(Thread.interrupted()).as("too late").isFalse();
-      Thread.yield();
-    }
   }
 }

@@ -1,5 +1,6 @@
 package io.trivet.server.forward;
 
+import static io.trivet.server.forward.Conditions.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.server.node.NodeClient;
@@ -15,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -711,15 +711,6 @@ final class OneServerTest {
 
   private void awaitBlocked(int count) {
     await(() -> members.member(2, 2).node().access().clients().blockedCount() == count);
-  }
-
-  private static void await(BooleanSupplier condition) {
-    while (!condition.getAsBoolean()) {
-      if (Thread.interrupted()) {
-        throw new AssertionError("it did not come true in time");
-      }
-      Thread.onSpinWait();
-    }
   }
 
   @Test
