@@ -49,20 +49,77 @@ final class GroupRequests {
     this.group = new KeyGroup(call.key());
   }
 
-  String txnCommand() throws IOException, Refused {
-    return text(ask(command(call.value())));
+  /// Sends each request after the reply to the one before.
+  String perform() throws IOException, Refused {
+    return switch (call.verb()) {
+      case PAY_WATCHED -> payWatched();
+      case TXN_EXEC -> join(Requests.transaction(wire, commands()));
+      default -> result(ask(request()));
+    };
   }
 
-  String txnExec() throws IOException, Refused {
-    return join(Requests.transaction(wire, steps().map(this::command).toList()));
+  /// Whether all requests of a call can be sent before any reply is read.
+  static boolean canBePipelined(Call call) {
+    return call.isOnGroup() && call.verb() != Verb.PAY_WATCHED;
   }
 
-  String txnScript() throws IOException, Refused {
+  /// Adds the call to a pipeline.
+  void send() throws IOException {
+    if (call.verb() != Verb.TXN_EXEC) {
+      wire.send(request());
+      return;
+    }
+    wire.send(List.of("MULTI"));
+    for (List<String> command : commands()) {
+      wire.send(command);
+    }
+    wire.send(List.of("EXEC"));
+  }
+
+  /// Reads all replies to what [#send] has sent.
+  String receive() throws IOException, Refused {
+    if (call.verb() == Verb.TXN_EXEC) {
+      WireReply opened = wire.read();
+      if (opened.isError()) { // the commands behind it run alone
+        throw new StrangeReplyException("a pipelined MULTI answered " + opened.text());
+      }
+      for (int left = commands().size(); left > 0; left--) {
+        wire.read(); // after an error here, EXEC answers EXECABORT
+      }
+    }
+    return result(Requests.accepted(call.verb().name(), wire.read()));
+  }
+
+  private List<String> request() {
+    return switch (call.verb()) {
+      case TXN_COMMAND -> command(call.value());
+      case TXN_SCRIPT, TXN_UNDECLARED -> txnScript();
+      case MSET -> mset();
+      case MGET -> Command.behind(List.of("MGET"), group.keys());
+      case DEL_ALL -> Command.behind(List.of("DEL"), group.keys());
+      case GET_MEMBER -> List.of("GET", group.key(call.value()));
+      case PAY_SCRIPT -> payScript();
+      default -> throw new IllegalArgumentException(call + " is not a single request");
+    };
+  }
+
+  private String result(WireReply reply) throws StrangeReplyException {
+    return switch (call.verb()) {
+      case TXN_EXEC, TXN_SCRIPT, TXN_UNDECLARED, MGET -> join(reply.children());
+      default -> text(reply);
+    };
+  }
+
+  private List<List<String>> commands() {
+    return steps().map(this::command).toList();
+  }
+
+  private List<String> txnScript() {
     long declared = call.verb() == Verb.TXN_UNDECLARED ? 1 : KeyGroup.MEMBERS.size();
     List<String> keys = steps().map(group::key).distinct().limit(declared).toList();
     List<String> arguments =
         steps().flatMap(step -> Stream.of(group.key(step), element(step))).toList();
-    return join(eval(TXN_SCRIPT, keys, arguments).children());
+    return eval(TXN_SCRIPT, keys, arguments);
   }
 
   private Stream<String> steps() {
@@ -79,25 +136,13 @@ final class GroupRequests {
     return step.contains("+") ? step.substring(step.indexOf('+') + 1) : "";
   }
 
-  String mset() throws IOException, Refused {
+  private List<String> mset() {
     List<String> request = new ArrayList<>(List.of("MSET"));
     group.keys().forEach(key -> request.addAll(List.of(key, call.value())));
-    return ask(request).text();
+    return request;
   }
 
-  String mget() throws IOException, Refused {
-    return join(ask(Command.behind(List.of("MGET"), group.keys())).children());
-  }
-
-  String delAll() throws IOException, Refused {
-    return ask(Command.behind(List.of("DEL"), group.keys())).text();
-  }
-
-  String getMember() throws IOException, Refused {
-    return text(ask(List.of("GET", group.key(call.value()))));
-  }
-
-  String payWatched() throws IOException, Refused {
+  private String payWatched() throws IOException, Refused {
     Payment payment = Payment.of(call);
     String from = group.key(payment.from());
     String to = group.key(payment.to());
@@ -112,18 +157,17 @@ final class GroupRequests {
     return reply.isNil() ? 0 : Long.parseLong(reply.text());
   }
 
-  String payByScript() throws IOException, Refused {
+  private List<String> payScript() {
     Payment payment = Payment.of(call);
     List<String> keys = List.of(group.key(payment.from()), group.key(payment.to()));
-    return eval(PAY_SCRIPT, keys, List.of(Long.toString(payment.amount()))).text();
+    return eval(PAY_SCRIPT, keys, List.of(Long.toString(payment.amount())));
   }
 
-  private WireReply eval(String script, List<String> keys, List<String> arguments)
-      throws IOException, Refused {
+  private static List<String> eval(String script, List<String> keys, List<String> arguments) {
     List<String> request = new ArrayList<>(List.of("EVAL", script, Integer.toString(keys.size())));
     request.addAll(keys);
     request.addAll(arguments);
-    return ask(request);
+    return request;
   }
 
   private WireReply ask(List<String> request) throws IOException, Refused {

@@ -83,6 +83,20 @@ final class KeyWindows {
     do {
       workload = workload(random);
     } while (!workloads.contains(workload) || (isSingleKey && workload == Workload.BANK));
+    return window(workload, lane).next(random, isSingleKey);
+  }
+
+  /// Calls on groups that a client of a node port can send as one pipeline.
+  synchronized List<Call> nextPipeline(int lane, int length, Random random) {
+    return Stream.generate(() -> workload(random))
+        .filter(Workload::usesGroups)
+        .map(workload -> window(workload, lane).next(random, false))
+        .filter(GroupRequests::canBePipelined)
+        .limit(length)
+        .toList();
+  }
+
+  private Window window(Workload workload, int lane) {
     Window[] lanes = windows.get(workload);
     int index = lane % LANES;
     Window window = lanes[index];
@@ -91,7 +105,7 @@ final class KeyWindows {
       byKey.put(window.key, window);
       lanes[index] = window;
     }
-    return window.next(random, isSingleKey);
+    return window;
   }
 
   private String newKey(Workload workload) {

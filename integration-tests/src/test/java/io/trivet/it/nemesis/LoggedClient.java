@@ -4,9 +4,11 @@ import io.trivet.it.history.Call;
 import io.trivet.it.history.HistoryRecorder;
 import io.trivet.it.history.Outcome;
 import io.trivet.it.history.Verb;
+import io.trivet.it.wire.Wire;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -14,8 +16,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.IntStream;
 
-/// One client: a request at a time, each in the history, to whichever member serves.
+/// One client: sends requests to whichever member serves, and records each in the history. On the
+/// node ports of a cluster it also sends pipelines, whose calls the history treats as concurrent.
 ///
 /// It asks a member's own port for everything, or as a client of Redis Cluster does each shard on
 /// the shard's port. After an unknown outcome it takes a new name in the history. It never sends a
@@ -25,6 +29,8 @@ import java.util.concurrent.locks.ReentrantLock;
 final class LoggedClient implements Runnable {
   private static final long PACE_MS = 2;
   private static final long RETRY_MS = 10;
+  private static final int PIPELINE_ONE_IN = 5;
+  private static final int LONGEST_PIPELINE = 4;
 
   /// What may change nothing, and so does not show that writes are taken.
   private static final Set<Verb> READS =
@@ -50,7 +56,9 @@ final class LoggedClient implements Runnable {
   private final Map<Integer, Contact> contacts = new HashMap<>();
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final Lock turn = new ReentrantLock(true);
-  private int name;
+
+  /// Its names in the history, one for each place in a pipeline.
+  private final int[] names;
 
   /// @param lane its number among the clients, from 0 on
   /// @param patienceMs how long it waits for a reply
@@ -74,7 +82,7 @@ final class LoggedClient implements Runnable {
     this.patienceMs = patienceMs;
     this.knowsShards = knowsShards;
     this.random = random;
-    this.name = recorder.newClient();
+    this.names = IntStream.generate(recorder::newClient).limit(LONGEST_PIPELINE).toArray();
   }
 
   @Override
@@ -84,7 +92,7 @@ final class LoggedClient implements Runnable {
     while (!isStoppedWithin(isServed ? PACE_MS : RETRY_MS)) {
       turn.lock();
       try {
-        isServed = perform(keys.next(lane, knowsShards, random));
+        isServed = perform(nextCalls());
       } finally {
         turn.unlock();
       }
@@ -98,7 +106,7 @@ final class LoggedClient implements Runnable {
   /// @return false if none answered
   boolean insist(Call call, long withinMs) {
     long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(withinMs);
-    while (!perform(call)) {
+    while (!perform(List.of(call))) {
       if (System.nanoTime() > endNs || isStoppedWithin(RETRY_MS)) {
         return false;
       }
@@ -134,45 +142,80 @@ final class LoggedClient implements Runnable {
     }
   }
 
-  /// Says whether the request was acknowledged.
-  private boolean perform(Call call) {
-    int shard = target.shard(call.routingKey());
+  private List<Call> nextCalls() {
+    boolean isPipeline =
+        !knowsShards && target.shards().size() > 1 && random.nextInt(PIPELINE_ONE_IN) == 0;
+    return isPipeline
+        ? keys.nextPipeline(lane, random.nextInt(2, LONGEST_PIPELINE + 1), random)
+        : List.of(keys.next(lane, knowsShards, random));
+  }
+
+  /// Sends one call, or several as a pipeline. Says whether all were acknowledged.
+  private boolean perform(List<Call> calls) {
+    int shard = target.shard(calls.getFirst().routingKey());
     Contact contact = contact(knowsShards ? shard : 0);
     if (!contact.isConnected()) {
-      keys.ended(call, Outcome.FAIL);
+      calls.forEach(call -> keys.ended(call, Outcome.FAIL));
       return false;
     }
     String node = "n" + contact.member();
     long invokedNs = System.nanoTime();
-    recorder.invoke(name, call);
-    try {
-      String reply = Requests.perform(contact.wire(), call);
-      recorder.complete(name, call, Outcome.OK, reply, node);
-      keys.acknowledged(call, reply);
-      pulse.acknowledged(contact.member(), shard, provesWrite(call), invokedNs);
-      return true;
-    } catch (Refused e) {
-      String text = String.valueOf(e.getMessage());
-      recorder.complete(name, call, Outcome.FAIL, text, node);
-      keys.ended(call, Outcome.FAIL);
-      pulse.notAcknowledged(text);
-      noteError(contact, text);
-      contact.leave(text);
-    } catch (IOException e) {
-      String text = e.getClass().getSimpleName() + ": " + e.getMessage();
-      recorder.complete(name, call, Outcome.INFO, text, node);
-      keys.ended(call, Outcome.INFO);
-      if (e instanceof StrangeReplyException) {
-        pulse.strange(node + ": " + call + ": " + e.getMessage());
-      }
-      pulse.notAcknowledged(text);
-      if (!(e instanceof SocketTimeoutException)) {
-        noteError(contact, text);
-      }
-      name = recorder.newClient();
-      contact.leave(null);
+    for (int i = 0; i < calls.size(); i++) {
+      recorder.invoke(names[i], calls.get(i));
     }
-    return false;
+    IOException broken = null;
+    String failure = null;
+    for (int i = 0; i < calls.size(); i++) {
+      Call call = calls.get(i);
+      try {
+        if (broken != null) {
+          throw broken;
+        }
+        String reply = reply(contact.wire(), calls, i);
+        recorder.complete(names[i], call, Outcome.OK, reply, node);
+        keys.acknowledged(call, reply);
+        pulse.acknowledged(contact.member(), shard, provesWrite(call), invokedNs);
+      } catch (Refused e) {
+        failure = String.valueOf(e.getMessage());
+        recordFailure(names[i], call, Outcome.FAIL, failure, node);
+        noteError(contact, failure);
+      } catch (IOException e) {
+        failure = e.getClass().getSimpleName() + ": " + e.getMessage();
+        recordFailure(names[i], call, Outcome.INFO, failure, node);
+        if (e instanceof StrangeReplyException && broken == null) {
+          pulse.strange(node + ": " + call + ": " + e.getMessage());
+        }
+        if (!(e instanceof SocketTimeoutException)) {
+          noteError(contact, failure);
+        }
+        names[i] = recorder.newClient();
+        broken = Requests.isInDoubt(e) ? null : e;
+      }
+    }
+    if (failure != null) {
+      contact.leave(failure);
+    }
+    return failure == null;
+  }
+
+  /// The reply to one of the calls. The first call sends them all.
+  private static String reply(Wire wire, List<Call> calls, int index) throws IOException, Refused {
+    if (calls.size() == 1) {
+      return Requests.perform(wire, calls.getFirst());
+    }
+    if (index == 0) {
+      for (Call call : calls) {
+        new GroupRequests(wire, call).send();
+      }
+      wire.flush();
+    }
+    return new GroupRequests(wire, calls.get(index)).receive();
+  }
+
+  private void recordFailure(int name, Call call, Outcome outcome, String text, String node) {
+    recorder.complete(name, call, outcome, text, node);
+    keys.ended(call, outcome);
+    pulse.notAcknowledged(text);
   }
 
   /// A call on a group may change nothing, or change keys of another shard than the routing key's.

@@ -10,10 +10,10 @@ import org.junit.jupiter.api.Test;
 /// A replication group, a cluster, and a cluster that moves and splits its shards, in network
 /// namespaces under faults that seeds choose.
 ///
-/// `.ci/nemesis [cluster|elastic] RUNS SECONDS SEED KINDS` runs one of them alone and longer; a
-/// seed that failed begins with the same faults again. Each run prints its line, and all their
-/// sums; one that is not clean leaves its history in integration-tests/target/nemesis/SEED-*. Needs
-/// root and promtool, and fails where the machine refuses.
+/// `.ci/nemesis [cluster|transactions|elastic] RUNS SECONDS SEED KINDS` runs one of them alone and
+/// longer; a seed that failed begins with the same faults again. Each run prints its line, and all
+/// their sums; one that is not clean leaves its history in integration-tests/target/nemesis/SEED-*.
+/// Needs root and promtool, and fails where the machine refuses.
 @Tag("nemesis")
 final class NemesisIT {
   private static final int MEMBERS = 3;
@@ -39,6 +39,12 @@ final class NemesisIT {
   @Test
   void clusterLosesNothingAndContradictsNothing() throws Exception {
     check(fixed(TrivetCluster::new), 2, 45);
+  }
+
+  /// Short runs in which most requests span shards, without the slow health checks.
+  @Test
+  void transactionsAcrossShardsAreStrictlySerializable() throws Exception {
+    check(NemesisIT::transactions, 2, 15);
   }
 
   @Test
@@ -72,6 +78,16 @@ final class NemesisIT {
               Nemesis.following(plan),
               gaps);
     };
+  }
+
+  private static RunReport transactions(NemesisRun run, long seed, GapTable gaps) throws Exception {
+    Ground ground = new NamespaceGround(MEMBERS);
+    FaultPlan plan = new FaultPlan(seed, FaultKind.on(ground));
+    return run.run(
+        ground,
+        (g, folder) -> new TrivetCluster(g, folder, plan.kinds(), seed).withMostlyTransactions(),
+        Nemesis.following(plan),
+        gaps);
   }
 
   private static RunReport elastic(NemesisRun run, long seed, GapTable gaps) throws Exception {

@@ -53,15 +53,17 @@ final class Requests {
       case TRANSFER_BY_FUNCTION -> AccountRequests.byFunction(wire, call);
       case READ_ACCOUNTS -> AccountRequests.read(wire, key);
       case OBSERVE, OBSERVE_AGAIN -> text(wire, ("PFADD," + key + "," + call.value()).split(","));
-      case TXN_EXEC -> new GroupRequests(wire, call).txnExec();
-      case TXN_SCRIPT, TXN_UNDECLARED -> new GroupRequests(wire, call).txnScript();
-      case TXN_COMMAND -> new GroupRequests(wire, call).txnCommand();
-      case MSET -> new GroupRequests(wire, call).mset();
-      case MGET -> new GroupRequests(wire, call).mget();
-      case DEL_ALL -> new GroupRequests(wire, call).delAll();
-      case GET_MEMBER -> new GroupRequests(wire, call).getMember();
-      case PAY_WATCHED -> new GroupRequests(wire, call).payWatched();
-      case PAY_SCRIPT -> new GroupRequests(wire, call).payByScript();
+      case TXN_EXEC,
+          TXN_SCRIPT,
+          TXN_UNDECLARED,
+          TXN_COMMAND,
+          MSET,
+          MGET,
+          DEL_ALL,
+          GET_MEMBER,
+          PAY_WATCHED,
+          PAY_SCRIPT ->
+          new GroupRequests(wire, call).perform();
     };
   }
 
@@ -156,6 +158,11 @@ final class Requests {
       throw new StrangeReplyException(command + " answered " + reply.text());
     }
     return reply;
+  }
+
+  /// Whether the server has answered that the outcome is unknown, so that further replies follow.
+  static boolean isInDoubt(IOException e) {
+    return String.valueOf(e.getMessage()).startsWith(IN_DOUBT);
   }
 
   private static String text(Wire wire, String... words) throws IOException, Refused {
