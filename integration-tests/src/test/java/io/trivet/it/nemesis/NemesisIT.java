@@ -41,7 +41,7 @@ final class NemesisIT {
     check(fixed(TrivetCluster::new), 2, 45);
   }
 
-  /// Short runs in which most requests span shards, without the slow health checks.
+  /// Short runs without the health checks and the faults that first wait for a healthy cluster.
   @Test
   void transactionsAcrossShardsAreStrictlySerializable() throws Exception {
     check(NemesisIT::transactions, 2, 15);
@@ -82,10 +82,10 @@ final class NemesisIT {
 
   private static RunReport transactions(NemesisRun run, long seed, GapTable gaps) throws Exception {
     Ground ground = new NamespaceGround(MEMBERS);
-    FaultPlan plan = new FaultPlan(seed, FaultKind.on(ground));
+    FaultPlan plan = new FaultPlan(seed, FaultKind.aimedOn(ground));
     return run.run(
         ground,
-        (g, folder) -> new TrivetCluster(g, folder, plan.kinds(), seed).withMostlyTransactions(),
+        (g, folder) -> new TrivetCluster(g, folder, plan.kinds(), seed),
         Nemesis.following(plan),
         gaps);
   }

@@ -72,13 +72,6 @@ final class TrivetCluster implements Target {
     return workloads;
   }
 
-  /// Keeps the workloads that span shards, and the single keys that show which shards are served.
-  TrivetCluster withMostlyTransactions() {
-    workloads.removeIf(
-        each -> !each.usesGroups() && each != Workload.LIST && each != Workload.COUNTER);
-    return this;
-  }
-
   TrivetCluster without(Workload workload) {
     workloads.remove(workload);
     return this;
