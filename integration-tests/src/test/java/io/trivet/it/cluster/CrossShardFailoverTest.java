@@ -14,6 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -73,6 +74,30 @@ final class CrossShardFailoverTest {
       long total = clients.stream().mapToLong(c -> balance(nodes, c.receipts)).sum();
       assertThat(List.of(balance(nodes, "{c}"), balance(nodes, "{a}")))
           .containsExactly(-total, total);
+    }
+  }
+
+  /// Node 2 has the primaries of both shards, and hangs with the batch in its socket.
+  @Test
+  void eachRequestOfABatchInDoubtGetsItsReply() throws IOException {
+    try (ThreeNodes nodes = new ThreeNodes(folder, (_, command) -> command)) {
+      nodes.create();
+      nodes.failOver(1);
+      try (Wire client = Wire.connect(nodes.port(1))) {
+        assertThat(client.call("MSET", "{b}", "0", "{c}", "0").text()).isEqualTo("OK");
+        nodes.pause(2);
+        String requests = "MSET {b} 1 {c} 1; GET {b}; MULTI; INCR {b}; INCR {c}; EXEC; PING";
+        for (String request : requests.split("; ")) {
+          client.send(List.of(request.split(" ")));
+        }
+
+        for (String expected : "INDOUBT INDOUBT OK QUEUED QUEUED INDOUBT PONG".split(" ")) {
+          assertThat(client.read().text()).startsWith(expected);
+        }
+      }
+      nodes.resume(2);
+      assertThat(nodes.served(1, "MGET", "{b}", "{c}").text())
+          .isIn("[\"0\", \"0\"]", "[\"2\", \"2\"]");
     }
   }
 

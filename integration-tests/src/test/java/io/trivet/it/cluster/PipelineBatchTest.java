@@ -146,10 +146,7 @@ final class PipelineBatchTest extends SharedCluster {
   void aBlockedClientIsServedBeforeTheNextRequest(int node) throws IOException {
     try (Wire client = connect(node);
         Wire worker = connect(3)) {
-      worker.send(List.of("BLPOP", "{a}jobs", "0"));
-      worker.flush();
-      Patience.until(
-          nodes::logs, () -> nodes.served(3, "INFO").text().contains("blocked_clients:1"));
+      awaitJob(worker);
 
       assertThat(
               pipeline(
@@ -161,6 +158,27 @@ final class PipelineBatchTest extends SharedCluster {
           .containsExactly("OK", "1", WireReply.NONE, "OK");
       assertThat(worker.read().text()).contains("\"x\"");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"LMOVE %s %s LEFT RIGHT", "RENAME %s %s"})
+  void aChainOfMovesDoesNotPassABlockedClient(String move) throws IOException {
+    try (Wire client = connect(1);
+        Wire worker = connect(3)) {
+      client.call("RPUSH", "{b}new", "x");
+      awaitJob(worker);
+
+      pipeline(client, move.formatted("{b}new", "{a}jobs"), move.formatted("{a}jobs", "{c}done"));
+
+      assertThat(client.call("EXISTS", "{c}done").text()).isEqualTo("0");
+      assertThat(worker.read().text()).contains("\"x\"");
+    }
+  }
+
+  private void awaitJob(Wire worker) throws IOException {
+    worker.send(List.of("BLPOP", "{a}jobs", "0"));
+    worker.flush();
+    Patience.until(nodes::logs, () -> nodes.served(3, "INFO").text().contains("blocked_clients:1"));
   }
 
   /// The replies of one batch of all would exceed the limit of a transaction.

@@ -4,7 +4,7 @@ import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.CommandTable;
 import io.trivet.server.command.FlowHandler;
-import io.trivet.server.command.KeyPositions;
+import io.trivet.server.command.KeyFlag;
 import io.trivet.server.command.Permissions;
 import io.trivet.server.command.ShardStrategy.Plain;
 import io.trivet.server.dispatch.PipelineBatch.Entry;
@@ -20,7 +20,6 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the pipelined requests that can share a transaction across shards with a client's present
@@ -113,7 +112,9 @@ public final class PipelineBatcher {
   private static void noteSignals(Entry entry, Map<Bytes, CommandSpec> signalled) {
     for (Queued command : entry.commands()) {
       if (writes(command) && maySignal(command.spec())) {
-        keys(command).forEach(key -> signalled.put(key, command.spec()));
+        command
+            .keys(bits -> KeyFlag.writes(bits) && !takes(bits))
+            .forEach(key -> signalled.put(key, command.spec()));
       }
     }
   }
@@ -127,22 +128,24 @@ public final class PipelineBatcher {
   }
 
   /// Blocked clients are served after the batch. Until then, only more of the same command may use
-  /// their keys.
+  /// their keys, and only to add to them.
   private static boolean overtakesWaiters(Entry entry, Map<Bytes, CommandSpec> signalled) {
     return !signalled.isEmpty()
-        && entry.commands().stream()
-            .anyMatch(command ->
-                keys(command).stream()
-                    .map(signalled::get)
-                    .anyMatch(earlier -> earlier != null && !earlier.equals(command.spec())));
+        && entry.commands().stream().anyMatch(command -> overtakesWaiters(command, signalled));
   }
 
-  private static List<Bytes> keys(Queued command) {
-    KeyPositions positions = new KeyPositions();
-    int count = command.spec().keys(command.request(), positions) ? positions.count() : 0;
-    return IntStream.range(0, count)
-        .mapToObj(i -> command.request().word(positions.word(i)))
-        .toList();
+  private static boolean overtakesWaiters(Queued command, Map<Bytes, CommandSpec> signalled) {
+    return command.keys(bits -> !adds(bits)).stream().anyMatch(signalled::containsKey)
+        || command.keys(PipelineBatcher::adds).stream()
+            .anyMatch(key -> !signalled.getOrDefault(key, command.spec()).equals(command.spec()));
+  }
+
+  private static boolean adds(int keyFlagBits) {
+    return (keyFlagBits & KeyFlag.RW.bit()) != 0 && !takes(keyFlagBits);
+  }
+
+  private static boolean takes(int keyFlagBits) {
+    return (keyFlagBits & KeyFlag.DELETE.bit()) != 0;
   }
 
   private static boolean writes(Entry entry) {

@@ -6,7 +6,6 @@ import io.trivet.server.command.AclCategory;
 import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
-import io.trivet.server.command.KeyPositions;
 import io.trivet.server.dispatch.Client;
 import io.trivet.server.dispatch.PipelineBatch;
 import io.trivet.server.dispatch.RequestState;
@@ -21,7 +20,6 @@ import io.trivet.server.tracking.Tracker;
 import io.trivet.server.view.ShardFacts;
 import io.trivet.storage.value.Bytes;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -225,17 +223,9 @@ final class RemoteHome {
 
   private static List<Bytes> keys(
       List<Transaction.Queued> commands, Predicate<CommandSpec> isWanted) {
-    List<Bytes> keys = new ArrayList<>();
-    KeyPositions positions = new KeyPositions();
-    for (Transaction.Queued each : commands) {
-      if (isWanted.test(each.spec())
-          && each.spec().hasKeys()
-          && each.spec().keys(each.request(), positions)) {
-        for (int i = 0; i < positions.count(); i++) {
-          keys.add(each.request().word(positions.word(i)));
-        }
-      }
-    }
-    return keys;
+    return commands.stream()
+        .filter(each -> isWanted.test(each.spec()))
+        .flatMap(each -> each.keys(_ -> true).stream())
+        .toList();
   }
 }

@@ -1,12 +1,15 @@
 package io.trivet.server.session;
 
 import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.KeyPositions;
 import io.trivet.server.resp.Request;
 import io.trivet.server.transaction.Watch;
 import io.trivet.storage.value.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// What MULTI has queued and WATCH has noted in one session.
@@ -27,7 +30,17 @@ public final class Transaction {
   private static final int KEPT_ELEMENTS = 256;
 
   /// A command that waits for EXEC; its words are its own.
-  public record Queued(CommandSpec spec, Request request) {}
+  public record Queued(CommandSpec spec, Request request) {
+    /// The keys whose [flags][KeyPositions#flagBits] pass a test.
+    public List<Bytes> keys(IntPredicate flagBits) {
+      KeyPositions positions = new KeyPositions();
+      int count = spec.hasKeys() && spec.keys(request, positions) ? positions.count() : 0;
+      return IntStream.range(0, count)
+          .filter(i -> flagBits.test(positions.flagBits(i)))
+          .mapToObj(i -> request.word(positions.word(i)))
+          .toList();
+    }
+  }
 
   /// A key as it was at WATCH.
   ///
