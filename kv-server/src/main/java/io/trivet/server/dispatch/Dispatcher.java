@@ -268,6 +268,7 @@ public final class Dispatcher implements AutoCloseable {
     if (tooLong != null) {
       return refuse(client.session(), spec, tooLong);
     }
+    coldWaits.seedDraws(client); // the last request may have rewound the generator
     return client.session().isAheadOfDelivery() && client.session().writes(spec)
         ? Backpressure.awaitDelivery(client)
         : crossShard.start(client, spec, request, txn.random().nextLong());
