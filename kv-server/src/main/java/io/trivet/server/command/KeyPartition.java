@@ -31,8 +31,10 @@ public record KeyPartition(List<Integer> shards, List<Request> requests, int[] o
       }
       indexes.get(order[i]).add(i);
     }
-    List<Request> requests =
-        indexes.stream().map(kept -> narrowed(spec, request, keys, kept)).toList();
+    List<Request> requests = new ArrayList<>(indexes.size());
+    for (List<Integer> kept : indexes) {
+      requests.add(narrowed(spec, request, keys, kept));
+    }
     return new KeyPartition(shards, requests, order);
   }
 
@@ -45,11 +47,16 @@ public record KeyPartition(List<Integer> shards, List<Request> requests, int[] o
       CommandSpec spec, Request request, KeyPositions keys, List<Integer> kept) {
     KeySpec.Find find = spec.keySpecs().getFirst().find();
     int step = step(find);
-    List<Bytes> words = new ArrayList<>(request.words(0, keys.word(0)));
+    List<Bytes> words = new ArrayList<>(keys.word(0) + step * kept.size());
+    words.addAll(request.words(0, keys.word(0)));
     if (find instanceof KeySpec.Find.Counted) {
       words.set(words.size() - 1, Bytes.utf8(Integer.toString(kept.size())));
     }
-    kept.forEach(index -> words.addAll(request.words(keys.word(index), keys.word(index) + step)));
+    for (int index : kept) {
+      for (int word = keys.word(index); word < keys.word(index) + step; word++) {
+        words.add(request.word(word));
+      }
+    }
     int end = keys.word(keys.count() - 1) + step;
     if (find instanceof KeySpec.Find.Range range && range.limit() > 1) {
       kept.forEach(index -> words.add(request.word(end + index)));

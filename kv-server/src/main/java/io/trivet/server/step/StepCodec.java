@@ -1,7 +1,5 @@
 package io.trivet.server.step;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.trivet.server.resp.Request;
 import io.trivet.server.transaction.FieldDecoder;
@@ -43,14 +41,12 @@ public final class StepCodec {
   private StepCodec() {}
 
   static Bytes encode(Content content) {
-    ByteBuf buffer = Unpooled.buffer();
     Caller caller = content.caller();
-    new FieldEncoder(buffer)
-        .flag(caller.keepsAccessClock())
-        .flag(caller.isScript())
-        .flag(caller.allowsOom())
-        .list(content.operations(), StepCodec::write);
-    return Bytes.of(ByteBufUtil.getBytes(buffer));
+    return FieldEncoder.encode(out ->
+        out.flag(caller.keepsAccessClock())
+            .flag(caller.isScript())
+            .flag(caller.allowsOom())
+            .list(content.operations(), StepCodec::write));
   }
 
   private static void write(FieldEncoder out, Operation operation) {

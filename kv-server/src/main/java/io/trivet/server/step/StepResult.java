@@ -1,7 +1,5 @@
 package io.trivet.server.step;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
@@ -60,15 +58,12 @@ public record StepResult(List<Item> items) {
 
   /// The bytes that [#decode] reads.
   public Bytes encode() {
-    ByteBuf buffer = Unpooled.buffer();
-    new FieldEncoder(buffer)
-        .list(
-            items,
-            (out, item) -> {
-              ReplyCodec.write(out, item.reply());
-              ReplyCodec.write(out, item.detail());
-            });
-    return Bytes.of(ByteBufUtil.getBytes(buffer));
+    return FieldEncoder.encode(out -> out.list(items, StepResult::write));
+  }
+
+  private static void write(FieldEncoder out, Item item) {
+    ReplyCodec.write(out, item.reply());
+    ReplyCodec.write(out, item.detail());
   }
 
   /// The reply to an [Operation.Run] or [Operation.RunBorrowing], for either RESP version.

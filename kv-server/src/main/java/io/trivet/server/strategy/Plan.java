@@ -6,6 +6,7 @@ import io.trivet.server.step.StepBuilder;
 import io.trivet.server.step.StepResult;
 import io.trivet.server.transaction.Claim;
 import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -67,13 +68,15 @@ sealed interface Plan {
   /// @param writes whether a part that has succeeded may have changed something
   /// @param merge the replies, none of which is an error
   static Plan ofParts(List<Result> results, boolean writes, Function<List<Reply>, Reply> merge) {
-    List<Reply> replies = results.stream().map(Result::reply).toList();
-    List<Reply> errors = replies.stream().filter(Reply.Failure.class::isInstance).toList();
+    List<Reply> replies = new ArrayList<>(results.size());
+    List<Reply> errors = new ArrayList<>();
+    for (Result result : results) {
+      Reply reply = result.reply();
+      (reply instanceof Reply.Failure ? errors : replies).add(reply);
+    }
     if (errors.isEmpty()) {
       return new Done(merge.apply(replies));
     }
-    return writes && errors.size() < replies.size()
-        ? new Torn(errors.getFirst())
-        : new Done(errors.getFirst());
+    return writes && !replies.isEmpty() ? new Torn(errors.getFirst()) : new Done(errors.getFirst());
   }
 }

@@ -53,9 +53,11 @@ final class Planner {
     return claims;
   }
 
-  /// The same for a call that is the whole request. A pop reserves only the keys that it gets to.
+  /// The same for a call that is the whole request. A pop reserves only the keys that it gets to,
+  /// and the one round of a split command claims all of its keys anyway.
   static List<Claim> claimsAlone(Call call, HomeShard home) {
-    return call.spec().strategy() instanceof ShardStrategy.FirstReady
+    ShardStrategy strategy = call.spec().strategy();
+    return strategy instanceof ShardStrategy.FirstReady || strategy == ShardStrategy.Plain.SPLIT
         ? List.of()
         : claims(call, home);
   }

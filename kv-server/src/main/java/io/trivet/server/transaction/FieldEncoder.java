@@ -1,9 +1,13 @@
 package io.trivet.server.transaction;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Writes the fields that messages and records share. [FieldDecoder] reads them.
 ///
@@ -19,10 +23,27 @@ import java.util.function.BiConsumer;
 /// Numbers are big-endian and, except for the random part of an id, not negative. Persistent: never
 /// change, never reuse.
 public final class FieldEncoder {
+  private static final int KEPT_BUFFER_BYTES = 64 << 10;
+
+  /// Growing a new buffer for each small message would allocate several times its size.
+  private static final ThreadLocal<@Nullable ByteBuf> SPARE_BUFFER = new ThreadLocal<>();
+
   private final ByteBuf out;
 
   public FieldEncoder(ByteBuf out) {
     this.out = out;
+  }
+
+  /// The bytes of the fields that `writer` writes.
+  public static Bytes encode(Consumer<FieldEncoder> writer) {
+    ByteBuf spare = SPARE_BUFFER.get();
+    SPARE_BUFFER.set(null);
+    ByteBuf buffer = spare == null ? Unpooled.buffer() : spare.clear();
+    writer.accept(new FieldEncoder(buffer));
+    if (buffer.capacity() <= KEPT_BUFFER_BYTES) {
+      SPARE_BUFFER.set(buffer);
+    }
+    return Bytes.of(ByteBufUtil.getBytes(buffer));
   }
 
   public FieldEncoder u8(int value) {

@@ -1,7 +1,5 @@
 package io.trivet.server.transaction;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.trivet.server.transaction.TransactionRecord.Decision;
 import io.trivet.server.transaction.TransactionRecord.Prepare;
@@ -24,15 +22,15 @@ public final class RecordCodec {
 
   /// The key under which an attempt's record is stored.
   public static Bytes key(AttemptId attempt) {
-    ByteBuf out = Unpooled.buffer();
-    new FieldEncoder(out).attempt(attempt);
-    return Bytes.of(ByteBufUtil.getBytes(out));
+    return FieldEncoder.encode(out -> out.attempt(attempt));
   }
 
   /// The value that is stored.
   public static Bytes encode(TransactionRecord record) {
-    ByteBuf out = Unpooled.buffer();
-    FieldEncoder fields = new FieldEncoder(out);
+    return FieldEncoder.encode(out -> write(out, record));
+  }
+
+  private static void write(FieldEncoder fields, TransactionRecord record) {
     switch (record) {
       case Prepare prepare ->
           fields
@@ -47,7 +45,6 @@ public final class RecordCodec {
               .attempt(decision.attempt())
               .list(decision.writers(), FieldEncoder::u32);
     }
-    return Bytes.of(ByteBufUtil.getBytes(out));
   }
 
   /// Reads what [#encode] wrote.
