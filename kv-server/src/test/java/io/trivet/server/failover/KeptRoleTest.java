@@ -75,11 +75,11 @@ final class KeptRoleTest {
     if (!group.isHopeful()) {
       return;
     }
+    simulation.pass(2_000 * MS); // what the faults began is over, and the connection is old
     SimServer one = Objects.requireNonNull(group.copy(0).server(), "one");
     SimServer other = Objects.requireNonNull(group.copy(1).server(), "other");
     SimServer standby = one.isServing() ? other : one;
     int epoch = group.quorum.newest().epoch();
-    simulation.pass(2_000 * MS); // what the faults began is over, and the connection is old
     simulation.await(MS, 1_000 * MS, () -> hasJustHeard(standby), () -> standby + " hears nobody");
     trouble.befall(simulation, standby, one.isServing() ? one : other);
     simulation.pass(3_000 * MS);

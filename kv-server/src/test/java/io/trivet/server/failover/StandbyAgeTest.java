@@ -38,11 +38,11 @@ final class StandbyAgeTest {
     if (!group.isHopeful()) {
       return;
     }
+    simulation.pass(2_000 * MS); // what the faults began is over, and the connection is old
     SimServer one = Objects.requireNonNull(group.copy(0).server(), "one");
     SimServer other = Objects.requireNonNull(group.copy(1).server(), "other");
     SimServer primary = one.isServing() ? one : other;
     SimServer standby = one.isServing() ? other : one;
-    simulation.pass(2_000 * MS); // what the faults began is over, and the connection is old
     // Just heard: after a longer silence a reset makes it stand.
     simulation.await(MS, 1_000 * MS, () -> ageMs(standby) < 2, () -> standby + " is old");
     primary.loop().hangUp();
