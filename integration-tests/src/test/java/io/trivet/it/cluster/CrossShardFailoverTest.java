@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("servers")
 final class CrossShardFailoverTest {
   private static final int CLIENTS = 4;
+
+  /// Lets the last frames of a transaction reach the standbys, well before the next write is sent.
+  private static final int QUIET_MS = 1_000;
 
   @TempDir Path folder;
 
@@ -77,14 +81,44 @@ final class CrossShardFailoverTest {
     }
   }
 
-  /// Node 2 has the primaries of both shards, and hangs with the batch in its socket.
+  /// Node 2 has the primaries of both shards, and hangs before the writes are sent (ADR 0100).
   @Test
-  void eachRequestOfABatchInDoubtGetsItsReply() throws IOException {
+  void writesThatWentToAHungPrimaryAreAppliedOnceByTheNext() throws Exception {
     try (ThreeNodes nodes = new ThreeNodes(folder, (_, command) -> command)) {
+      nodes.create();
+      nodes.failOver(1);
+      try (Wire single = Wire.connect(nodes.port(1));
+          Wire across = Wire.connect(nodes.port(1))) {
+        assertThat(single.call("INCR", "{c}single").text()).isEqualTo("1");
+        assertThat(across.call("RPUSH", "{b}", "x", "y").text()).isEqualTo("2");
+        assertThat(across.call("LMOVE", "{b}", "{c}", "LEFT", "LEFT").text()).isEqualTo("x");
+        Thread.sleep(QUIET_MS);
+        nodes.pause(2);
+        single.send(List.of("INCR", "{c}single"));
+        single.flush();
+
+        assertThat(across.call("LMOVE", "{b}", "{c}", "LEFT", "LEFT").text()).isEqualTo("y");
+        assertThat(single.read().text()).isEqualTo("2");
+      }
+      nodes.resume(2);
+      nodes.awaitWhole();
+      assertThat(nodes.served(2, "GET", "{c}single").text()).isEqualTo("2");
+      assertThat(nodes.served(2, "LRANGE", "{c}", "0", "-1").text()).isEqualTo("[\"y\", \"x\"]");
+    }
+  }
+
+  /// The same without trust in clocks, which leaves the writes in doubt.
+  @Test
+  void eachRequestOfABatchInDoubtGetsItsReply() throws Exception {
+    List<String> options = List.of("--confirmed-reads", "yes");
+    try (ThreeNodes nodes =
+        new ThreeNodes(
+            folder, (_, command) -> Stream.concat(command.stream(), options.stream()).toList())) {
       nodes.create();
       nodes.failOver(1);
       try (Wire client = Wire.connect(nodes.port(1))) {
         assertThat(client.call("MSET", "{b}", "0", "{c}", "0").text()).isEqualTo("OK");
+        Thread.sleep(QUIET_MS);
         nodes.pause(2);
         String requests = "MSET {b} 1 {c} 1; GET {b}; MULTI; INCR {b}; INCR {c}; EXEC; PING";
         for (String request : requests.split("; ")) {
@@ -96,8 +130,7 @@ final class CrossShardFailoverTest {
         }
       }
       nodes.resume(2);
-      assertThat(nodes.served(1, "MGET", "{b}", "{c}").text())
-          .isIn("[\"0\", \"0\"]", "[\"2\", \"2\"]");
+      assertThat(nodes.served(1, "MGET", "{b}", "{c}").text()).isEqualTo("[\"0\", \"0\"]");
     }
   }
 

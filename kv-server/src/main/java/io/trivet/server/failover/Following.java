@@ -87,6 +87,7 @@ final class Following implements StandbyCopy, LinkListener {
   private volatile long confirmedAtSequence = Long.MAX_VALUE;
   private volatile boolean isKeptAside;
   private volatile long lostNs;
+  private volatile long inheritedNs;
   private volatile boolean isConnected;
   private volatile boolean isLeaving;
   private volatile boolean awaitsApplier;
@@ -119,7 +120,7 @@ final class Following implements StandbyCopy, LinkListener {
     this.isOfNoGroup = isOfNoGroup;
     this.watermark = data.watermark();
     this.door = door;
-    this.received = new ReceivingLog(storage);
+    this.received = new ReceivingLog(storage, clockNs);
     this.applying = new Applying(storage, appliers, this::applied, this::differs, onFailure);
     this.disk = disk;
     this.clockNs = clockNs;
@@ -180,8 +181,14 @@ final class Following implements StandbyCopy, LinkListener {
   /// counts no more: it may lie where this node's own frames will. All is applied.
   void begins(int epoch) {
     confirmedAtSequence = 0;
+    inheritedNs = received.beginOwnEpoch();
     keepsItsData();
     watermark.restart(epoch, storage.log().appendedSequence());
+  }
+
+  /// A time of the monotonic clock by which the log had all that it had at the last [#begins].
+  long inheritedNs() {
+    return inheritedNs;
   }
 
   /// The log goes on, and no image takes its place: what has come of one is deleted.

@@ -20,6 +20,7 @@ import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.GroupFacts.PrimaryChange;
 import io.trivet.server.view.PolicyControl;
+import io.trivet.server.view.PrimaryEpoch;
 import io.trivet.server.view.ResumeFacts;
 import io.trivet.server.view.ServingState;
 import io.trivet.server.view.VerifyControl;
@@ -33,6 +34,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,6 +77,7 @@ final class GroupView implements GroupAccess {
   private volatile QuorumRecovery quorums = QuorumRecovery.NONE;
   private volatile @Nullable ForceControl forces;
   private volatile @Nullable Predicate<NodeAddress> answers;
+  private volatile Supplier<@Nullable PrimaryEpoch> primaryEpoch = () -> null;
   private volatile BooleanSupplier hasVote = () -> false;
   private volatile Consumer<GroupConfig> watcher = _ -> {};
   private volatile Runnable membersWatcher = () -> {};
@@ -120,6 +123,16 @@ final class GroupView implements GroupAccess {
   /// Tells of each change by [#moved] from now on, on the thread on which it comes.
   void watchMembers(Runnable told) {
     membersWatcher = told;
+  }
+
+  /// This member can become primary.
+  void primaryEpoch(Supplier<@Nullable PrimaryEpoch> current) {
+    primaryEpoch = current;
+  }
+
+  @Override
+  public @Nullable PrimaryEpoch primaryEpoch() {
+    return primaryEpoch.get();
   }
 
   /// This member has joined its quorum.

@@ -5,6 +5,7 @@ import io.trivet.raft.GroupConfig;
 import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.PeerVersions;
+import io.trivet.raft.WritePolicy;
 import io.trivet.raft.agent.AgentListener;
 import io.trivet.raft.agent.GroupAgent;
 import io.trivet.server.commit.CommitWatermark;
@@ -14,6 +15,7 @@ import io.trivet.server.replication.SessionProgress;
 import io.trivet.server.replication.StandbySessions;
 import io.trivet.server.view.FailoverControl;
 import io.trivet.server.view.GroupFacts;
+import io.trivet.server.view.PrimaryEpoch;
 import io.trivet.storage.digest.SlotDifference;
 import io.trivet.storage.member.Storage;
 import java.util.Objects;
@@ -44,7 +46,12 @@ final class PrimaryRole implements AgentListener, SessionListener {
   /// Writes pause for so long at most in a failover that the agent asks for; it asks again.
   private static final long HANDS_OVER_WITHIN_MS = 500;
 
+  /// @param inheritedNs as [Following#inheritedNs]
+  /// @param inheritsAllCommits whether the last primary committed only what its standbys had
+  private record Served(int epoch, long inheritedNs, boolean inheritsAllCommits) {}
+
   private final Storage storage;
+  private final RoleGate gate;
   private final CommitWatermark watermark;
   private final LongSupplier archivedSequence;
   private final ClientDoor door;
@@ -63,7 +70,7 @@ final class PrimaryRole implements AgentListener, SessionListener {
   private volatile @Nullable PlannedFailover failover;
   private volatile @Nullable GroupVerification verification;
   private volatile @Nullable StandbyRemoval removal;
-  private volatile boolean isServing;
+  private volatile @Nullable Served served;
   private GroupConfig appointment = GroupConfig.NONE;
   private boolean isFeeding;
   private boolean isOwnSuccessor;
@@ -86,6 +93,7 @@ final class PrimaryRole implements AgentListener, SessionListener {
       BootstrapProbe probe,
       GroupView view) {
     this.storage = data.storage();
+    this.gate = data.gate();
     this.watermark = data.watermark();
     this.archivedSequence = data.archivedSequence();
     this.door = door;
@@ -137,7 +145,18 @@ final class PrimaryRole implements AgentListener, SessionListener {
 
   /// Whether commands are executed as a primary does.
   boolean isServing() {
-    return isServing;
+    return served != null;
+  }
+
+  /// See [io.trivet.server.view.GroupAccess#primaryEpoch].
+  @Nullable PrimaryEpoch primaryEpoch() {
+    Served now = served;
+    if (now == null) {
+      return null;
+    }
+    boolean isKnown = now.inheritsAllCommits() && gate.trustsClocks();
+    long ageNs = isKnown ? clockNs.getAsLong() - now.inheritedNs() : 0;
+    return new PrimaryEpoch(now.epoch(), ageNs);
   }
 
   @Override
@@ -174,7 +193,8 @@ final class PrimaryRole implements AgentListener, SessionListener {
     LOG.info("serving epoch={} sequence={}", epoch, storage.log().appendedSequence());
     door.lead(required().lease(), required().confirmations());
     transactions.open();
-    isServing = true;
+    boolean isInSync = appointment.policy().writePolicy() == WritePolicy.IN_SYNC;
+    served = new Served(epoch, following.inheritedNs(), isInSync);
     view.roles().primary(true, true);
     clients.resume();
   }
@@ -208,7 +228,7 @@ final class PrimaryRole implements AgentListener, SessionListener {
     boolean isPlanned = planned != null && planned.stage() != GroupFacts.Failover.NONE;
     LOG.atLevel(isPlanned ? Level.INFO : Level.WARN)
         .log("stepped down epoch={} sequence={}", epoch, storage.log().appendedSequence());
-    isServing = false;
+    served = null;
     view.roles().primary(false, false);
     Runnable releaseKeys = transactions.stop(); // first: the cut waits for a running append
     CompletableFuture<?> cut = door.close();

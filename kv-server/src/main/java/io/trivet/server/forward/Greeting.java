@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /// The first bytes that a node says to the member that is to execute commands for its clients. The
-/// answer is the number of the connection among the member's clients, `:17`, or an error and the
-/// end; then both speak as a client and a server do.
+/// answer is the number of the connection among the member's clients, `:17`, a [Welcome], or an
+/// error and the end; then both speak as a client and a server do.
 ///
 /// ```
 /// | magic 4 | version 1 | protocol 1 | shard 40 | first slot 2 | last slot 2 | mode 1 |  big-endian

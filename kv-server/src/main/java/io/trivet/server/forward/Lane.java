@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
 /// What a member refuses because of its role was not executed, nor was anything behind it: it goes
 /// to the next primary, in the same order, until its time is up: its own, or that of a shard which
 /// has been without a primary for so long. What was under way when a connection broke is tried
-/// again only if that changes nothing (I28).
+/// again only if that changes nothing (I28), or if the next primary shows that it cannot have been
+/// applied (ADR 0100).
 ///
 /// A lane assumes the slots that its shard had when it was made. After a split the primary refuses
 /// it, and its requests are handed back to be routed again.
@@ -51,6 +52,11 @@ final class Lane {
     void obsolete(Lane lane);
   }
 
+  /// What a connection that has ended left unanswered, in order.
+  ///
+  /// @param servedNs until when there was somebody to wait for
+  private record Lost(Deque<Parcel> sent, long servedNs, Welcome welcome) {}
+
   private final LaneLoop loop;
   private final Target target;
   private final @Nullable Owner owner;
@@ -59,6 +65,9 @@ final class Lane {
 
   /// What has not been sent on the present connection.
   private final ArrayDeque<Parcel> waiting = new ArrayDeque<>();
+
+  /// Stands before all that wait, until the next connection tells whether its writes are in doubt.
+  private @Nullable Lost lost;
 
   /// The requests that were given since the last flush; null if none were.
   private @Nullable ByteBuf out;
@@ -217,7 +226,7 @@ final class Lane {
         parcel.fail(target.absence(known));
       }
     }
-    if (isClosed || waiting.isEmpty() || connection != null) {
+    if (isClosed || !hasUnsent() || connection != null) {
       return;
     }
     if (target.isObsolete(known)) {
@@ -234,8 +243,13 @@ final class Lane {
     }
   }
 
+  private boolean hasUnsent() {
+    return lost != null || !waiting.isEmpty();
+  }
+
   private void handBack(ClusterFacts known) {
     isObsolete = true;
+    resolveLost(Welcome.NONE);
     releaseOut(); // so that no command joins these parcels
     for (Parcel parcel = waiting.poll(); parcel != null; parcel = waiting.poll()) {
       parcel.misrouted(this, target.absence(known));
@@ -255,6 +269,9 @@ final class Lane {
 
   /// Answers those whose time is up: nothing of them was executed.
   private void dropLate(ClusterFacts known) {
+    if (lost != null && leftNs(known) < 0) {
+      resolveLost(Welcome.NONE);
+    }
     while (!waiting.isEmpty() && leftNs(known) < 0) {
       waiting.remove().fail(target.absence(known));
     }
@@ -264,7 +281,8 @@ final class Lane {
   private long leftNs(ClusterFacts known) {
     long nowNs = loop.nowNs();
     long endNs = loop.deadlineNs(target.lastServedNs(known, nowNs));
-    return Math.min(waiting.getFirst().deadlineNs() - nowNs, endNs - nowNs);
+    long ownNs = lost == null ? waiting.getFirst().deadlineNs() : loop.deadlineNs(lost.servedNs());
+    return Math.min(ownNs - nowNs, endNs - nowNs);
   }
 
   /// The connection is there and welcome: sends all that waits.
@@ -287,8 +305,43 @@ final class Lane {
   ///
   /// @param sent what was sent and is not answered, in order
   /// @param servedNs until when there was somebody to wait for
-  void ended(Deque<Parcel> sent, long servedNs) {
+  void ended(Deque<Parcel> sent, long servedNs, Welcome welcome) {
     connection = null;
+    if (welcome.epoch() > 0 && !isClosed && sent.stream().anyMatch(Parcel::mayHaveWritten)) {
+      lost = new Lost(sent, servedNs, welcome);
+    } else {
+      takeBack(sent, servedNs);
+    }
+    if (wasReady) {
+      wasReady = false;
+      lostConnections++;
+      if (owner != null) {
+        failTied();
+        owner.interrupted(this);
+      }
+    }
+    if (hasUnsent()) {
+      seekLater();
+    }
+  }
+
+  /// Decides about the writes that the last connection left unanswered.
+  ///
+  /// @param next of the connection on which they would be sent again
+  void resolveLost(Welcome next) {
+    Lost last = lost;
+    if (last != null) {
+      lost = null;
+      for (Parcel parcel : last.sent()) {
+        if (next.rulesOut(last.welcome(), parcel.sentNs())) {
+          parcel.wasNotApplied();
+        }
+      }
+      takeBack(last.sent(), last.servedNs());
+    }
+  }
+
+  private void takeBack(Deque<Parcel> sent, long servedNs) {
     answerDoubtful(sent);
     for (Parcel parcel = sent.pollLast(); parcel != null; parcel = sent.pollLast()) {
       if (parcel.isAnswered()) {
@@ -300,17 +353,6 @@ final class Lane {
         parcel.comeBack(servedNs);
         waiting.addFirst(parcel);
       }
-    }
-    if (wasReady) {
-      wasReady = false;
-      lostConnections++;
-      if (owner != null) {
-        failTied();
-        owner.interrupted(this);
-      }
-    }
-    if (!waiting.isEmpty()) {
-      seekLater();
     }
   }
 
@@ -345,6 +387,7 @@ final class Lane {
     if (open != null) {
       open.close();
     }
+    resolveLost(Welcome.NONE);
     for (Parcel parcel = waiting.poll(); parcel != null; parcel = waiting.poll()) {
       abandon(parcel);
     }

@@ -64,6 +64,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
   private final ArrayDeque<ByteBuf> begun = new ArrayDeque<>(0);
 
   private @Nullable Channel channel;
+  private Welcome welcome = Welcome.NONE;
   private boolean isReady;
   private boolean isMultiplexed;
   private boolean isOver;
@@ -338,12 +339,16 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
 
   private void greeted(String answer) {
     dropBegun();
-    if (!scanner.isError()) {
-      isReady = true;
-      lane.ready(this);
-    } else {
+    if (scanner.isError()) {
       LOG.debug("forwarding refused node={} target={} why={}", node, lane.target(), answer);
       close();
+      return;
+    }
+    welcome = Welcome.parse(answer, loop.nowNs());
+    lane.resolveLost(welcome);
+    if (!isOver) {
+      isReady = true;
+      lane.ready(this);
     }
   }
 
@@ -365,7 +370,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
       isOver = true;
       isReady = false;
       dropBegun();
-      lane.ended(sent.removeAll(), isServing ? loop.nowNs() : servedNs);
+      lane.ended(sent.removeAll(), isServing ? loop.nowNs() : servedNs, welcome);
     }
   }
 

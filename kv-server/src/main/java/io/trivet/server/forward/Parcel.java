@@ -69,6 +69,8 @@ final class Parcel {
   private boolean isTied;
   private boolean isRefused;
   private boolean isOvertaken;
+  private boolean isOvertakenByWrite;
+  private boolean onlyPublishes;
 
   /// For a node's own requests, which use no database and which no later request overtakes.
   Parcel(Receiver receiver, long deadlineNs) {
@@ -156,6 +158,12 @@ final class Parcel {
     sentNs = nowNs;
     isRefused = false;
     isOvertaken = false;
+    isOvertakenByWrite = false;
+  }
+
+  /// A time before its last write to a connection.
+  long sentNs() {
+    return sentNs;
   }
 
   /// Its position on the connection.
@@ -168,9 +176,26 @@ final class Parcel {
     isRefused = true;
   }
 
-  /// A later write of its client was answered first. A retry of its reads would see that write.
-  void overtake() {
+  /// A later request of its client was answered first. If that was a write, a retry of its reads
+  /// would see it.
+  void overtake(boolean isByWrite) {
     isOvertaken = true;
+    isOvertakenByWrite |= isByWrite;
+  }
+
+  /// Whether it has an unanswered write that the member has not refused.
+  boolean mayHaveWritten() {
+    return !isRefused && unansweredWrites() != 0;
+  }
+
+  private long unansweredWrites() {
+    return writes & (-1L << answered);
+  }
+
+  /// None of its writes is in the shard's log, or ever will be. It may be sent again, unless that
+  /// would change the order of its client's requests or could repeat a message.
+  void wasNotApplied() {
+    isRefused |= !isOvertaken && !onlyPublishes;
   }
 
   /// It comes back, to look for somebody else.
@@ -227,6 +252,8 @@ final class Parcel {
       isWrite |=
           queued.spec().has(CommandFlag.WRITE) || queued.spec().has(CommandFlag.MAY_REPLICATE);
     }
+    onlyPublishes =
+        isWrite && transaction.queued().stream().noneMatch(queued -> queued.spec().mayWrite());
     add(exec, RequestEncoder.mostBytes(exec), isWrite);
   }
 
@@ -352,8 +379,8 @@ final class Parcel {
     if (isRefused) {
       return false;
     }
-    boolean isAll = isDoubtBehind || isOvertaken;
-    long open = writes & (-1L << answered);
+    boolean isAll = isDoubtBehind || isOvertakenByWrite;
+    long open = unansweredWrites();
     failUntil(isAll ? commands : Long.SIZE - Long.numberOfLeadingZeros(open), error);
     return isAll || open != 0;
   }

@@ -61,10 +61,10 @@ final class SentParcels {
   /// A reply to the [#first] parcel has arrived. Removes the parcel if that was its last one.
   void replied(Parcel parcel) {
     ArrayDeque<Parcel> ofClient = byClient.isEmpty() ? null : byClient.get(parcel.clientId());
-    if (ofClient != null && parcel.hasWrites()) {
+    if (ofClient != null) {
       ofClient.stream()
           .takeWhile(each -> each.number() < parcel.number())
-          .forEach(Parcel::overtake);
+          .forEach(each -> each.overtake(parcel.hasWrites()));
     }
     if (!parcel.isAnswered()) {
       return;

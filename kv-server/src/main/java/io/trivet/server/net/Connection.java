@@ -15,6 +15,7 @@ import io.trivet.server.dispatch.Elsewhere;
 import io.trivet.server.dispatch.RequestState;
 import io.trivet.server.forward.ForwardPort;
 import io.trivet.server.forward.Forwarding;
+import io.trivet.server.forward.Welcome;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -32,6 +33,7 @@ import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.thread.ThreadRoots;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ConnectionType;
+import io.trivet.server.view.PrimaryEpoch;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.Future;
@@ -251,9 +253,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   }
 
   /// Tells another node that its requests are taken from now on.
-  void welcome(int protocol) {
+  void welcome(int protocol, boolean isMultiplexed) {
     session.useProtocol(protocol);
-    session.reply(Reply.integer(session.id()), 0);
+    PrimaryEpoch primary = isMultiplexed ? session.server().group().primaryEpoch() : null;
+    session.reply(primary == null ? Reply.integer(session.id()) : Welcome.reply(primary), 0);
     touch();
   }
 

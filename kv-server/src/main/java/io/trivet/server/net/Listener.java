@@ -480,7 +480,7 @@ public final class Listener implements AutoCloseable {
             .pipeline()
             .addLast(new Multiplexer(channel, loopOf(channel), protocol, connections));
       } else {
-        open(channel).welcome(protocol);
+        open(channel).welcome(protocol, false);
       }
     }
 

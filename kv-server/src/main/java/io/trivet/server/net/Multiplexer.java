@@ -80,7 +80,7 @@ final class Multiplexer extends ChannelInboundHandlerAdapter {
     this.writer = new SharedWriter(channel);
     this.shared = new Branch();
     this.receiver = shared;
-    shared.connection.welcome(protocol);
+    shared.connection.welcome(protocol, true);
   }
 
   @Override

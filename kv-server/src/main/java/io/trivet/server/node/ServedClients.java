@@ -37,7 +37,11 @@ final class ServedClients implements GroupClients {
 
   @Override
   public CompletionStage<?> cut() {
-    return listener.closeClients().thenCompose(_ -> workers.finishSubmitted()).thenRun(endTenure);
+    return listener
+        .closeClients()
+        .thenCompose(_ -> workers.finishSubmitted())
+        .thenCompose(_ -> listener.passLoops()) // a worker's result may start a transaction
+        .thenRun(endTenure);
   }
 
   @Override

@@ -27,6 +27,12 @@ public interface GroupAccess {
   /// volatile field.
   ServingState serving();
 
+  /// Null unless the member serves as primary of a group. A connection that is open before the call
+  /// is closed before the member serves in a later epoch.
+  default @Nullable PrimaryEpoch primaryEpoch() {
+    return null;
+  }
+
   /// How long ago the member lost its role; [Long#MAX_VALUE] while it has one, and before its
   /// first.
   default long unsettledMs() {

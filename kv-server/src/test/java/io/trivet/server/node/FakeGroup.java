@@ -21,6 +21,7 @@ import io.trivet.server.view.GroupFacts.Role;
 import io.trivet.server.view.GroupFacts.Standby;
 import io.trivet.server.view.GroupFacts.StandbyState;
 import io.trivet.server.view.PolicyControl;
+import io.trivet.server.view.PrimaryEpoch;
 import io.trivet.server.view.ServingState;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,7 @@ public final class FakeGroup implements GroupAccess, FailoverControl {
   private volatile ServingState serving = ServingState.SERVING;
   private @Nullable List<Runnable> held;
   private volatile @Nullable SlotRange range;
+  private volatile @Nullable PrimaryEpoch primaryEpoch;
   private Role role = Role.PRIMARY;
   private int epoch;
   private int peerVersion = PeerVersions.KNOWN.newest();
@@ -90,6 +92,16 @@ public final class FakeGroup implements GroupAccess, FailoverControl {
         role == Role.VOTER
             ? new ServingState.Voter(null)
             : new ServingState.Standby(null, () -> stalenessMs);
+  }
+
+  /// What it tells the nodes that connect from now on.
+  public void primaryEpoch(PrimaryEpoch served) {
+    primaryEpoch = served;
+  }
+
+  @Override
+  public @Nullable PrimaryEpoch primaryEpoch() {
+    return primaryEpoch;
   }
 
   /// What the node may answer from now on.
