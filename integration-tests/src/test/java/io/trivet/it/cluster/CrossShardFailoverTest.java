@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class CrossShardFailoverTest {
   private static final int CLIENTS = 4;
 
-  /// Lets the last frames of a transaction reach the standbys, well before the next write is sent.
+  /// The age of the standbys' last frames when the next write is sent. A resend depends on this
+  /// time itself, so there is no condition to wait for.
   private static final int QUIET_MS = 1_000;
 
   @TempDir Path folder;
@@ -107,10 +108,11 @@ final class CrossShardFailoverTest {
     }
   }
 
-  /// The same without trust in clocks, which leaves the writes in doubt.
-  @Test
-  void eachRequestOfABatchInDoubtGetsItsReply() throws Exception {
-    List<String> options = List.of("--confirmed-reads", "yes");
+  /// The same with the settings that leave such writes in doubt.
+  @ParameterizedTest
+  @ValueSource(strings = {"--confirmed-reads yes", "--write-policy primary"})
+  void eachRequestOfABatchInDoubtGetsItsReply(String setting) throws Exception {
+    List<String> options = List.of(setting.split(" "));
     try (ThreeNodes nodes =
         new ThreeNodes(
             folder, (_, command) -> Stream.concat(command.stream(), options.stream()).toList())) {
