@@ -75,6 +75,7 @@ final class LayeringTest {
           "server.reply",
           "server.resp",
           "server.commit",
+          "server.receipt",
           "server.transaction",
           "server.txnhost",
           "server.step",

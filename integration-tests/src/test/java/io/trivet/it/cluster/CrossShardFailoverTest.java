@@ -28,10 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class CrossShardFailoverTest {
   private static final int CLIENTS = 4;
 
-  /// The age of the standbys' last frames when the next write is sent. A resend depends on this
-  /// time itself, so there is no condition to wait for.
-  private static final int QUIET_MS = 1_000;
-
   @TempDir Path folder;
 
   private volatile boolean isOver;
@@ -82,7 +78,7 @@ final class CrossShardFailoverTest {
     }
   }
 
-  /// Node 2 has the primaries of both shards, and hangs before the writes are sent (ADR 0100).
+  /// Node 2 has the primaries of both shards, and hangs before the writes are sent (ADR 0101).
   @Test
   void writesThatWentToAHungPrimaryAreAppliedOnceByTheNext() throws Exception {
     try (ThreeNodes nodes = new ThreeNodes(folder, (_, command) -> command)) {
@@ -93,7 +89,6 @@ final class CrossShardFailoverTest {
         assertThat(single.call("INCR", "{c}single").text()).isEqualTo("1");
         assertThat(across.call("RPUSH", "{b}", "x", "y").text()).isEqualTo("2");
         assertThat(across.call("LMOVE", "{b}", "{c}", "LEFT", "LEFT").text()).isEqualTo("x");
-        Thread.sleep(QUIET_MS);
         nodes.pause(2);
         single.send(List.of("INCR", "{c}single"));
         single.flush();
@@ -108,11 +103,10 @@ final class CrossShardFailoverTest {
     }
   }
 
-  /// The same with the settings that leave such writes in doubt.
-  @ParameterizedTest
-  @ValueSource(strings = {"--confirmed-reads yes", "--write-policy primary"})
-  void eachRequestOfABatchInDoubtGetsItsReply(String setting) throws Exception {
-    List<String> options = List.of(setting.split(" "));
+  /// The same with the policy that leaves such writes in doubt.
+  @Test
+  void eachRequestOfABatchInDoubtGetsItsReply() throws Exception {
+    List<String> options = List.of("--write-policy", "primary");
     try (ThreeNodes nodes =
         new ThreeNodes(
             folder, (_, command) -> Stream.concat(command.stream(), options.stream()).toList())) {
@@ -120,7 +114,6 @@ final class CrossShardFailoverTest {
       nodes.failOver(1);
       try (Wire client = Wire.connect(nodes.port(1))) {
         assertThat(client.call("MSET", "{b}", "0", "{c}", "0").text()).isEqualTo("OK");
-        Thread.sleep(QUIET_MS);
         nodes.pause(2);
         String requests = "MSET {b} 1 {c} 1; GET {b}; MULTI; INCR {b}; INCR {c}; EXEC; PING";
         for (String request : requests.split("; ")) {

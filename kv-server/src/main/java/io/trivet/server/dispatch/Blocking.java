@@ -4,6 +4,7 @@ import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.Permissions;
+import io.trivet.server.receipt.Receipt;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
@@ -70,6 +71,7 @@ final class Blocking {
       kept.remember(remembered);
     }
     Wait wait = new Wait(client, observedSequence);
+    wait.receipt.suspend();
     BlockedCall blocked = new BlockedCall(wait, kept, handler, keys, deadlineNs);
     shared.blockedCalls().add(blocked);
     client.session().blockedCall(blocked);
@@ -187,7 +189,9 @@ final class Blocking {
       return;
     }
     for (Answer answer : answers) {
-      answer.call().waiter().answered(answer.call(), answer.reply(), sequence);
+      BlockedCall.Waiter waiter = answer.call().waiter();
+      waiter.receipt().complete(answer.reply(), sequence); // now, to leave with the frame
+      waiter.answered(answer.call(), answer.reply(), sequence);
     }
     answers.clear();
   }
@@ -225,6 +229,7 @@ final class Blocking {
       return false;
     }
     shared.blockedCalls().remove(blocked);
+    blocked.waiter().receipt().resume();
     answers.add(new Answer(blocked, reply));
     return true;
   }
@@ -280,10 +285,17 @@ final class Blocking {
   private final class Wait implements BlockedCall.Waiter {
     private final Client client;
     private final long observedSequence;
+    private final Receipt receipt;
 
     Wait(Client client, long observedSequence) {
       this.client = client;
       this.observedSequence = observedSequence;
+      this.receipt = client.session().receipt();
+    }
+
+    @Override
+    public Receipt receipt() {
+      return receipt;
     }
 
     /// At the end of a hand-over the call stays, for the next primary to answer.

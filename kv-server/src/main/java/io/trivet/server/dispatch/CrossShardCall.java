@@ -5,6 +5,7 @@ import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.Permissions;
+import io.trivet.server.receipt.Receipt;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -127,9 +128,15 @@ final class CrossShardCall {
     }
     client.deferred(this::memberStopped);
     ServerAccess server = session.server();
+    Receipt receipt = queue == null || queue.isAllForHome() ? session.receipt() : Receipt.NONE;
+    receipt.suspend();
     Consumer<Answer> answered = answer -> client.onLoop(RootTask.of(() -> homeAnswered(answer)));
     home.execute(_ ->
-        command = shared.crossShard().of(home, server).start(received, scripts, results, answered));
+        command =
+            shared
+                .crossShard()
+                .of(home, server)
+                .start(received, scripts, results, receipt, answered));
   }
 
   private ReceivedRequest received() {

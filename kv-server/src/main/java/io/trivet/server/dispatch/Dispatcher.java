@@ -268,6 +268,7 @@ public final class Dispatcher implements AutoCloseable {
     if (tooLong != null) {
       return refuse(client.session(), spec, tooLong);
     }
+    client.session().runs(spec);
     coldWaits.seedDraws(client); // the last request may have rewound the generator
     return client.session().isAheadOfDelivery() && client.session().writes(spec)
         ? Backpressure.awaitDelivery(client)
@@ -321,6 +322,7 @@ public final class Dispatcher implements AutoCloseable {
 
   private RequestState execute(Client client, CommandSpec spec, Request request) {
     Session session = client.session();
+    session.runs(spec);
     coldWaits.seedDraws(client);
     RequestState outcome;
     try {

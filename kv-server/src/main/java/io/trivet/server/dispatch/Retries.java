@@ -76,6 +76,7 @@ final class Retries {
       return;
     }
     time.beginBatch();
+    waiting.waiter().receipt().resume();
     RequestState outcome;
     try {
       outcome = keyed.attempt(client, call, waiting.handler(), RETRY, waiting.deadlineNs());

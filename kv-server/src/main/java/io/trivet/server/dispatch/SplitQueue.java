@@ -68,6 +68,11 @@ public final class SplitQueue {
     return all.stream().allMatch(each -> RoleRules.usesKeyspace(each.spec()));
   }
 
+  /// The same at home, after [#checkPermissions].
+  boolean isAllForHome() {
+    return usesOnlyData() && denied.isEmpty();
+  }
+
   /// Whether a client that is left in doubt must be closed, since it would not know its database.
   public boolean selectsDatabase() {
     return all.stream().anyMatch(each -> each.spec().selectsDatabase());

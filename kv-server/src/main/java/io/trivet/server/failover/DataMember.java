@@ -128,7 +128,7 @@ final class DataMember implements LogListener {
     removal = new StandbyRemoval(data, agent, node.clients(), group, failover);
     role.removal(removal);
     view.watchMembers(role::membersChanged);
-    view.primaryEpoch(role::primaryEpoch);
+    view.receipts(role::receipts);
     corruption = watchCorruption(failover, view);
     watchLease(view.roles(), node.clients(), pulse.isKept());
     group.execute(new StandstillSync(group, log, data.watermark())::look);

@@ -9,6 +9,8 @@ import io.trivet.raft.agent.GroupAgent;
 import io.trivet.raft.group.JoinRule;
 import io.trivet.raft.group.Lineage;
 import io.trivet.server.commit.CommitWatermark;
+import io.trivet.server.receipt.ReceiptLog;
+import io.trivet.server.receipt.ReceiptStore;
 import io.trivet.server.replication.CloneRequest;
 import io.trivet.server.replication.CloneStatus;
 import io.trivet.server.replication.CopyStatus;
@@ -76,6 +78,7 @@ final class Following implements StandbyCopy, LinkListener {
   private final LongSupplier clockNs;
   private final Runnable restart;
   private final Consumer<Throwable> onFailure;
+  private final ReceiptStore receipts = new ReceiptStore();
   private final ApplyLag lag = new ApplyLag();
   private volatile @Nullable GroupAgent agent;
   private volatile @Nullable PrimaryLink link;
@@ -87,7 +90,6 @@ final class Following implements StandbyCopy, LinkListener {
   private volatile long confirmedAtSequence = Long.MAX_VALUE;
   private volatile boolean isKeptAside;
   private volatile long lostNs;
-  private volatile long inheritedNs;
   private volatile boolean isConnected;
   private volatile boolean isLeaving;
   private volatile boolean awaitsApplier;
@@ -120,7 +122,7 @@ final class Following implements StandbyCopy, LinkListener {
     this.isOfNoGroup = isOfNoGroup;
     this.watermark = data.watermark();
     this.door = door;
-    this.received = new ReceivingLog(storage, clockNs);
+    this.received = new ReceivingLog(storage);
     this.applying = new Applying(storage, appliers, this::applied, this::differs, onFailure);
     this.disk = disk;
     this.clockNs = clockNs;
@@ -181,14 +183,19 @@ final class Following implements StandbyCopy, LinkListener {
   /// counts no more: it may lie where this node's own frames will. All is applied.
   void begins(int epoch) {
     confirmedAtSequence = 0;
-    inheritedNs = received.beginOwnEpoch();
+    receipts.seal(storage.log().appendedSequence());
     keepsItsData();
     watermark.restart(epoch, storage.log().appendedSequence());
   }
 
-  /// A time of the monotonic clock by which the log had all that it had at the last [#begins].
-  long inheritedNs() {
-    return inheritedNs;
+  /// The receipts of the last primary that it has followed.
+  ReceiptStore receipts() {
+    return receipts;
+  }
+
+  @Override
+  public void takeReceipts(ReceiptLog.Batch batch) {
+    receipts.add(batch);
   }
 
   /// The log goes on, and no image takes its place: what has come of one is deleted.
@@ -339,6 +346,7 @@ final class Following implements StandbyCopy, LinkListener {
   @Override
   public void meet(int epoch, Lineage primary, long firstSequence, Consumer<Meeting> answer) {
     agent().heardFromPrimary(epoch); // now: the disk may take longer than a reset leaves time
+    receipts.clear();
     if (isOfNoGroup()) {
       LOG.error(
           "this member's data was not created by its group, so it does not replicate. Keep"

@@ -13,6 +13,7 @@ import io.trivet.raft.group.ResumeWait;
 import io.trivet.server.commit.StandbyCopies;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
+import io.trivet.server.receipt.PrimaryReceipts;
 import io.trivet.server.replication.JoinCounts;
 import io.trivet.server.view.FailoverControl;
 import io.trivet.server.view.ForceControl;
@@ -20,7 +21,6 @@ import io.trivet.server.view.GroupAccess;
 import io.trivet.server.view.GroupFacts;
 import io.trivet.server.view.GroupFacts.PrimaryChange;
 import io.trivet.server.view.PolicyControl;
-import io.trivet.server.view.PrimaryEpoch;
 import io.trivet.server.view.ResumeFacts;
 import io.trivet.server.view.ServingState;
 import io.trivet.server.view.VerifyControl;
@@ -77,7 +77,7 @@ final class GroupView implements GroupAccess {
   private volatile QuorumRecovery quorums = QuorumRecovery.NONE;
   private volatile @Nullable ForceControl forces;
   private volatile @Nullable Predicate<NodeAddress> answers;
-  private volatile Supplier<@Nullable PrimaryEpoch> primaryEpoch = () -> null;
+  private volatile Supplier<@Nullable PrimaryReceipts> receipts = () -> null;
   private volatile BooleanSupplier hasVote = () -> false;
   private volatile Consumer<GroupConfig> watcher = _ -> {};
   private volatile Runnable membersWatcher = () -> {};
@@ -126,13 +126,13 @@ final class GroupView implements GroupAccess {
   }
 
   /// This member can become primary.
-  void primaryEpoch(Supplier<@Nullable PrimaryEpoch> current) {
-    primaryEpoch = current;
+  void receipts(Supplier<@Nullable PrimaryReceipts> current) {
+    receipts = current;
   }
 
   @Override
-  public @Nullable PrimaryEpoch primaryEpoch() {
-    return primaryEpoch.get();
+  public @Nullable PrimaryReceipts receipts() {
+    return receipts.get();
   }
 
   /// This member has joined its quorum.

@@ -3,6 +3,7 @@ package io.trivet.server.failover;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.group.Lineage;
 import io.trivet.server.commit.CommitWatermark;
+import io.trivet.server.receipt.ReceiptLog;
 import io.trivet.server.replication.ImageFeed;
 import io.trivet.server.replication.LogFeed;
 import io.trivet.server.replication.PrimaryNode;
@@ -23,6 +24,7 @@ final class LeadingLog implements PrimaryNode {
   private final Storage storage;
   private final CommitWatermark watermark;
   private final Images images;
+  private final ReceiptLog receipts;
   private final BooleanSupplier isHealthy;
   private final LongAccumulator readableFrom = new LongAccumulator(Math::max, 0);
 
@@ -31,11 +33,13 @@ final class LeadingLog implements PrimaryNode {
       Storage storage,
       CommitWatermark watermark,
       Images images,
+      ReceiptLog receipts,
       BooleanSupplier isHealthy) {
     this.epoch = epoch;
     this.storage = storage;
     this.watermark = watermark;
     this.images = images;
+    this.receipts = receipts;
     this.isHealthy = isHealthy;
   }
 
@@ -72,6 +76,11 @@ final class LeadingLog implements PrimaryNode {
   @Override
   public boolean isHealthy() {
     return isHealthy.getAsBoolean();
+  }
+
+  @Override
+  public ReceiptLog.Reader receipts() {
+    return receipts.newReader();
   }
 
   @Override

@@ -10,18 +10,20 @@ import io.trivet.raft.agent.AgentListener;
 import io.trivet.raft.agent.GroupAgent;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.commit.StandbyCopies;
+import io.trivet.server.receipt.PrimaryReceipts;
+import io.trivet.server.receipt.ReceiptLog;
 import io.trivet.server.replication.SessionListener;
 import io.trivet.server.replication.SessionProgress;
 import io.trivet.server.replication.StandbySessions;
 import io.trivet.server.view.FailoverControl;
 import io.trivet.server.view.GroupFacts;
-import io.trivet.server.view.PrimaryEpoch;
 import io.trivet.storage.digest.SlotDifference;
 import io.trivet.storage.member.Storage;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -46,12 +48,7 @@ final class PrimaryRole implements AgentListener, SessionListener {
   /// Writes pause for so long at most in a failover that the agent asks for; it asks again.
   private static final long HANDS_OVER_WITHIN_MS = 500;
 
-  /// @param inheritedNs as [Following#inheritedNs]
-  /// @param inheritsAllCommits whether the last primary committed only what its standbys had
-  private record Served(int epoch, long inheritedNs, boolean inheritsAllCommits) {}
-
   private final Storage storage;
-  private final RoleGate gate;
   private final CommitWatermark watermark;
   private final LongSupplier archivedSequence;
   private final ClientDoor door;
@@ -70,7 +67,11 @@ final class PrimaryRole implements AgentListener, SessionListener {
   private volatile @Nullable PlannedFailover failover;
   private volatile @Nullable GroupVerification verification;
   private volatile @Nullable StandbyRemoval removal;
-  private volatile @Nullable Served served;
+
+  /// Null unless it serves.
+  private volatile @Nullable PrimaryReceipts served;
+
+  private @Nullable ReceiptLog receiptLog;
   private GroupConfig appointment = GroupConfig.NONE;
   private boolean isFeeding;
   private boolean isOwnSuccessor;
@@ -93,7 +94,6 @@ final class PrimaryRole implements AgentListener, SessionListener {
       BootstrapProbe probe,
       GroupView view) {
     this.storage = data.storage();
-    this.gate = data.gate();
     this.watermark = data.watermark();
     this.archivedSequence = data.archivedSequence();
     this.door = door;
@@ -148,15 +148,9 @@ final class PrimaryRole implements AgentListener, SessionListener {
     return served != null;
   }
 
-  /// See [io.trivet.server.view.GroupAccess#primaryEpoch].
-  @Nullable PrimaryEpoch primaryEpoch() {
-    Served now = served;
-    if (now == null) {
-      return null;
-    }
-    boolean isKnown = now.inheritsAllCommits() && gate.trustsClocks();
-    long ageNs = isKnown ? clockNs.getAsLong() - now.inheritedNs() : 0;
-    return new PrimaryEpoch(now.epoch(), ageNs);
+  /// See [io.trivet.server.view.GroupAccess#receipts].
+  @Nullable PrimaryReceipts receipts() {
+    return served;
   }
 
   @Override
@@ -177,10 +171,11 @@ final class PrimaryRole implements AgentListener, SessionListener {
     following.stop(() -> {});
     isFeeding = true;
     membersChanged();
+    ReceiptLog receipts = new ReceiptLog(config.epoch(), storage.log()::appendedSequence);
+    receiptLog = receipts;
+    BooleanSupplier isHealthy = () -> asked.beaconsAt(clockNs.getAsLong());
     sessions.begin(
-        new LeadingLog(
-            config.epoch(), storage, watermark, images, () -> asked.beaconsAt(clockNs.getAsLong())),
-        this);
+        new LeadingLog(config.epoch(), storage, watermark, images, receipts, isHealthy), this);
     asked.commitPoint().own(storage.log().writtenSequence(), storage.log().durableSequence());
   }
 
@@ -194,7 +189,11 @@ final class PrimaryRole implements AgentListener, SessionListener {
     door.lead(required().lease(), required().confirmations());
     transactions.open();
     boolean isInSync = appointment.policy().writePolicy() == WritePolicy.IN_SYNC;
-    served = new Served(epoch, following.inheritedNs(), isInSync);
+    served =
+        new PrimaryReceipts(
+            Objects.requireNonNull(receiptLog),
+            following.receipts(),
+            isInSync ? appointment.forcedEpoch() : epoch);
     view.roles().primary(true, true);
     clients.resume();
   }

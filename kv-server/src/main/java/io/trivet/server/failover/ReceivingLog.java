@@ -8,7 +8,6 @@ import io.trivet.storage.log.GroupLog;
 import io.trivet.storage.log.LogReceiver;
 import io.trivet.storage.member.Storage;
 import java.io.IOException;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The end of this node's log at which the frames of a primary come in.
@@ -22,18 +21,10 @@ final class ReceivingLog {
 
   private final GroupLog log;
   private final Storage storage;
-  private final LongSupplier clockNs;
   private volatile @Nullable LogReceiver receiver;
   private volatile int nextEpoch;
 
-  /// No frame has entered the log since then, unless [#mayEndInOwnFrames].
-  private volatile long grewNs;
-
-  private volatile boolean mayEndInOwnFrames;
-
-  ReceivingLog(Storage storage, LongSupplier clockNs) {
-    this.clockNs = clockNs;
-    this.grewNs = clockNs.getAsLong();
+  ReceivingLog(Storage storage) {
     this.storage = storage;
     this.log = storage.log();
   }
@@ -91,8 +82,6 @@ final class ReceivingLog {
         break;
       }
       open.append(address + taken, run);
-      grewNs = clockNs.getAsLong();
-      mayEndInOwnFrames = false;
       taken += run;
     }
     log.endBatch();
@@ -126,15 +115,6 @@ final class ReceivingLog {
       open.beginEpoch(nextEpoch);
     }
     nextEpoch = 0;
-  }
-
-  /// This node is about to append frames of its own, and takes none meanwhile.
-  ///
-  /// @return a time of the monotonic clock since which no frame has entered the log
-  long beginOwnEpoch() {
-    long sinceNs = mayEndInOwnFrames ? clockNs.getAsLong() : grewNs;
-    mayEndInOwnFrames = true;
-    return sinceNs;
   }
 
   /// Lets nothing come in any more.

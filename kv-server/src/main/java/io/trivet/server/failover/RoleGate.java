@@ -26,11 +26,6 @@ public final class RoleGate implements ReleasePermit {
     this.isConfirming = isConfirming;
   }
 
-  /// Whether the operator lets answers depend on the rates of the nodes' clocks.
-  boolean trustsClocks() {
-    return !isConfirming.getAsBoolean();
-  }
-
   @Override
   public long ask() {
     return permit.ask();

@@ -31,6 +31,7 @@ public final class ForwardPort {
   private static final AttributeKey<SlotRange> SLOTS = AttributeKey.valueOf("trivet.assumedSlots");
   private static final AttributeKey<Boolean> MULTIPLEXED =
       AttributeKey.valueOf("trivet.multiplexed");
+  private static final AttributeKey<LostRequests> LOST = AttributeKey.valueOf("trivet.lost");
 
   /// A member that executes commands for other nodes.
   @FunctionalInterface
@@ -83,6 +84,11 @@ public final class ForwardPort {
     return channel.hasAttr(MULTIPLEXED);
   }
 
+  /// What the sender on a connection has asked about; null if its version knows no [Welcome].
+  public static @Nullable LostRequests lostRequests(Channel channel) {
+    return channel.attr(LOST).get();
+  }
+
   /// Waits for the greeting, and leaves the pipeline to the host. Nothing follows a greeting before
   /// it is answered.
   private final class Reception extends ByteToMessageDecoder {
@@ -129,6 +135,9 @@ public final class ForwardPort {
       }
       if (greeting.isMultiplexed()) {
         ctx.channel().attr(MULTIPLEXED).set(true);
+      }
+      if (greeting.version() >= PeerVersions.WITH_ROSTER) {
+        ctx.channel().attr(LOST).set(greeting.lost());
       }
       ctx.pipeline().remove(this);
       ctx.pipeline().addLast(new NativeInput(), new ReplyWatch());

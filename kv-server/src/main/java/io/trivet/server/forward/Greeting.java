@@ -12,28 +12,35 @@ import org.jspecify.annotations.Nullable;
 /// error and the end; then both speak as a client and a server do.
 ///
 /// ```
-/// | magic 4 | version 1 | protocol 1 | shard 40 | first slot 2 | last slot 2 | mode 1 |  big-endian
+/// | magic 4 | version 1 | protocol 1 | shard 40 |                                   big-endian
+/// | first slot 2 | last slot 2 | mode 1 | lost connection 8 | position 8 |       from version 3 on
 /// ```
 ///
 /// The version is the peer version that the talk of the two nodes has settled on. The protocol is
 /// that of the replies, 2 or 3; the shard is its id in hexadecimal digits, or zeros for the member
-/// that owns the node port. The slots, from version 3 on, are those that the sender assumes the
-/// shard to have; both are 0xFFFF if it assumes none. The mode, also from version 3 on, is 1 for a
-/// multiplexed connection ([BatchHeader], [ReplyMarker]) and 0 for plain RESP; others are refused.
-/// Between versions: never change, never reuse.
+/// that owns the node port. The slots are those that the sender assumes the shard to have; both are
+/// 0xFFFF if it assumes none. The mode is 1 for a multiplexed connection ([BatchHeader],
+/// [ReplyMarker]) and 0 for plain RESP; others are refused. Between versions: never change, never
+/// reuse.
 ///
 /// @param version of all that follows
 /// @param shardId whose member is meant
 /// @param protocol of the replies
 /// @param slots null if none are assumed
 /// @param isMultiplexed only if [#allowsMultiplexing]
+/// @param lost whose outcomes the [Welcome] is to report
 record Greeting(
-    int version, String shardId, int protocol, @Nullable SlotRange slots, boolean isMultiplexed) {
+    int version,
+    String shardId,
+    int protocol,
+    @Nullable SlotRange slots,
+    boolean isMultiplexed,
+    LostRequests lost) {
   static final int MAGIC = 0x54_52_56_46; // TRVF
   static final int BYTES = 46;
 
   private static final int ID_BYTES = 40;
-  private static final int VERSION_3_BYTES = 5;
+  private static final int VERSION_3_BYTES = 21;
   private static final int NO_SLOT = 0xFFFF;
 
   /// In place of a shard.
@@ -55,6 +62,7 @@ record Greeting(
       out.writeShort(slots == null ? NO_SLOT : slots.first());
       out.writeShort(slots == null ? NO_SLOT : slots.last());
       out.writeBoolean(isMultiplexed);
+      out.writeLong(lost.connection()).writeLong(lost.afterPosition());
     }
     return out;
   }
@@ -80,8 +88,15 @@ record Greeting(
     if (mode > 1) {
       throw new IllegalArgumentException("unknown mode " + mode);
     }
+    LostRequests lost =
+        hasSlots ? new LostRequests(in.readLong(), in.readLong()) : LostRequests.NONE;
     boolean assumesNone = first == NO_SLOT && last == NO_SLOT;
     return new Greeting(
-        version, shardId, protocol, assumesNone ? null : new SlotRange(first, last), mode == 1);
+        version,
+        shardId,
+        protocol,
+        assumesNone ? null : new SlotRange(first, last),
+        mode == 1,
+        lost);
   }
 }

@@ -1,6 +1,8 @@
 package io.trivet.server.forward;
 
 import io.netty.buffer.ByteBuf;
+import io.trivet.server.receipt.Outcome;
+import io.trivet.server.receipt.Outcomes;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.view.ClusterFacts;
 import java.util.ArrayDeque;
@@ -23,8 +25,8 @@ import org.slf4j.LoggerFactory;
 /// What a member refuses because of its role was not executed, nor was anything behind it: it goes
 /// to the next primary, in the same order, until its time is up: its own, or that of a shard which
 /// has been without a primary for so long. What was under way when a connection broke is tried
-/// again only if that changes nothing (I28), or if the next primary shows that it cannot have been
-/// applied (ADR 0100).
+/// again only if that changes nothing (I28). The next primary tells which writes were not applied,
+/// and has the replies of the others (ADR 0101).
 ///
 /// A lane assumes the slots that its shard had when it was made. After a split the primary refuses
 /// it, and its requests are handed back to be routed again.
@@ -55,7 +57,7 @@ final class Lane {
   /// What a connection that has ended left unanswered, in order.
   ///
   /// @param servedNs until when there was somebody to wait for
-  private record Lost(Deque<Parcel> sent, long servedNs, Welcome welcome) {}
+  private record Lost(Deque<Parcel> sent, long servedNs, long connection) {}
 
   private final LaneLoop loop;
   private final Target target;
@@ -222,6 +224,7 @@ final class Lane {
     ClusterFacts known = loop.cluster().facts();
     dropLate(known);
     if (isBound && connection == null) {
+      resolveLost(Outcomes.UNKNOWN);
       for (Parcel parcel = waiting.poll(); parcel != null; parcel = waiting.poll()) {
         parcel.fail(target.absence(known));
       }
@@ -249,7 +252,7 @@ final class Lane {
 
   private void handBack(ClusterFacts known) {
     isObsolete = true;
-    resolveLost(Welcome.NONE);
+    resolveLost(Outcomes.UNKNOWN);
     releaseOut(); // so that no command joins these parcels
     for (Parcel parcel = waiting.poll(); parcel != null; parcel = waiting.poll()) {
       parcel.misrouted(this, target.absence(known));
@@ -270,7 +273,7 @@ final class Lane {
   /// Answers those whose time is up: nothing of them was executed.
   private void dropLate(ClusterFacts known) {
     if (lost != null && leftNs(known) < 0) {
-      resolveLost(Welcome.NONE);
+      resolveLost(Outcomes.UNKNOWN);
     }
     while (!waiting.isEmpty() && leftNs(known) < 0) {
       waiting.remove().fail(target.absence(known));
@@ -305,12 +308,14 @@ final class Lane {
   ///
   /// @param sent what was sent and is not answered, in order
   /// @param servedNs until when there was somebody to wait for
-  void ended(Deque<Parcel> sent, long servedNs, Welcome welcome) {
+  /// @param id as in its [Welcome]
+  void ended(Deque<Parcel> sent, long servedNs, long id) {
     connection = null;
-    if (welcome.epoch() > 0 && !isClosed && sent.stream().anyMatch(Parcel::mayHaveWritten)) {
-      lost = new Lost(sent, servedNs, welcome);
+    boolean mayContinue = !isClosed && !isBound && owner == null;
+    if (id != 0 && mayContinue && sent.stream().anyMatch(Parcel::mayHaveWritten)) {
+      lost = new Lost(sent, servedNs, id);
     } else {
-      takeBack(sent, servedNs);
+      takeBack(sent, servedNs, Outcomes.UNKNOWN);
     }
     if (wasReady) {
       wasReady = false;
@@ -325,24 +330,24 @@ final class Lane {
     }
   }
 
-  /// Decides about the writes that the last connection left unanswered.
-  ///
-  /// @param next of the connection on which they would be sent again
-  void resolveLost(Welcome next) {
+  /// What the next connection is to ask about.
+  LostRequests lostRequests() {
+    return lost == null
+        ? LostRequests.NONE
+        : new LostRequests(lost.connection(), lost.sent().getFirst().position());
+  }
+
+  /// Answers or resends what the last connection left unanswered.
+  void resolveLost(Outcomes outcomes) {
     Lost last = lost;
     if (last != null) {
       lost = null;
-      for (Parcel parcel : last.sent()) {
-        if (next.rulesOut(last.welcome(), parcel.sentNs())) {
-          parcel.wasNotApplied();
-        }
-      }
-      takeBack(last.sent(), last.servedNs());
+      takeBack(last.sent(), last.servedNs(), outcomes);
     }
   }
 
-  private void takeBack(Deque<Parcel> sent, long servedNs) {
-    answerDoubtful(sent);
+  private void takeBack(Deque<Parcel> sent, long servedNs, Outcomes outcomes) {
+    answerExecuted(sent, outcomes);
     for (Parcel parcel = sent.pollLast(); parcel != null; parcel = sent.pollLast()) {
       if (parcel.isAnswered()) {
         parcel.end();
@@ -362,12 +367,18 @@ final class Lane {
     tied.forEach(parcel -> parcel.fail(target.absence(loop.cluster().facts())));
   }
 
-  private void answerDoubtful(Deque<Parcel> sent) {
+  /// Answers the writes that may have been executed, and what their clients sent before them.
+  private void answerExecuted(Deque<Parcel> sent, Outcomes outcomes) {
+    Set<Object> written = Collections.newSetFromMap(new IdentityHashMap<>());
     Set<Object> doubtful = Collections.newSetFromMap(new IdentityHashMap<>());
     for (Iterator<Parcel> all = sent.descendingIterator(); all.hasNext(); ) {
       Parcel parcel = all.next();
       Object client = parcel.receiver().client();
-      if (parcel.doubt(doubtful.contains(client), ErrorText.IN_DOUBT.text())) {
+      List<Outcome> answered = parcel.answerExecuted(written.contains(client), outcomes);
+      if (!answered.isEmpty()) {
+        written.add(client);
+      }
+      if (!answered.stream().allMatch(Outcome.Replied.class::isInstance)) {
         doubtful.add(client);
       }
     }
@@ -387,7 +398,7 @@ final class Lane {
     if (open != null) {
       open.close();
     }
-    resolveLost(Welcome.NONE);
+    resolveLost(Outcomes.UNKNOWN);
     for (Parcel parcel = waiting.poll(); parcel != null; parcel = waiting.poll()) {
       abandon(parcel);
     }

@@ -64,7 +64,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
   private final ArrayDeque<ByteBuf> begun = new ArrayDeque<>(0);
 
   private @Nullable Channel channel;
-  private Welcome welcome = Welcome.NONE;
+  private long id; // as in its Welcome
   private boolean isReady;
   private boolean isMultiplexed;
   private boolean isOver;
@@ -129,7 +129,12 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
     isMultiplexed = lane.isShared() && Greeting.allowsMultiplexing(version);
     Greeting greeting =
         new Greeting(
-            version, place.shardId(), lane.protocol(), lane.target().slots(), isMultiplexed);
+            version,
+            place.shardId(),
+            lane.protocol(),
+            lane.target().slots(),
+            isMultiplexed,
+            lane.lostRequests());
     var _ = made.writeAndFlush(greeting.encode());
     watchLater();
   }
@@ -344,8 +349,9 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
       close();
       return;
     }
-    welcome = Welcome.parse(answer, loop.nowNs());
-    lane.resolveLost(welcome);
+    Welcome welcome = Welcome.parse(answer);
+    id = welcome.connection();
+    lane.resolveLost(welcome.lost());
     if (!isOver) {
       isReady = true;
       lane.ready(this);
@@ -370,7 +376,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
       isOver = true;
       isReady = false;
       dropBegun();
-      lane.ended(sent.removeAll(), isServing ? loop.nowNs() : servedNs, welcome);
+      lane.ended(sent.removeAll(), isServing ? loop.nowNs() : servedNs, id);
     }
   }
 

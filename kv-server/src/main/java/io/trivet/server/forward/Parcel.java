@@ -5,10 +5,15 @@ import io.netty.buffer.Unpooled;
 import io.trivet.server.acl.OnBehalf;
 import io.trivet.server.acl.User;
 import io.trivet.server.command.CommandFlag;
+import io.trivet.server.command.ErrandHandler;
+import io.trivet.server.receipt.Outcome;
+import io.trivet.server.receipt.Outcomes;
+import io.trivet.server.reply.ErrorText;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestEncoder;
 import io.trivet.server.script.Script;
 import io.trivet.server.session.Transaction;
+import io.trivet.storage.value.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +60,7 @@ final class Parcel {
   private long deadlineNs;
   private long sentNs;
   private long number;
+  private long position;
   private ByteBuf source = Unpooled.EMPTY_BUFFER;
   private int from;
   private int to;
@@ -70,7 +76,7 @@ final class Parcel {
   private boolean isRefused;
   private boolean isOvertaken;
   private boolean isOvertakenByWrite;
-  private boolean onlyPublishes;
+  private boolean isUnrepeatable;
 
   /// For a node's own requests, which use no database and which no later request overtakes.
   Parcel(Receiver receiver, long deadlineNs) {
@@ -152,21 +158,23 @@ final class Parcel {
 
   /// It goes to a member: the time that it is there does not count.
   ///
-  /// @param position among the parcels of the connection, from 0
-  void leave(long position, long nowNs) {
-    number = position;
+  /// @param index among the parcels of the connection, from 0
+  /// @param bytesBefore of their requests
+  void leave(long index, long bytesBefore, long nowNs) {
+    number = index;
+    position = bytesBefore;
     sentNs = nowNs;
     isRefused = false;
     isOvertaken = false;
     isOvertakenByWrite = false;
   }
 
-  /// A time before its last write to a connection.
-  long sentNs() {
-    return sentNs;
+  /// The bytes of the requests before it on the connection.
+  long position() {
+    return position;
   }
 
-  /// Its position on the connection.
+  /// Its index on the connection.
   long number() {
     return number;
   }
@@ -192,10 +200,9 @@ final class Parcel {
     return writes & (-1L << answered);
   }
 
-  /// None of its writes is in the shard's log, or ever will be. It may be sent again, unless that
-  /// would change the order of its client's requests or could repeat a message.
-  void wasNotApplied() {
-    isRefused |= !isOvertaken && !onlyPublishes;
+  /// It has an effect that leaves no frame, so the lack of one does not allow a resend.
+  void forbidResend() {
+    isUnrepeatable = true;
   }
 
   /// It comes back, to look for somebody else.
@@ -252,8 +259,12 @@ final class Parcel {
       isWrite |=
           queued.spec().has(CommandFlag.WRITE) || queued.spec().has(CommandFlag.MAY_REPLICATE);
     }
-    onlyPublishes =
+    boolean onlyPublishes =
         isWrite && transaction.queued().stream().noneMatch(queued -> queued.spec().mayWrite());
+    isUnrepeatable =
+        onlyPublishes
+            || transaction.queued().stream()
+                .anyMatch(queued -> queued.spec().handler() instanceof ErrandHandler);
     add(exec, RequestEncoder.mostBytes(exec), isWrite);
   }
 
@@ -366,31 +377,65 @@ final class Parcel {
 
   /// Answers all that is left with an error.
   void fail(String error) {
-    failUntil(commands, error);
+    if (!isAnswered()) {
+      receiver.put(Unpooled.wrappedBuffer(errorLines(error, commands - answered)));
+      answered = commands;
+    }
     end();
   }
 
-  /// The connection broke. A command that may have been executed and changes something is answered
-  /// with an error; so is what stands before it, which would see the change if it was tried again.
-  ///
-  /// @param isDoubtBehind whether there is such a command behind this parcel
-  /// @return whether there is one in it, or behind it
-  boolean doubt(boolean isDoubtBehind, String error) {
-    if (isRefused) {
-      return false;
-    }
-    boolean isAll = isDoubtBehind || isOvertakenByWrite;
-    long open = unansweredWrites();
-    failUntil(isAll ? commands : Long.SIZE - Long.numberOfLeadingZeros(open), error);
-    return isAll || open != 0;
+  private static byte[] errorLines(String error, int count) {
+    return ("-" + error + "\r\n").repeat(count).getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  private void failUntil(int end, String error) {
-    if (end > answered) {
-      String line = "-" + error + "\r\n";
-      receiver.put(Unpooled.copiedBuffer(line.repeat(end - answered), StandardCharsets.ISO_8859_1));
-      answered = end;
+  /// The connection broke. Answers each write that may have been executed, with its reply if that
+  /// is known, else with `INDOUBT`. So it does what stands before such a write, which would see the
+  /// change if it was tried again.
+  ///
+  /// @param isWriteBehind whether its client has such a write in a later parcel
+  /// @return the outcomes of the commands that it has answered
+  List<Outcome> answerExecuted(boolean isWriteBehind, Outcomes outcomes) {
+    if (isRefused) {
+      return List.of();
     }
+    List<Outcome> open = unansweredOutcomes(outcomes);
+    if (!isWriteBehind && !isOvertakenByWrite) {
+      while (!open.isEmpty() && mayResend(answered + open.size() - 1, open.getLast())) {
+        open.removeLast();
+      }
+    }
+    if (!open.isEmpty()) {
+      ByteBuf replies = Unpooled.buffer();
+      for (Outcome outcome : open) {
+        replies.writeBytes(
+            outcome instanceof Outcome.Replied(Bytes reply)
+                ? reply.array()
+                : errorLines(ErrorText.IN_DOUBT.text(), 1));
+      }
+      receiver.put(replies);
+      answered += open.size();
+    }
+    return open;
+  }
+
+  private List<Outcome> unansweredOutcomes(Outcomes outcomes) {
+    List<Outcome> open = new ArrayList<>();
+    ReplyScanner requests = new ReplyScanner(); // they have the form of replies
+    long start = source.memoryAddress() + from;
+    long end = start;
+    for (int i = -introductions; i < commands; i++) {
+      end = requests.scan(end, start + bytes());
+      if (i >= answered) {
+        open.add(outcomes.of(position + end - start));
+      }
+    }
+    return open;
+  }
+
+  /// A write must not take effect after a later request of its client.
+  private boolean mayResend(int command, Outcome outcome) {
+    return !isWrite(command)
+        || (outcome instanceof Outcome.NotApplied && !isOvertaken && !isUnrepeatable);
   }
 
   /// Drops the requests that are answered, before the others are tried again.

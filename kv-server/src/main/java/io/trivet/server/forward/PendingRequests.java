@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandTable;
+import io.trivet.server.command.ErrandHandler;
 import io.trivet.server.command.TimeoutArg;
 import io.trivet.server.dispatch.Client;
 import io.trivet.server.dispatch.RequestState;
@@ -281,13 +282,12 @@ final class PendingRequests implements Asker {
     passCaching(lane);
     long beganNs = lanes.nowNs();
     LongUnaryOperator leftMs = ms -> ms - TimeUnit.NANOSECONDS.toMillis(lanes.nowNs() - beganNs);
-    send(
-            lane,
-            prefix.apply(call.request()),
-            database(),
-            call.spec().has(CommandFlag.WRITE),
-            answered)
-        .renewBy(() -> prefix.apply(TimeoutArg.shortened(call, leftMs)));
+    boolean isWrite = call.spec().has(CommandFlag.WRITE);
+    Parcel parcel = send(lane, prefix.apply(call.request()), database(), isWrite, answered);
+    parcel.renewBy(() -> prefix.apply(TimeoutArg.shortened(call, leftMs)));
+    if (call.spec().handler() instanceof ErrandHandler) {
+      parcel.forbidResend(); // MIGRATE
+    }
     isAwaited = true;
   }
 

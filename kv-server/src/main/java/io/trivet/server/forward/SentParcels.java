@@ -33,6 +33,7 @@ final class SentParcels {
   private long speaker;
   private long receiver;
   private long count;
+  private long sentBytes;
 
   /// @param whenSetAside is given each parcel that later ones may overtake from now on
   SentParcels(Consumer<Parcel> whenSetAside) {
@@ -41,7 +42,8 @@ final class SentParcels {
 
   /// A parcel is being sent.
   void add(Parcel parcel, long nowNs) {
-    parcel.leave(count++, nowNs);
+    parcel.leave(count++, sentBytes, nowNs);
+    sentBytes += parcel.bytes();
     latest.add(parcel);
   }
 

@@ -1,51 +1,63 @@
 package io.trivet.server.forward;
 
-import io.trivet.raft.agent.AgentTimes;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.trivet.server.receipt.Outcome;
+import io.trivet.server.receipt.Outcomes;
 import io.trivet.server.reply.Reply;
-import io.trivet.server.view.PrimaryEpoch;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import io.trivet.storage.value.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
 
-/// A primary's answer to the [Greeting] of a multiplexed connection, as the sender understands it
-/// (ADR 0100).
+/// A primary's answer to a [Greeting] from peer version 3 on: a RESP bulk string (ADR 0101).
 ///
 /// ```
-/// +<epoch> <inheritedAgeNs>            decimal; see PrimaryEpoch
+/// connection 8 | begun 8 | (position 8 | length 4 | reply) *                 big-endian
 /// ```
 ///
-/// Between versions: never change, never reuse.
+/// A length of 0 stands for a request that was not applied. Persistent: never change, never reuse.
 ///
-/// @param epoch the only one in which the connection can change data; 0 if the answer names none
-/// @param inheritedByNs by this time of the sender's clock, all frames of earlier epochs had
-///   reached the primary
-public record Welcome(int epoch, long inheritedByNs) {
+/// @param connection by which the next primary can be asked about this connection; 0 if it cannot
+/// @param lost the outcomes on the connection that the greeting has asked about
+public record Welcome(long connection, Outcomes lost) {
   /// Stands for any other answer, and for a connection that got none.
-  static final Welcome NONE = new Welcome(0, 0);
+  static final Welcome NONE = new Welcome(0, Outcomes.UNKNOWN);
 
-  private static final Pattern LINE = Pattern.compile("(\\d{1,9}) (\\d{1,18})\r\n");
-
-  /// The answer of a primary.
-  public static Reply reply(PrimaryEpoch primary) {
-    return Reply.simple(primary.epoch() + " " + primary.inheritedAgeNs());
+  /// Encodes it. Unknown outcomes are left out, because none is beyond `begun`.
+  public Reply reply() {
+    ByteBuf out = Unpooled.buffer().writeLong(connection).writeLong(lost.begun());
+    lost.byPosition()
+        .forEach((position, outcome) -> {
+          switch (outcome) {
+            case Outcome.Replied(Bytes reply) ->
+                out.writeLong(position).writeInt(reply.length()).writeBytes(reply.array());
+            case Outcome.NotApplied _ -> out.writeLong(position).writeInt(0);
+            case Outcome.Unknown _ -> {}
+          }
+        });
+    return Reply.bulk(Bytes.of(ByteBufUtil.getBytes(out)));
   }
 
-  /// Reads an answer. Both clocks may drift as much as leases allow.
+  /// Decodes any answer but an error.
   ///
-  /// @param line without its type byte
-  /// @param nowNs after the answer has arrived
-  static Welcome parse(String line, long nowNs) {
-    Matcher fields = LINE.matcher(line);
-    if (!fields.matches()) {
+  /// @param answer without its type byte; a character stands for each byte
+  static Welcome parse(String answer) {
+    int start = answer.indexOf('\n') + 1;
+    if (start == answer.length()) {
       return NONE;
     }
-    long leastAgeNs =
-        Long.parseLong(fields.group(2)) / 100 * (100 - 2 * AgentTimes.DEFAULT.driftPercent());
-    return new Welcome(Integer.parseInt(fields.group(1)), nowNs - leastAgeNs);
-  }
-
-  /// Whether requests that were sent at this time, on an earlier connection, have changed nothing
-  /// and never will.
-  boolean rulesOut(Welcome earlier, long sentNs) {
-    return earlier.epoch > 0 && epoch > earlier.epoch && sentNs - inheritedByNs > 0;
+    byte[] bytes = answer.getBytes(StandardCharsets.ISO_8859_1);
+    ByteBuf in = Unpooled.wrappedBuffer(bytes, start, bytes.length - start - "\r\n".length());
+    long connection = in.readLong();
+    long begun = in.readLong();
+    Map<Long, Outcome> outcomes = new HashMap<>();
+    while (in.isReadable()) {
+      long position = in.readLong();
+      Bytes reply = Bytes.of(ByteBufUtil.getBytes(in.readSlice(in.readInt())));
+      outcomes.put(position, reply.isEmpty() ? Outcome.NOT_APPLIED : new Outcome.Replied(reply));
+    }
+    return new Welcome(connection, new Outcomes(begun, outcomes));
   }
 }

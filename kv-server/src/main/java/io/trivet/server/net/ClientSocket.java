@@ -25,6 +25,12 @@ interface ClientSocket {
     return 0;
   }
 
+  /// Where a request ends among all requests on the socket, given where it ends in the connection's
+  /// input.
+  default long position(long inputPosition) {
+    return inputPosition;
+  }
+
   /// The kernel takes more bytes again.
   void writable();
 

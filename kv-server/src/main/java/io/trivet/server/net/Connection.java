@@ -15,7 +15,8 @@ import io.trivet.server.dispatch.Elsewhere;
 import io.trivet.server.dispatch.RequestState;
 import io.trivet.server.forward.ForwardPort;
 import io.trivet.server.forward.Forwarding;
-import io.trivet.server.forward.Welcome;
+import io.trivet.server.receipt.ConnectionReceipts;
+import io.trivet.server.receipt.SessionReceipts;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -33,7 +34,6 @@ import io.trivet.server.thread.BufferShortage;
 import io.trivet.server.thread.ThreadRoots;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ConnectionType;
-import io.trivet.server.view.PrimaryEpoch;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.Future;
@@ -252,12 +252,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     }
   }
 
-  /// Tells another node that its requests are taken from now on.
-  void welcome(int protocol, boolean isMultiplexed) {
-    session.useProtocol(protocol);
-    PrimaryEpoch primary = isMultiplexed ? session.server().group().primaryEpoch() : null;
-    session.reply(primary == null ? Reply.integer(session.id()) : Welcome.reply(primary), 0);
-    touch();
+  /// Records receipts for the requests of another node.
+  void recordReceipts(ConnectionReceipts receipts) {
+    session.recordReceipts(
+        new SessionReceipts(
+            receipts, () -> socket.position(input.startPosition() + decoder.consumedBytes())));
+  }
+
+  /// See [RequestInput#startPosition].
+  long inputPosition() {
+    return input.startPosition();
   }
 
   @Override

@@ -473,14 +473,15 @@ public final class Listener implements AutoCloseable {
       if (!admit(channel)) {
         return;
       }
+      PeerHandshake handshake = new PeerHandshake(channel, protocol);
       if (ForwardPort.isMultiplexed(channel)) {
         SocketEnds ends = prepare.apply(channel);
         Function<ClientSocket, Connection> connections = socket -> connect(channel, socket, ends);
         channel
             .pipeline()
-            .addLast(new Multiplexer(channel, loopOf(channel), protocol, connections));
+            .addLast(new Multiplexer(channel, loopOf(channel), handshake, connections));
       } else {
-        open(channel).welcome(protocol, false);
+        handshake.answer(open(channel));
       }
     }
 

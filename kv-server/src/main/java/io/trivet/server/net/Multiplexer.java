@@ -48,7 +48,7 @@ final class Multiplexer extends ChannelInboundHandlerAdapter {
 
   private final Channel channel;
   private final CommandLoop loop;
-  private final int protocol;
+  private final PeerHandshake handshake;
   private final Function<ClientSocket, Connection> connections;
   private final SharedWriter writer;
   private final BatchHeader batch = new BatchHeader();
@@ -59,6 +59,7 @@ final class Multiplexer extends ChannelInboundHandlerAdapter {
   private Branch shared;
   private Branch receiver; // of the last parcel
   private long nextNumber;
+  private long requestBytes; // that sessions have taken
   private int offeredBytes; // while the receiver executes them
   private boolean isSweepDue;
   private boolean isRetryDue;
@@ -66,21 +67,20 @@ final class Multiplexer extends ChannelInboundHandlerAdapter {
 
   /// Answers the handshake.
   ///
-  /// @param protocol of the replies, 2 or 3
   /// @param connections makes a session
   Multiplexer(
       Channel channel,
       CommandLoop loop,
-      int protocol,
+      PeerHandshake handshake,
       Function<ClientSocket, Connection> connections) {
     this.channel = channel;
     this.loop = loop;
-    this.protocol = protocol;
+    this.handshake = handshake;
     this.connections = connections;
     this.writer = new SharedWriter(channel);
     this.shared = new Branch();
     this.receiver = shared;
-    shared.connection.welcome(protocol, true);
+    handshake.answer(shared.connection);
   }
 
   @Override
@@ -185,9 +185,11 @@ final class Multiplexer extends ChannelInboundHandlerAdapter {
     boolean takesAll = waiting.isEmpty() && !connection.isStopped();
     long wanted = takesAll ? batch.leftBytes() : batch.bytesThroughParcel(0);
     offeredBytes = (int) Math.min(wanted, in.readableBytes());
+    receiver.continueAt(requestBytes);
     int returnedBytes = connection.offer(in.retainedSlice(in.readerIndex(), offeredBytes));
     int takenBytes = offeredBytes - returnedBytes;
     offeredBytes = 0;
+    requestBytes += takenBytes;
     in.skipBytes(takenBytes);
     batch.skip(takenBytes);
     receiver.client = batch.lastClient();
@@ -305,6 +307,7 @@ final class Multiplexer extends ChannelInboundHandlerAdapter {
     private final long number = nextNumber++;
     private final Runnable review = RootTask.of(() -> review(this));
     private final Connection connection;
+    private final InputPositions positions = new InputPositions();
     private int client; // of its last parcel
     private long ownUnsentBytes; // at most
     private long lastWriteEnd; // in the writer's bytes
@@ -313,11 +316,23 @@ final class Multiplexer extends ChannelInboundHandlerAdapter {
 
     Branch() {
       connection = connections.apply(this);
-      connection.session().useProtocol(protocol);
+      handshake.setUp(connection);
       if (!all.isEmpty()) { // a client's messages may wait for their commit in several sessions
         connection.outbox().orderActionsWith(all.iterator().next().connection.outbox());
       }
       all.add(this);
+    }
+
+    /// Its next bytes follow so many of the connection's.
+    void continueAt(long position) {
+      long executed = connection.inputPosition();
+      var _ = positions.translate(executed); // reads never ask, and their runs would pile up
+      positions.add(executed + connection.inputBytes(), position);
+    }
+
+    @Override
+    public long position(long inputPosition) {
+      return positions.translate(inputPosition);
     }
 
     /// Whether it has executed every parcel that it was given.

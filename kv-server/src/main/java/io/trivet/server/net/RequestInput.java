@@ -14,6 +14,7 @@ final class RequestInput {
   private final ByteBufAllocator allocator;
   private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
   private @Nullable LargeInput large; // the memory of the bytes, if they are many
+  private long endPosition;
   private boolean isCopy; // else they are still in the buffer in which they arrived
 
   RequestInput(ByteBufAllocator allocator) {
@@ -26,6 +27,11 @@ final class RequestInput {
 
   int length() {
     return bytes.readableBytes();
+  }
+
+  /// How many bytes came before the first. A request that is put back ends where it did before.
+  long startPosition() {
+    return endPosition - length();
   }
 
   /// How many more bytes fit without growing.
@@ -48,6 +54,7 @@ final class RequestInput {
   /// @param isWaiting whether the first request is complete and has to wait
   /// @param neededBytes otherwise, what is known of its length
   void append(ByteBuf more, boolean isWaiting, int neededBytes) {
+    endPosition += more.readableBytes();
     if (isEmpty()) {
       release();
       bytes = more;
@@ -71,6 +78,7 @@ final class RequestInput {
   /// Removes bytes from the end, and stops using the buffer in which the others arrived, because
   /// that also holds the requests of other clients.
   void detach(int droppedBytes) {
+    endPosition -= droppedBytes;
     bytes.writerIndex(bytes.writerIndex() - droppedBytes);
     if (isEmpty()) {
       release();

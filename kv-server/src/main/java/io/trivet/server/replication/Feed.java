@@ -2,6 +2,7 @@ package io.trivet.server.replication;
 
 import static io.netty.buffer.Unpooled.EMPTY_BUFFER;
 
+import io.trivet.server.receipt.ReceiptLog;
 import io.trivet.server.replication.LinkMessage.FramePart;
 import io.trivet.server.replication.LinkMessage.Frames;
 import io.trivet.storage.frame.FrameDescriptor;
@@ -44,6 +45,7 @@ final class Feed {
   private final Runnable wakeUp = this::wakeUp;
   private final AtomicBoolean isWoken = new AtomicBoolean();
 
+  private ReceiptLog.@Nullable Reader receipts;
   private int batchBytes;
   private int batchSent;
   private int partOffset;
@@ -86,6 +88,19 @@ final class Feed {
     this.failed = failed;
     this.sentSequence = fromSequence;
     this.ackedSequence = fromSequence;
+  }
+
+  /// Sends the primary's receipts too; before the first [#pump].
+  void includeReceipts() {
+    receipts = node.receipts();
+  }
+
+  /// Writes the receipts that the standby lacks, without a flush.
+  void writeReceipts() {
+    ReceiptLog.Batch batch = receipts == null ? null : receipts.next();
+    if (batch != null) {
+      link.write(new LinkMessage.Receipts(node.epoch(), session, batch));
+    }
   }
 
   /// All up to here went to the channel.
@@ -155,6 +170,9 @@ final class Feed {
   void close() {
     if (!isClosed) {
       isClosed = true;
+      if (receipts != null) {
+        receipts.close();
+      }
       if (!isReading) {
         closeLog();
       }
@@ -185,6 +203,7 @@ final class Feed {
     if (batchSent == batchBytes && !refill()) {
       return 0;
     }
+    writeReceipts(); // after the frames were read, so that it covers all their requests
     int frameBytes = FrameDescriptor.length(log.address() + batchSent);
     return LinkCodec.isLarge(frameBytes) ? sendPart(frameBytes) : sendFrames();
   }

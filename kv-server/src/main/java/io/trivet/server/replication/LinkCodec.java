@@ -15,6 +15,7 @@ import io.trivet.server.replication.LinkMessage.ImageDone;
 import io.trivet.server.replication.LinkMessage.ImageOffer;
 import io.trivet.server.replication.LinkMessage.ImageRequest;
 import io.trivet.server.replication.LinkMessage.ImageWanted;
+import io.trivet.server.replication.LinkMessage.Receipts;
 import io.trivet.server.replication.LinkMessage.Refused;
 import io.trivet.server.replication.LinkMessage.SpoolWanted;
 import io.trivet.server.replication.LinkMessage.Spooled;
@@ -70,8 +71,9 @@ import org.jspecify.annotations.Nullable;
 /// | 19 | SYNC_WANTED | | |
 /// | 20 | CLONE_WANTED | storage id 16, kind u8 (0 sync, 1 resume, 2 discard), sequence u64 | |
 /// | 21 | HELLO of a member with `persistence none` | as type 1 | |
+/// | 22 | RECEIPTS | reset u8, length u32, chunks as in [io.trivet.server.receipt.ConnectionReceipts] | |
 ///
-/// Types 15 to 20 are sent only in a session of peer version 3 or later.
+/// Types 15 to 20 and 22 are sent only in a session of peer version 3 or later.
 ///
 /// clone = child u32, parent's epoch u32, storage id 16, boot id 16, state u8 (0 behind, 1 near, 2
 /// synced, 3 closed), synced u64.
@@ -173,7 +175,7 @@ final class LinkCodec {
       case FramePart part -> part.bytes();
       case Chunk chunk -> chunk.bytes();
       case Hello _, Welcome _, Refused _, Follow _, ImageWanted _, Beat _, Ack _ -> null;
-      case ImageOffer _, ImageRequest _, ImageDone _, Differs _ -> null;
+      case ImageOffer _, ImageRequest _, ImageDone _, Differs _, Receipts _ -> null;
       case TransferWanted _, SpoolWanted _, Spooled _, Status _, SyncWanted _, CloneWanted _ ->
           null;
     };

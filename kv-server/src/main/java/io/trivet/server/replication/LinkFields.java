@@ -8,6 +8,7 @@ import io.trivet.raft.Incarnation;
 import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.group.Lineage;
+import io.trivet.server.receipt.ReceiptLog.Batch;
 import io.trivet.server.replication.LinkMessage.Ack;
 import io.trivet.server.replication.LinkMessage.Beat;
 import io.trivet.server.replication.LinkMessage.Chunk;
@@ -21,6 +22,7 @@ import io.trivet.server.replication.LinkMessage.ImageDone;
 import io.trivet.server.replication.LinkMessage.ImageOffer;
 import io.trivet.server.replication.LinkMessage.ImageRequest;
 import io.trivet.server.replication.LinkMessage.ImageWanted;
+import io.trivet.server.replication.LinkMessage.Receipts;
 import io.trivet.server.replication.LinkMessage.Refused;
 import io.trivet.server.replication.LinkMessage.SpoolWanted;
 import io.trivet.server.replication.LinkMessage.Spooled;
@@ -30,6 +32,7 @@ import io.trivet.server.replication.LinkMessage.TransferWanted;
 import io.trivet.server.replication.LinkMessage.Welcome;
 import io.trivet.storage.digest.SlotDifference;
 import io.trivet.storage.frame.FrameDescriptor;
+import io.trivet.storage.value.Bytes;
 import java.util.List;
 import java.util.UUID;
 
@@ -72,6 +75,7 @@ final class LinkFields {
       case Status _ -> 18;
       case SyncWanted _ -> 19;
       case CloneWanted _ -> 20;
+      case Receipts _ -> 22;
     };
   }
 
@@ -115,6 +119,8 @@ final class LinkFields {
           out.writeLong(spooled.writtenSequence()).writeLong(spooled.durableSequence());
       case Status status -> write(status.status(), out);
       case CloneWanted wanted -> write(wanted.request(), out);
+      case Receipts(_, _, Batch(boolean isReset, Bytes chunks)) ->
+          out.writeBoolean(isReset).writeInt(chunks.length()).writeBytes(chunks.array());
     }
   }
 
@@ -148,6 +154,7 @@ final class LinkFields {
       case 18 -> new Status(epoch, session, status(in));
       case 19 -> new SyncWanted(epoch, session);
       case 20 -> new CloneWanted(epoch, session, cloneRequest(in));
+      case 22 -> new Receipts(epoch, session, new Batch(in.flag(), in.bytes(Batch.MAX_BYTES)));
       default -> throw new MalformedMessageException("a message of type " + type);
     };
   }

@@ -5,6 +5,7 @@ import io.trivet.raft.ConfigVersion;
 import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.group.Lineage;
+import io.trivet.server.receipt.ReceiptLog;
 import io.trivet.storage.digest.SlotDifference;
 import io.trivet.storage.value.Bytes;
 import java.util.UUID;
@@ -170,4 +171,7 @@ sealed interface LinkMessage {
 
   /// Primary: a request for the clone in the standby's [Status].
   record CloneWanted(int epoch, long session, CloneRequest request) implements LinkMessage {}
+
+  /// Primary: the receipts of forwarded requests, ahead of their frames (ADR 0101).
+  record Receipts(int epoch, long session, ReceiptLog.Batch batch) implements LinkMessage {}
 }

@@ -267,6 +267,8 @@ final class PrimaryConnection extends ChannelInboundHandlerAdapter {
         isAckDue = true;
         heard(part.mark());
       }
+      case LinkMessage.Receipts receipts when state == State.FOLLOWING ->
+          copy.takeReceipts(receipts.batch());
       case Beat beat -> {
         isAckDue = true;
         heard(beat.mark());

@@ -2,8 +2,10 @@ package io.trivet.server.replication;
 
 import io.trivet.raft.NodeId;
 import io.trivet.raft.group.Lineage;
+import io.trivet.server.receipt.ReceiptLog;
 import java.io.IOException;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// What the link needs of a node that is primary, for one tenure.
 ///
@@ -35,6 +37,11 @@ public interface PrimaryNode {
 
   /// A reader of the log behind `sequence`, the end of a frame or 0.
   LogFeed feed(long sequence);
+
+  /// A new reader of its receipts, which the caller closes; null if it records none.
+  default ReceiptLog.@Nullable Reader receipts() {
+    return null;
+  }
 
   /// An image for a standby. May block for long.
   ///

@@ -3,6 +3,7 @@ package io.trivet.server.replication;
 import io.trivet.raft.ConfigVersion;
 import io.trivet.raft.Member;
 import io.trivet.raft.group.Lineage;
+import io.trivet.server.receipt.ReceiptLog;
 import io.trivet.storage.digest.SlotDifference;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
@@ -63,6 +64,9 @@ public interface StandbyCopy {
   ///   or [PrimaryLink#offerAgainAfter]
   /// @throws IOException if they cannot be taken at all; the connection is closed
   int take(long address, int bytes) throws IOException;
+
+  /// Takes the primary's next receipts, before the frames that they concern.
+  default void takeReceipts(ReceiptLog.Batch batch) {}
 
   /// What a killed process keeps; does not fall while the copy follows.
   long writtenSequence();

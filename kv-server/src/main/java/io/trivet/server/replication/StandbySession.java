@@ -401,6 +401,9 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
     }
     int windowBytes = Math.min(follow.windowBytes(), sessions.settings().windowBytes());
     Feed fed = feed(from, node::writtenSequence, windowBytes);
+    if (known.version() >= PeerVersions.WITH_RECOVERY) {
+      fed.includeReceipts();
+    }
     state = State.FOLLOWING;
     feed = fed;
     if (!hadImage) {
@@ -530,6 +533,10 @@ final class StandbySession extends ChannelInboundHandlerAdapter {
 
   private void beat() {
     Greeted known = known();
+    Feed fed = feed;
+    if (fed != null) {
+      fed.writeReceipts(); // of new connections and waiting requests, which have no frames
+    }
     link.send(new Beat(known.epoch(), known.session(), known.marks().next()));
   }
 

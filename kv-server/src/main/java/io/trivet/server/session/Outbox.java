@@ -249,6 +249,11 @@ public final class Outbox {
     return buffer == null ? 0 : buffer.readableBytes();
   }
 
+  /// Those bytes, from index 0 on. Unlike [#open], this never allocates.
+  ByteBuf openReplies() {
+    return open == null ? Unpooled.EMPTY_BUFFER : open;
+  }
+
   /// A reply that depends on `sequence` has been put, since [#openBytes] was `bytesBefore`.
   public void replied(int bytesBefore, long sequence) {
     int bytesAfter = openBytes();

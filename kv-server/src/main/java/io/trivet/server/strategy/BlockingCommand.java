@@ -4,6 +4,7 @@ import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.command.TimeoutArg;
+import io.trivet.server.receipt.Receipt;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.transaction.Claim;
 import io.trivet.server.transaction.CrossShardRequest;
@@ -40,6 +41,7 @@ final class BlockingCommand implements CrossShardRequest, RunningCommand {
   private final ShardTransactions transactions;
   private final WaitQueues queues;
   private final RequestMemory.Lease results;
+  private final Receipt receipt;
   private final Consumer<Answer> answered;
   private final long timeoutMs;
   private final long startedNs;
@@ -62,12 +64,14 @@ final class BlockingCommand implements CrossShardRequest, RunningCommand {
       ShardTransactions transactions,
       WaitQueues queues,
       RequestMemory.Lease results,
+      Receipt receipt,
       Consumer<Answer> answered) {
     this.request = request;
     this.home = home;
     this.transactions = transactions;
     this.queues = queues;
     this.results = results;
+    this.receipt = receipt;
     this.answered = answered;
     this.call = newCall();
     this.timeoutMs = Math.min(LONGEST_MS, handler().timeoutMs().applyAsLong(call));
@@ -161,6 +165,20 @@ final class BlockingCommand implements CrossShardRequest, RunningCommand {
 
   @Override
   public void abandoned() {}
+
+  @Override
+  public void deciding() {
+    receipt.resume();
+  }
+
+  @Override
+  public void decided(long sequence) {
+    if (reply instanceof Reply.Absent) {
+      receipt.suspend(); // it has only registered its consumer, and waits on
+    } else {
+      receipt.complete(reply, sequence);
+    }
+  }
 
   @Override
   public void ended(Outcome outcome) {

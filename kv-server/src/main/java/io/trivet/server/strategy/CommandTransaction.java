@@ -2,6 +2,7 @@ package io.trivet.server.strategy;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.ShardStrategy;
+import io.trivet.server.receipt.Receipt;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.transaction.Claim;
@@ -34,6 +35,7 @@ final class CommandTransaction implements CrossShardRequest {
   private final HomeShard home;
   private final HomeScripts scripts;
   private final RequestMemory.Lease results;
+  private final Receipt receipt;
   private final Consumer<Answer> answered;
   private final List<Command> commands = new ArrayList<>();
   private final boolean isExec;
@@ -45,11 +47,13 @@ final class CommandTransaction implements CrossShardRequest {
       HomeShard home,
       HomeScripts scripts,
       RequestMemory.Lease results,
+      Receipt receipt,
       Consumer<Answer> answered) {
     this.request = request;
     this.home = home;
     this.scripts = scripts;
     this.results = results;
+    this.receipt = receipt;
     this.answered = answered;
     this.isExec = request instanceof ReceivedRequest.Exec;
     parse(
@@ -126,6 +130,16 @@ final class CommandTransaction implements CrossShardRequest {
     if (hasScript) {
       scripts.discard();
     }
+  }
+
+  @Override
+  public void deciding() {
+    receipt.resume();
+  }
+
+  @Override
+  public void decided(long sequence) {
+    receipt.complete(reply, sequence);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.trivet.server.strategy;
 
 import io.trivet.raft.agent.AgentScheduler;
 import io.trivet.server.command.BlockingHandler;
+import io.trivet.server.receipt.Receipt;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.transaction.RequestMemory;
 import io.trivet.server.transaction.ShardTransactions;
@@ -26,20 +27,22 @@ public final class HomeRequests {
   ///
   /// @param scripts used only if the request has any
   /// @param results counts the results of its steps; the caller releases it after the answer
+  /// @param receipt suspended; it is completed if the request appends a frame
   /// @param answered called exactly once, possibly within this call
   public RunningCommand start(
       ReceivedRequest request,
       HomeScripts scripts,
       RequestMemory.Lease results,
+      Receipt receipt,
       Consumer<Answer> answered) {
     if (request instanceof ReceivedRequest.Single single && waits(single)) {
       BlockingCommand command =
-          new BlockingCommand(single, home, transactions, waits, results, answered);
+          new BlockingCommand(single, home, transactions, waits, results, receipt, answered);
       command.start();
       return command;
     }
     CommandTransaction transaction =
-        new CommandTransaction(request, home, scripts, results, answered);
+        new CommandTransaction(request, home, scripts, results, receipt, answered);
     transactions.submit(transaction);
     return new RunningCommand() {
       @Override

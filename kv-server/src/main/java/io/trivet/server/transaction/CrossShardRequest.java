@@ -35,6 +35,12 @@ public interface CrossShardRequest {
     return true;
   }
 
+  /// Home is about to append the frame with which the current attempt commits.
+  default void deciding() {}
+
+  /// That frame ends at `sequence`. The request has taken effect if and only if it commits (T6).
+  default void decided(long sequence) {}
+
   /// The last call, made exactly once.
   void ended(Outcome outcome);
 }

@@ -226,9 +226,11 @@ final class HomeAttempt implements Execution {
     state = State.DECIDED;
     List<Integer> writers = prepares.stream().map(LogPosition::shard).toList();
     Decision record = writers.isEmpty() ? null : new Decision(id, writers);
+    request.deciding();
     context.append(
         new TransactionFrame(own.branch(), record, List.of(), prepares),
         position -> {
+          request.decided(position.sequence());
           own.end();
           awaitCommit(record, position);
         });

@@ -185,6 +185,14 @@ final class RunningRequest {
     pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS);
   }
 
+  void deciding() {
+    request.deciding();
+  }
+
+  void decided(long sequence) {
+    request.decided(sequence);
+  }
+
   void completed(ShardRanges ranges) {
     countPrefix(ranges);
     removeAttempt();

@@ -5,6 +5,7 @@ import io.trivet.raft.PeerVersions;
 import io.trivet.raft.QuorumRecovery;
 import io.trivet.raft.SlotRange;
 import io.trivet.server.commit.StandbyCopies;
+import io.trivet.server.receipt.PrimaryReceipts;
 import io.trivet.server.replication.JoinCounts;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
@@ -29,7 +30,7 @@ public interface GroupAccess {
 
   /// Null unless the member serves as primary of a group. A connection that is open before the call
   /// is closed before the member serves in a later epoch.
-  default @Nullable PrimaryEpoch primaryEpoch() {
+  default @Nullable PrimaryReceipts receipts() {
     return null;
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.commit.ReleasePermit;
+import io.trivet.server.receipt.ReceiptLog;
 import io.trivet.server.replication.LogFeed;
 import io.trivet.storage.checkpoint.CheckpointReport;
 import io.trivet.storage.image.ImageManifest;
@@ -48,7 +49,8 @@ final class LeadingLogTest implements StorageListener {
       storage.start(() -> end, () -> false, this::heldThread);
       CommitWatermark watermark = new CommitWatermark(end, ReleasePermit.ALWAYS);
       Images images = ImagesTest.images(storage, random, Long.MAX_VALUE);
-      LeadingLog log = new LeadingLog(2, storage, watermark, images, () -> true);
+      LeadingLog log =
+          new LeadingLog(2, storage, watermark, images, new ReceiptLog(2, () -> 0), () -> true);
       damageSecondSegment(folder, isGone);
 
       try (LogFeed feed = log.feed(0)) {

@@ -30,7 +30,6 @@ final class ReceivingLogTest {
 
   private Storage storage;
   private ReceivingLog received;
-  private long nowNs;
 
   @BeforeEach
   void open() throws IOException {
@@ -42,7 +41,7 @@ final class ReceivingLogTest {
             new SettableClock(),
             new Random(3),
             new StorageListener() {});
-    received = new ReceivingLog(storage, () -> nowNs);
+    received = new ReceivingLog(storage);
   }
 
   @AfterEach
@@ -66,20 +65,6 @@ final class ReceivingLogTest {
 
     assertThat(storage.log().epochs().epochOfFrameAt(FRAME_BYTES)).isEqualTo(4);
     assertThat(storage.log().lastEpoch()).isEqualTo(6);
-  }
-
-  @Test
-  void knowsWhenItsLastFrameArrivedUnlessThatMayBeItsOwn() throws IOException {
-    received.openAt(0);
-    nowNs = 10;
-    take(0, 4);
-    nowNs = 20;
-    assertThat(received.beginOwnEpoch()).isEqualTo(10);
-    nowNs = 30;
-    assertThat(received.beginOwnEpoch()).isEqualTo(30);
-    take(FRAME_BYTES, 4);
-    nowNs = 40;
-    assertThat(received.beginOwnEpoch()).isEqualTo(30);
   }
 
   /// What waited for the disk would be cut off as something that the primary lacks.
@@ -109,21 +94,17 @@ final class ReceivingLogTest {
       long end = cut.log().appendedSequence();
       assertThat(end).isEqualTo(4 * FRAME_BYTES + 1);
       assertThat(cut.log().recovery().isDamaged()).isTrue();
-      assertThat(new ReceivingLog(cut, () -> 0).mayGoOnAt(end)).isFalse();
+      assertThat(new ReceivingLog(cut).mayGoOnAt(end)).isFalse();
       cut.log().lossIsKnown();
       cut.start(() -> 0, () -> false, Thread.ofPlatform().daemon().factory());
     }
     try (Storage next = open(folder, options)) {
-      assertThat(new ReceivingLog(next, () -> 0).mayGoOnAt(4 * FRAME_BYTES + 1))
-          .as("next start")
-          .isFalse();
+      assertThat(new ReceivingLog(next).mayGoOnAt(4 * FRAME_BYTES + 1)).as("next start").isFalse();
       assertThat(next.log().recovery().isDamaged()).isFalse();
       assertThat(next.log().appendedSequence()).isEqualTo(4 * FRAME_BYTES + 1);
 
       next.beginEpoch(next.nextEpoch());
-      assertThat(new ReceivingLog(next, () -> 0).mayGoOnAt(4 * FRAME_BYTES + 1))
-          .as("was primary")
-          .isTrue();
+      assertThat(new ReceivingLog(next).mayGoOnAt(4 * FRAME_BYTES + 1)).as("was primary").isTrue();
     }
     assertThat(received.mayGoOnAt(0)).isTrue();
   }

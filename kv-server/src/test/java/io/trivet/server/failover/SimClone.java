@@ -135,7 +135,7 @@ final class SimClone implements OpenClone {
             target.machine,
             target.machine.world.random.split(),
             new StorageListener() {})) {
-      ReceivingLog log = new ReceivingLog(storage, () -> 0);
+      ReceivingLog log = new ReceivingLog(storage);
       log.takeAll(address, frames.length);
       log.close();
       durableSequence = storage.log().flush();

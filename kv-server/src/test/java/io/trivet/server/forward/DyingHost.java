@@ -15,7 +15,6 @@ final class DyingHost implements ForwardPort.Host {
   private final String lastWord;
   private final Runnable successor;
   private final CountDownLatch asked = new CountDownLatch(1);
-  private volatile String welcome = "+OK";
 
   /// @param answers said before it dies, whatever was asked
   /// @param lastWord in the requests, at which it dies
@@ -26,11 +25,6 @@ final class DyingHost implements ForwardPort.Host {
     this.successor = successor;
   }
 
-  /// Sets its answer to the handshake.
-  void welcomeWith(String line) {
-    welcome = line;
-  }
-
   /// Waits until requests have come.
   void awaitRequests() throws InterruptedException {
     asked.await();
@@ -39,7 +33,7 @@ final class DyingHost implements ForwardPort.Host {
   @Override
   public void take(Channel channel, int protocol) {
     channel.pipeline().addLast(new Requests());
-    var _ = channel.writeAndFlush(bytes(welcome + "\r\n"));
+    var _ = channel.writeAndFlush(bytes("+OK\r\n"));
   }
 
   private static ByteBuf bytes(String text) {

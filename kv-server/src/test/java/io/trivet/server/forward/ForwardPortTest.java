@@ -28,7 +28,8 @@ final class ForwardPortTest {
   void greetingInAVersionThatItDoesNotKnowIsRefusedInWords(int version, String answer) {
     EmbeddedChannel channel = new EmbeddedChannel();
     new ForwardPort(new PeerVersions(2, 3)).protocol().acceptor().accept(channel);
-    channel.writeInbound(new Greeting(version, Greeting.NODE, 2, null, false).encode());
+    channel.writeInbound(
+        new Greeting(version, Greeting.NODE, 2, null, false, LostRequests.NONE).encode());
     ByteBuf said = channel.readOutbound();
     assertThat(said.toString(StandardCharsets.US_ASCII)).startsWith(answer);
     assertThat(channel.isOpen()).isFalse();
@@ -42,7 +43,8 @@ final class ForwardPortTest {
     port.close(Greeting.NODE, stopped);
     EmbeddedChannel channel = new EmbeddedChannel();
     port.protocol().acceptor().accept(channel);
-    channel.writeInbound(new Greeting(3, Greeting.NODE, 2, null, false).encode());
+    channel.writeInbound(
+        new Greeting(3, Greeting.NODE, 2, null, false, LostRequests.NONE).encode());
     ByteBuf said = channel.readOutbound();
     assertThat(said.toString(StandardCharsets.US_ASCII)).startsWith("-CLUSTERDOWN");
   }
@@ -50,14 +52,18 @@ final class ForwardPortTest {
   @Test
   void slotsAndModeAreDeclaredFromVersion3On() {
     SlotRange slots = new SlotRange(5, 16_383);
-    ByteBuf old = new Greeting(2, Greeting.NODE, 2, slots, false).encode();
-    ByteBuf bytes = new Greeting(3, Greeting.NODE, 2, slots, true).encode();
+    LostRequests lost = new LostRequests(7, 9);
+    ByteBuf old = new Greeting(2, Greeting.NODE, 2, slots, false, LostRequests.NONE).encode();
+    ByteBuf bytes = new Greeting(3, Greeting.NODE, 2, slots, true, lost).encode();
 
     assertThat(old.readableBytes()).isEqualTo(46);
-    assertThat(Greeting.decode(old)).isEqualTo(new Greeting(2, Greeting.NODE, 2, null, false));
-    assertThat(ByteBufUtil.hexDump(bytes, 46, 5)).isEqualTo("00053fff01");
-    assertThat(Greeting.decode(bytes.slice(0, 50))).isNull();
-    assertThat(Greeting.decode(bytes)).isEqualTo(new Greeting(3, Greeting.NODE, 2, slots, true));
+    assertThat(Greeting.decode(old))
+        .isEqualTo(new Greeting(2, Greeting.NODE, 2, null, false, LostRequests.NONE));
+    assertThat(ByteBufUtil.hexDump(bytes, 46, 21))
+        .isEqualTo("00053fff01" + "0000000000000007" + "0000000000000009");
+    assertThat(Greeting.decode(bytes.slice(0, 66))).isNull();
+    assertThat(Greeting.decode(bytes))
+        .isEqualTo(new Greeting(3, Greeting.NODE, 2, slots, true, lost));
   }
 
   @ParameterizedTest
@@ -67,7 +73,9 @@ final class ForwardPortTest {
     new ForwardPort(PeerVersions.KNOWN).protocol().acceptor().accept(channel);
 
     channel.writeInbound(
-        new Greeting(3, Greeting.NODE, 2, null, false).encode().setByte(offset, value));
+        new Greeting(3, Greeting.NODE, 2, null, false, LostRequests.NONE)
+            .encode()
+            .setByte(offset, value));
 
     ByteBuf said = channel.readOutbound();
     assertThat(said.toString(StandardCharsets.US_ASCII)).startsWith("-ERR invalid forwarding");

@@ -106,7 +106,7 @@ final class LaneTest {
       lane.begin(parcel, RequestEncoder.mostBytes(MESSAGE));
       parcel.add(MESSAGE, RequestEncoder.mostBytes(MESSAGE), true);
 
-      lane.ended(new ArrayDeque<>(), loop.nowNs(), Welcome.NONE);
+      lane.ended(new ArrayDeque<>(), loop.nowNs(), 0);
       assertThat(cluster.waits).hasSize(1);
 
       turns.runPendingTasks();

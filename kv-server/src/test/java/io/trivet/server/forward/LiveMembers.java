@@ -1,5 +1,6 @@
 package io.trivet.server.forward;
 
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.trivet.raft.NodeAddress;
 import io.trivet.raft.NodeId;
@@ -46,6 +47,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -70,6 +73,7 @@ final class LiveMembers implements AutoCloseable {
   private final List<ForwardPort> ports = new ArrayList<>();
   private final List<Runnable> closings = new ArrayList<>();
   private final Map<String, Member> members = new HashMap<>();
+  private final Queue<Taken> taken = new ConcurrentLinkedQueue<>();
   private final Map<Integer, Integer> homes = new HashMap<>();
   private final ScarceBuffers buffers = new ScarceBuffers();
   private final AtomicLong skippedNs = new AtomicLong();
@@ -79,6 +83,8 @@ final class LiveMembers implements AutoCloseable {
 
   /// A member and the sockets of its clients.
   record Member(NodeFixture node, Listener listener) {}
+
+  private record Taken(int node, Channel channel) {}
 
   LiveMembers() throws IOException {
     this(null);
@@ -166,7 +172,14 @@ final class LiveMembers implements AutoCloseable {
     made.group().serving(state);
     Member member = open(made);
     members.put(node + "/" + shard, member);
-    ports.get(node - 1).open(HexId.ofShard(Maps.CLUSTER, shard), member.listener()::take);
+    ports
+        .get(node - 1)
+        .open(
+            HexId.ofShard(Maps.CLUSTER, shard),
+            (channel, protocol) -> {
+              taken.add(new Taken(node, channel));
+              member.listener().take(channel, protocol);
+            });
     if (node == 1) {
       member.listener().attachTo(attached, made.shareWith(port.node()));
     } else if (shard == 1) {
@@ -343,6 +356,13 @@ final class LiveMembers implements AutoCloseable {
   /// Has somebody else take the connections that come for a member from now on.
   void replace(int node, int shard, ForwardPort.Host host) {
     ports.get(node - 1).open(shard(shard).id(), host);
+  }
+
+  /// Closes the forwarding connections to a node's members, as the death of its process does.
+  void breakConnections(int node) {
+    taken.stream()
+        .filter(each -> each.node() == node)
+        .forEach(each -> each.channel().close().syncUninterruptibly());
   }
 
   /// Has a member take connections and say nothing.

@@ -1,13 +1,17 @@
 package io.trivet.server.forward;
 
-import static java.util.concurrent.TimeUnit.HOURS;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static io.trivet.server.forward.LiveMembers.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.server.node.NodeFixture;
+import io.trivet.server.receipt.PrimaryReceipts;
+import io.trivet.server.receipt.ReceiptLog;
+import io.trivet.server.receipt.ReceiptStore;
 import io.trivet.server.redis.RedisTalk;
-import io.trivet.server.view.PrimaryEpoch;
+import io.trivet.server.view.PauseControl;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -15,61 +19,148 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// A write whose primary died is sent again only if the next primary rules it out (ADR 0100).
+/// The next primary answers a failed primary's writes from their receipts, or executes them (ADR
+/// 0101). It starts without data here, so its keys show which requests were sent again.
 @Timeout(30)
 final class LostWriteTest {
+  private static final int EPOCH = 5;
+
+  private final ReceiptStore store = new ReceiptStore();
   private LiveMembers members;
+  private NodeFixture failing;
+  private ReceiptLog.Reader feed;
+  private List<RedisTalk> clients;
   private RedisTalk client;
   private String key;
+  private String otherKey;
 
+  /// The primary executes requests, but no reply that depends on data leaves it.
   @BeforeEach
   void open() throws IOException {
     members = new LiveMembers();
     members.raisePeerVersion();
-    client = members.talk();
+    failing = members.member(2, 2).node();
+    ReceiptLog log = new ReceiptLog(EPOCH, this::endOfLog);
+    feed = log.newReader();
+    failing.group().receipts(new PrimaryReceipts(log, new ReceiptStore(), 0));
+    succeed(0);
+    clients = members.talkTogether(2);
+    client = clients.getFirst();
     key = members.key(2, 1);
+    otherKey = members.key(2, 2);
+    assertThat(client.ask("SET", key, "10")).isEqualTo("OK");
+    replicate();
+    failing.mayAnswer(false);
   }
 
   @AfterEach
   void close() throws IOException {
-    client.close();
+    for (RedisTalk each : clients) {
+      each.close();
+    }
     members.close();
   }
 
   @ParameterizedTest
   @CsvSource({
-    "+5 0, 6, 1, 1", // the successor's last frame is older than the write
-    "+5 0, 6, 0, INDOUBT", // that frame may be the write
-    "+5 0, 5, 1, INDOUBT", // only the connection broke
-    "+5 0, 4, 1, INDOUBT", // a deposed primary
-    ":17,  6, 1, INDOUBT" // the first member was not primary yet, and may be again
+    "true,  true,  11, (nil)",
+    "true,  false, 1,  1", // the receipts travel ahead of the frames
+    "false, false, 1,  1"
   })
-  void dependsOnTheEpochsAndTheAgeOfTheLastFrame(
-      String welcome, int nextEpoch, int ageHours, String reply) throws IOException {
-    succeed(nextEpoch, ageHours);
-    members.replaceOnce(2, 2, "", "INCR").welcomeWith(welcome);
+  void aWriteIsSentAgainOnlyIfItsFrameIsLost(
+      boolean hasReceipt, boolean hasFrame, String reply, String atSuccessor) throws IOException {
+    long before = endOfLog();
+    execute(client, "INCR " + key);
+    if (hasReceipt) {
+      replicate();
+    }
+    failOver(hasFrame ? endOfLog() : before);
 
-    assertThat(client.ask("INCR", key)).startsWith(reply);
-    assertThat(client.ask("GET", key)).isEqualTo(reply.equals("1") ? "1" : "(nil)");
+    assertThat(client.next()).isEqualTo(reply);
+    assertThat(client.ask("GET", key)).isEqualTo(atSuccessor);
   }
 
   @Test
-  void aPipelineKeepsItsOrder() throws IOException {
-    dieAt("STRLEN", "+first\r\n");
+  void aPipelineContinuesAfterItsLastFrame() throws IOException {
+    execute(client, "SETNX " + key + " 0", "MULTI", "INCR " + key, "INCR " + key, "EXEC");
+    long kept = replicate();
+    execute(client, "GET " + key, "INCR " + key);
+    failOver(kept);
 
-    assertThat(client.askAll(onKey("GET", "GET", "INCR", "GET", "INCR", "STRLEN")))
-        .containsExactly("first", "(nil)", "1", "1", "2", "1");
+    assertThat(next(client, 7))
+        .containsExactly("0", "OK", "QUEUED", "QUEUED", "[11, 12]", "(nil)", "1");
+  }
+
+  /// A second try of the read would see the write that follows it.
+  @Test
+  void aReadBeforeAnAppliedWriteIsInDoubt() throws IOException {
+    execute(client, "GET " + key, "INCR " + key);
+    failOver(replicate());
+
+    assertThat(client.next()).startsWith("INDOUBT");
+    assertThat(client.next()).isEqualTo("11");
   }
 
   @Test
-  void aWriteThatALaterReadHasOvertakenStaysInDoubt() throws IOException {
-    dieAt("STRLEN", "@1\r\n&1\r\n:7\r\n");
+  void aWriteWithALargeReplyIsInDoubtOnlyIfItsFrameIsKept() throws IOException {
+    String script = "EVAL \"redis.call('incr', KEYS[1]) return string.rep('x', 20000)\" 1 ";
+    execute(client, script + key);
+    long kept = endOfLog();
+    execute(client, script + key);
+    replicate();
+    failOver(kept);
 
-    List<String> replies = client.askAll(List.of("INCR " + key, "PING", "STRLEN " + key));
+    assertThat(client.next()).startsWith("INDOUBT");
+    assertThat(client.next()).hasSize(20_000);
+    assertThat(client.ask("GET", key)).isEqualTo("1");
+  }
 
-    assertThat(replies.getFirst()).startsWith("INDOUBT");
-    assertThat(replies.getLast()).isEqualTo("7");
+  /// The paused client keeps the first session, so the two sessions get alternate parcels.
+  @Test
+  void eachSessionOfAConnectionHasItsOwnReceipts() throws IOException {
+    RedisTalk other = clients.getLast();
+    failing.access().pauses().pause(PauseControl.Scope.WRITE, 600_000);
+    send(client, "INCR " + key);
+    await(() -> members.waitingFor(2) == 1);
+    send(other, "INCRBY " + otherKey + " 100");
+    await(() -> members.waitingFor(2) == 2);
+    send(client, "APPEND " + key + " 5");
+    failing.access().pauses().unpause();
+    await(() -> String.join(" ", failing.contents()).matches("(?s)(?=.*115).*100.*"));
+    execute(other, "DECR " + otherKey);
+    failOver(replicate());
+
+    assertThat(next(client, 2)).containsExactly("11", "3");
+    assertThat(next(other, 2)).containsExactly("100", "99");
+  }
+
+  @Test
+  void aBlockedClientWaitsOnAtTheNextPrimary() throws IOException {
+    send(client, "BLPOP " + otherKey + " 0");
+    await(() -> members.waitingFor(2) == 1);
+    execute(clients.getLast(), "INCR " + key);
+    failOver(replicate());
+
+    assertThat(clients.getLast().next()).isEqualTo("11");
+    assertThat(clients.getLast().ask("RPUSH", otherKey, "job")).isEqualTo("1");
+    assertThat(client.next()).isEqualTo("[" + otherKey + ", job]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aServedClientGetsItsElementOnce(boolean hasFrame) throws IOException {
+    send(client, "BLPOP " + otherKey + " 0");
+    await(() -> members.waitingFor(2) == 1);
+    long before = replicate();
+    execute(clients.getLast(), "RPUSH " + otherKey + " job");
+    long after = replicate();
+    failOver(hasFrame ? after : before);
+
+    assertThat(client.next()).isEqualTo("[" + otherKey + ", job]");
+    assertThat(clients.getLast().next()).isEqualTo("1");
+    assertThat(client.ask("LLEN", otherKey)).isEqualTo("0");
   }
 
   /// Messages leave after the commit, but without a write there is no frame to look for.
@@ -77,60 +168,94 @@ final class LostWriteTest {
   @CsvSource({"INCR, [1", "GET, INDOUBT"})
   void aTransactionThatPublishesIsSentAgainOnlyIfItWrites(String command, String reply)
       throws IOException {
-    dieAt("EXEC", "");
+    long before = endOfLog();
+    send(client, "MULTI", command + " " + key, "PUBLISH news a", "EXEC");
+    execute(clients.getLast(), "INCR " + otherKey);
+    failOver(before);
 
-    List<String> requests = List.of("MULTI", command + " " + key, "PUBLISH news a", "EXEC");
-
-    assertThat(client.askAll(requests).getLast()).startsWith(reply);
+    assertThat(next(client, 4).getLast()).startsWith(reply);
   }
 
   @Test
-  void withoutANextPrimaryTheWriteIsInDoubtAtTheTimeout() throws Exception {
-    DyingHost host =
-        new DyingHost(
-            "",
-            "INCR",
-            () -> {
-              members.replace(
-                  2,
-                  2,
-                  (channel, _) -> {
-                    members.skipMs(LiveMembers.PATIENCE_MS);
-                    var _ = channel.close();
-                  });
-            });
-    host.welcomeWith("+5 0");
-    members.replace(2, 2, host);
-
-    client.send(("INCR " + key + "\r\n").getBytes(StandardCharsets.US_ASCII));
+  void aSuccessorThatMayLackAcknowledgedWritesKnowsNothing() throws IOException {
+    succeed(EPOCH + 1);
+    long before = endOfLog();
+    execute(client, "INCR " + key);
+    failOver(before);
 
     assertThat(client.next()).startsWith("INDOUBT");
   }
 
   @Test
-  void theAgeAllowsForBothClocksDrifting() {
-    Welcome first = Welcome.parse("5 0\r\n", 0);
-    Welcome next = Welcome.parse("6 " + MILLISECONDS.toNanos(1_000) + "\r\n", ns(1_000));
+  void aWriteIsInDoubtIfOnlyTheConnectionBroke() throws IOException {
+    execute(client, "INCR " + key);
+    replicate();
+    members.breakConnections(2);
+    failing.mayAnswer(true);
 
-    assertThat(next.rulesOut(first, ns(19))).isFalse();
-    assertThat(next.rulesOut(first, ns(21))).isTrue();
+    assertThat(client.next()).startsWith("INDOUBT");
+    assertThat(client.ask("GET", key)).isEqualTo("11");
   }
 
-  private static long ns(int ms) {
-    return MILLISECONDS.toNanos(ms);
+  @Test
+  void withoutANextPrimaryTheWriteIsInDoubtAtTheTimeout() throws IOException {
+    execute(client, "INCR " + key);
+    members.replace(
+        2,
+        2,
+        (channel, _) -> {
+          members.skipMs(LiveMembers.PATIENCE_MS);
+          var _ = channel.close();
+        });
+    members.breakConnections(2);
+
+    assertThat(client.next()).startsWith("INDOUBT");
   }
 
-  private void dieAt(String lastWord, String answers) {
-    succeed(6, 1);
-    members.replaceOnce(2, 2, answers, lastWord).welcomeWith("+5 0");
+  private void succeed(int firstEpoch) {
+    ReceiptLog own = new ReceiptLog(EPOCH + 1, () -> 0);
+    members.member(3, 2).node().group().receipts(new PrimaryReceipts(own, store, firstEpoch));
   }
 
-  private void succeed(int epoch, int ageHours) {
-    PrimaryEpoch next = new PrimaryEpoch(epoch, HOURS.toNanos(ageHours));
-    members.member(2, 2).node().group().primaryEpoch(next);
+  /// Returns when the failing primary has executed the requests, of which the last writes.
+  private void execute(RedisTalk talk, String... requests) throws IOException {
+    long before = endOfLog();
+    send(talk, requests);
+    await(() -> endOfLog() > before);
+    members.member(2, 2).listener().passLoops().join();
   }
 
-  private List<String> onKey(String... commands) {
-    return List.of(commands).stream().map(command -> command + " " + key).toList();
+  /// Gives the standby the receipts so far, and returns the end of their frames.
+  private long replicate() {
+    long end = endOfLog();
+    ReceiptLog.Batch batch = feed.next();
+    if (batch != null) {
+      store.add(batch);
+    }
+    return end;
+  }
+
+  /// The primary dies, and the standby takes over with the frames up to `sequence`.
+  private void failOver(long sequence) {
+    store.seal(sequence);
+    members.silence(2, 2);
+    members.breakConnections(2);
+    members.move(2, 3);
+  }
+
+  private long endOfLog() {
+    return failing.access().saves().appendedSequence();
+  }
+
+  private static void send(RedisTalk talk, String... requests) throws IOException {
+    talk.send((String.join("\r\n", requests) + "\r\n").getBytes(StandardCharsets.US_ASCII));
+  }
+
+  private static List<String> next(RedisTalk talk, int count) throws IOException {
+    List<String> replies = new ArrayList<>();
+    while (replies.size() < count) {
+      replies.add(talk.next());
+    }
+    return replies;
   }
 }

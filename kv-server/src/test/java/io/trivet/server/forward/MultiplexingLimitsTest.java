@@ -57,7 +57,15 @@ final class MultiplexingLimitsTest {
     in =
         new BufferedReader(
             new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
-    write(new Greeting(PeerVersions.KNOWN.newest(), members.shard(2).id(), 2, null, true).encode());
+    write(
+        new Greeting(
+                PeerVersions.KNOWN.newest(),
+                members.shard(2).id(),
+                2,
+                null,
+                true,
+                LostRequests.NONE)
+            .encode());
     assertThat(in.readLine()).startsWith(":");
     primary.access().pauses().pause(PauseControl.Scope.WRITE, 600_000);
   }
@@ -155,7 +163,14 @@ final class MultiplexingLimitsTest {
   void readingResumesWhenOtherClientsFreeTheirMemory() throws IOException {
     try (Socket other = members.peerSocket(2)) {
       ByteBuf start =
-          new Greeting(PeerVersions.KNOWN.newest(), members.shard(2).id(), 2, null, true).encode();
+          new Greeting(
+                  PeerVersions.KNOWN.newest(),
+                  members.shard(2).id(),
+                  2,
+                  null,
+                  true,
+                  LostRequests.NONE)
+              .encode();
       other.getOutputStream().write(ByteBufUtil.getBytes(start));
       assertThat(other.getInputStream().read()).isEqualTo(':');
       ByteBuf unfinished = Unpooled.buffer().writeInt(1).writeInt(1).writeInt(50 << 20);

@@ -8,6 +8,7 @@ import io.trivet.server.commit.StandbyCopies;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.GroupMember;
 import io.trivet.server.config.GroupSettings;
+import io.trivet.server.receipt.PrimaryReceipts;
 import io.trivet.server.view.FailoverControl;
 import io.trivet.server.view.ForceControl;
 import io.trivet.server.view.GroupAccess;
@@ -21,7 +22,6 @@ import io.trivet.server.view.GroupFacts.Role;
 import io.trivet.server.view.GroupFacts.Standby;
 import io.trivet.server.view.GroupFacts.StandbyState;
 import io.trivet.server.view.PolicyControl;
-import io.trivet.server.view.PrimaryEpoch;
 import io.trivet.server.view.ServingState;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +39,7 @@ public final class FakeGroup implements GroupAccess, FailoverControl {
   private volatile ServingState serving = ServingState.SERVING;
   private @Nullable List<Runnable> held;
   private volatile @Nullable SlotRange range;
-  private volatile @Nullable PrimaryEpoch primaryEpoch;
+  private volatile @Nullable PrimaryReceipts receipts;
   private Role role = Role.PRIMARY;
   private int epoch;
   private int peerVersion = PeerVersions.KNOWN.newest();
@@ -95,13 +95,13 @@ public final class FakeGroup implements GroupAccess, FailoverControl {
   }
 
   /// What it tells the nodes that connect from now on.
-  public void primaryEpoch(PrimaryEpoch served) {
-    primaryEpoch = served;
+  public void receipts(PrimaryReceipts served) {
+    receipts = served;
   }
 
   @Override
-  public @Nullable PrimaryEpoch primaryEpoch() {
-    return primaryEpoch;
+  public @Nullable PrimaryReceipts receipts() {
+    return receipts;
   }
 
   /// What the node may answer from now on.

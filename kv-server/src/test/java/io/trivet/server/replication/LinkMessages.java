@@ -8,6 +8,7 @@ import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
 import io.trivet.raft.group.Lineage;
 import io.trivet.raft.group.Lineage.EpochStart;
+import io.trivet.server.receipt.ReceiptLog;
 import io.trivet.storage.digest.SlotDifference;
 import io.trivet.storage.value.Bytes;
 import java.util.List;
@@ -63,7 +64,8 @@ final class LinkMessages {
             new Member(new NodeId("n-2"), new Incarnation(STORAGE, BOOT)),
             new ConfigVersion(2, 17),
             true),
-        new LinkMessage.Refused(3, LinkRefusal.OTHER_PERSISTENCE, null));
+        new LinkMessage.Refused(3, LinkRefusal.OTHER_PERSISTENCE, null),
+        new LinkMessage.Receipts(3, 9, new ReceiptLog.Batch(true, Bytes.utf8("chunks"))));
   }
 
   private static ByteBuf payload(int count) {

@@ -2,6 +2,7 @@ package io.trivet.server.strategy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.server.receipt.Receipt;
 import io.trivet.server.resp.Request;
 import io.trivet.server.step.Caller;
 import io.trivet.server.strategy.ThreeShards.Started;
@@ -53,7 +54,10 @@ final class BlockingCommandTest {
     ReceivedRequest pop = cluster.single(0, Request.of("BLPOP", "{c}", "{a}", "0"));
     for (int i = 0; i < 50; i++) {
       var _ =
-          cluster.shard(1).requests.start(pop, null, cluster.shard(1).results.lease(), answered);
+          cluster
+              .shard(1)
+              .requests
+              .start(pop, null, cluster.shard(1).results.lease(), Receipt.NONE, answered);
       cluster.settle();
     }
     cluster.isLost = TransactionMessage.Execute.class::isInstance;

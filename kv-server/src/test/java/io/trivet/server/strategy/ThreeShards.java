@@ -8,6 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.trivet.raft.SlotRange;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.node.NodeClient;
+import io.trivet.server.receipt.Receipt;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RespEncoder;
 import io.trivet.server.step.Caller;
@@ -109,6 +110,7 @@ final class ThreeShards implements AutoCloseable {
                 request,
                 null, // no scripts
                 results,
+                Receipt.NONE,
                 answer -> {
                   assertThat(started.answer).as("an earlier answer").isNull();
                   started.answer = answer;

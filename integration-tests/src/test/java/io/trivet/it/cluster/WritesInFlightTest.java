@@ -1,0 +1,148 @@
+package io.trivet.it.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.it.group.Patience;
+import io.trivet.it.wire.Wire;
+import io.trivet.it.wire.WireReply;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Busy clients of a surviving node see no error when a primary dies or hangs, and each of their
+/// writes is applied once (ADR 0101).
+///
+/// Node 1 has no primary at first, so every request is forwarded, also those across shards. With
+/// one event loop, no frame can leave between a write and its receipt.
+@Tag("servers")
+final class WritesInFlightTest {
+  private static final int ROUNDS_OF_PROGRESS = 30;
+
+  @TempDir Path folder;
+
+  private final List<Client> clients = new ArrayList<>();
+  private final List<Wire> producers = new ArrayList<>();
+  private volatile boolean isOver;
+
+  /// One round of a client, which checks its replies.
+  private interface Round {
+    /// @param number from 1
+    void run(Wire wire, long number) throws IOException;
+  }
+
+  private record Client(AtomicLong rounds, Future<?> running) {}
+
+  @AfterEach
+  void close() throws IOException {
+    for (Wire producer : producers) {
+      producer.close();
+    }
+  }
+
+  @Test
+  void everyWriteGetsItsOwnReply() throws Exception {
+    try (ThreeNodes nodes = new ThreeNodes(folder, (_, command) -> withOneLoop(command));
+        ExecutorService threads = Executors.newCachedThreadPool()) {
+      nodes.create();
+      nodes.failOver(1);
+      try {
+        for (int i = 0; i < 3; i++) {
+          String name = "-" + i;
+          start(nodes, threads, (wire, number) -> count(wire, number, "{c}one" + name, 1));
+          start(nodes, threads, (wire, number) -> count(wire, number, "{a}many" + name, 20));
+          start(nodes, threads, (wire, number) -> transfer(wire, number, name));
+          startQueue(nodes, threads, "{c}jobs" + name);
+          startQueue(nodes, threads, "{b}idle" + name, "{c}tasks" + name);
+        }
+        awaitProgress(nodes);
+        nodes.kill(List.of(2));
+        awaitProgress(nodes);
+        nodes.start(List.of(2));
+        nodes.awaitWhole();
+        nodes.pause(3);
+        awaitProgress(nodes);
+        nodes.resume(3);
+        nodes.awaitWhole();
+        awaitProgress(nodes);
+      } finally {
+        isOver = true;
+      }
+      for (Client client : clients) {
+        client.running().get();
+      }
+    }
+  }
+
+  private static List<String> withOneLoop(List<String> command) {
+    return Stream.concat(command.stream(), Stream.of("--io-threads", "1")).toList();
+  }
+
+  private static void count(Wire wire, long number, String key, int depth) throws IOException {
+    for (int i = 0; i < depth; i++) {
+      wire.send(List.of("INCR", key));
+    }
+    for (int i = 1; i <= depth; i++) {
+      assertThat(wire.read().text()).isEqualTo(String.valueOf((number - 1) * depth + i));
+    }
+  }
+
+  private static void transfer(Wire wire, long number, String name) throws IOException {
+    assertThat(wire.call("MULTI").text()).isEqualTo("OK");
+    assertThat(wire.call("DECR", "{b}account" + name).text()).isEqualTo("QUEUED");
+    assertThat(wire.call("INCR", "{c}account" + name).text()).isEqualTo("QUEUED");
+    WireReply reply = wire.call("EXEC");
+    assertThat(reply.text()).isEqualTo("[:" + -number + ", :" + number + "]");
+  }
+
+  /// A worker blocks on the lists, and a second connection pushes to the last.
+  private void startQueue(ThreeNodes nodes, ExecutorService threads, String... lists)
+      throws IOException {
+    List<String> pop =
+        Stream.of(List.of("BLPOP"), List.of(lists), List.of("0")).flatMap(List::stream).toList();
+    String list = lists[lists.length - 1];
+    Wire producer = Wire.connect(nodes.port(1));
+    producers.add(producer);
+    start(
+        nodes,
+        threads,
+        (worker, number) -> {
+          worker.send(pop);
+          worker.flush();
+          assertThat(producer.call("RPUSH", list, "job" + number).text()).isEqualTo("1");
+          assertThat(worker.read().text()).isEqualTo("[\"" + list + "\", \"job" + number + "\"]");
+        });
+  }
+
+  private void start(ThreeNodes nodes, ExecutorService threads, Round round) {
+    AtomicLong rounds = new AtomicLong();
+    Future<?> running =
+        threads.submit(() -> {
+          try (Wire wire = Wire.connect(nodes.port(1))) {
+            while (!isOver) {
+              round.run(wire, rounds.get() + 1);
+              rounds.incrementAndGet();
+            }
+          }
+          return null;
+        });
+    clients.add(new Client(rounds, running));
+  }
+
+  private void awaitProgress(ThreeNodes nodes) {
+    for (Client client : clients) {
+      long wanted = client.rounds().get() + ROUNDS_OF_PROGRESS;
+      Patience.until(
+          nodes::logs, () -> client.rounds().get() >= wanted || client.running().isDone());
+    }
+  }
+}

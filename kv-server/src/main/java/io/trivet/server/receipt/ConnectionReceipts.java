@@ -1,0 +1,156 @@
+package io.trivet.server.receipt;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+
+/// The receipts of one forwarding connection at its primary, until the [ReceiptLog] collects them.
+///
+/// A request is named by its *position*: the number of request bytes on the connection up to its
+/// end. A receipt says that the request has had no effect unless the WAL reaches `sequence`, and
+/// otherwise has `reply`, or an unknown outcome if that is empty. Later receipts replace earlier
+/// ones.
+///
+/// ```
+/// chunk   = connection 8 | begun 8 | position 8 | sequence 8 | length 4 | receipts   big-endian
+/// receipt = position 8 | sequence 8 | length 2 | reply
+/// ```
+///
+/// No request beyond `begun` has started; [#CLOSED] stands for a closed connection. The position
+/// and sequence in the header are the receipt of the request that started last, or 0 once that has
+/// its reply. Persistent: never change, never reuse.
+///
+/// Threads: any. The lock is contended only by the collection, once per batch of frames.
+public final class ConnectionReceipts {
+  /// A longer reply is not recorded.
+  static final int MAX_REPLY_BYTES = 16 << 10;
+
+  static final int HEADER_BYTES = 4 * Long.BYTES + Integer.BYTES;
+  static final long CLOSED = -1;
+
+  /// No WAL reaches this sequence.
+  private static final long NO_EFFECT = Long.MAX_VALUE;
+
+  /// More bytes are collected at once, whether or not frames are sent (I36).
+  private static final int FULL_BYTES = 4 << 10;
+
+  private final ReceiptLog log;
+  private final long id;
+
+  @GuardedBy("this")
+  private final ByteBuf receipts = Unpooled.buffer(0);
+
+  @GuardedBy("this")
+  private long begun;
+
+  @GuardedBy("this")
+  private long runningPosition;
+
+  @GuardedBy("this")
+  private long runningSequence;
+
+  /// Whether the log knows that there is something to collect.
+  @GuardedBy("this")
+  private boolean isListed;
+
+  ConnectionReceipts(ReceiptLog log, long id) {
+    this.log = log;
+    this.id = id;
+  }
+
+  /// Identifies the connection among all that the shard has ever had.
+  public long id() {
+    return id;
+  }
+
+  /// A request starts that has no receipt yet.
+  synchronized void begin(long position) {
+    running(position, log.nextSequence());
+  }
+
+  /// See [Receipt#suspend].
+  void suspend(long position) {
+    replace(position, NO_EFFECT);
+  }
+
+  /// See [Receipt#resume].
+  void resume(long position) {
+    replace(position, log.nextSequence());
+  }
+
+  private void replace(long position, long sequence) {
+    boolean isFull;
+    synchronized (this) {
+      running(position, sequence);
+      isFull = add(position, sequence, Unpooled.EMPTY_BUFFER, 0, 0);
+    }
+    if (isFull) {
+      log.collect();
+    }
+  }
+
+  /// A request has the reply that is in `out` from index `from` on.
+  void complete(long position, long sequence, ByteBuf out, int from) {
+    int length = out.writerIndex() - from;
+    boolean isFull;
+    synchronized (this) {
+      if (runningPosition == position) {
+        runningPosition = 0;
+      }
+      isFull = add(position, sequence, out, from, length > MAX_REPLY_BYTES ? 0 : length);
+      list();
+    }
+    if (isFull) {
+      log.collect();
+    }
+  }
+
+  @GuardedBy("this")
+  private void running(long position, long sequence) {
+    begun = begun == CLOSED ? CLOSED : Math.max(begun, position);
+    runningPosition = position;
+    runningSequence = sequence;
+    list();
+  }
+
+  @GuardedBy("this")
+  private boolean add(long position, long sequence, ByteBuf reply, int from, int length) {
+    receipts.writeLong(position).writeLong(sequence).writeShort(length);
+    receipts.writeBytes(reply, from, length);
+    return receipts.readableBytes() >= FULL_BYTES;
+  }
+
+  /// Has the log collect a chunk before it sends the next frames.
+  synchronized void list() {
+    if (!isListed) {
+      isListed = true;
+      log.changed(this);
+    }
+  }
+
+  /// The standbys forget the connection. A request that still runs has an unknown outcome.
+  public void close() {
+    synchronized (this) {
+      begun = CLOSED;
+      list();
+    }
+    log.closed(this);
+  }
+
+  /// Moves the receipts since the last call into a chunk.
+  synchronized void drainTo(ByteBuf out) {
+    writeHeader(out, receipts.readableBytes());
+    out.writeBytes(receipts);
+    receipts.clear();
+    if (receipts.capacity() > 2 * FULL_BYTES) {
+      receipts.capacity(0);
+    }
+    isListed = false;
+  }
+
+  /// Writes the header of a chunk that has `length` bytes of receipts.
+  synchronized void writeHeader(ByteBuf out, int length) {
+    out.writeLong(id).writeLong(begun).writeLong(runningPosition).writeLong(runningSequence);
+    out.writeInt(length);
+  }
+}

@@ -1,0 +1,164 @@
+package io.trivet.server.receipt;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Collects the receipts of a primary's forwarding connections for its standbys, during one epoch.
+///
+/// A request starts before its frame is appended. So if a feed reads frames, and then sends
+/// [Reader#next] ahead of them, the standby knows of every request whose frame it has.
+///
+/// Threads: any. Locks are taken in the order log, connection, `changed`. Bounded by
+/// [Batch#MAX_BYTES] per standby; one that falls further behind starts over.
+public final class ReceiptLog {
+  /// A buffer that has grown beyond this is not reused.
+  private static final int KEPT_BYTES = 64 << 10;
+
+  /// The chunks of some [ConnectionReceipts].
+  ///
+  /// @param isReset whether chunks may be missing before these, which voids all earlier ones
+  public record Batch(boolean isReset, Bytes chunks) {
+    public static final int MAX_BYTES = 1 << 20;
+  }
+
+  private final int epoch;
+  private final LongSupplier appendedSequence;
+
+  @GuardedBy("changed")
+  private final List<ConnectionReceipts> changed = new ArrayList<>();
+
+  @GuardedBy("this")
+  private final List<ConnectionReceipts> collected = new ArrayList<>();
+
+  @GuardedBy("this")
+  private final Set<ConnectionReceipts> open = new HashSet<>();
+
+  @GuardedBy("this")
+  private final List<Reader> readers = new ArrayList<>();
+
+  @GuardedBy("this")
+  private final ByteBuf chunk = Unpooled.buffer(0);
+
+  @GuardedBy("this")
+  private int openedCount;
+
+  /// @param appendedSequence the end of the WAL
+  public ReceiptLog(int epoch, LongSupplier appendedSequence) {
+    this.epoch = epoch;
+    this.appendedSequence = appendedSequence;
+  }
+
+  /// The epoch in which a connection was opened.
+  static int epochOf(long connection) {
+    return (int) (connection >>> Integer.SIZE);
+  }
+
+  /// Adds a connection, which must execute nothing in a later epoch.
+  synchronized ConnectionReceipts open() {
+    long id = (long) epoch << Integer.SIZE | Integer.toUnsignedLong(++openedCount);
+    ConnectionReceipts connection = new ConnectionReceipts(this, id);
+    open.add(connection);
+    connection.list();
+    return connection;
+  }
+
+  /// Collects at once, because without a standby nothing else would release the connection.
+  synchronized void closed(ConnectionReceipts connection) {
+    open.remove(connection);
+    collect();
+  }
+
+  /// No frame that is appended from now on ends before this.
+  long nextSequence() {
+    return appendedSequence.getAsLong() + 1;
+  }
+
+  void changed(ConnectionReceipts connection) {
+    synchronized (changed) {
+      changed.add(connection);
+    }
+  }
+
+  /// Gives every reader a chunk of each connection that has changed.
+  synchronized void collect() {
+    synchronized (changed) {
+      changed.forEach(collected::add);
+      changed.clear();
+    }
+    for (ConnectionReceipts connection : collected) {
+      connection.drainTo(chunk.clear());
+      for (Reader reader : readers) {
+        reader.add(chunk);
+      }
+    }
+    collected.clear();
+  }
+
+  /// Starts the receipts for one standby.
+  public synchronized Reader newReader() {
+    Reader reader = new Reader();
+    readers.add(reader);
+    return reader;
+  }
+
+  /// What one standby has yet to get. Its fields are guarded by the log.
+  public final class Reader implements AutoCloseable {
+    private final ByteBuf pending = Unpooled.buffer(0);
+    private boolean isReset = true;
+
+    private Reader() {}
+
+    private void add(ByteBuf added) {
+      isReset |= !fits(added.readableBytes());
+      if (!isReset) {
+        pending.writeBytes(added, 0, added.readableBytes());
+      }
+    }
+
+    private boolean fits(int bytes) {
+      return pending.readableBytes() + bytes <= Batch.MAX_BYTES;
+    }
+
+    /// All that was recorded since the last call; null if that is nothing.
+    public @Nullable Batch next() {
+      synchronized (ReceiptLog.this) {
+        collect();
+        if (isReset) {
+          pending.clear();
+          for (ConnectionReceipts connection : open) {
+            if (fits(ConnectionReceipts.HEADER_BYTES)) { // else its outcomes are unknown
+              connection.writeHeader(pending, 0);
+            }
+          }
+        }
+        return isReset || pending.isReadable() ? takePending() : null;
+      }
+    }
+
+    private Batch takePending() {
+      Batch batch = new Batch(isReset, Bytes.of(ByteBufUtil.getBytes(pending)));
+      isReset = false;
+      pending.clear();
+      if (pending.capacity() > KEPT_BYTES) {
+        pending.capacity(0);
+      }
+      return batch;
+    }
+
+    @Override
+    public void close() {
+      synchronized (ReceiptLog.this) {
+        readers.remove(this);
+      }
+    }
+  }
+}

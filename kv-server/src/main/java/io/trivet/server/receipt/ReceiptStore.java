@@ -1,0 +1,175 @@
+package io.trivet.server.receipt;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.util.collection.LongObjectHashMap;
+import io.trivet.server.reply.CommandError;
+import io.trivet.storage.value.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+
+/// The newest receipts of the primary that a standby follows. After its promotion they say what
+/// became of the requests on that primary's forwarding connections.
+///
+/// Receipts are stored undecoded, because almost none is ever needed. Two generations of chunks are
+/// kept, and each chunk links to the previous one of its connection. Dropping the older generation
+/// only makes outcomes unknown.
+///
+/// ```
+/// stored chunk = previous 8 | length 4 | receipts               see ConnectionReceipts
+/// ```
+///
+/// Threads: any. Bounded by the two generations and by the primary's open connections.
+public final class ReceiptStore {
+  /// About 45,000 writes with short replies.
+  private static final int GENERATION_BYTES = 1 << 20;
+
+  private static final int LINK_BYTES = Long.BYTES + Integer.BYTES;
+  private static final long NONE = -1;
+
+  /// The newest header of a connection.
+  private static final class Connection {
+    long begun;
+    long runningPosition;
+    long runningSequence;
+    long lastChunk = NONE;
+  }
+
+  @GuardedBy("this")
+  private final LongObjectHashMap<Connection> connections = new LongObjectHashMap<>();
+
+  @GuardedBy("this")
+  private ByteBuf older = Unpooled.buffer(0);
+
+  @GuardedBy("this")
+  private ByteBuf newer = Unpooled.buffer(0);
+
+  /// How many bytes were ever stored before [#newer]. Links count the same way.
+  @GuardedBy("this")
+  private long newerStart;
+
+  /// Where the frames of earlier primaries end; [#NONE] until this member is promoted.
+  @GuardedBy("this")
+  private long endSequence = NONE;
+
+  /// Frames may arrive from now on whose requests the store has not heard of.
+  public synchronized void clear() {
+    connections.clear();
+    endSequence = NONE;
+  }
+
+  /// Takes the next batch of the primary's [ReceiptLog].
+  public synchronized void add(ReceiptLog.Batch batch) {
+    if (endSequence != NONE) {
+      return;
+    }
+    if (batch.isReset()) {
+      connections.clear();
+    }
+    ByteBuf in = Unpooled.wrappedBuffer(batch.chunks().array());
+    while (in.isReadable()) {
+      addChunk(in);
+    }
+  }
+
+  @GuardedBy("this")
+  private void addChunk(ByteBuf in) {
+    long id = in.readLong();
+    Connection connection = connections.get(id);
+    if (connection == null) {
+      connection = new Connection();
+      connections.put(id, connection);
+    }
+    connection.begun = in.readLong();
+    connection.runningPosition = in.readLong();
+    connection.runningSequence = in.readLong();
+    int length = in.readInt();
+    if (length > 0) {
+      makeRoom(LINK_BYTES + length);
+      long start = newerStart + newer.writerIndex();
+      newer.writeLong(connection.lastChunk).writeInt(length).writeBytes(in, length);
+      connection.lastChunk = start;
+    }
+    if (connection.begun == ConnectionReceipts.CLOSED) {
+      connections.remove(id);
+    }
+  }
+
+  @GuardedBy("this")
+  private void makeRoom(int bytes) {
+    if (newer.writerIndex() + bytes > GENERATION_BYTES) {
+      ByteBuf reused = older.clear();
+      newerStart += newer.writerIndex();
+      older = newer;
+      newer = reused;
+    }
+  }
+
+  /// This member is about to append frames of its own after `sequence`. A second call before
+  /// [#clear] changes nothing, because the WAL then ends in such frames.
+  public synchronized void seal(long sequence) {
+    if (endSequence == NONE) {
+      endSequence = sequence;
+    }
+  }
+
+  /// What became of the requests of a connection beyond a position. Nothing is known before
+  /// [#seal].
+  synchronized Outcomes outcomes(long id, long afterPosition) {
+    Connection connection = connections.get(id);
+    if (connection == null || endSequence == NONE) {
+      return Outcomes.UNKNOWN;
+    }
+    Map<Long, Outcome> found = new HashMap<>();
+    if (connection.runningPosition > afterPosition) {
+      found.put(connection.runningPosition, outcome(connection.runningSequence, Bytes.EMPTY));
+    }
+    long olderStart = newerStart - older.writerIndex();
+    for (long at = connection.lastChunk; at >= olderStart; ) {
+      ByteBuf in =
+          at >= newerStart
+              ? newer.duplicate().readerIndex((int) (at - newerStart))
+              : older.duplicate().readerIndex((int) (at - olderStart));
+      at = in.readLong();
+      read(in.readSlice(in.readInt()), afterPosition).forEach(found::putIfAbsent);
+    }
+    return new Outcomes(connection.begun, found);
+  }
+
+  @GuardedBy("this")
+  private Map<Long, Outcome> read(ByteBuf receipts, long afterPosition) {
+    Map<Long, Outcome> found = new HashMap<>();
+    while (receipts.isReadable()) {
+      long position = receipts.readLong();
+      long sequence = receipts.readLong();
+      int length = receipts.readUnsignedShort();
+      if (position > afterPosition) {
+        Bytes reply = Bytes.of(ByteBufUtil.getBytes(receipts, receipts.readerIndex(), length));
+        found.put(position, outcome(sequence, reply));
+      }
+      receipts.skipBytes(length);
+    }
+    return found;
+  }
+
+  /// An error may wait for a later sequence than that of its request's frame.
+  @GuardedBy("this")
+  private Outcome outcome(long sequence, Bytes reply) {
+    boolean isError = !reply.isEmpty() && reply.at(0) == '-';
+    if (isError && isRefusal(reply)) {
+      return Outcome.NOT_APPLIED;
+    }
+    if (sequence > endSequence) {
+      return isError ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
+    }
+    return reply.isEmpty() ? Outcome.UNKNOWN : new Outcome.Replied(reply);
+  }
+
+  private static boolean isRefusal(Bytes error) {
+    return CommandError.isOfRole(
+        new String(error.array(), 1, error.length() - 1, StandardCharsets.ISO_8859_1));
+  }
+}

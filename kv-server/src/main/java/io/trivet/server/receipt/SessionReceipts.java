@@ -1,0 +1,75 @@
+package io.trivet.server.receipt;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.trivet.server.reply.Reply;
+import io.trivet.server.reply.ReplySize;
+import io.trivet.server.resp.RespEncoder;
+import java.util.function.LongSupplier;
+
+/// Records the receipts of one session of a forwarding connection, which executes one request at a
+/// time.
+///
+/// Threads: the session's event loop.
+public final class SessionReceipts {
+  private final ConnectionReceipts connection;
+  private final LongSupplier requestPosition;
+  private long position;
+  private boolean isOpen;
+
+  /// @param requestPosition of the request that the session is about to execute
+  public SessionReceipts(ConnectionReceipts connection, LongSupplier requestPosition) {
+    this.connection = connection;
+    this.requestPosition = requestPosition;
+  }
+
+  /// A request that may write is about to run, possibly not for the first time. Its frame must not
+  /// be appended before this call.
+  public void begin() {
+    long next = requestPosition.getAsLong();
+    if (next == position) {
+      connection.resume(next);
+    } else {
+      connection.begin(next);
+    }
+    position = next;
+    isOpen = true;
+  }
+
+  /// The session has put a reply into `out`, from index `from` to the writer index.
+  public void replied(ByteBuf out, int from, long sequence) {
+    if (isOpen) {
+      isOpen = false;
+      connection.complete(position, sequence, out, from);
+    }
+  }
+
+  /// The receipt of the current request.
+  ///
+  /// @param protocol of its reply, 2 or 3
+  public Receipt current(int protocol) {
+    return isOpen ? new Deferred(connection, position, protocol) : Receipt.NONE;
+  }
+
+  private record Deferred(ConnectionReceipts connection, long position, int protocol)
+      implements Receipt {
+    @Override
+    public void suspend() {
+      connection.suspend(position);
+    }
+
+    @Override
+    public void resume() {
+      connection.resume(position);
+    }
+
+    @Override
+    public void complete(Reply reply, long sequence) {
+      ByteBuf encoded = Unpooled.buffer(0);
+      if (ReplySize.bytes(reply) <= ConnectionReceipts.MAX_REPLY_BYTES) {
+        new RespEncoder().write(reply, encoded, protocol);
+      }
+      connection.complete(position, sequence, encoded, 0);
+    }
+  }
+}

@@ -1,0 +1,249 @@
+package io.trivet.server.receipt;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.Unpooled;
+import io.trivet.server.reply.Reply;
+import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Receipts on their way from a primary's sessions to a standby's verdict (ADR 0101).
+final class ReceiptsTest {
+  private static final int SEEDS = 2_000;
+
+  private final ReceiptLog log = new ReceiptLog(3, () -> 0);
+  private final ReceiptLog.Reader feed = log.newReader();
+  private final ReceiptStore store = new ReceiptStore();
+  private final ConnectionReceipts connection = log.open();
+
+  /// The primary fails at a random step, and the standby has a random part of the last frames.
+  @Test
+  void noOutcomeContradictsTheFramesThatTheStandbyHas() {
+    int[] counts = new int[3];
+    for (int seed = 0; seed < SEEDS; seed++) {
+      SimPrimary primary = new SimPrimary(new Random(seed));
+      long end = primary.runUntilFailure();
+      for (SimRequest request : primary.requests) {
+        boolean isApplied = request.frame > 0 && request.frame <= end;
+        switch (primary.store.outcomes(request.connection.id(), 0).of(request.position)) {
+          case Outcome.Replied(Bytes reply) -> {
+            assertThat(isApplied).as("seed %d: applied", seed).isTrue();
+            assertThat(reply).isEqualTo(Bytes.utf8(":" + request.frame + "\r\n"));
+            counts[0]++;
+          }
+          case Outcome.NotApplied _ -> {
+            assertThat(isApplied).as("seed %d: applied", seed).isFalse();
+            counts[1]++;
+          }
+          case Outcome.Unknown _ -> counts[2]++;
+        }
+      }
+    }
+    assertThat(IntStream.of(counts)).as("of each outcome").allMatch(count -> count > SEEDS);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-WRONGTYPE no, 10, Replied",
+    "-WRONGTYPE no, 11, Unknown", // an error may wait for more than its own frame
+    "-CLUSTERDOWN no, 0, NotApplied",
+    ":1, 11, NotApplied"
+  })
+  void errorsHaveTheirOwnRules(String reply, long sequence, String outcome) {
+    replicate();
+    execute(1, sequence, reply);
+    replicate();
+    store.seal(10);
+
+    assertThat(outcome(1).getClass().getSimpleName()).isEqualTo(outcome);
+  }
+
+  @Test
+  void oldReceiptsAreDroppedButAWaitingRequestIsNot() {
+    ConnectionReceipts blocked = log.open();
+    blocked.begin(7);
+    blocked.suspend(7);
+    for (int position = 1; position <= 3_000; position++) {
+      replicate();
+      execute(position, 1, "+" + "x".repeat(1_000));
+    }
+    replicate();
+    store.seal(1);
+
+    assertThat(outcome(1)).isEqualTo(Outcome.UNKNOWN);
+    assertThat(outcome(2_000)).isInstanceOf(Outcome.Replied.class);
+    assertThat(outcome(3_001)).isEqualTo(Outcome.NOT_APPLIED);
+    assertThat(store.outcomes(blocked.id(), 0).of(7)).isEqualTo(Outcome.NOT_APPLIED);
+  }
+
+  /// The standby must not go on believing that the first request waits.
+  @Test
+  void aStandbyThatFallsBehindStartsOver() {
+    replicate();
+    connection.suspend(1);
+    replicate();
+    for (int position = 1; position <= 2_000; position++) {
+      execute(position, 1, "+" + "x".repeat(1_000));
+    }
+    replicate();
+    store.seal(1);
+
+    assertThat(outcome(1)).isEqualTo(Outcome.UNKNOWN);
+    assertThat(outcome(2_001)).isEqualTo(Outcome.NOT_APPLIED);
+  }
+
+  @Test
+  void onlyTheFirstPromotionAfterAPrimaryCounts() {
+    replicate();
+    execute(1, 20, ":1");
+    replicate();
+    assertThat(outcome(2)).as("not promoted").isEqualTo(Outcome.UNKNOWN);
+
+    store.seal(10);
+    store.seal(30);
+    assertThat(outcome(1)).isEqualTo(Outcome.NOT_APPLIED);
+
+    store.clear();
+    store.seal(30);
+    assertThat(outcome(2)).as("has followed another").isEqualTo(Outcome.UNKNOWN);
+  }
+
+  private void execute(long position, long sequence, String reply) {
+    connection.begin(position);
+    connection.complete(position, sequence, Unpooled.copiedBuffer(reply + "\r\n", US_ASCII), 0);
+  }
+
+  private void replicate() {
+    store.add(feed.next());
+  }
+
+  private Outcome outcome(long position) {
+    return store.outcomes(connection.id(), 0).of(position);
+  }
+
+  /// A request that may wait, and whose reply is the sequence of its frame.
+  private static final class SimRequest {
+    enum State {
+      SENT,
+      RUNNING,
+      WAITING,
+      APPENDED,
+      ANSWERED
+    }
+
+    final ConnectionReceipts connection;
+    final long position;
+    final SessionReceipts session;
+    State state = State.SENT;
+    long frame;
+
+    SimRequest(ConnectionReceipts connection, long position) {
+      this.connection = connection;
+      this.position = position;
+      this.session = new SessionReceipts(connection, () -> position);
+    }
+  }
+
+  /// Interleaves the steps of requests with those of a feed, as several threads would.
+  private static final class SimPrimary {
+    final List<SimRequest> requests = new ArrayList<>();
+    final ReceiptStore store = new ReceiptStore();
+    private final Random random;
+    private final ReceiptLog log = new ReceiptLog(3, this::appended);
+    private final List<ConnectionReceipts> connections = List.of(log.open(), log.open());
+    private ReceiptLog.Reader feed = log.newReader();
+    private long appended;
+    private long read;
+    private long sent;
+    private long received;
+
+    SimPrimary(Random random) {
+      this.random = random;
+    }
+
+    private long appended() {
+      return appended;
+    }
+
+    /// Returns the end of the standby's WAL.
+    long runUntilFailure() {
+      for (int steps = random.nextInt(300); steps > 0; steps--) {
+        int dice = random.nextInt(200);
+        if (dice < 20 || requests.isEmpty()) {
+          requests.add(new SimRequest(connections.get(dice % 2), requests.size() + 1));
+        } else if (dice < 160) {
+          advance(requests.get(Math.max(0, requests.size() - 1 - random.nextInt(4))));
+        } else if (dice < 198) {
+          replicate(dice % 3);
+        } else if (dice == 198) {
+          reconnect();
+        } else {
+          connections.getLast().close();
+        }
+      }
+      store.seal(received);
+      return received;
+    }
+
+    private void advance(SimRequest request) {
+      Receipt receipt = request.session.current(2);
+      request.state =
+          switch (request.state) {
+            case SENT -> {
+              request.session.begin();
+              yield SimRequest.State.RUNNING;
+            }
+            case RUNNING -> run(request, receipt);
+            case WAITING -> {
+              if (random.nextBoolean()) {
+                receipt.resume();
+              } else {
+                request.session.begin();
+              }
+              yield SimRequest.State.RUNNING;
+            }
+            case APPENDED, ANSWERED -> {
+              receipt.complete(Reply.integer(request.frame), request.frame);
+              yield SimRequest.State.ANSWERED;
+            }
+          };
+    }
+
+    private SimRequest.State run(SimRequest request, Receipt receipt) {
+      if (random.nextInt(3) == 0) {
+        receipt.suspend();
+        return SimRequest.State.WAITING;
+      }
+      request.frame = ++appended;
+      return SimRequest.State.APPENDED;
+    }
+
+    private void replicate(int step) {
+      if (step == 0) {
+        read = appended;
+      } else if (step == 1) {
+        ReceiptLog.Batch batch = feed.next();
+        if (batch != null) {
+          store.add(batch);
+        }
+        sent = read;
+      } else {
+        received = random.nextLong(received, sent + 1);
+      }
+    }
+
+    private void reconnect() {
+      feed.close();
+      feed = log.newReader();
+      store.clear();
+      sent = received;
+    }
+  }
+}
