@@ -84,7 +84,7 @@ public final class ForwardPort {
     return channel.hasAttr(MULTIPLEXED);
   }
 
-  /// What the sender on a connection has asked about; null if its version knows no [Welcome].
+  /// What the sender on a connection has asked about; null if it expects no [Welcome].
   public static @Nullable LostRequests lostRequests(Channel channel) {
     return channel.attr(LOST).get();
   }
@@ -136,7 +136,7 @@ public final class ForwardPort {
       if (greeting.isMultiplexed()) {
         ctx.channel().attr(MULTIPLEXED).set(true);
       }
-      if (greeting.version() >= PeerVersions.WITH_ROSTER) {
+      if (greeting.expectsWelcome()) {
         ctx.channel().attr(LOST).set(greeting.lost());
       }
       ctx.pipeline().remove(this);

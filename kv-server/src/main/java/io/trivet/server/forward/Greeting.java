@@ -51,6 +51,11 @@ record Greeting(
     return version >= PeerVersions.WITH_ROSTER;
   }
 
+  /// Whether a primary answers it with a [Welcome].
+  boolean expectsWelcome() {
+    return version >= PeerVersions.WITH_ROSTER && !shardId.equals(NODE);
+  }
+
   ByteBuf encode() {
     ByteBuf out =
         Unpooled.buffer(BYTES + VERSION_3_BYTES)

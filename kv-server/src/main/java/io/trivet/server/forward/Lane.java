@@ -225,9 +225,7 @@ final class Lane {
     dropLate(known);
     if (isBound && connection == null) {
       resolveLost(Outcomes.UNKNOWN);
-      for (Parcel parcel = waiting.poll(); parcel != null; parcel = waiting.poll()) {
-        parcel.fail(target.absence(known));
-      }
+      failWaiting();
     }
     if (isClosed || !hasUnsent() || connection != null) {
       return;
@@ -243,6 +241,12 @@ final class Lane {
       isSeeking = true;
       long leftMs = Math.max(1, TimeUnit.NANOSECONDS.toMillis(leftNs(known)));
       loop.cluster().await(known, leftMs, loop.executor(), this::seek);
+    }
+  }
+
+  private void failWaiting() {
+    for (Parcel parcel = waiting.poll(); parcel != null; parcel = waiting.poll()) {
+      parcel.fail(target.absence(loop.cluster().facts()));
     }
   }
 
@@ -343,6 +347,9 @@ final class Lane {
     if (last != null) {
       lost = null;
       takeBack(last.sent(), last.servedNs(), outcomes);
+      if (isBound) {
+        failWaiting();
+      }
     }
   }
 

@@ -67,6 +67,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
   private long id; // as in its Welcome
   private boolean isReady;
   private boolean isMultiplexed;
+  private boolean needsWelcome;
   private boolean isOver;
   private boolean isWatched;
   private final long openedNs;
@@ -135,6 +136,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
             lane.target().slots(),
             isMultiplexed,
             lane.lostRequests());
+    needsWelcome = greeting.expectsWelcome() && !greeting.lost().equals(LostRequests.NONE);
     var _ = made.writeAndFlush(greeting.encode());
     watchLater();
   }
@@ -351,6 +353,10 @@ final class LaneConnection extends ChannelInboundHandlerAdapter {
     }
     Welcome welcome = Welcome.parse(answer);
     id = welcome.connection();
+    if (id == 0 && needsWelcome) {
+      close(); // it has stepped down, and its successor has the receipts
+      return;
+    }
     lane.resolveLost(welcome.lost());
     if (!isOver) {
       isReady = true;

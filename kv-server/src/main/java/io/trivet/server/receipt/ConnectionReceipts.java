@@ -64,8 +64,11 @@ public final class ConnectionReceipts {
   }
 
   /// A request starts that has no receipt yet.
-  synchronized void begin(long position) {
+  ///
+  /// @return a sequence before which its frame cannot end
+  synchronized long begin(long position) {
     running(position, log.nextSequence());
+    return runningSequence;
   }
 
   /// See [Receipt#suspend].

@@ -18,8 +18,11 @@ import org.jspecify.annotations.Nullable;
 /// [Reader#next] ahead of them, the standby knows of every request whose frame it has.
 ///
 /// Threads: any. Locks are taken in the order log, connection, `changed`. Bounded by
-/// [Batch#MAX_BYTES] per standby; one that falls further behind starts over.
+/// [Batch#MAX_BYTES] per standby.
 public final class ReceiptLog {
+  /// A standby that falls further behind starts over.
+  private static final int BACKLOG_BYTES = Batch.MAX_BYTES / 2;
+
   /// A buffer that has grown beyond this is not reused.
   private static final int KEPT_BYTES = 64 << 10;
 
@@ -118,14 +121,11 @@ public final class ReceiptLog {
     private Reader() {}
 
     private void add(ByteBuf added) {
-      isReset |= !fits(added.readableBytes());
-      if (!isReset) {
-        pending.writeBytes(added, 0, added.readableBytes());
+      if (pending.readableBytes() + added.readableBytes() > BACKLOG_BYTES) {
+        pending.clear();
+        isReset = true;
       }
-    }
-
-    private boolean fits(int bytes) {
-      return pending.readableBytes() + bytes <= Batch.MAX_BYTES;
+      pending.writeBytes(added, 0, added.readableBytes());
     }
 
     /// All that was recorded since the last call; null if that is nothing.
@@ -133,12 +133,9 @@ public final class ReceiptLog {
       synchronized (ReceiptLog.this) {
         collect();
         if (isReset) {
-          pending.clear();
-          for (ConnectionReceipts connection : open) {
-            if (fits(ConnectionReceipts.HEADER_BYTES)) { // else its outcomes are unknown
-              connection.writeHeader(pending, 0);
-            }
-          }
+          open.stream() // the outcomes of any further connections are unknown
+              .limit((Batch.MAX_BYTES - BACKLOG_BYTES) / ConnectionReceipts.HEADER_BYTES)
+              .forEach(connection -> connection.writeHeader(pending, 0));
         }
         return isReset || pending.isReadable() ? takePending() : null;
       }

@@ -12,9 +12,16 @@ import java.util.function.LongSupplier;
 ///
 /// Threads: the session's event loop.
 public final class SessionReceipts {
+  /// A longer reply of a request that has written nothing is not worth replicating.
+  private static final int SHORT_REPLY_BYTES = 128;
+
+  /// [ReplySize] counts heap, which is up to ten times the encoded size.
+  private static final int MAX_REPLY_HEAP_BYTES = 10 * ConnectionReceipts.MAX_REPLY_BYTES;
+
   private final ConnectionReceipts connection;
   private final LongSupplier requestPosition;
   private long position;
+  private long firstSequence;
   private boolean isOpen;
 
   /// @param requestPosition of the request that the session is about to execute
@@ -30,7 +37,7 @@ public final class SessionReceipts {
     if (next == position) {
       connection.resume(next);
     } else {
-      connection.begin(next);
+      firstSequence = connection.begin(next);
     }
     position = next;
     isOpen = true;
@@ -38,8 +45,14 @@ public final class SessionReceipts {
 
   /// The session has put a reply into `out`, from index `from` to the writer index.
   public void replied(ByteBuf out, int from, long sequence) {
-    if (isOpen) {
-      isOpen = false;
+    if (!isOpen) {
+      return;
+    }
+    isOpen = false;
+    boolean hasOnlyRead = sequence > 0 && sequence < firstSequence; // 0 may follow a commit
+    if (hasOnlyRead && out.writerIndex() - from > SHORT_REPLY_BYTES) {
+      connection.suspend(position);
+    } else {
       connection.complete(position, sequence, out, from);
     }
   }
@@ -66,7 +79,7 @@ public final class SessionReceipts {
     @Override
     public void complete(Reply reply, long sequence) {
       ByteBuf encoded = Unpooled.buffer(0);
-      if (ReplySize.bytes(reply) <= ConnectionReceipts.MAX_REPLY_BYTES) {
+      if (ReplySize.bytes(reply) <= MAX_REPLY_HEAP_BYTES) {
         new RespEncoder().write(reply, encoded, protocol);
       }
       connection.complete(position, sequence, encoded, 0);

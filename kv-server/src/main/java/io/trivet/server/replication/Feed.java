@@ -95,7 +95,8 @@ final class Feed {
     receipts = node.receipts();
   }
 
-  /// Writes the receipts that the standby lacks, without a flush.
+  /// Writes the receipts that the standby lacks, which cover the frames that were read so far. The
+  /// caller flushes, or the channel could stay unwritable.
   void writeReceipts() {
     ReceiptLog.Batch batch = receipts == null ? null : receipts.next();
     if (batch != null) {
@@ -203,7 +204,6 @@ final class Feed {
     if (batchSent == batchBytes && !refill()) {
       return 0;
     }
-    writeReceipts(); // after the frames were read, so that it covers all their requests
     int frameBytes = FrameDescriptor.length(log.address() + batchSent);
     return LinkCodec.isLarge(frameBytes) ? sendPart(frameBytes) : sendFrames();
   }
@@ -213,6 +213,7 @@ final class Feed {
   }
 
   private int sendFrames() {
+    writeReceipts();
     int bytes = wholeFrames();
     long start = sentSequence;
     link.write(
@@ -228,6 +229,7 @@ final class Feed {
     if (partOffset == 0 && sentSequence > ackedSequence) {
       return 0;
     }
+    writeReceipts();
     long start = sentSequence;
     int offset = partOffset;
     int bytes = Math.min(LinkCodec.MAX_PART_BYTES, frameBytes - offset);

@@ -12,6 +12,10 @@ import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;
 import io.trivet.server.node.SteppedLoop;
+import io.trivet.server.receipt.PrimaryReceipts;
+import io.trivet.server.receipt.ReceiptLog;
+import io.trivet.server.receipt.ReceiptStore;
+import io.trivet.server.receipt.SessionReceipts;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.session.BlockedCall;
 import io.trivet.server.session.BlockedCalls;
@@ -19,9 +23,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// However a wait ends, nothing of it stays behind.
 @Timeout(60)
@@ -57,6 +64,35 @@ final class BlockingTest {
   @AfterEach
   void close() {
     node.close();
+  }
+
+  /// A receipt reads the end of the WAL whenever its request may write from then on (ADR 0101).
+  /// After KEYS the push runs on a worker, and the waiting client pops in a frame of its own.
+  @ParameterizedTest
+  @ValueSource(strings = {"TYPE", "KEYS"})
+  void theReceiptOfAWaitIsResumedBeforeItsFrame(String before) {
+    LongSupplier endOfLog = node.access().saves()::appendedSequence;
+    List<Long> readings = new ArrayList<>();
+    ReceiptLog log =
+        new ReceiptLog(
+            1,
+            () -> {
+              readings.add(endOfLog.getAsLong());
+              return readings.getLast();
+            });
+    PrimaryReceipts primary = new PrimaryReceipts(log, new ReceiptStore(), 0);
+    client.session().recordReceipts(new SessionReceipts(primary.open(), () -> 1));
+    client.send("BLPOP", "jobs", "0");
+    readings.clear();
+
+    other.ask("MULTI");
+    other.ask(before, "jobs");
+    other.ask("RPUSH", "jobs", "job");
+    other.ask("EXEC");
+    node.settle();
+
+    assertThat(client.take()).contains("job\r\n");
+    assertThat(readings).singleElement().matches(end -> end < endOfLog.getAsLong());
   }
 
   @Test

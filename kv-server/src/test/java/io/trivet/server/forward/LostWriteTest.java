@@ -3,6 +3,7 @@ package io.trivet.server.forward;
 import static io.trivet.server.forward.LiveMembers.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.Channel;
 import io.trivet.server.node.NodeFixture;
 import io.trivet.server.receipt.PrimaryReceipts;
 import io.trivet.server.receipt.ReceiptLog;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -174,6 +176,51 @@ final class LostWriteTest {
     failOver(before);
 
     assertThat(next(client, 4).getLast()).startsWith(reply);
+  }
+
+  @Test
+  void aMemberThatHasSteppedDownIsNotAsked() throws Exception {
+    execute(client, "INCR " + key);
+    store.seal(replicate());
+    failing.group().receipts(null);
+    CompletableFuture<Channel> asked = new CompletableFuture<>();
+    members.replace(
+        2,
+        2,
+        (channel, protocol) -> {
+          members.member(2, 2).listener().take(channel, protocol);
+          asked.complete(channel);
+        });
+    members.breakConnections(2);
+    asked.get().closeFuture().sync();
+    members.move(2, 3);
+
+    assertThat(client.next()).isEqualTo("11");
+  }
+
+  /// The client leaves while its node waits for the successor's answer to the handshake.
+  @Test
+  void aWaitIsNotSentAgainForAClientThatHasLeft() throws Exception {
+    LiveMembers.Member successor = members.member(3, 2);
+    successor.node().disk().put(0, otherKey, "would make BLPOP fail");
+    CompletableFuture<Runnable> handshake = new CompletableFuture<>();
+    members.replace(
+        3,
+        2,
+        (channel, protocol) ->
+            handshake.complete(() ->
+                channel.eventLoop().execute(() -> successor.listener().take(channel, protocol))));
+    send(client, "BLPOP " + otherKey + " 0");
+    await(() -> members.waitingFor(2) == 1);
+    failOver(replicate());
+    Runnable answer = handshake.get();
+    client.endOutput();
+    for (int turn = 0; turn < 3; turn++) { // read the end, recall the wait, bind the connection
+      successor.listener().passLoops().join();
+    }
+    answer.run();
+
+    assertThat(client.rest(5_000)).isEqualTo("<closed>");
   }
 
   @Test

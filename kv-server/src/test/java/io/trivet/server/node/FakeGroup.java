@@ -95,7 +95,7 @@ public final class FakeGroup implements GroupAccess, FailoverControl {
   }
 
   /// What it tells the nodes that connect from now on.
-  public void receipts(PrimaryReceipts served) {
+  public void receipts(@Nullable PrimaryReceipts served) {
     receipts = served;
   }
 

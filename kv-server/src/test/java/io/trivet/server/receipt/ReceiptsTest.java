@@ -7,6 +7,7 @@ import io.netty.buffer.Unpooled;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.value.Bytes;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ReceiptsTest {
   private static final int SEEDS = 2_000;
 
-  private final ReceiptLog log = new ReceiptLog(3, () -> 0);
+  private final ReceiptLog log = new ReceiptLog(3, () -> 10);
   private final ReceiptLog.Reader feed = log.newReader();
   private final ReceiptStore store = new ReceiptStore();
   private final ConnectionReceipts connection = log.open();
@@ -68,7 +69,6 @@ final class ReceiptsTest {
   @Test
   void oldReceiptsAreDroppedButAWaitingRequestIsNot() {
     ConnectionReceipts blocked = log.open();
-    blocked.begin(7);
     blocked.suspend(7);
     for (int position = 1; position <= 3_000; position++) {
       replicate();
@@ -96,7 +96,32 @@ final class ReceiptsTest {
     store.seal(1);
 
     assertThat(outcome(1)).isEqualTo(Outcome.UNKNOWN);
+    assertThat(outcome(2_000)).isInstanceOf(Outcome.Replied.class);
     assertThat(outcome(2_001)).isEqualTo(Outcome.NOT_APPLIED);
+  }
+
+  /// The WAL ends at 10 when the request starts.
+  @ParameterizedTest
+  @CsvSource({"10, 1, Replied", "10, 200, NotApplied", "11, 200, Replied", "0, 200, Replied"})
+  void aLongReplyIsKeptOnlyIfTheRequestMayHaveWritten(long sequence, int bytes, String outcome) {
+    SessionReceipts session = new SessionReceipts(connection, () -> 1);
+    session.begin();
+    session.replied(Unpooled.copiedBuffer("+" + "x".repeat(bytes) + "\r\n", US_ASCII), 0, sequence);
+    replicate();
+    store.seal(11);
+
+    assertThat(outcome(1).getClass().getSimpleName()).isEqualTo(outcome);
+  }
+
+  @Test
+  void theLimitOfADeferredReplyIsItsEncodedSize() {
+    SessionReceipts session = new SessionReceipts(connection, () -> 1);
+    session.begin();
+    session.current(2).complete(Reply.array(Collections.nCopies(3_000, Reply.OK)), 11);
+    replicate();
+    store.seal(11);
+
+    assertThat(outcome(1)).isInstanceOf(Outcome.Replied.class);
   }
 
   @Test
@@ -116,7 +141,7 @@ final class ReceiptsTest {
   }
 
   private void execute(long position, long sequence, String reply) {
-    connection.begin(position);
+    var _ = connection.begin(position);
     connection.complete(position, sequence, Unpooled.copiedBuffer(reply + "\r\n", US_ASCII), 0);
   }
 

@@ -2,21 +2,29 @@ package io.trivet.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.trivet.raft.ConfigVersion;
 import io.trivet.raft.Incarnation;
 import io.trivet.raft.Member;
 import io.trivet.raft.NodeId;
+import io.trivet.raft.PeerVersions;
+import io.trivet.server.receipt.PrimaryReceipts;
+import io.trivet.server.receipt.ReceiptLog;
+import io.trivet.server.receipt.ReceiptStore;
+import io.trivet.server.receipt.SessionReceipts;
 import io.trivet.server.replication.LinkMessage.Ack;
 import io.trivet.server.replication.LinkMessage.Beat;
 import io.trivet.server.replication.LinkMessage.Follow;
 import io.trivet.server.replication.LinkMessage.FramePart;
 import io.trivet.server.replication.LinkMessage.Frames;
 import io.trivet.server.replication.LinkMessage.Hello;
+import io.trivet.server.replication.LinkMessage.Receipts;
 import io.trivet.server.replication.LinkMessage.Welcome;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -125,6 +133,34 @@ final class FeedTest {
     }
   }
 
+  /// Receipts that are written and not flushed would make the channel unwritable for good.
+  @Test
+  void receiptsLeaveAheadOfFramesAndDoNotPileUpWithoutThem() throws Exception {
+    ReceiptLog receipts = new ReceiptLog(EPOCH, () -> 0);
+    log.receipts = receipts;
+    SessionReceipts session =
+        new SessionReceipts(new PrimaryReceipts(receipts, new ReceiptStore(), 0).open(), () -> 1);
+    log.append(1_000, 1);
+    long end = log.append(2 << 20, 2);
+    try (RawEnd standby = greeted(PeerVersions.WITH_RECOVERY)) {
+      standby.send(new Follow(EPOCH, 1, 0, 1 << 28));
+      assertThat(standby.read(Receipts.class).batch().isReset()).isTrue();
+      assertThat(standby.read()).isInstanceOf(Frames.class);
+
+      Channel channel = ports.accepted.getFirst();
+      Callable<Boolean> busyTurn =
+          () -> {
+            for (int i = 0; i < 100; i++) {
+              session.begin();
+              session.replied(Unpooled.wrappedBuffer(new byte[15_000]), 0, end);
+              sessions.written(end);
+            }
+            return channel.isWritable();
+          };
+      assertThat(channel.eventLoop().submit(busyTurn).get()).as("writable").isTrue();
+    }
+  }
+
   @Test
   void standbyThatWantsWhatIsPrunedIsCutOff() throws IOException {
     for (int i = 0; i < 500; i++) {
@@ -151,9 +187,13 @@ final class FeedTest {
   }
 
   private RawEnd greeted() throws IOException {
+    return greeted(1);
+  }
+
+  private RawEnd greeted(int version) throws IOException {
     RawEnd standby = RawEnd.connect(address);
     Member member = new Member(new NodeId("n2"), new Incarnation(new UUID(1, 2), new UUID(3, 4)));
-    standby.send(new Hello(EPOCH, 1, "main", member, new ConfigVersion(EPOCH, 1)));
+    standby.send(new Hello(EPOCH, version, "main", member, new ConfigVersion(EPOCH, 1)));
     standby.read(Welcome.class);
     return standby;
   }

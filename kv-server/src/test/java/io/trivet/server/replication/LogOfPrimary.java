@@ -2,6 +2,7 @@ package io.trivet.server.replication;
 
 import io.trivet.raft.NodeId;
 import io.trivet.raft.group.Lineage;
+import io.trivet.server.receipt.ReceiptLog;
 import io.trivet.storage.disk.DiskFullException;
 import io.trivet.storage.disk.SimDisk;
 import io.trivet.storage.log.GroupLog;
@@ -30,6 +31,7 @@ final class LogOfPrimary implements PrimaryNode, AutoCloseable {
   final AtomicInteger diskReads = new AtomicInteger();
   volatile boolean isHealthy = true;
   volatile @Nullable ImageFeed image;
+  volatile @Nullable ReceiptLog receipts;
   final AtomicBoolean lacksSpaceOnce = new AtomicBoolean();
   volatile UUID wantedImage = new UUID(7, 7);
   private final LogAppender appender;
@@ -95,6 +97,11 @@ final class LogOfPrimary implements PrimaryNode, AutoCloseable {
   @Override
   public boolean isHealthy() {
     return isHealthy;
+  }
+
+  @Override
+  public ReceiptLog.@Nullable Reader receipts() {
+    return receipts == null ? null : receipts.newReader();
   }
 
   @Override

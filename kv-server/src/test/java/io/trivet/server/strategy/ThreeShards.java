@@ -69,6 +69,7 @@ final class ThreeShards implements AutoCloseable {
   final List<TransactionMessage> sent = new ArrayList<>();
 
   long sentBytes;
+  Receipt receipt = Receipt.NONE;
   Predicate<TransactionMessage> isLost = _ -> false;
 
   private final ArrayDeque<Runnable> inFlight = new ArrayDeque<>();
@@ -110,7 +111,7 @@ final class ThreeShards implements AutoCloseable {
                 request,
                 null, // no scripts
                 results,
-                Receipt.NONE,
+                receipt,
                 answer -> {
                   assertThat(started.answer).as("an earlier answer").isNull();
                   started.answer = answer;
