@@ -90,8 +90,8 @@ def load_both(builds, command, *load):
     return [sum(ns for name, ns in threads if name.startswith(prefix)) for prefix in ("", "loop-") for threads in used]
 
 
-def compare(section, builds, tags, seconds, goal=None):
-    """A row for each load, whose turns last so many seconds."""
+def compare(section, builds, tags, seconds, goal=None, round_count=5):
+    """A row for each load, which takes `round_count` turns of so many seconds."""
     cores = sorted(os.sched_getaffinity(0))
     loads = [(name, (command, tag, pipeline)) for name, tag in tags.items() for pipeline in (16, 1) for command in ("SET", "GET")]
     requests = {load: LEAST_REQUESTS for _, load in loads}
@@ -108,7 +108,7 @@ def compare(section, builds, tags, seconds, goal=None):
             turn(load)
     for build in builds:
         build.pin(cores[-1])
-    rounds = [[turn(load) for _, load in loads] for _ in range(section.size(5, 1))]
+    rounds = [[turn(load) for _, load in loads] for _ in range(section.size(round_count, 1))]
     rows = []
     for (name, (command, _, pipeline)), turns in zip(loads, zip(*rounds)):
         new, old, new_loops, old_loops = zip(*turns)
@@ -142,7 +142,10 @@ def node_port(section, arguments):
 
 
 def single_shard(section, arguments):
-    """The same with a goal, against a build that has no transactions across shards."""
+    """The same with a goal, against a build that has no transactions across shards.
+
+    A compaction adds up to 40% to the turn in which it falls, so the median needs more rounds to be good to 3%.
+    """
     builds = start_clusters(section, arguments.released)
-    rows = compare(section, builds, NODE_PORT_TAGS, section.scaled(3_000, 50) / 1000, Goal(1.03, 1.0))
+    rows = compare(section, builds, NODE_PORT_TAGS, section.scaled(3_000, 50) / 1000, Goal(1.03, 1.0), round_count=13)
     return table(NODE_PORT_METHOD, [*HEADER, *COLUMNS], rows)

@@ -3,6 +3,7 @@ package io.trivet.server.receipt;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
 
 /// The receipts of one forwarding connection at its primary, until the [ReceiptLog] collects them.
 ///
@@ -28,17 +29,26 @@ public final class ConnectionReceipts {
   static final int HEADER_BYTES = 4 * Long.BYTES + Integer.BYTES;
   static final long CLOSED = -1;
 
+  private static final int RECEIPT_BYTES = 2 * Long.BYTES + Short.BYTES;
+
   /// No WAL reaches this sequence.
   private static final long NO_EFFECT = Long.MAX_VALUE;
 
   /// More bytes are collected at once, whether or not frames are sent (I36).
   private static final int FULL_BYTES = 4 << 10;
 
+  /// A buffer that has held a longer reply is freed, because each blocked client has one.
+  private static final int KEPT_REPLY_BYTES = 512;
+
   private final ReceiptLog log;
   private final long id;
 
+  /// Not a Netty buffer, whose checks would cost each write more than the copy.
   @GuardedBy("this")
-  private final ByteBuf receipts = Unpooled.buffer(0);
+  private ByteBuffer receipts = ByteBuffer.allocate(0);
+
+  @GuardedBy("this")
+  private boolean hasLongReply;
 
   @GuardedBy("this")
   private long begun;
@@ -118,13 +128,24 @@ public final class ConnectionReceipts {
 
   @GuardedBy("this")
   private boolean add(long position, long sequence, ByteBuf reply, int from, int length) {
-    receipts.writeLong(position).writeLong(sequence).writeShort(length);
-    receipts.writeBytes(reply, from, length);
-    return receipts.readableBytes() >= FULL_BYTES;
+    int start = receipts.position();
+    int end = start + RECEIPT_BYTES + length;
+    if (end > receipts.capacity()) {
+      receipts = ByteBuffer.allocate(2 * end).put(receipts.flip());
+    }
+    receipts.putLong(position).putLong(sequence).putShort((short) length).position(end);
+    reply.getBytes(from, receipts.array(), start + RECEIPT_BYTES, length);
+    hasLongReply |= length > KEPT_REPLY_BYTES;
+    return end >= FULL_BYTES;
   }
 
   /// Has the log collect a chunk before it sends the next frames.
-  synchronized void list() {
+  synchronized void announce() {
+    list();
+  }
+
+  @GuardedBy("this")
+  private void list() {
     if (!isListed) {
       isListed = true;
       log.changed(this);
@@ -142,12 +163,10 @@ public final class ConnectionReceipts {
 
   /// Moves the receipts since the last call into a chunk.
   synchronized void drainTo(ByteBuf out) {
-    writeHeader(out, receipts.readableBytes());
-    out.writeBytes(receipts);
-    receipts.clear();
-    if (receipts.capacity() > 2 * FULL_BYTES) {
-      receipts.capacity(0);
-    }
+    writeHeader(out, receipts.position());
+    out.writeBytes(receipts.array(), 0, receipts.position());
+    receipts = hasLongReply ? ByteBuffer.allocate(0) : receipts.clear();
+    hasLongReply = false;
     isListed = false;
   }
 

@@ -70,7 +70,7 @@ public final class ReceiptLog {
     long id = (long) epoch << Integer.SIZE | Integer.toUnsignedLong(++openedCount);
     ConnectionReceipts connection = new ConnectionReceipts(this, id);
     open.add(connection);
-    connection.list();
+    connection.announce();
     return connection;
   }
 
