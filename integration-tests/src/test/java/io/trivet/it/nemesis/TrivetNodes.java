@@ -38,7 +38,8 @@ public final class TrivetNodes implements Target {
           List.of("checkpoint-interval-ms", "250", "1000", "10000"),
           List.of("wal-keep-size", "0", "1mb", "256mb"),
           List.of("confirmed-reads", "no", "no", "yes"),
-          List.of("requirepass", "\"\"", PASSWORD, PASSWORD));
+          List.of("requirepass", "\"\"", PASSWORD, PASSWORD),
+          List.of("io-threads", "1", "3"));
 
   private final String name;
 
