@@ -39,7 +39,7 @@ public final class TrivetNodes implements Target {
           List.of("wal-keep-size", "0", "1mb", "256mb"),
           List.of("confirmed-reads", "no", "no", "yes"),
           List.of("requirepass", "\"\"", PASSWORD, PASSWORD),
-          List.of("io-threads", "1", "3"));
+          List.of("io-threads", "1", "3", "3"));
 
   private final String name;
 

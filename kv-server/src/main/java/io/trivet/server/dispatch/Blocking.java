@@ -290,7 +290,7 @@ final class Blocking {
     Wait(Client client, long observedSequence) {
       this.client = client;
       this.observedSequence = observedSequence;
-      this.receipt = client.session().receipt();
+      this.receipt = client.session().outbox().receipt(client.session().protocol());
     }
 
     @Override

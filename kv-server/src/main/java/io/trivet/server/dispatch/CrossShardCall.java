@@ -128,7 +128,10 @@ final class CrossShardCall {
     }
     client.deferred(this::memberStopped);
     ServerAccess server = session.server();
-    Receipt receipt = queue == null || queue.isAllForHome() ? session.receipt() : Receipt.NONE;
+    Receipt receipt =
+        queue == null || queue.isAllForHome()
+            ? session.outbox().receipt(session.protocol())
+            : Receipt.NONE;
     receipt.suspend();
     Consumer<Answer> answered = answer -> client.onLoop(RootTask.of(() -> homeAnswered(answer)));
     home.execute(_ ->

@@ -268,7 +268,7 @@ public final class Dispatcher implements AutoCloseable {
     if (tooLong != null) {
       return refuse(client.session(), spec, tooLong);
     }
-    client.session().runs(spec);
+    beginReceipt(client.session(), spec);
     coldWaits.seedDraws(client); // the last request may have rewound the generator
     return client.session().isAheadOfDelivery() && client.session().writes(spec)
         ? Backpressure.awaitDelivery(client)
@@ -322,7 +322,7 @@ public final class Dispatcher implements AutoCloseable {
 
   private RequestState execute(Client client, CommandSpec spec, Request request) {
     Session session = client.session();
-    session.runs(spec);
+    beginReceipt(session, spec);
     coldWaits.seedDraws(client);
     RequestState outcome;
     try {
@@ -345,6 +345,12 @@ public final class Dispatcher implements AutoCloseable {
       }
     }
     return outcome;
+  }
+
+  private static void beginReceipt(Session session, CommandSpec spec) {
+    if (!spec.has(CommandFlag.READONLY) || spec.mayWrite()) {
+      session.outbox().beginReceipt();
+    }
   }
 
   /// Parks the client until its request can run again, or answers it.

@@ -79,7 +79,7 @@ final class KeyedExecution {
     } catch (ColdMissException | ReservedException | FrameTooLargeException _) {
       return false; // the plain way meets it again, and waits or refuses
     }
-    session.replied(bytesBefore, txn.observedSequence());
+    session.outbox().replied(bytesBefore, txn.observedSequence());
     return true;
   }
 

@@ -389,8 +389,8 @@ final class Parcel {
   }
 
   /// The connection broke. Answers each write that may have been executed, with its reply if that
-  /// is known, else with `INDOUBT`. So it does what stands before such a write, which would see the
-  /// change if it was tried again.
+  /// is known, else with `INDOUBT`. The commands before such a write are answered too, because a
+  /// second try would see its change.
   ///
   /// @param isWriteBehind whether its client has such a write in a later parcel
   /// @return the outcomes of the commands that it has answered

@@ -25,8 +25,8 @@ import java.util.function.Predicate;
 
 /// Sends a request across shards to its home on another node, and answers the client (ADR 0096).
 ///
-/// The lane's rules apply: a refused request goes to the next primary, and a write whose connection
-/// breaks gets `INDOUBT`. After a split the request is routed again.
+/// The lane's rules apply: a refused request goes to the next primary, which also knows the outcome
+/// of a write whose home has died. After a split the request is routed again.
 ///
 /// A client that tracks keys always comes this way. Steps track nothing, so its private lanes read
 /// the keys first. Its reply waits for the invalidations of its own writes.

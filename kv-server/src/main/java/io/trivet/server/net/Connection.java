@@ -15,8 +15,6 @@ import io.trivet.server.dispatch.Elsewhere;
 import io.trivet.server.dispatch.RequestState;
 import io.trivet.server.forward.ForwardPort;
 import io.trivet.server.forward.Forwarding;
-import io.trivet.server.receipt.ConnectionReceipts;
-import io.trivet.server.receipt.SessionReceipts;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -252,11 +250,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     }
   }
 
-  /// Records receipts for the requests of another node.
-  void recordReceipts(ConnectionReceipts receipts) {
-    session.recordReceipts(
-        new SessionReceipts(
-            receipts, () -> socket.position(input.startPosition() + decoder.consumedBytes())));
+  /// Where the request that is being dispatched ends, among all requests on the socket.
+  long requestPosition() {
+    return socket.position(input.startPosition() + decoder.consumedBytes());
   }
 
   /// See [RequestInput#startPosition].

@@ -6,6 +6,7 @@ import io.trivet.server.forward.LostRequests;
 import io.trivet.server.forward.Welcome;
 import io.trivet.server.receipt.ConnectionReceipts;
 import io.trivet.server.receipt.PrimaryReceipts;
+import io.trivet.server.receipt.SessionReceipts;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.session.Session;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,9 @@ final class PeerHandshake {
   void setUp(Connection connection) {
     connection.session().useProtocol(protocol);
     if (receipts != null) {
-      connection.recordReceipts(receipts);
+      connection
+          .outbox()
+          .recordReceipts(new SessionReceipts(receipts, connection::requestPosition));
     }
   }
 }

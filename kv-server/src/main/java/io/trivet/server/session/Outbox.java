@@ -5,6 +5,8 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.trivet.server.commit.ReplyGate;
+import io.trivet.server.receipt.Receipt;
+import io.trivet.server.receipt.SessionReceipts;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,6 +91,7 @@ public final class Outbox {
   private @Nullable ByteBuf open;
   private @Nullable ByteBuf leaving; // while a release is at work
   private @Nullable DataReplies dataReplies; // of the open buffer; only on the node port
+  private @Nullable SessionReceipts receipts; // only for another node
   private long neededByOpen;
 
   private long heldBytes;
@@ -215,6 +218,25 @@ public final class Outbox {
     dataReplies = new DataReplies();
   }
 
+  /// From now on, the standbys get the replies of writes too (ADR 0101).
+  public void recordReceipts(SessionReceipts recorded) {
+    receipts = recorded;
+  }
+
+  /// The request that gets the next reply is about to run, and may write.
+  public void beginReceipt() {
+    if (receipts != null) {
+      receipts.begin();
+    }
+  }
+
+  /// The receipt of that request.
+  ///
+  /// @param protocol of its reply, 2 or 3
+  public Receipt receipt(int protocol) {
+    return receipts == null ? Receipt.NONE : receipts.current(protocol);
+  }
+
   /// The next reply also reports a change of the connection's state, so no error may replace it.
   public void keepNextReply() {
     if (dataReplies != null) {
@@ -249,17 +271,15 @@ public final class Outbox {
     return buffer == null ? 0 : buffer.readableBytes();
   }
 
-  /// Those bytes, from index 0 on. Unlike [#open], this never allocates.
-  ByteBuf openReplies() {
-    return open == null ? Unpooled.EMPTY_BUFFER : open;
-  }
-
   /// A reply that depends on `sequence` has been put, since [#openBytes] was `bytesBefore`.
   public void replied(int bytesBefore, long sequence) {
     int bytesAfter = openBytes();
     lastReplyBytes = bytesAfter - bytesBefore;
     if (dataReplies != null && sequence > 0) {
       dataReplies.add(bytesBefore, bytesAfter);
+    }
+    if (receipts != null) {
+      receipts.replied(open == null ? Unpooled.EMPTY_BUFFER : open, bytesBefore, sequence);
     }
     if (sequence > neededByOpen) {
       neededByOpen = sequence;

@@ -12,8 +12,6 @@ import io.trivet.server.pubsub.PrimaryAnnouncement;
 import io.trivet.server.pubsub.Publication;
 import io.trivet.server.pubsub.Subscriber;
 import io.trivet.server.pubsub.Subscriptions;
-import io.trivet.server.receipt.Receipt;
-import io.trivet.server.receipt.SessionReceipts;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorCode;
 import io.trivet.server.reply.Reply;
@@ -84,7 +82,6 @@ public final class Session implements SessionAccess, Subscriber {
   private volatile @Nullable ClientWait wait;
   private volatile boolean isHeld;
   private volatile @Nullable Tracker tracker;
-  private @Nullable SessionReceipts receipts;
   private boolean isErrorAnswered;
   private volatile boolean isGone;
   private Runnable whenGone = () -> {};
@@ -395,23 +392,6 @@ public final class Session implements SessionAccess, Subscriber {
     }
   }
 
-  /// Records receipts for the requests of another node from now on (ADR 0101).
-  public void recordReceipts(SessionReceipts recorded) {
-    receipts = recorded;
-  }
-
-  /// The request is about to run here.
-  public void runs(CommandSpec spec) {
-    if (receipts != null && (!spec.has(CommandFlag.READONLY) || spec.mayWrite())) {
-      receipts.begin();
-    }
-  }
-
-  /// The receipt of the request that runs.
-  public Receipt receipt() {
-    return receipts == null ? Receipt.NONE : receipts.current(protocol);
-  }
-
   /// The transaction is about to execute a command of this client, before it looks at its keys.
   public void executes(CommandSpec spec, OwnedTxn txn) {
     txn.raiseMisses(spec.readsKeys());
@@ -528,7 +508,7 @@ public final class Session implements SessionAccess, Subscriber {
         buffers.closeForBuffers(e);
       }
     }
-    replied(bytesBefore, sequence); // if unwanted too: later ones and WAIT say it is done
+    outbox.replied(bytesBefore, sequence); // if unwanted too: later ones and WAIT say it is done
     if (mode != ReplyMode.ON) {
       traits.replyMode(mode.afterReply());
     }
@@ -542,14 +522,6 @@ public final class Session implements SessionAccess, Subscriber {
     }
     inbox.deliver();
     publisher.answered(sequence);
-  }
-
-  /// See [Outbox#replied].
-  public void replied(int bytesBefore, long sequence) {
-    outbox.replied(bytesBefore, sequence);
-    if (receipts != null) {
-      receipts.replied(outbox.openReplies(), bytesBefore, sequence);
-    }
   }
 
   /// Whether the last answer was an error.
