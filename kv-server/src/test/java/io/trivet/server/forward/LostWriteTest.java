@@ -11,8 +11,6 @@ import io.trivet.server.receipt.ReceiptStore;
 import io.trivet.server.redis.RedisTalk;
 import io.trivet.server.view.PauseControl;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -91,7 +89,7 @@ final class LostWriteTest {
     execute(client, "GET " + key, "INCR " + key);
     failOver(kept);
 
-    assertThat(next(client, 7))
+    assertThat(client.next(7))
         .containsExactly("0", "OK", "QUEUED", "QUEUED", "[11, 12]", "(nil)", "1");
   }
 
@@ -124,23 +122,23 @@ final class LostWriteTest {
   void eachSessionOfAConnectionHasItsOwnReceipts() throws IOException {
     RedisTalk other = clients.getLast();
     failing.access().pauses().pause(PauseControl.Scope.WRITE, 600_000);
-    send(client, "INCR " + key);
+    client.sendLines("INCR " + key);
     await(() -> members.waitingFor(2) == 1);
-    send(other, "INCRBY " + otherKey + " 100");
+    other.sendLines("INCRBY " + otherKey + " 100");
     await(() -> members.waitingFor(2) == 2);
-    send(client, "APPEND " + key + " 5");
+    client.sendLines("APPEND " + key + " 5");
     failing.access().pauses().unpause();
     await(() -> String.join(" ", failing.contents()).matches("(?s)(?=.*115).*100.*"));
     execute(other, "DECR " + otherKey);
     failOver(replicate());
 
-    assertThat(next(client, 2)).containsExactly("11", "3");
-    assertThat(next(other, 2)).containsExactly("100", "99");
+    assertThat(client.next(2)).containsExactly("11", "3");
+    assertThat(other.next(2)).containsExactly("100", "99");
   }
 
   @Test
   void aBlockedClientWaitsOnAtTheNextPrimary() throws IOException {
-    send(client, "BLPOP " + otherKey + " 0");
+    client.sendLines("BLPOP " + otherKey + " 0");
     await(() -> members.waitingFor(2) == 1);
     execute(clients.getLast(), "INCR " + key);
     failOver(replicate());
@@ -153,7 +151,7 @@ final class LostWriteTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aServedClientGetsItsElementOnce(boolean hasFrame) throws IOException {
-    send(client, "BLPOP " + otherKey + " 0");
+    client.sendLines("BLPOP " + otherKey + " 0");
     await(() -> members.waitingFor(2) == 1);
     long before = replicate();
     execute(clients.getLast(), "RPUSH " + otherKey + " job");
@@ -171,11 +169,11 @@ final class LostWriteTest {
   void aTransactionThatPublishesIsSentAgainOnlyIfItWrites(String command, String reply)
       throws IOException {
     long before = endOfLog();
-    send(client, "MULTI", command + " " + key, "PUBLISH news a", "EXEC");
+    client.sendLines("MULTI", command + " " + key, "PUBLISH news a", "EXEC");
     execute(clients.getLast(), "INCR " + otherKey);
     failOver(before);
 
-    assertThat(next(client, 4).getLast()).startsWith(reply);
+    assertThat(client.next(4).getLast()).startsWith(reply);
   }
 
   @Test
@@ -210,7 +208,7 @@ final class LostWriteTest {
         (channel, protocol) ->
             handshake.complete(() ->
                 channel.eventLoop().execute(() -> successor.listener().take(channel, protocol))));
-    send(client, "BLPOP " + otherKey + " 0");
+    client.sendLines("BLPOP " + otherKey + " 0");
     await(() -> members.waitingFor(2) == 1);
     failOver(replicate());
     Runnable answer = handshake.get();
@@ -267,7 +265,7 @@ final class LostWriteTest {
   /// Returns when the failing primary has executed the requests, of which the last writes.
   private void execute(RedisTalk talk, String... requests) throws IOException {
     long before = endOfLog();
-    send(talk, requests);
+    talk.sendLines(requests);
     await(() -> endOfLog() > before);
     members.member(2, 2).listener().passLoops().join();
   }
@@ -292,17 +290,5 @@ final class LostWriteTest {
 
   private long endOfLog() {
     return failing.access().saves().appendedSequence();
-  }
-
-  private static void send(RedisTalk talk, String... requests) throws IOException {
-    talk.send((String.join("\r\n", requests) + "\r\n").getBytes(StandardCharsets.US_ASCII));
-  }
-
-  private static List<String> next(RedisTalk talk, int count) throws IOException {
-    List<String> replies = new ArrayList<>();
-    while (replies.size() < count) {
-      replies.add(talk.next());
-    }
-    return replies;
   }
 }

@@ -57,17 +57,14 @@ final class MultiplexingLimitsTest {
     in =
         new BufferedReader(
             new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
-    write(
-        new Greeting(
-                PeerVersions.KNOWN.newest(),
-                members.shard(2).id(),
-                2,
-                null,
-                true,
-                LostRequests.NONE)
-            .encode());
+    write(greeting());
     assertThat(in.readLine()).startsWith(":");
     primary.access().pauses().pause(PauseControl.Scope.WRITE, 600_000);
+  }
+
+  private ByteBuf greeting() {
+    int version = PeerVersions.KNOWN.newest();
+    return new Greeting(version, members.shard(2).id(), 2, null, true, LostRequests.NONE).encode();
   }
 
   @AfterEach
@@ -162,16 +159,7 @@ final class MultiplexingLimitsTest {
   @Test
   void readingResumesWhenOtherClientsFreeTheirMemory() throws IOException {
     try (Socket other = members.peerSocket(2)) {
-      ByteBuf start =
-          new Greeting(
-                  PeerVersions.KNOWN.newest(),
-                  members.shard(2).id(),
-                  2,
-                  null,
-                  true,
-                  LostRequests.NONE)
-              .encode();
-      other.getOutputStream().write(ByteBufUtil.getBytes(start));
+      other.getOutputStream().write(ByteBufUtil.getBytes(greeting()));
       assertThat(other.getInputStream().read()).isEqualTo(':');
       ByteBuf unfinished = Unpooled.buffer().writeInt(1).writeInt(1).writeInt(50 << 20);
       unfinished.writeCharSequence("*2\r\n$4\r\nECHO\r\n$36000000\r\n", StandardCharsets.US_ASCII);

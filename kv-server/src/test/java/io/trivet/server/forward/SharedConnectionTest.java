@@ -8,7 +8,6 @@ import io.trivet.server.redis.RedisTalk;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.view.PauseControl;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -59,22 +58,22 @@ final class SharedConnectionTest {
     members.raisePeerVersion();
     pauseWrites();
 
-    send(slow, "INCR " + key, "PING", "GET " + key);
+    slow.sendLines("INCR " + key, "PING", "GET " + key);
     await(() -> members.waitingFor(2) == 1);
     assertThat(other.ask("GET", key)).isEqualTo("1");
-    send(slow, "GET " + key);
+    slow.sendLines("GET " + key);
     assertThat(other.ask("GET", key)).isEqualTo("1");
 
     primary.access().pauses().unpause();
-    assertThat(next(slow, 4)).containsExactly("2", "PONG", "2", "2");
+    assertThat(slow.next(4)).containsExactly("2", "PONG", "2", "2");
   }
 
   @Test
   void longScriptDelaysOnlyItsClientAndUsersOfItsKeys() throws IOException {
     members.raisePeerVersion();
     beginEndlessScript();
-    send(slow, "INCR " + otherKey);
-    send(clients.get(2), "INCR " + key);
+    slow.sendLines("INCR " + otherKey);
+    clients.get(2).sendLines("INCR " + key);
 
     assertThat(other.ask("INCR", otherKey)).isEqualTo("1");
     assertThat(other.ask("SCRIPT", "KILL")).isEqualTo("OK");
@@ -88,13 +87,13 @@ final class SharedConnectionTest {
     members.raisePeerVersion();
     primary.disk().put(0, key, "cold");
     primary.disk().hold();
-    send(slow, "GET " + key, "INCR " + otherKey);
+    slow.sendLines("GET " + key, "INCR " + otherKey);
     await(primary.disk()::isAwaited);
 
     assertThat(other.ask("INCR", otherKey)).isEqualTo("1");
 
     primary.disk().release();
-    assertThat(next(slow, 2)).containsExactly("cold", "2");
+    assertThat(slow.next(2)).containsExactly("cold", "2");
   }
 
   /// The long request makes the short one move to a buffer of its own while it waits.
@@ -102,23 +101,24 @@ final class SharedConnectionTest {
   void waitingWritesRunOnceAtTheNextPrimary() throws IOException {
     members.raisePeerVersion();
     pauseWrites();
-    send(slow, "INCR " + key, "PING", "HDEL " + otherKey + " " + "f".repeat(20_000), "INCR " + key);
+    slow.sendLines(
+        "INCR " + key, "PING", "HDEL " + otherKey + " " + "f".repeat(20_000), "INCR " + key);
     await(() -> members.waitingFor(2) == 1);
-    send(clients.get(2), "MULTI", "INCR " + key + "{" + key + "}", "EXEC");
+    clients.get(2).sendLines("MULTI", "INCR " + key + "{" + key + "}", "EXEC");
     await(() -> members.waitingFor(2) == 2);
     assertThat(other.ask("GET", key)).isEqualTo("(nil)");
 
     members.move(2, 3);
 
-    assertThat(next(slow, 4)).containsExactly("1", "PONG", "0", "2");
-    assertThat(next(clients.get(2), 3)).containsExactly("OK", "QUEUED", "[1]");
+    assertThat(slow.next(4)).containsExactly("1", "PONG", "0", "2");
+    assertThat(clients.get(2).next(3)).containsExactly("OK", "QUEUED", "[1]");
   }
 
   @Test
   void onlyTheClientOfARunningScriptIsLeftInDoubtByAFailover() throws IOException {
     members.raisePeerVersion();
     beginEndlessScript();
-    send(clients.get(2), "INCR " + key);
+    clients.get(2).sendLines("INCR " + key);
     assertThat(other.ask("INCR", otherKey)).isEqualTo("1");
 
     try {
@@ -227,19 +227,7 @@ final class SharedConnectionTest {
   }
 
   private void beginEndlessScript() throws IOException {
-    send(slow, "EVAL " + ENDLESS + " 1 " + key);
+    slow.sendLines("EVAL " + ENDLESS + " 1 " + key);
     await(() -> primary.access().scripts().longRun().script() != null);
-  }
-
-  private static void send(RedisTalk client, String... lines) throws IOException {
-    client.send((String.join("\r\n", lines) + "\r\n").getBytes(StandardCharsets.US_ASCII));
-  }
-
-  private static List<String> next(RedisTalk client, int count) throws IOException {
-    List<String> replies = new ArrayList<>();
-    while (replies.size() < count) {
-      replies.add(client.next());
-    }
-    return replies;
   }
 }

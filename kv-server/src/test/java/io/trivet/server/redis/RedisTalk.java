@@ -42,9 +42,19 @@ public final class RedisTalk implements AutoCloseable {
 
   /// Sends requests as lines, all at once, and gives their replies.
   public List<String> askAll(List<String> lines) throws IOException {
+    sendLines(lines.toArray(String[]::new));
+    return next(lines.size());
+  }
+
+  /// Sends requests as lines, all at once.
+  public void sendLines(String... lines) throws IOException {
     send(bytes(String.join("\r\n", lines) + "\r\n"));
+  }
+
+  /// The next replies, each on one line.
+  public List<String> next(int count) throws IOException {
     List<String> replies = new ArrayList<>();
-    for (int i = 0; i < lines.size(); i++) {
+    while (replies.size() < count) {
       replies.add(next());
     }
     return replies;
