@@ -183,13 +183,13 @@ final class SharedConnectionTest {
       }
       pauseWrites();
       for (int i = 0; i < counts.length; i++) {
-        send(clients.get(i), "INCR " + key);
+        clients.get(i).sendLines("INCR " + key);
         expected.get(i).add(Integer.toString(++counts[i]));
       }
       await(() -> members.waitingFor(2) == counts.length);
       primary.access().pauses().unpause();
       for (int i = 0; i < counts.length; i++) {
-        assertThat(next(clients.get(i), expected.get(i).size())).isEqualTo(expected.get(i));
+        assertThat(clients.get(i).next(expected.get(i).size())).isEqualTo(expected.get(i));
       }
     }
   }
@@ -218,7 +218,7 @@ final class SharedConnectionTest {
         }
       }
     }
-    send(clients.get(client), lines.toArray(String[]::new));
+    clients.get(client).sendLines(lines.toArray(String[]::new));
     return count;
   }
 
