@@ -26,7 +26,7 @@ final class PeerFormatsTest {
           Map.entry("server.transaction.TransactionMessage", 13),
           Map.entry("server.transaction.TransactionRecord", 2),
           Map.entry("server.transaction.Refusal", 8),
-          Map.entry("server.replication.LinkMessage", 20),
+          Map.entry("server.replication.LinkMessage", 21),
           Map.entry("server.replication.LinkRefusal", 7),
           Map.entry("server.cluster.leader.ControlMessage", 4),
           Map.entry("server.cluster.TalkMessage", 11));
