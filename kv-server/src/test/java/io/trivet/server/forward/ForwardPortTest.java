@@ -49,6 +49,16 @@ final class ForwardPortTest {
     assertThat(said.toString(StandardCharsets.US_ASCII)).startsWith("-CLUSTERDOWN");
   }
 
+  /// Only a shard has a successor that could use receipts.
+  @ParameterizedTest
+  @CsvSource({"3, 1, true", "3, 0, false", "2, 1, false"})
+  void onlyAShardOfVersion3AnswersWithAWelcome(int version, String digit, boolean expected) {
+    String host = digit.repeat(Greeting.NODE.length());
+    Greeting greeting = new Greeting(version, host, 2, null, false, LostRequests.NONE);
+
+    assertThat(greeting.expectsWelcome()).isEqualTo(expected);
+  }
+
   @Test
   void slotsAndModeAreDeclaredFromVersion3On() {
     SlotRange slots = new SlotRange(5, 16_383);
