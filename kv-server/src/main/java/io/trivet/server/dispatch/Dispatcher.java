@@ -334,6 +334,9 @@ public final class Dispatcher implements AutoCloseable {
         return outcome; // refused, not executed
       }
     }
+    if (outcome == RequestState.AGAIN) {
+      session.outbox().receipt(session.protocol()).suspend(); // its next run resumes it
+    }
     long durationNs = time.nextRequest();
     boolean isWaiting = outcome == RequestState.WAITING;
     if (isWaiting && spec.handler() instanceof BlockingHandler) {

@@ -136,6 +136,23 @@ final class LostWriteTest {
     assertThat(other.next(2)).containsExactly("100", "99");
   }
 
+  /// The same holds for a key that is reserved, as the queues of a blocked worker often are.
+  @Test
+  void aWriteThatWaitsForItsKeyIsSentAgain() throws IOException {
+    failing.disk().put(0, otherKey, "7");
+    failing.disk().hold();
+    try {
+      client.sendLines("INCR " + otherKey);
+      await(failing.disk()::isAwaited);
+      execute(clients.getLast(), "INCR " + key);
+      failOver(replicate());
+
+      assertThat(client.next()).isEqualTo("1");
+    } finally {
+      failing.disk().release();
+    }
+  }
+
   @Test
   void aBlockedClientWaitsOnAtTheNextPrimary() throws IOException {
     client.sendLines("BLPOP " + otherKey + " 0");
