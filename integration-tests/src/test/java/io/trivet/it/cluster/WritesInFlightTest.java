@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -32,6 +34,7 @@ final class WritesInFlightTest {
 
   private final List<Client> clients = new ArrayList<>();
   private final List<Wire> producers = new ArrayList<>();
+  private final Set<String> poppedJobs = ConcurrentHashMap.newKeySet();
   private volatile boolean isOver;
 
   /// One round of a client, which checks its replies.
@@ -63,6 +66,9 @@ final class WritesInFlightTest {
           start(nodes, threads, (wire, number) -> transfer(wire, number, name));
           startQueue(nodes, threads, "{c}jobs" + name);
           startQueue(nodes, threads, "{b}idle" + name, "{c}tasks" + name);
+          for (String tag : List.of("{a}", "{b}", "{c}")) {
+            start(nodes, threads, (wire, number) -> share(wire, tag, tag + number + name));
+          }
         }
         awaitProgress(nodes);
         nodes.kill(List.of(2));
@@ -102,6 +108,22 @@ final class WritesInFlightTest {
     assertThat(wire.call("INCR", "{c}account" + name).text()).isEqualTo("QUEUED");
     WireReply reply = wire.call("EXEC");
     assertThat(reply.text()).isEqualTo("[:" + -number + ", :" + number + "]");
+  }
+
+  /// As with Sidekiq, a push often finds its queue reserved by another client's BRPOP, and the rest
+  /// of its pipeline waits behind it. A lost job would leave one of the clients blocked.
+  private void share(Wire wire, String tag, String job) throws IOException {
+    wire.send(List.of("SADD", tag + "queues", "shared"));
+    wire.send(List.of("LPUSH", tag + "shared", "first" + job));
+    wire.send(List.of("LPUSH", tag + "shared", "second" + job));
+    for (int i = 0; i < 3; i++) {
+      assertThat(wire.read().text()).containsOnlyDigits();
+    }
+    for (int i = 0; i < 2; i++) {
+      String popped = wire.call("BRPOP", "{a}shared", "{b}shared", "{c}shared", "0").text();
+      assertThat(popped).startsWith("[");
+      assertThat(poppedJobs.add(popped)).as(popped).isTrue();
+    }
   }
 
   /// A worker blocks on the lists, and a second connection pushes to the last.

@@ -109,6 +109,7 @@ final class Blocking {
   }
 
   private BlockedCall suspended(Wait wait, Call call, BlockingHandler handler, long deadlineNs) {
+    wait.receipt.suspend();
     BlockedCall blocked = new BlockedCall(wait, call, handler, List.of(), deadlineNs);
     shared.blockedCalls().add(blocked);
     wait.client.session().blockedCall(blocked);
@@ -290,7 +291,7 @@ final class Blocking {
     Wait(Client client, long observedSequence) {
       this.client = client;
       this.observedSequence = observedSequence;
-      this.receipt = client.session().outbox().receipt(client.session().protocol());
+      this.receipt = client.receipt();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.server.receipt.Receipt;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.KeysAhead;
 import io.trivet.server.resp.Request;
@@ -50,4 +51,9 @@ public interface Client extends ClientLink {
 
   /// The command that the client waits for was not executed: `request` is routed in its place.
   void routeAgain(Request request);
+
+  /// The receipt of its current request (ADR 0101).
+  default Receipt receipt() {
+    return session().outbox().receipt(session().protocol());
+  }
 }

@@ -128,10 +128,7 @@ final class CrossShardCall {
     }
     client.deferred(this::memberStopped);
     ServerAccess server = session.server();
-    Receipt receipt =
-        queue == null || queue.isAllForHome()
-            ? session.outbox().receipt(session.protocol())
-            : Receipt.NONE;
+    Receipt receipt = queue == null || queue.isAllForHome() ? client.receipt() : Receipt.NONE;
     receipt.suspend();
     Consumer<Answer> answered = answer -> client.onLoop(RootTask.of(() -> homeAnswered(answer)));
     home.execute(_ ->

@@ -148,7 +148,9 @@ public final class Dispatcher implements AutoCloseable {
       return RequestState.AGAIN;
     }
     RequestState outcome = route(client, client.session().identity().admit(request));
-    if (outcome != RequestState.AGAIN) {
+    if (outcome == RequestState.AGAIN) {
+      client.receipt().suspend(); // its next run resumes it
+    } else {
       endWaits(client); // however it ended: what it waited for is not the next one's
     }
     return outcome;
@@ -333,9 +335,6 @@ public final class Dispatcher implements AutoCloseable {
       if (abort instanceof Abort.SlotTaken && outcome == RequestState.DONE) {
         return outcome; // refused, not executed
       }
-    }
-    if (outcome == RequestState.AGAIN) {
-      session.outbox().receipt(session.protocol()).suspend(); // its next run resumes it
     }
     long durationNs = time.nextRequest();
     boolean isWaiting = outcome == RequestState.WAITING;

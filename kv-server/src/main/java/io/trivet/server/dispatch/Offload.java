@@ -191,6 +191,7 @@ final class Offload {
     if (job.spec.handler() == FlowHandler.EXEC) {
       job.client.session().transaction().takeBackOpen();
     }
+    job.client.receipt().suspend();
     job.client.routeAgain(job.request);
     reservationWaits.park(job.client, conflict);
   }

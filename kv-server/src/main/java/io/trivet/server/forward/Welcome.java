@@ -14,10 +14,11 @@ import java.util.Map;
 /// A primary's answer to a [Greeting] from peer version 3 on: a RESP bulk string (ADR 0101).
 ///
 /// ```
-/// connection 8 | begun 8 | (position 8 | length 4 | reply) *                 big-endian
+/// connection 8 | complete after 8 | (position 8 | length 4 | reply) *        big-endian
 /// ```
 ///
-/// A length of 0 stands for a request that was not applied. Persistent: never change, never reuse.
+/// A length of 0 stands for a request that was not applied, and -1 for an unknown outcome. See
+/// [Outcomes] for the requests that are not listed. Persistent: never change, never reuse.
 ///
 /// @param connection by which the next primary can be asked about this connection; 0 if it cannot
 /// @param lost the outcomes on the connection that the greeting has asked about
@@ -25,16 +26,19 @@ public record Welcome(long connection, Outcomes lost) {
   /// Stands for any other answer, and for a connection that got none.
   static final Welcome NONE = new Welcome(0, Outcomes.UNKNOWN);
 
-  /// Encodes it. Unknown outcomes are left out, because none is beyond `begun`.
+  private static final int NOT_APPLIED = 0;
+  private static final int UNKNOWN = -1;
+
+  /// Encodes it.
   public Reply reply() {
-    ByteBuf out = Unpooled.buffer().writeLong(connection).writeLong(lost.begun());
+    ByteBuf out = Unpooled.buffer().writeLong(connection).writeLong(lost.completeAfter());
     lost.byPosition()
         .forEach((position, outcome) -> {
           switch (outcome) {
             case Outcome.Replied(Bytes reply) ->
                 out.writeLong(position).writeInt(reply.length()).writeBytes(reply.array());
-            case Outcome.NotApplied _ -> out.writeLong(position).writeInt(0);
-            case Outcome.Unknown _ -> {}
+            case Outcome.NotApplied _ -> out.writeLong(position).writeInt(NOT_APPLIED);
+            case Outcome.Unknown _ -> out.writeLong(position).writeInt(UNKNOWN);
           }
         });
     return Reply.bulk(Bytes.of(ByteBufUtil.getBytes(out)));
@@ -51,13 +55,21 @@ public record Welcome(long connection, Outcomes lost) {
     byte[] bytes = answer.getBytes(StandardCharsets.ISO_8859_1);
     ByteBuf in = Unpooled.wrappedBuffer(bytes, start, bytes.length - start - "\r\n".length());
     long connection = in.readLong();
-    long begun = in.readLong();
+    long completeAfter = in.readLong();
     Map<Long, Outcome> outcomes = new HashMap<>();
     while (in.isReadable()) {
       long position = in.readLong();
-      Bytes reply = Bytes.of(ByteBufUtil.getBytes(in.readSlice(in.readInt())));
-      outcomes.put(position, reply.isEmpty() ? Outcome.NOT_APPLIED : new Outcome.Replied(reply));
+      outcomes.put(position, readOutcome(in));
     }
-    return new Welcome(connection, new Outcomes(begun, outcomes));
+    return new Welcome(connection, new Outcomes(completeAfter, outcomes));
+  }
+
+  private static Outcome readOutcome(ByteBuf in) {
+    int length = in.readInt();
+    return switch (length) {
+      case NOT_APPLIED -> Outcome.NOT_APPLIED;
+      case UNKNOWN -> Outcome.UNKNOWN;
+      default -> new Outcome.Replied(Bytes.of(ByteBufUtil.getBytes(in.readSlice(length))));
+    };
   }
 }

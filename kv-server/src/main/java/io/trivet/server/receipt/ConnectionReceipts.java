@@ -18,8 +18,9 @@ import java.nio.ByteBuffer;
 /// ```
 ///
 /// No request beyond `begun` has started; [#CLOSED] stands for a closed connection. The position
-/// and sequence in the header are the receipt of the request that started last, or 0 once that has
-/// its reply. Persistent: never change, never reuse.
+/// and sequence in the header are the newest receipt without a reply, or 0. It moves to the others
+/// when another request takes its place, so every request that has started has a receipt.
+/// Persistent: never change, never reuse.
 ///
 /// Threads: any. The lock is contended only by the collection, once per batch of frames.
 public final class ConnectionReceipts {
@@ -73,29 +74,30 @@ public final class ConnectionReceipts {
     return id;
   }
 
-  /// A request starts that has no receipt yet.
+  /// A request starts, or resumes after [#suspend].
   ///
   /// @return a sequence before which its frame cannot end
-  synchronized long begin(long position) {
-    running(position, log.nextSequence());
-    return runningSequence;
+  long begin(long position) {
+    long sequence = log.nextSequence();
+    record(position, sequence);
+    return sequence;
   }
 
   /// See [Receipt#suspend].
   void suspend(long position) {
-    replace(position, NO_EFFECT);
+    record(position, NO_EFFECT);
   }
 
-  /// See [Receipt#resume].
-  void resume(long position) {
-    replace(position, log.nextSequence());
-  }
-
-  private void replace(long position, long sequence) {
-    boolean isFull;
+  private void record(long position, long sequence) {
+    boolean isFull = false;
     synchronized (this) {
-      running(position, sequence);
-      isFull = add(position, sequence, Unpooled.EMPTY_BUFFER, 0, 0);
+      if (runningPosition != 0 && runningPosition != position) {
+        isFull = add(runningPosition, runningSequence, Unpooled.EMPTY_BUFFER, 0, 0);
+      }
+      begun = begun == CLOSED ? CLOSED : Math.max(begun, position);
+      runningPosition = position;
+      runningSequence = sequence;
+      list();
     }
     if (isFull) {
       log.collect();
@@ -116,14 +118,6 @@ public final class ConnectionReceipts {
     if (isFull) {
       log.collect();
     }
-  }
-
-  @GuardedBy("this")
-  private void running(long position, long sequence) {
-    begun = begun == CLOSED ? CLOSED : Math.max(begun, position);
-    runningPosition = position;
-    runningSequence = sequence;
-    list();
   }
 
   @GuardedBy("this")
@@ -170,8 +164,16 @@ public final class ConnectionReceipts {
     isListed = false;
   }
 
-  /// Writes the header of a chunk that has `length` bytes of receipts.
-  synchronized void writeHeader(ByteBuf out, int length) {
+  /// Writes the last chunk's header as a chunk without receipts. After a change it writes nothing,
+  /// because a newer header is valid only with its receipts; the next collection has both.
+  synchronized void repeatHeader(ByteBuf out) {
+    if (!isListed) {
+      writeHeader(out, 0);
+    }
+  }
+
+  @GuardedBy("this")
+  private void writeHeader(ByteBuf out, int length) {
     out.writeLong(id).writeLong(begun).writeLong(runningPosition).writeLong(runningSequence);
     out.writeInt(length);
   }

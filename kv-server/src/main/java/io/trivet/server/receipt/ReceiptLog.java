@@ -135,7 +135,7 @@ public final class ReceiptLog {
         if (isReset) {
           open.stream() // the outcomes of any further connections are unknown
               .limit((Batch.MAX_BYTES - BACKLOG_BYTES) / ConnectionReceipts.HEADER_BYTES)
-              .forEach(connection -> connection.writeHeader(pending, 0));
+              .forEach(connection -> connection.repeatHeader(pending));
         }
         return isReset || pending.isReadable() ? takePending() : null;
       }

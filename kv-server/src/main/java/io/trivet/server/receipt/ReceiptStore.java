@@ -30,12 +30,18 @@ public final class ReceiptStore {
   private static final int LINK_BYTES = Long.BYTES + Integer.BYTES;
   private static final long NONE = -1;
 
-  /// The newest header of a connection.
+  /// The newest header of a connection, and which of its receipts are stored.
   private static final class Connection {
     long begun;
     long runningPosition;
     long runningSequence;
     long lastChunk = NONE;
+
+    /// No receipt beyond this position is missing.
+    long completeAfter;
+
+    /// No receipt beyond this position is in the older generation.
+    long olderEnd;
   }
 
   @GuardedBy("this")
@@ -78,12 +84,14 @@ public final class ReceiptStore {
   @GuardedBy("this")
   private void addChunk(ByteBuf in) {
     long id = in.readLong();
+    long begun = in.readLong();
     Connection connection = connections.get(id);
     if (connection == null) {
       connection = new Connection();
+      connection.completeAfter = begun; // earlier chunks may be missing
       connections.put(id, connection);
     }
-    connection.begun = in.readLong();
+    connection.begun = begun;
     connection.runningPosition = in.readLong();
     connection.runningSequence = in.readLong();
     int length = in.readInt();
@@ -105,6 +113,10 @@ public final class ReceiptStore {
       newerStart += newer.writerIndex();
       older = newer;
       newer = reused;
+      for (Connection connection : connections.values()) {
+        connection.completeAfter = Math.max(connection.completeAfter, connection.olderEnd);
+        connection.olderEnd = connection.begun;
+      }
     }
   }
 
@@ -136,7 +148,7 @@ public final class ReceiptStore {
       at = in.readLong();
       read(in.readSlice(in.readInt()), afterPosition).forEach(found::putIfAbsent);
     }
-    return new Outcomes(connection.begun, found);
+    return new Outcomes(connection.completeAfter, found);
   }
 
   @GuardedBy("this")

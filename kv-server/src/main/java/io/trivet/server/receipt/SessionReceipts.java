@@ -33,27 +33,28 @@ public final class SessionReceipts {
   /// A request that may write is about to run, possibly not for the first time. Its frame must not
   /// be appended before this call.
   public void begin() {
-    long next = requestPosition.getAsLong();
-    if (next == position) {
-      connection.resume(next);
-    } else {
-      firstSequence = connection.begin(next);
-    }
-    position = next;
+    position = requestPosition.getAsLong();
+    firstSequence = connection.begin(position);
     isOpen = true;
   }
 
   /// The session has put a reply into `out`, from index `from` to the writer index.
+  ///
+  /// Unless it is an error, the reply also depends on all earlier frames. A request that changed
+  /// nothing is then resent with a lost write before it, which would otherwise be in doubt.
   public void replied(ByteBuf out, int from, long sequence) {
     if (!isOpen) {
       return;
     }
     isOpen = false;
     boolean hasOnlyRead = sequence > 0 && sequence < firstSequence; // 0 may follow a commit
-    if (hasOnlyRead && out.writerIndex() - from > SHORT_REPLY_BYTES) {
+    int length = out.writerIndex() - from;
+    if (hasOnlyRead && length > SHORT_REPLY_BYTES) {
       connection.suspend(position);
-    } else {
+    } else if (length > 0 && out.getByte(from) == '-') {
       connection.complete(position, sequence, out, from);
+    } else {
+      connection.complete(position, Math.max(sequence, firstSequence - 1), out, from);
     }
   }
 
@@ -73,7 +74,7 @@ public final class SessionReceipts {
 
     @Override
     public void resume() {
-      connection.resume(position);
+      var _ = connection.begin(position);
     }
 
     @Override

@@ -138,19 +138,30 @@ final class LostWriteTest {
 
   /// The same holds for a key that is reserved, as the queues of a blocked worker often are.
   @Test
-  void aWriteThatWaitsForItsKeyIsSentAgain() throws IOException {
+  void aWriteThatWaitsForItsKeyIsSentAgainWithThoseBehindIt() throws IOException {
     failing.disk().put(0, otherKey, "7");
     failing.disk().hold();
     try {
-      client.sendLines("INCR " + otherKey);
+      client.sendLines("INCR " + otherKey, "INCRBY " + otherKey + " 10");
       await(failing.disk()::isAwaited);
       execute(clients.getLast(), "INCR " + key);
       failOver(replicate());
 
-      assertThat(client.next()).isEqualTo("1");
+      assertThat(client.next(2)).containsExactly("1", "11");
     } finally {
       failing.disk().release();
     }
+  }
+
+  /// The recorded reply of SETNX would leave the INCR in doubt, which must not follow it.
+  @Test
+  void aWriteWithoutEffectIsSentAgainWithALostWriteBeforeIt() throws IOException {
+    long before = endOfLog();
+    execute(client, "INCR " + otherKey, "SETNX " + key + " 0");
+    replicate();
+    failOver(before);
+
+    assertThat(client.next(2)).containsExactly("1", "1");
   }
 
   @Test

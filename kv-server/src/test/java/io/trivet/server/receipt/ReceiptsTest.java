@@ -3,6 +3,7 @@ package io.trivet.server.receipt;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.value.Bytes;
@@ -77,10 +78,25 @@ final class ReceiptsTest {
     replicate();
     store.seal(1);
 
+    assertThat(IntStream.rangeClosed(1, 3_000).mapToObj(this::outcome))
+        .doesNotContain(Outcome.NOT_APPLIED);
     assertThat(outcome(1)).isEqualTo(Outcome.UNKNOWN);
     assertThat(outcome(2_000)).isInstanceOf(Outcome.Replied.class);
     assertThat(outcome(3_001)).isEqualTo(Outcome.NOT_APPLIED);
     assertThat(store.outcomes(blocked.id(), 0).of(7)).isEqualTo(Outcome.NOT_APPLIED);
+  }
+
+  /// Requests queue behind a waiting one of their client, while those of other clients run.
+  @Test
+  void aRequestThatOthersHavePassedHasNotStarted() {
+    replicate();
+    var _ = connection.begin(1);
+    execute(3, 11, ":1");
+    replicate();
+    store.seal(11);
+
+    assertThat(outcome(1)).as("still running").isEqualTo(Outcome.UNKNOWN);
+    assertThat(outcome(2)).isEqualTo(Outcome.NOT_APPLIED);
   }
 
   /// The standby must not go on believing that the first request waits.
@@ -95,9 +111,25 @@ final class ReceiptsTest {
     replicate();
     store.seal(1);
 
+    assertThat(IntStream.rangeClosed(1, 2_000).mapToObj(this::outcome))
+        .doesNotContain(Outcome.NOT_APPLIED);
     assertThat(outcome(1)).isEqualTo(Outcome.UNKNOWN);
     assertThat(outcome(2_000)).isInstanceOf(Outcome.Replied.class);
     assertThat(outcome(2_001)).isEqualTo(Outcome.NOT_APPLIED);
+  }
+
+  /// A request may start while a reader starts over. A header that named it, without the receipts
+  /// before it, would hide the request that it has displaced.
+  @Test
+  void aHeaderIsNotRepeatedAheadOfItsReceipts() {
+    ByteBuf repeated = Unpooled.buffer();
+    var _ = connection.begin(1);
+    replicate();
+    connection.repeatHeader(repeated);
+    var _ = connection.begin(2);
+    connection.repeatHeader(repeated);
+
+    assertThat(repeated.readableBytes()).isEqualTo(ConnectionReceipts.HEADER_BYTES);
   }
 
   /// The WAL ends at 10 when the request starts.
