@@ -71,6 +71,7 @@ public final class ReceiptLog {
     ConnectionReceipts connection = new ConnectionReceipts(this, id);
     open.add(connection);
     connection.announce();
+    readers.forEach(reader -> reader.whenOpened.run());
     return connection;
   }
 
@@ -117,8 +118,17 @@ public final class ReceiptLog {
   public final class Reader implements AutoCloseable {
     private final ByteBuf pending = Unpooled.buffer(0);
     private boolean isReset = true;
+    private Runnable whenOpened = () -> {};
 
     private Reader() {}
+
+    /// Sets who is told of each new connection, under the log's lock. Until the standby knows a
+    /// connection, the outcomes of its requests are unknown.
+    public void whenOpened(Runnable listener) {
+      synchronized (ReceiptLog.this) {
+        whenOpened = listener;
+      }
+    }
 
     private void add(ByteBuf added) {
       if (pending.readableBytes() + added.readableBytes() > BACKLOG_BYTES) {

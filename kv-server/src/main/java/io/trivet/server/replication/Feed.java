@@ -93,6 +93,16 @@ final class Feed {
   /// Sends the primary's receipts too; before the first [#pump].
   void includeReceipts() {
     receipts = node.receipts();
+    if (receipts != null) {
+      receipts.whenOpened(() -> link.loop().execute(this::sendReceipts));
+    }
+  }
+
+  private void sendReceipts() {
+    if (!isClosed && link.isWritable()) {
+      writeReceipts();
+      link.flush();
+    }
   }
 
   /// Writes the receipts that the standby lacks, which cover the frames that were read so far. The

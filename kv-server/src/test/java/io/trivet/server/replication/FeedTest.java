@@ -45,7 +45,10 @@ final class FeedTest {
   @BeforeEach
   void start() throws IOException {
     log = new LogOfPrimary(1 << 22, EPOCH);
-    LinkSettings settings = new LinkSettings("main", 10, 20_000, 5_000, 20_000, 1 << 28);
+    listen(new LinkSettings("main", 10, 20_000, 5_000, 20_000, 1 << 28));
+  }
+
+  private void listen(LinkSettings settings) throws IOException {
     sessions = ports.sessions(settings);
     sessions.begin(log, standbys);
     address = ports.listen(sessions);
@@ -158,6 +161,25 @@ final class FeedTest {
             return channel.isWritable();
           };
       assertThat(channel.eventLoop().submit(busyTurn).get()).as("writable").isTrue();
+    }
+  }
+
+  /// A client that blocks on a new connection would otherwise be in doubt until the next heartbeat.
+  @Test
+  void aNewForwardingConnectionIsAnnouncedAtOnce() throws IOException {
+    sessions.end();
+    ports.stopListening();
+    listen(new LinkSettings("main", 3_600_000, 7_200_000, 5_000, 20_000, 1 << 28));
+    ReceiptLog receipts = new ReceiptLog(EPOCH, () -> 0);
+    log.receipts = receipts;
+    log.append(1_000, 1);
+    try (RawEnd standby = greeted(PeerVersions.WITH_RECOVERY)) {
+      standby.send(new Follow(EPOCH, 1, 0, 1 << 28));
+      var _ = standby.read(Frames.class);
+      long id = new PrimaryReceipts(receipts, new ReceiptStore(), 0).open().id();
+
+      byte[] chunks = standby.read(Receipts.class).batch().chunks().array();
+      assertThat(Unpooled.wrappedBuffer(chunks).readLong()).isEqualTo(id);
     }
   }
 
