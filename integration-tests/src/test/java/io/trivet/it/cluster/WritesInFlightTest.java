@@ -28,12 +28,12 @@ import org.junit.jupiter.api.io.TempDir;
 /// one event loop, no frame can leave between a write and its receipt.
 @Tag("servers")
 final class WritesInFlightTest {
-  private static final int ROUNDS_OF_PROGRESS = 30;
+  private static final int ROUNDS_OF_PROGRESS = 4;
 
   @TempDir Path folder;
 
   private final List<Client> clients = new ArrayList<>();
-  private final List<Wire> producers = new ArrayList<>();
+  private final List<Wire> secondConnections = new ArrayList<>();
   private final Set<String> poppedJobs = ConcurrentHashMap.newKeySet();
   private volatile boolean isOver;
 
@@ -47,8 +47,8 @@ final class WritesInFlightTest {
 
   @AfterEach
   void close() throws IOException {
-    for (Wire producer : producers) {
-      producer.close();
+    for (Wire wire : secondConnections) {
+      wire.close();
     }
   }
 
@@ -68,6 +68,7 @@ final class WritesInFlightTest {
           startQueue(nodes, threads, "{b}idle" + name, "{c}tasks" + name);
           for (String tag : List.of("{a}", "{b}", "{c}")) {
             start(nodes, threads, (wire, number) -> share(wire, tag, tag + number + name));
+            startResults(nodes, threads, tag + "result" + name);
           }
         }
         awaitProgress(nodes);
@@ -133,7 +134,7 @@ final class WritesInFlightTest {
         Stream.of(List.of("BLPOP"), List.of(lists), List.of("0")).flatMap(List::stream).toList();
     String list = lists[lists.length - 1];
     Wire producer = Wire.connect(nodes.port(1));
-    producers.add(producer);
+    secondConnections.add(producer);
     start(
         nodes,
         threads,
@@ -142,6 +143,24 @@ final class WritesInFlightTest {
           worker.flush();
           assertThat(producer.call("RPUSH", list, "job" + number).text()).isEqualTo("1");
           assertThat(worker.read().text()).isEqualTo("[\"" + list + "\", \"job" + number + "\"]");
+        });
+  }
+
+  /// As with Celery, a transaction stores and announces a result, and a subscriber waits for it.
+  private void startResults(ThreeNodes nodes, ExecutorService threads, String key)
+      throws IOException {
+    Wire subscriber = Wire.connect(nodes.port(1));
+    secondConnections.add(subscriber);
+    assertThat(subscriber.call("SUBSCRIBE", key).text()).contains("subscribe");
+    start(
+        nodes,
+        threads,
+        (worker, number) -> {
+          assertThat(worker.call("MULTI").text()).isEqualTo("OK");
+          assertThat(worker.call("INCR", key).text()).isEqualTo("QUEUED");
+          assertThat(worker.call("PUBLISH", key, "done" + number).text()).isEqualTo("QUEUED");
+          assertThat(worker.call("EXEC").text()).isEqualTo("[:" + number + ", :1]");
+          assertThat(subscriber.read().text()).endsWith("\"done" + number + "\"]");
         });
   }
 

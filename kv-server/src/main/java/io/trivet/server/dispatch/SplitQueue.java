@@ -68,9 +68,9 @@ public final class SplitQueue {
     return all.stream().allMatch(each -> RoleRules.usesKeyspace(each.spec()));
   }
 
-  /// The same at home, after [#checkPermissions].
+  /// Whether home replies to every command, after [#checkPermissions].
   boolean isAllForHome() {
-    return usesOnlyData() && denied.isEmpty();
+    return denied.isEmpty() && all.stream().allMatch(each -> goesHome(each.spec()));
   }
 
   /// Whether a client that is left in doubt must be closed, since it would not know its database.

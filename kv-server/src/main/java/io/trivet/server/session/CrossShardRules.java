@@ -138,9 +138,13 @@ public final class CrossShardRules {
 
   /// Whether a request may run a script, whose keys are not known in advance.
   static boolean runsScript(CommandSpec spec, Transaction transaction) {
-    if (spec.handler() != FlowHandler.EXEC) {
-      return spec.strategy() == ShardStrategy.Plain.SCRIPT;
-    }
+    return spec.handler() == FlowHandler.EXEC
+        ? runsScript(transaction)
+        : spec.strategy() == ShardStrategy.Plain.SCRIPT;
+  }
+
+  /// The same for a queue.
+  static boolean runsScript(Transaction transaction) {
     return transaction.queued().stream()
         .anyMatch(queued -> queued.spec().strategy() == ShardStrategy.Plain.SCRIPT);
   }

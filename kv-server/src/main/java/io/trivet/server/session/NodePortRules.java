@@ -443,8 +443,8 @@ final class NodePortRules {
         : behindCommits(route);
   }
 
-  /// Whether the queue or its watches leave one shard, or it has commands for this very session and
-  /// keys on another node.
+  /// Whether the queue or its watches leave one shard, or it has keys on another node and commands
+  /// to run on this one.
   private boolean needsHome(Transaction transaction, int slot, ClusterFacts facts) {
     if (slot == KeySlot.SEVERAL
         || transaction.hasRemoteWatches()
@@ -456,7 +456,18 @@ final class NodePortRules {
     ShardFacts shard = slot == KeySlot.NONE ? null : facts.ofSlot(slot);
     return shard != null
         && (watchesOtherThan(shard)
-            || (localPrimary(shard) == null && boundToSession(transaction) != null));
+            || (localPrimary(shard) == null
+                && (boundToSession(transaction) != null || publishesHere(transaction))));
+  }
+
+  /// A message that waits at another node's primary is lost if that fails, although the client may
+  /// get its reply (ADR 0101). A queue with a script stays whole, to keep its messages in order.
+  private boolean publishesHere(Transaction transaction) {
+    List<Transaction.Queued> queued = transaction.queued();
+    return queued.stream().anyMatch(each -> members.reach(each.spec()) == Reach.LISTENERS)
+        && queued.stream().anyMatch(each -> RoleRules.usesKeyspace(each.spec()))
+        && !CrossShardRules.runsScript(transaction)
+        && CrossShardRules.isSupported(transaction);
   }
 
   /// Whether home can execute the queue by itself, and so with any commands.

@@ -198,6 +198,9 @@ final class RouterTest {
           0 | MULTI; GET c; EXEC                | forward TRANSACTION 2
           0 | MULTI; GET c; SET foo 1; EXEC     | coordinate 3 remote
           0 | MULTI; GET c; CLIENT ID; EXEC     | coordinate 2 remote
+          0 | MULTI; SET c 1; PUBLISH a b; EXEC | coordinate 2 remote
+          0 | MULTI; SET bar 1; PUBLISH a b; EXEC | local 1
+          0 | MULTI; PUBLISH a b; EVAL x 1 c; EXEC | forward TRANSACTION 2
           0 | MULTI; SWAPDB 0 1                 | local 1
           0 | MULTI; DBSIZE; EXEC               | coordinate 1 remote
           0 | MSET c 1 foo 1; WAIT 1 0          | scatter COPIES [2, 3]
