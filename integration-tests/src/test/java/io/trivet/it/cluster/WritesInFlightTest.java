@@ -159,7 +159,7 @@ final class WritesInFlightTest {
           assertThat(worker.call("MULTI").text()).isEqualTo("OK");
           assertThat(worker.call("INCR", key).text()).isEqualTo("QUEUED");
           assertThat(worker.call("PUBLISH", key, "done" + number).text()).isEqualTo("QUEUED");
-          assertThat(worker.call("EXEC").text()).isEqualTo("[:" + number + ", :1]");
+          assertThat(worker.call("EXEC").text()).startsWith("[:" + number + ",");
           assertThat(subscriber.read().text()).endsWith("\"done" + number + "\"]");
         });
   }

@@ -222,6 +222,9 @@ public final class Dispatcher implements AutoCloseable {
 
   private RequestState coordinate(
       Route.Coordinate route, Client client, CommandSpec spec, Request request) {
+    if (spec.handler() == FlowHandler.EXEC && isQueueAheadOfDelivery(client.session())) {
+      return Backpressure.awaitDelivery(client);
+    }
     Route.Local local = route.local();
     if (local != null) {
       return at(local, client).serveAsHome(client, spec, request);
@@ -497,6 +500,11 @@ public final class Dispatcher implements AutoCloseable {
     return spec.has(CommandFlag.PUBSUB) && spec.has(CommandFlag.MAY_REPLICATE);
   }
 
+  private static boolean isQueueAheadOfDelivery(Session session) {
+    return session.isAheadOfDelivery()
+        && session.transaction().queued().stream().anyMatch(queued -> publishes(queued.spec()));
+  }
+
   /// What an error depends on: a command without keys has seen none, whatever was seen before it.
   private long observedBy(CommandSpec spec) {
     return switch (spec.handler()) {
@@ -592,8 +600,7 @@ public final class Dispatcher implements AutoCloseable {
       transaction.close();
       throw new CommandError(ErrorText.EXEC_ABORTED);
     }
-    if (session.isAheadOfDelivery()
-        && transaction.queued().stream().anyMatch(queued -> publishes(queued.spec()))) {
+    if (isQueueAheadOfDelivery(session)) {
       return Backpressure.awaitDelivery(client);
     }
     if (session.isOnOwnPort() && QueueExecution.queues(transaction, SessionHandler.class)) {

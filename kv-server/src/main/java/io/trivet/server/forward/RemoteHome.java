@@ -128,8 +128,8 @@ final class RemoteHome {
     boolean isFinished = !isCommitted || queue.usesOnlyData() || !session.inTransaction();
     ByteBuf bytes = isFinished ? reply.bytes() : finish(queue, reply); // a client may have left
     session.transaction().close();
-    session.deliverPublications();
     answer(queue.forHome(), bytes);
+    session.deliverPublications();
   }
 
   /// Runs the session's part of the queue, and merges the replies.

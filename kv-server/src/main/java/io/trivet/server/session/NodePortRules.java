@@ -461,12 +461,14 @@ final class NodePortRules {
   }
 
   /// A message that waits at another node's primary is lost if that fails, although the client may
-  /// get its reply (ADR 0101). A queue with a script stays whole, to keep its messages in order.
+  /// get its reply (ADR 0101). A queue with a script stays whole, to keep its messages in order. So
+  /// does that of a client that tracks keys, whose writes are in doubt then anyway.
   private boolean publishesHere(Transaction transaction) {
     List<Transaction.Queued> queued = transaction.queued();
     return queued.stream().anyMatch(each -> members.reach(each.spec()) == Reach.LISTENERS)
         && queued.stream().anyMatch(each -> RoleRules.usesKeyspace(each.spec()))
         && !CrossShardRules.runsScript(transaction)
+        && session.tracker() == null
         && CrossShardRules.isSupported(transaction);
   }
 

@@ -146,6 +146,11 @@ final class LiveMembers implements AutoCloseable {
     tables.forEach(Maps::raisePeerVersion);
   }
 
+  /// Routers use transactions across shards from now on. No member here can be their home.
+  void allowCrossShard() {
+    tables.forEach(Maps::allowCrossShard);
+  }
+
   /// What is published at a member goes to the other nodes from now on.
   void relayFrom(int node, int shard) {
     MessageRelay relay =

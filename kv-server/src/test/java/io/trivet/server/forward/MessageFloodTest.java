@@ -11,6 +11,7 @@ import io.trivet.server.redis.RedisTalk;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -78,6 +79,25 @@ final class MessageFloodTest {
     subscriber.tasks.remove().run();
     node.pass(1);
     assertThat(publisher.take()).endsWith(":1\r\n");
+  }
+
+  /// The transaction's key is on another node, which therefore never sees the message.
+  @Test
+  void aTransactionWaitsBeforeItIsForwarded() throws IOException {
+    members.allowCrossShard();
+    CompletableFuture<Boolean> forwarded = new CompletableFuture<>();
+    NodeFixture port = members.port().node();
+    port.access().channels().add(ChannelKind.CHANNEL, Bytes.utf8("local"), subscriber);
+    try (RedisTalk publisher = members.talk()) {
+      publisher.ask("PUBLISH", "local", LARGE);
+      members.replace(2, 2, (_, _) -> forwarded.complete(true));
+      publisher.sendLines("MULTI", "INCR " + members.key(2, 1), "PUBLISH local a", "EXEC");
+      assertThat(publisher.next(3)).containsExactly("OK", "QUEUED", "QUEUED");
+      assertThat(forwarded).failsWithin(200, TimeUnit.MILLISECONDS);
+
+      subscriber.tasks.remove().run();
+      assertThat(forwarded).succeedsWithin(30, TimeUnit.SECONDS);
+    }
   }
 
   @Test

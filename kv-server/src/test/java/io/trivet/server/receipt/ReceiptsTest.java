@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -78,8 +79,7 @@ final class ReceiptsTest {
     replicate();
     store.seal(1);
 
-    assertThat(IntStream.rangeClosed(1, 3_000).mapToObj(this::outcome))
-        .doesNotContain(Outcome.NOT_APPLIED);
+    assertThat(outcomesThrough(3_000)).doesNotContain(Outcome.NOT_APPLIED);
     assertThat(outcome(1)).isEqualTo(Outcome.UNKNOWN);
     assertThat(outcome(2_000)).isInstanceOf(Outcome.Replied.class);
     assertThat(outcome(3_001)).isEqualTo(Outcome.NOT_APPLIED);
@@ -111,8 +111,7 @@ final class ReceiptsTest {
     replicate();
     store.seal(1);
 
-    assertThat(IntStream.rangeClosed(1, 2_000).mapToObj(this::outcome))
-        .doesNotContain(Outcome.NOT_APPLIED);
+    assertThat(outcomesThrough(2_000)).doesNotContain(Outcome.NOT_APPLIED);
     assertThat(outcome(1)).isEqualTo(Outcome.UNKNOWN);
     assertThat(outcome(2_000)).isInstanceOf(Outcome.Replied.class);
     assertThat(outcome(2_001)).isEqualTo(Outcome.NOT_APPLIED);
@@ -183,6 +182,11 @@ final class ReceiptsTest {
 
   private Outcome outcome(long position) {
     return store.outcomes(connection.id(), 0).of(position);
+  }
+
+  private List<Outcome> outcomesThrough(long position) {
+    Outcomes all = store.outcomes(connection.id(), 0);
+    return LongStream.rangeClosed(1, position).mapToObj(all::of).toList();
   }
 
   /// A request that may wait, and whose reply is the sequence of its frame.
