@@ -385,7 +385,8 @@ final class Lane {
       if (!answered.isEmpty()) {
         written.add(client);
       }
-      if (!answered.stream().allMatch(Outcome.Replied.class::isInstance)) {
+      boolean isOfNode = parcel.clientId() == BatchHeader.ALL_CLIENTS;
+      if (!isOfNode && !answered.stream().allMatch(Outcome.Replied.class::isInstance)) {
         doubtful.add(client);
       }
     }

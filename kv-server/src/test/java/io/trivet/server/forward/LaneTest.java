@@ -3,6 +3,10 @@ package io.trivet.server.forward;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.trivet.raft.NodeId;
@@ -21,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 final class LaneTest {
   private static final Request MESSAGE = Request.of("PUBLISH", "news", "a");
@@ -54,6 +59,42 @@ final class LaneTest {
       assertThat(replies).hasSize(MESSAGES).allMatch(WholeReply::isError);
       assertThat(cluster.waits).isEmpty();
       replies.forEach(WholeReply::release);
+    }
+  }
+
+  /// No client waits for a message that its node relays.
+  @Test
+  void aLostRequestOfTheNodeIsNotLoggedAsAClientInDoubt() throws IOException {
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    Logger logger = (Logger) LoggerFactory.getLogger(Lane.class);
+    log.start();
+    logger.addAppender(log);
+    try (LiveMembers members = new LiveMembers()) {
+      ClusterAccess cluster = members.member(1, 1).node().access().cluster();
+      LaneLoop loop =
+          new LaneLoop(
+              new EmbeddedChannel().eventLoop(),
+              null,
+              cluster,
+              () -> PATIENCE_MS,
+              new SettableClock(),
+              ByteBufAllocator.DEFAULT);
+      List<WholeReply> replies = new ArrayList<>();
+      Parcel parcel = new Parcel(new Question(loop, this, true, replies::add), loop.deadlineNs());
+      ByteBuf requests = loop.buffer(RequestEncoder.mostBytes(MESSAGE));
+      parcel.place(requests);
+      requests.release();
+      parcel.add(MESSAGE, RequestEncoder.mostBytes(MESSAGE), true);
+
+      new Lane(loop, new Target.Node(new NodeId("away")), 2)
+          .ended(new ArrayDeque<>(List.of(parcel)), loop.nowNs(), 0);
+      assertThat(replies)
+          .singleElement()
+          .matches(WholeReply::isInDoubt)
+          .satisfies(WholeReply::release);
+      assertThat(log.list).isEmpty();
+    } finally {
+      logger.detachAppender(log);
     }
   }
 
