@@ -28,7 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 /// one event loop, no frame can leave between a write and its receipt.
 @Tag("servers")
 final class WritesInFlightTest {
-  private static final int ROUNDS_OF_PROGRESS = 4;
+  private static final int ROUNDS_OF_PROGRESS = 30;
+
+  /// Clients that share their queues pop one at a time, so their rounds are much slower.
+  private static final int SHARED_ROUNDS_OF_PROGRESS = 4;
 
   @TempDir Path folder;
 
@@ -43,7 +46,7 @@ final class WritesInFlightTest {
     void run(Wire wire, long number) throws IOException;
   }
 
-  private record Client(AtomicLong rounds, Future<?> running) {}
+  private record Client(AtomicLong rounds, int progress, Future<?> running) {}
 
   @AfterEach
   void close() throws IOException {
@@ -67,7 +70,8 @@ final class WritesInFlightTest {
           startQueue(nodes, threads, "{c}jobs" + name);
           startQueue(nodes, threads, "{b}idle" + name, "{c}tasks" + name);
           for (String tag : List.of("{a}", "{b}", "{c}")) {
-            start(nodes, threads, (wire, number) -> share(wire, tag, tag + number + name));
+            Round shared = (wire, number) -> share(wire, tag, tag + number + name);
+            start(nodes, threads, SHARED_ROUNDS_OF_PROGRESS, shared);
             startResults(nodes, threads, tag + "result" + name);
           }
         }
@@ -159,12 +163,16 @@ final class WritesInFlightTest {
           assertThat(worker.call("MULTI").text()).isEqualTo("OK");
           assertThat(worker.call("INCR", key).text()).isEqualTo("QUEUED");
           assertThat(worker.call("PUBLISH", key, "done" + number).text()).isEqualTo("QUEUED");
-          assertThat(worker.call("EXEC").text()).startsWith("[:" + number + ",");
+          assertThat(worker.call("EXEC").text()).isEqualTo("[:" + number + ", :1]");
           assertThat(subscriber.read().text()).endsWith("\"done" + number + "\"]");
         });
   }
 
   private void start(ThreeNodes nodes, ExecutorService threads, Round round) {
+    start(nodes, threads, ROUNDS_OF_PROGRESS, round);
+  }
+
+  private void start(ThreeNodes nodes, ExecutorService threads, int progress, Round round) {
     AtomicLong rounds = new AtomicLong();
     Future<?> running =
         threads.submit(() -> {
@@ -176,12 +184,12 @@ final class WritesInFlightTest {
           }
           return null;
         });
-    clients.add(new Client(rounds, running));
+    clients.add(new Client(rounds, progress, running));
   }
 
   private void awaitProgress(ThreeNodes nodes) {
     for (Client client : clients) {
-      long wanted = client.rounds().get() + ROUNDS_OF_PROGRESS;
+      long wanted = client.rounds().get() + client.progress();
       Patience.until(
           nodes::logs, () -> client.rounds().get() >= wanted || client.running().isDone());
     }
