@@ -1,11 +1,11 @@
 package io.trivet.server;
 
-import io.trivet.server.transaction.AttemptId;
-import io.trivet.server.transaction.MalformedTransactionException;
-import io.trivet.server.transaction.RecordCodec;
-import io.trivet.server.transaction.TransactionRecord;
-import io.trivet.server.transaction.TransactionRecord.Decision;
-import io.trivet.server.transaction.TransactionRecord.Prepare;
+import io.trivet.server.crossshard.protocol.AttemptId;
+import io.trivet.server.crossshard.protocol.MalformedTransactionException;
+import io.trivet.server.crossshard.protocol.RecordCodec;
+import io.trivet.server.crossshard.protocol.TransactionRecord;
+import io.trivet.server.crossshard.protocol.TransactionRecord.Decision;
+import io.trivet.server.crossshard.protocol.TransactionRecord.Prepare;
 import io.trivet.storage.value.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;

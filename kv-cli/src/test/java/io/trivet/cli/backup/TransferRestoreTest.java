@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.cli.backup.TransferShard.Branch;
 import io.trivet.server.PreparedDrafts;
-import io.trivet.server.transaction.AttemptId;
-import io.trivet.server.transaction.LogPosition;
-import io.trivet.server.transaction.TransactionRecord.Decision;
-import io.trivet.server.transaction.TransactionRecord.Prepare;
+import io.trivet.server.crossshard.protocol.AttemptId;
+import io.trivet.server.crossshard.protocol.LogPosition;
+import io.trivet.server.crossshard.protocol.TransactionRecord.Decision;
+import io.trivet.server.crossshard.protocol.TransactionRecord.Prepare;
 import io.trivet.storage.effect.EffectDecoder;
 import io.trivet.storage.effect.EffectRecord;
 import io.trivet.storage.frame.FrameDescriptor;

@@ -1,9 +1,9 @@
 package io.trivet.cli.backup;
 
-import io.trivet.server.transaction.AttemptId;
-import io.trivet.server.transaction.LogPosition;
-import io.trivet.server.transaction.RecordCodec;
-import io.trivet.server.transaction.TransactionRecord;
+import io.trivet.server.crossshard.protocol.AttemptId;
+import io.trivet.server.crossshard.protocol.LogPosition;
+import io.trivet.server.crossshard.protocol.RecordCodec;
+import io.trivet.server.crossshard.protocol.TransactionRecord;
 import io.trivet.storage.draft.Draft;
 import io.trivet.storage.frame.FrameDescriptor;
 import io.trivet.storage.image.ImageFile;

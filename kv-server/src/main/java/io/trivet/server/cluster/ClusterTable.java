@@ -6,7 +6,7 @@ import io.trivet.raft.Roster;
 import io.trivet.raft.map.ClusterMap;
 import io.trivet.raft.map.MapNode;
 import io.trivet.raft.map.MapShard;
-import io.trivet.server.txnhost.RunningShards;
+import io.trivet.server.crossshard.host.RunningShards;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.HexId;

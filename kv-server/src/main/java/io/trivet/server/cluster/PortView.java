@@ -1,7 +1,7 @@
 package io.trivet.server.cluster;
 
 import io.trivet.raft.NodeId;
-import io.trivet.server.txnhost.RunningShards;
+import io.trivet.server.crossshard.host.RunningShards;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.ClusterFacts;
 import io.trivet.server.view.MapAccess;

@@ -1,11 +1,11 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.server.crossshard.protocol.Outcome;
+import io.trivet.server.crossshard.protocol.Refusal;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.script.LongRun;
-import io.trivet.server.transaction.Outcome;
-import io.trivet.server.transaction.Refusal;
 import io.trivet.storage.frame.FrameTooLargeException;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.keyspace.NoRoomException;

@@ -1,10 +1,10 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.server.crossshard.strategy.ScriptRounds.Command;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
 import io.trivet.server.resp.Request;
 import io.trivet.server.script.ReplyHints;
-import io.trivet.server.strategy.ScriptRounds.Command;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

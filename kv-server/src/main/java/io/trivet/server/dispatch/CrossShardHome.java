@@ -1,9 +1,9 @@
 package io.trivet.server.dispatch;
 
-import io.trivet.server.strategy.HomeRequests;
-import io.trivet.server.strategy.HomeShard;
-import io.trivet.server.txnhost.LoopScheduler;
-import io.trivet.server.txnhost.RunningShard;
+import io.trivet.server.crossshard.host.LoopScheduler;
+import io.trivet.server.crossshard.host.RunningShard;
+import io.trivet.server.crossshard.strategy.HomeRequests;
+import io.trivet.server.crossshard.strategy.HomeShard;
 import io.trivet.server.view.ServerAccess;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.trivet.server.dispatch;
 
 import io.trivet.server.command.Call;
+import io.trivet.server.crossshard.strategy.HomeScripts;
+import io.trivet.server.crossshard.strategy.ScriptRounds;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.script.ScriptThreads;
 import io.trivet.server.session.Session;
-import io.trivet.server.strategy.HomeScripts;
-import io.trivet.server.strategy.ScriptRounds;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.storage.txn.Draws;
 import java.util.Objects;

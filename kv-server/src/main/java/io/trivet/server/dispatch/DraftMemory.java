@@ -1,6 +1,6 @@
 package io.trivet.server.dispatch;
 
-import io.trivet.server.transaction.RequestMemory;
+import io.trivet.server.crossshard.protocol.RequestMemory;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Bounds the heap that the drafts and steps of all shards of a node take together (I36).

@@ -1,7 +1,7 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.server.crossshard.host.FrameRunner;
 import io.trivet.server.session.BlockedCall;
-import io.trivet.server.txnhost.FrameRunner;
 import io.trivet.storage.keyspace.ColdKey;
 import io.trivet.storage.keyspace.NoRoomException;
 import io.trivet.storage.txn.OwnedTxn;

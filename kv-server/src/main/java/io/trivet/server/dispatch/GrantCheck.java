@@ -1,7 +1,7 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.server.crossshard.protocol.Watch;
 import io.trivet.server.session.Transaction;
-import io.trivet.server.transaction.Watch;
 import io.trivet.storage.reservation.DatabaseKey;
 import io.trivet.storage.reservation.Reservation;
 import io.trivet.storage.txn.OwnedTxn;

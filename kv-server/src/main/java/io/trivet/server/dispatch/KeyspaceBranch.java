@@ -1,16 +1,16 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.server.crossshard.host.DraftBranch;
+import io.trivet.server.crossshard.protocol.AttemptId;
+import io.trivet.server.crossshard.protocol.Claim;
+import io.trivet.server.crossshard.protocol.MalformedTransactionException;
+import io.trivet.server.crossshard.protocol.Outcome;
+import io.trivet.server.crossshard.protocol.Refusal;
+import io.trivet.server.crossshard.protocol.RequestMemory;
+import io.trivet.server.crossshard.protocol.Watch;
+import io.trivet.server.crossshard.step.StepCodec;
 import io.trivet.server.reply.ErrorText;
-import io.trivet.server.step.StepCodec;
 import io.trivet.server.thread.RootTask;
-import io.trivet.server.transaction.AttemptId;
-import io.trivet.server.transaction.Claim;
-import io.trivet.server.transaction.MalformedTransactionException;
-import io.trivet.server.transaction.Outcome;
-import io.trivet.server.transaction.Refusal;
-import io.trivet.server.transaction.RequestMemory;
-import io.trivet.server.transaction.Watch;
-import io.trivet.server.txnhost.DraftBranch;
 import io.trivet.storage.draft.Draft;
 import io.trivet.storage.reservation.Claims;
 import io.trivet.storage.reservation.DatabaseKey;

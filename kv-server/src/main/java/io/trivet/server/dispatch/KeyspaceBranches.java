@@ -1,16 +1,16 @@
 package io.trivet.server.dispatch;
 
 import io.trivet.raft.SlotRange;
+import io.trivet.server.crossshard.protocol.AttemptId;
+import io.trivet.server.crossshard.protocol.LocalBranch;
+import io.trivet.server.crossshard.protocol.Outcome;
+import io.trivet.server.crossshard.protocol.Refusal;
+import io.trivet.server.crossshard.protocol.ShardBranches;
+import io.trivet.server.crossshard.protocol.TransactionRecord;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.thread.RootTask;
-import io.trivet.server.transaction.AttemptId;
-import io.trivet.server.transaction.LocalBranch;
-import io.trivet.server.transaction.Outcome;
-import io.trivet.server.transaction.Refusal;
-import io.trivet.server.transaction.ShardBranches;
-import io.trivet.server.transaction.TransactionRecord;
 import io.trivet.server.view.ServerAccess;
 import io.trivet.server.view.ServingState;
 import io.trivet.storage.cold.Residence;

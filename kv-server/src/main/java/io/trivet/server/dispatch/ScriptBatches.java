@@ -2,11 +2,11 @@ package io.trivet.server.dispatch;
 
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
+import io.trivet.server.crossshard.strategy.ScriptRounds;
+import io.trivet.server.crossshard.strategy.ScriptRounds.Command;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
-import io.trivet.server.strategy.ScriptRounds;
-import io.trivet.server.strategy.ScriptRounds.Command;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;

@@ -1,17 +1,17 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.server.crossshard.protocol.RequestMemory;
+import io.trivet.server.crossshard.step.Caller;
+import io.trivet.server.crossshard.step.KeyInfo;
+import io.trivet.server.crossshard.step.Operation;
+import io.trivet.server.crossshard.step.Operation.Run;
+import io.trivet.server.crossshard.step.StepCodec;
+import io.trivet.server.crossshard.step.StepResult;
+import io.trivet.server.crossshard.step.StepResult.Item;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.reply.ReplySize;
-import io.trivet.server.step.Caller;
-import io.trivet.server.step.KeyInfo;
-import io.trivet.server.step.Operation;
-import io.trivet.server.step.Operation.Run;
-import io.trivet.server.step.StepCodec;
-import io.trivet.server.step.StepResult;
-import io.trivet.server.step.StepResult.Item;
-import io.trivet.server.transaction.RequestMemory;
 import io.trivet.storage.draft.Borrowing;
 import io.trivet.storage.draft.Draft;
 import io.trivet.storage.frame.FrameTooLargeException;

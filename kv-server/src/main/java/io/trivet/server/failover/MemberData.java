@@ -1,7 +1,7 @@
 package io.trivet.server.failover;
 
 import io.trivet.server.commit.CommitWatermark;
-import io.trivet.server.txnhost.TransactionHost;
+import io.trivet.server.crossshard.host.TransactionHost;
 import io.trivet.storage.member.Storage;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.trivet.server.node;
 
+import io.trivet.server.crossshard.protocol.TransactionMonitor;
+import io.trivet.server.crossshard.protocol.TransactionMonitor.Result;
 import io.trivet.server.metrics.MetricSpecs;
 import io.trivet.server.metrics.Metrics;
-import io.trivet.server.transaction.TransactionMonitor;
-import io.trivet.server.transaction.TransactionMonitor.Result;
 
 /// What `/metrics` shows of a node's transactions across shards.
 final class TransactionMetrics {

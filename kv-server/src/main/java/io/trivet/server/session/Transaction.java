@@ -2,8 +2,8 @@ package io.trivet.server.session;
 
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.KeyPositions;
+import io.trivet.server.crossshard.protocol.Watch;
 import io.trivet.server.resp.Request;
-import io.trivet.server.transaction.Watch;
 import io.trivet.storage.value.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.trivet.server.view;
 
 import io.trivet.raft.NodeId;
-import io.trivet.server.txnhost.RunningShards;
+import io.trivet.server.crossshard.host.RunningShards;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 

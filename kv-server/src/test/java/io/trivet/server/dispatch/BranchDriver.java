@@ -2,18 +2,18 @@ package io.trivet.server.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.server.crossshard.host.DraftBranch;
+import io.trivet.server.crossshard.protocol.AttemptId;
+import io.trivet.server.crossshard.protocol.Claim;
+import io.trivet.server.crossshard.protocol.LocalBranch;
+import io.trivet.server.crossshard.protocol.Refusal;
+import io.trivet.server.crossshard.protocol.Watch;
+import io.trivet.server.crossshard.step.Caller;
+import io.trivet.server.crossshard.step.StepBuilder;
+import io.trivet.server.crossshard.step.StepResult;
 import io.trivet.server.node.NodeFixture;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
-import io.trivet.server.step.Caller;
-import io.trivet.server.step.StepBuilder;
-import io.trivet.server.step.StepResult;
-import io.trivet.server.transaction.AttemptId;
-import io.trivet.server.transaction.Claim;
-import io.trivet.server.transaction.LocalBranch;
-import io.trivet.server.transaction.Refusal;
-import io.trivet.server.transaction.Watch;
-import io.trivet.server.txnhost.DraftBranch;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.page.PageLimits;
 import io.trivet.storage.txn.TransactionRecords;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.CommandTable;
+import io.trivet.server.crossshard.strategy.ScriptRounds.Command;
 import io.trivet.server.node.AllCommands;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.script.ReplyHints;
-import io.trivet.server.strategy.ScriptRounds.Command;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

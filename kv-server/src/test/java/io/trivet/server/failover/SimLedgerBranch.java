@@ -1,9 +1,9 @@
 package io.trivet.server.failover;
 
-import io.trivet.server.transaction.Claim;
-import io.trivet.server.transaction.Refusal;
-import io.trivet.server.transaction.Watch;
-import io.trivet.server.txnhost.DraftBranch;
+import io.trivet.server.crossshard.host.DraftBranch;
+import io.trivet.server.crossshard.protocol.Claim;
+import io.trivet.server.crossshard.protocol.Refusal;
+import io.trivet.server.crossshard.protocol.Watch;
 import io.trivet.storage.draft.Draft;
 import io.trivet.storage.keyspace.ColdMissException;
 import io.trivet.storage.reservation.Claims;

@@ -3,11 +3,11 @@ package io.trivet.server.failover;
 import static io.trivet.raft.agent.SimWorld.MS;
 
 import io.trivet.raft.GroupConfig;
-import io.trivet.server.transaction.LogPosition;
-import io.trivet.server.transaction.ShardRanges;
-import io.trivet.server.transaction.TransactionMessage;
-import io.trivet.server.transaction.Transport;
-import io.trivet.server.txnhost.RunningShard;
+import io.trivet.server.crossshard.host.RunningShard;
+import io.trivet.server.crossshard.protocol.LogPosition;
+import io.trivet.server.crossshard.protocol.ShardRanges;
+import io.trivet.server.crossshard.protocol.TransactionMessage;
+import io.trivet.server.crossshard.protocol.Transport;
 import java.util.Objects;
 
 /// Carries the messages of one primary's epoch, and checks that they report only what is durable.

@@ -6,7 +6,7 @@ import io.trivet.server.cluster.FakeMaps;
 import io.trivet.server.cluster.Maps;
 import io.trivet.server.cluster.Served;
 import io.trivet.server.cluster.Tenure;
-import io.trivet.server.txnhost.RunningShards;
+import io.trivet.server.crossshard.host.RunningShards;
 import io.trivet.server.view.NodeLinkFacts;
 import io.trivet.storage.time.SettableClock;
 import java.util.ArrayList;

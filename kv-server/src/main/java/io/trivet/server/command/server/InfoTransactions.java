@@ -1,9 +1,9 @@
 package io.trivet.server.command.server;
 
-import io.trivet.server.transaction.KeyPrefixes;
-import io.trivet.server.transaction.TransactionMonitor;
-import io.trivet.server.transaction.TransactionMonitor.Result;
-import io.trivet.server.transaction.TransactionStats;
+import io.trivet.server.crossshard.protocol.KeyPrefixes;
+import io.trivet.server.crossshard.protocol.TransactionMonitor;
+import io.trivet.server.crossshard.protocol.TransactionMonitor.Result;
+import io.trivet.server.crossshard.protocol.TransactionStats;
 import java.util.List;
 
 /// The fields of INFO cluster that describe a node's transactions across shards.

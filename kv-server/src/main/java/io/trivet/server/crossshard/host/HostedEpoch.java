@@ -1,0 +1,241 @@
+package io.trivet.server.crossshard.host;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.trivet.raft.GroupConfig;
+import io.trivet.raft.ShardState;
+import io.trivet.raft.SlotRange;
+import io.trivet.raft.agent.AgentScheduler;
+import io.trivet.server.crossshard.protocol.MalformedTransactionException;
+import io.trivet.server.crossshard.protocol.ShardEnvironment;
+import io.trivet.server.crossshard.protocol.ShardTransactions;
+import io.trivet.server.crossshard.protocol.Transport;
+import io.trivet.storage.memory.MemoryFullException;
+import io.trivet.storage.txn.TransactionRecords;
+import io.trivet.storage.value.Bytes;
+import java.io.IOException;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The life cycle of the commit protocol in one epoch of a primary.
+///
+/// 1. [#start] restores the reservations of the prepare records; only then may the primary serve,
+///    expire or evict (T7).
+/// 2. [#open] admits requests and frames.
+/// 3. [#stop] ends both when the primary steps down.
+/// 4. [#release] frees the reservations, once nothing can write any more (T3).
+///
+/// Threads: any; no method blocks. The work is done on the shard's thread, in the order of the
+/// calls.
+public final class HostedEpoch {
+  private static final Logger LOG = LoggerFactory.getLogger(HostedEpoch.class);
+
+  private static final long DRAIN_POLL_NS = MILLISECONDS.toNanos(1);
+  private static final long NO_MEMORY_RETRY_NS = MILLISECONDS.toNanos(1_000);
+
+  private final TransactionHost host;
+  private final Function<RunningShard, Transport> transports;
+  private final AgentScheduler thread;
+  private final RunningShard shard;
+  private final int forcedEpoch;
+  private final FrameAppender appender;
+  private final CommitWaits waits;
+  private volatile boolean isStopped;
+
+  /// Confined to the shard's thread, as is the next.
+  private boolean isStarted;
+
+  private CompletableFuture<Boolean> draining = CompletableFuture.completedFuture(true);
+
+  private HostedEpoch(
+      TransactionHost host,
+      Function<RunningShard, Transport> transports,
+      GroupConfig appointed,
+      LongConsumer requestDurable) {
+    ShardState state = appointed.shard();
+    SlotRange slots = state == null ? host.slotsInMap().get() : state.range();
+    this.host = host;
+    this.transports = transports;
+    this.thread = new LoopScheduler(host.loop(), host.clock());
+    this.shard = new RunningShard(host.shard(), appointed.epoch(), slots, host.loop());
+    this.forcedEpoch = mayHaveLostRecords(host, appointed) ? appointed.forcedEpoch() : 0;
+    this.appender =
+        new FrameAppender(host.shard(), appointed.epoch(), host.storage(), host.frames(), thread);
+    this.waits = new CommitWaits(host.gate(), thread, requestDurable);
+  }
+
+  /// An automatic resume loses no durable frame, unless nothing was stored (T12).
+  private static boolean mayHaveLostRecords(TransactionHost host, GroupConfig appointed) {
+    return appointed.forcedEpoch() != appointed.resume().epoch()
+        || host.storage().keyspace().isVolatile();
+  }
+
+  /// The epoch of a configuration that has made this member primary; null if the node has no
+  /// transport.
+  ///
+  /// @param requestDurable has every in-sync copy fsync up to a sequence; [#durable] follows
+  public static @Nullable HostedEpoch of(
+      TransactionHost host, GroupConfig appointed, LongConsumer requestDurable) {
+    Function<RunningShard, Transport> transports = host.registry().transports();
+    return transports == null ? null : new HostedEpoch(host, transports, appointed, requestDurable);
+  }
+
+  /// Starts the protocol from the stored records. The whole WAL must be applied and committed.
+  ///
+  /// @param disk may wait for the disk
+  /// @param started runs on the shard's thread, unless the epoch is stopped first
+  /// @param failed gets the reason why the records are unreadable; the primary must not serve then
+  public void start(Executor disk, Runnable started, Consumer<Throwable> failed) {
+    if (TransactionRecords.count(host.storage().keyspace()) == 0) {
+      thread.execute(() -> start(List.of(), started, failed));
+    } else {
+      disk.execute(() -> readAndStart(disk, started, failed));
+    }
+  }
+
+  private void readAndStart(Executor disk, Runnable started, Consumer<Throwable> failed) {
+    try {
+      if (!isStopped) {
+        List<Bytes> records = StoredShardLog.readRecords(host.storage());
+        thread.execute(() -> start(records, started, failed));
+      }
+    } catch (IOException | RuntimeException e) {
+      if (!(e.getCause() instanceof MemoryFullException)) {
+        failed.accept(e);
+        return;
+      }
+      LOG.error(
+          "no memory to load the transaction records; the shard does not serve until there is."
+              + " Raise maxmemory shard={}",
+          host.shard());
+      thread.after(NO_MEMORY_RETRY_NS, () -> restart(disk, started, failed));
+    }
+  }
+
+  private void restart(Executor disk, Runnable started, Consumer<Throwable> failed) {
+    if (!isStopped) {
+      start(disk, started, failed);
+    }
+  }
+
+  private void start(List<Bytes> records, Runnable started, Consumer<Throwable> failed) {
+    if (isStopped) {
+      return;
+    }
+    try {
+      shard.start(environment(records));
+    } catch (MalformedTransactionException e) {
+      failed.accept(e);
+      return;
+    }
+    isStarted = true;
+    if (!records.isEmpty()) {
+      LOG.info("recovered transactions across shards records={}", records.size());
+      // A standby must have fsynced them too before it is admitted (T12).
+      waits.whenDurable(host.storage().log().appendedSequence(), () -> {});
+    }
+    started.run();
+  }
+
+  private ShardEnvironment environment(List<Bytes> records) {
+    return new ShardEnvironment(
+        shard.shard(),
+        shard.epoch(),
+        forcedEpoch,
+        shard.slots(),
+        host.branches().apply(shard),
+        new StoredShardLog(records, appender, waits),
+        transports.apply(shard),
+        thread,
+        host.clock()::wallMs,
+        new SplittableRandom(host.random().nextLong()),
+        host::limits,
+        host.registry().monitor());
+  }
+
+  /// The primary is about to serve; after the start, and never after [#stop].
+  public void open() {
+    appender.open();
+    host.registry().add(shard);
+  }
+
+  /// Every in-sync copy of an epoch has fsynced up to a sequence.
+  public void durable(int epoch, long sequence) {
+    if (epoch == shard.epoch()) {
+      waits.durable(sequence);
+    }
+  }
+
+  /// Refuses new attempts until [#admit].
+  ///
+  /// @return completes when the shard [is drained][ShardTransactions#isDrained]
+  public CompletableFuture<?> drain() {
+    CompletableFuture<Boolean> drained = new CompletableFuture<>();
+    whileRunning(transactions -> {
+      draining = drained;
+      transactions.drain(true);
+      pollDrained(drained);
+    });
+    return drained;
+  }
+
+  private void pollDrained(CompletableFuture<Boolean> drained) {
+    if (isStopped || drained.isCancelled()) {
+      return;
+    }
+    if (shard.transactions().isDrained()) {
+      drained.complete(true);
+    } else {
+      thread.after(DRAIN_POLL_NS, () -> pollDrained(drained));
+    }
+  }
+
+  /// Ends a [#drain].
+  public void admit() {
+    whileRunning(transactions -> {
+      draining.cancel(false);
+      transactions.drain(false);
+    });
+  }
+
+  private void whileRunning(Consumer<ShardTransactions> action) {
+    thread.execute(() -> {
+      if (isStarted && !isStopped) {
+        action.accept(shard.transactions());
+      }
+    });
+  }
+
+  /// Ends the requests. Nothing is appended once the shard's thread has finished its current task.
+  public void stop() {
+    isStopped = true;
+    appender.stop();
+    waits.stop();
+    host.registry().remove(shard);
+    thread.execute(() -> {
+      appender.close();
+      if (isStarted) {
+        shard.transactions().stop();
+      }
+      shard.ended();
+    });
+  }
+
+  /// Frees all reservations, also those of prepared attempts. Call it after [#stop], when neither a
+  /// command nor expiry nor eviction can change a key any more.
+  public void release() {
+    thread.execute(() -> {
+      if (isStarted) {
+        shard.transactions().close();
+      }
+    });
+  }
+}

@@ -1,0 +1,53 @@
+package io.trivet.server.crossshard.host;
+
+import io.trivet.server.crossshard.protocol.TransactionMonitor;
+import io.trivet.server.crossshard.protocol.Transport;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The shards whose primaries serve on this node.
+///
+/// Threads: any.
+public final class RunningShards {
+  private final Map<Integer, RunningShard> running = new ConcurrentHashMap<>();
+  private final TransactionMonitor monitor = new TransactionMonitor();
+  private volatile @Nullable Function<RunningShard, Transport> transports;
+
+  /// Sets how shards reach each other, before any member starts. Without this call, as outside a
+  /// cluster, no primary runs the protocol.
+  ///
+  /// @param factory called on the shard's thread, once per epoch and just before the start
+  public void connect(Function<RunningShard, Transport> factory) {
+    transports = factory;
+  }
+
+  /// A shard's instance, from just before its primary serves until it steps down; otherwise null.
+  public @Nullable RunningShard find(int shard) {
+    return running.get(shard);
+  }
+
+  /// All instances that [#find] returns now.
+  public List<RunningShard> all() {
+    return List.copyOf(running.values());
+  }
+
+  /// The figures of all instances, past and present.
+  public TransactionMonitor monitor() {
+    return monitor;
+  }
+
+  @Nullable Function<RunningShard, Transport> transports() {
+    return transports;
+  }
+
+  void add(RunningShard started) {
+    running.put(started.shard(), started);
+  }
+
+  void remove(RunningShard ended) {
+    running.remove(ended.shard(), ended);
+  }
+}

@@ -1,0 +1,86 @@
+package io.trivet.server.crossshard.host;
+
+import io.trivet.server.crossshard.protocol.ShardLog;
+import io.trivet.server.crossshard.protocol.TransactionFrame;
+import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.member.Storage;
+import io.trivet.storage.store.StoreException;
+import io.trivet.storage.txn.OwnedTxn;
+import io.trivet.storage.txn.TransactionRecords;
+import io.trivet.storage.value.Bytes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.LongConsumer;
+
+/// A primary's WAL and its [TransactionRecords], during one epoch.
+///
+/// Threads: the shard's, except for [#readRecords].
+final class StoredShardLog implements ShardLog {
+  private final FrameAppender appender;
+  private final CommitWaits waits;
+  private List<Bytes> records;
+
+  /// @param records from [#readRecords]
+  StoredShardLog(List<Bytes> records, FrameAppender appender, CommitWaits waits) {
+    this.records = records;
+    this.appender = appender;
+    this.waits = waits;
+  }
+
+  /// Reads all records while nothing changes them. May wait for the disk and for memory.
+  static List<Bytes> readRecords(Storage storage) throws IOException {
+    try (OwnedTxn txn = OwnedTxn.unlogged(storage.keyspace())) {
+      txn.begin(0, 0);
+      List<Bytes> records = new ArrayList<>();
+      for (Bytes id : new TransactionRecords(txn).ids()) {
+        records.add(read(storage, txn, id));
+      }
+      return records;
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(e.getCause());
+    }
+  }
+
+  private static Bytes read(Storage storage, OwnedTxn txn, Bytes id) throws StoreException {
+    while (true) {
+      ColdMissException miss;
+      txn.begin(0, 0);
+      txn.inspect();
+      txn.lock(TransactionRecords.SLOT);
+      try {
+        return Objects.requireNonNull(new TransactionRecords(txn).get(id), "a listed record");
+      } catch (ColdMissException e) {
+        miss = e;
+      } finally {
+        txn.commit();
+        txn.unlock();
+      }
+      storage.coldReader().loadNow(miss.keys());
+    }
+  }
+
+  @Override
+  public List<Bytes> records() {
+    List<Bytes> read = records;
+    records = List.of(); // they may be large
+    return read;
+  }
+
+  @Override
+  public void append(TransactionFrame frame, LongConsumer appended) {
+    appender.append(frame, appended);
+  }
+
+  @Override
+  public void whenDurable(long sequence, Runnable action) {
+    waits.whenDurable(sequence, action);
+  }
+
+  @Override
+  public void whenConfirmed(long sequence, Runnable action) {
+    waits.whenConfirmed(sequence, action);
+  }
+}

@@ -1,0 +1,46 @@
+package io.trivet.server.crossshard.protocol;
+
+import java.util.List;
+
+/// A command, EXEC or script that may use several shards, as its home sees it.
+///
+/// Threads: called on the shard's thread, which it must not block.
+public interface CrossShardRequest {
+
+  /// The keys that are known in advance. Every attempt reserves them with its first steps.
+  List<Claim> claims();
+
+  /// The watched keys. Every attempt reserves and checks them with its first steps.
+  List<Watch> watches();
+
+  /// Counts the results of its steps. The request releases it when it has no more use for them.
+  RequestMemory.Lease resultMemory();
+
+  /// Starts an attempt from the beginning. Nothing that it computes may be visible outside the
+  /// request before [Outcome.Completed].
+  void execute(Execution execution);
+
+  /// The current attempt will not complete, and its [Execution] ignores further calls. Either
+  /// [#execute] or [#ended] follows.
+  void abandoned();
+
+  /// Whether the next attempt may avoid a refusal that would otherwise end the request. Asked
+  /// before [#abandoned]; true only a bounded number of times.
+  default boolean retriesAfter(Outcome refusal) {
+    return false;
+  }
+
+  /// Whether it is retried while a shard is unavailable. Otherwise it is cancelled at once.
+  default boolean waitsForShards() {
+    return true;
+  }
+
+  /// Home is about to append the frame with which the current attempt commits.
+  default void deciding() {}
+
+  /// That frame ends at `sequence`. The request has taken effect if and only if it commits (T6).
+  default void decided(long sequence) {}
+
+  /// The last call, made exactly once.
+  void ended(Outcome outcome);
+}

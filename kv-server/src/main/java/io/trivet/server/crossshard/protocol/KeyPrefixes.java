@@ -1,0 +1,113 @@
+package io.trivet.server.crossshard.protocol;
+
+import static java.util.concurrent.TimeUnit.MINUTES;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.trivet.storage.value.Bytes;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The most frequent common prefixes of the keys of recent transactions. A hash tag on such a
+/// prefix would keep those transactions within one shard (ADR 0097).
+///
+/// It counts by the Misra-Gries algorithm: a count is never too high, and too low by at most 1/33
+/// of all requests.
+///
+/// Threads: any.
+public final class KeyPrefixes {
+  private static final int MOST_COUNTERS = 32;
+  private static final int MOST_REPORTED = 5;
+  private static final int MOST_BYTES = 128;
+  private static final int MOST_NAME_BYTES = 20;
+  private static final long PERIOD_MS = MINUTES.toMillis(1);
+
+  /// A prefix and its count.
+  ///
+  /// @param prefix ends with a colon, and contains only letters and `_-*:`
+  public record Count(String prefix, long requests) {}
+
+  @GuardedBy("this")
+  private Map<String, Long> current = new HashMap<>();
+
+  @GuardedBy("this")
+  private Map<String, Long> previous = Map.of();
+
+  @GuardedBy("this")
+  private long period;
+
+  /// Counts a request, unless its keys share no prefix that ends with a colon.
+  ///
+  /// @param keys at least one
+  void add(List<Bytes> keys, long nowMs) {
+    String prefix = commonPrefix(keys);
+    if (!prefix.isEmpty()) {
+      count(prefix, nowMs);
+    }
+  }
+
+  private static String commonPrefix(List<Bytes> keys) {
+    Bytes first = keys.getFirst();
+    int length = Math.min(first.length(), MOST_BYTES);
+    for (Bytes key : keys) {
+      int same = 0;
+      while (same < Math.min(length, key.length()) && key.at(same) == first.at(same)) {
+        same++;
+      }
+      length = same;
+    }
+    StringBuilder prefix = new StringBuilder();
+    for (int from = 0, at = 0; at < length; at++) {
+      if (first.at(at) == ':') {
+        Bytes segment = first.slice(from, at);
+        prefix.append(isName(segment) ? segment.toString() : "*").append(':');
+        from = at + 1;
+      }
+    }
+    return prefix.toString();
+  }
+
+  /// Any other segment may be an id, an address or a token, and is shown as `*`.
+  private static boolean isName(Bytes segment) {
+    for (byte b : segment.array()) {
+      if (!((b >= 'a' && b <= 'z') || (b >= 'A' && b <= 'Z') || b == '_' || b == '-')) {
+        return false;
+      }
+    }
+    return segment.length() <= MOST_NAME_BYTES;
+  }
+
+  private synchronized void count(String prefix, long nowMs) {
+    advance(nowMs);
+    if (current.size() < MOST_COUNTERS || current.containsKey(prefix)) {
+      current.merge(prefix, 1L, Long::sum);
+    } else {
+      current.replaceAll((_, requests) -> requests - 1);
+      current.values().removeIf(requests -> requests == 0);
+    }
+  }
+
+  /// The most frequent prefixes of this and the previous minute, the highest count first.
+  public synchronized List<Count> top(long nowMs) {
+    advance(nowMs);
+    Map<String, Long> both = new HashMap<>(previous);
+    current.forEach((prefix, requests) -> both.merge(prefix, requests, Long::sum));
+    return both.entrySet().stream()
+        .map(each -> new Count(each.getKey(), each.getValue()))
+        .sorted(Comparator.comparingLong(Count::requests).reversed().thenComparing(Count::prefix))
+        .limit(MOST_REPORTED)
+        .toList();
+  }
+
+  /// Threads read the clock in any order, so the previous period does not count as a new one.
+  @GuardedBy("this")
+  private void advance(long nowMs) {
+    long now = nowMs / PERIOD_MS;
+    if (now != period && now != period - 1) {
+      previous = now == period + 1 ? current : Map.of();
+      current = new HashMap<>();
+      period = now;
+    }
+  }
+}

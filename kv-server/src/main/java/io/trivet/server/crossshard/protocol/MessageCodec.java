@@ -1,0 +1,168 @@
+package io.trivet.server.crossshard.protocol;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.netty.buffer.ByteBuf;
+import io.trivet.raft.SlotRange;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Abort;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Await;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Changed;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Commit;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Confirmed;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Ending;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Execute;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Executed;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Finished;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Heartbeat;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Inquiry;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Prepared;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Refused;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Working;
+import io.trivet.storage.value.Bytes;
+import java.util.List;
+
+/// The bytes of a [TransactionMessage]: a type byte and the fields of [FieldEncoder]. The transport
+/// adds the framing.
+///
+/// | type | message | fields |
+/// |---|---|---|
+/// | 1 | EXECUTE | attempt, first flag, wait flag, first slot u32, last slot u32, list of watches, list of claims, commands bytes, ending u8 |
+/// | 2 | HEARTBEAT | attempt |
+/// | 3 | COMMIT | attempt, position |
+/// | 4 | ABORT | attempt, may-have-committed flag |
+/// | 5 | EXECUTED | attempt, shard u32, result bytes |
+/// | 6 | CONFIRMED | attempt, shard u32, result bytes |
+/// | 7 | PREPARED | attempt, position, result bytes |
+/// | 8 | REFUSED | attempt, refusal |
+/// | 9 | WORKING | attempt, shard u32 |
+/// | 10 | INQUIRY | attempt |
+/// | 11 | FINISHED | position, list of attempts |
+/// | 12 | AWAIT | home u32, database u32, key bytes, token u64 |
+/// | 13 | CHANGED | database u32, key bytes, token u64 |
+///
+/// A watch is database u32, key bytes, epoch u32, state bytes. A refusal is a u8: 1 conflict, 2
+/// unavailable with shard u32, 3 watch failed, 4 shard down with shard u32, 5 too large, 6 timed
+/// out, 7 rejected with error bytes, 8 heap short. Any unknown value is an error. Persistent: never
+/// change, never reuse.
+public final class MessageCodec {
+  private static final List<Ending> ENDINGS = List.of(Ending.values());
+
+  private MessageCodec() {}
+
+  /// Appends a message to the buffer.
+  public static void encode(TransactionMessage message, ByteBuf buffer) {
+    FieldEncoder out = new FieldEncoder(buffer);
+    switch (message) {
+      case Execute m -> writeExecute(out.u8(1), m);
+      case Heartbeat m -> out.u8(2).attempt(m.attempt());
+      case Commit m -> out.u8(3).attempt(m.attempt()).position(m.decision());
+      case Abort m -> out.u8(4).attempt(m.attempt()).flag(m.mayHaveCommitted());
+      case Executed m -> out.u8(5).attempt(m.attempt()).u32(m.shard()).bytes(m.result());
+      case Confirmed m -> out.u8(6).attempt(m.attempt()).u32(m.shard()).bytes(m.result());
+      case Prepared m -> out.u8(7).attempt(m.attempt()).position(m.position()).bytes(m.result());
+      case Refused m -> writeRefusal(out.u8(8).attempt(m.attempt()), m.refusal());
+      case Working m -> out.u8(9).attempt(m.attempt()).u32(m.shard());
+      case Inquiry m -> out.u8(10).attempt(m.attempt());
+      case Finished m ->
+          out.u8(11).position(m.position()).list(m.attempts(), FieldEncoder::attempt);
+      case Await m -> out.u8(12).u32(m.home()).u32(m.database()).bytes(m.key()).u64(m.token());
+      case Changed m -> out.u8(13).u32(m.database()).bytes(m.key()).u64(m.token());
+    }
+  }
+
+  @SuppressWarnings("EnumOrdinal") // the order of Ending is part of the format
+  private static void writeExecute(FieldEncoder out, Execute request) {
+    out.attempt(request.attempt())
+        .flag(request.isFirst())
+        .flag(request.mayWait())
+        .u32(request.slots().first())
+        .u32(request.slots().last())
+        .list(request.watches(), MessageCodec::writeWatch)
+        .list(request.step().claims(), FieldEncoder::claim)
+        .bytes(request.step().commands())
+        .u8(request.ending().ordinal());
+  }
+
+  private static void writeWatch(FieldEncoder out, Watch watch) {
+    out.u32(watch.database()).bytes(watch.key()).u32(watch.epoch()).bytes(watch.state());
+  }
+
+  private static void writeRefusal(FieldEncoder out, Refusal refusal) {
+    switch (refusal) {
+      case Refusal.Conflict _ -> out.u8(1);
+      case Refusal.Unavailable(int shard) -> out.u8(2).u32(shard);
+      case Outcome.WatchFailed _ -> out.u8(3);
+      case Outcome.ShardDown(int shard) -> out.u8(4).u32(shard);
+      case Outcome.TooLarge _ -> out.u8(5);
+      case Outcome.TimedOut _ -> out.u8(6);
+      case Outcome.HeapShort _ -> out.u8(8);
+      case Outcome.Rejected(String error) -> out.u8(7).bytes(Bytes.of(error.getBytes(ISO_8859_1)));
+    }
+  }
+
+  /// Reads a message, which keeps no reference to the buffer.
+  ///
+  /// @param buffer exactly one message
+  public static TransactionMessage decode(ByteBuf buffer) throws MalformedTransactionException {
+    FieldDecoder in = new FieldDecoder(buffer);
+    int type = in.u8();
+    TransactionMessage message =
+        switch (type) {
+          case 1 -> readExecute(in);
+          case 2 -> new Heartbeat(in.attempt());
+          case 3 -> new Commit(in.attempt(), in.position());
+          case 4 -> new Abort(in.attempt(), in.flag());
+          case 5 -> new Executed(in.attempt(), in.u32(), in.bytes());
+          case 6 -> new Confirmed(in.attempt(), in.u32(), in.bytes());
+          case 7 -> new Prepared(in.attempt(), in.position(), in.bytes());
+          case 8 -> new Refused(in.attempt(), readRefusal(in));
+          case 9 -> new Working(in.attempt(), in.u32());
+          case 10 -> new Inquiry(in.attempt());
+          case 11 -> new Finished(in.position(), in.list(FieldDecoder::attempt));
+          case 12 -> new Await(in.u32(), in.u32(), in.bytes(), in.u64());
+          case 13 -> new Changed(in.u32(), in.bytes(), in.u64());
+          default -> throw new MalformedTransactionException("unknown message type " + type);
+        };
+    in.requireEnd();
+    return message;
+  }
+
+  private static Execute readExecute(FieldDecoder in) throws MalformedTransactionException {
+    return new Execute(
+        in.attempt(),
+        in.flag(),
+        in.flag(),
+        readSlots(in),
+        in.list(MessageCodec::readWatch),
+        new Step(in.list(FieldDecoder::claim), in.bytes()),
+        in.oneOf(ENDINGS));
+  }
+
+  private static SlotRange readSlots(FieldDecoder in) throws MalformedTransactionException {
+    int first = in.u32();
+    int last = in.u32();
+    if (first > last || last >= SlotRange.SLOTS) {
+      throw new MalformedTransactionException("invalid slot range " + first + "-" + last);
+    }
+    return new SlotRange(first, last);
+  }
+
+  private static Watch readWatch(FieldDecoder in) throws MalformedTransactionException {
+    return new Watch(in.u32(), in.bytes(), in.u32(), in.bytes());
+  }
+
+  private static Refusal readRefusal(FieldDecoder in) throws MalformedTransactionException {
+    int type = in.u8();
+    return switch (type) {
+      case 1 -> new Refusal.Conflict();
+      case 2 -> new Refusal.Unavailable(in.u32());
+      case 3 -> new Outcome.WatchFailed();
+      case 4 -> new Outcome.ShardDown(in.u32());
+      case 5 -> new Outcome.TooLarge();
+      case 6 -> new Outcome.TimedOut();
+      case 7 -> new Outcome.Rejected(in.bytes().toString());
+      case 8 -> new Outcome.HeapShort();
+      default -> throw new MalformedTransactionException("unknown refusal " + type);
+    };
+  }
+}

@@ -1,0 +1,395 @@
+package io.trivet.server.crossshard.protocol;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.trivet.server.crossshard.protocol.TransactionMessage.Confirmed;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Ending;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Execute;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Executed;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Inquiry;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Prepared;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Refused;
+import io.trivet.server.crossshard.protocol.TransactionMessage.Working;
+import io.trivet.server.crossshard.protocol.TransactionRecord.Prepare;
+import io.trivet.storage.key.Slot;
+import io.trivet.storage.value.Bytes;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One attempt on one of its shards, from the first request to the release.
+///
+/// ```
+/// HOLDING -> RESERVING -> EXECUTING -+-> HOLDING
+///                                    +-> CONFIRMING -> ENDED
+///                                    +-> APPENDING -> SYNCING -> PREPARED -> FINISHING -> ENDED
+/// ```
+///
+/// Threads: the shard's. Invariants: once it has voted, only home or an operator can end it (T7),
+/// and the reservations last until the frame that deletes the record is appended.
+final class Participation {
+  private static final Logger LOG = LoggerFactory.getLogger(Participation.class);
+
+  private static final long INQUIRY_INTERVAL_NS = MILLISECONDS.toNanos(100);
+
+  private enum State {
+    HOLDING,
+    RESERVING,
+    EXECUTING,
+    CONFIRMING,
+    APPENDING,
+    SYNCING,
+    PREPARED,
+    FINISHING,
+    ENDED
+  }
+
+  private final ShardContext context;
+  private final Participant participant;
+  private final AttemptId id;
+  private final LocalBranch branch;
+  private final Set<Claim> claims = new LinkedHashSet<>();
+  private long claimBytes;
+  private State state = State.HOLDING;
+  private long stateSinceNs;
+
+  /// Of the step or result that it keeps in this state, and that its branch does not count.
+  private long waitingBytes;
+
+  /// Of the latest request; the loopback if the attempt was restored from its record.
+  private Transport.Connection connection;
+
+  private long heardNs;
+
+  /// When it drops its state or, if it has prepared, next asks home.
+  private long silentAtNs;
+
+  private long preparedAtMs;
+  private boolean isOverdue;
+  private boolean isAbortPending;
+
+  Participation(ShardContext context, Participant participant, AttemptId id, LocalBranch branch) {
+    this.context = context;
+    this.participant = participant;
+    this.id = id;
+    this.branch = branch;
+    this.connection = context.loopback;
+  }
+
+  /// Continues from a record of an earlier epoch.
+  void resume(Prepare record) {
+    enter(State.PREPARED);
+    claims.addAll(record.claims());
+    preparedAtMs = record.preparedAtMs();
+    heardNs = context.nowNs();
+    inquire();
+  }
+
+  LocalBranch branch() {
+    return branch;
+  }
+
+  /// Whether it accepts a further request.
+  boolean isHolding() {
+    return state == State.HOLDING;
+  }
+
+  /// Whether a prepare record exists or is about to.
+  boolean hasRecord() {
+    return switch (state) {
+      case HOLDING, RESERVING, EXECUTING, CONFIRMING, ENDED -> false;
+      case APPENDING, SYNCING, PREPARED, FINISHING -> true;
+    };
+  }
+
+  long preparedAtMs() {
+    return preparedAtMs;
+  }
+
+  boolean isOverdue() {
+    return isOverdue;
+  }
+
+  PreparedTransaction describe() {
+    long ageMs = Math.max(0, context.environment.wallMs().getAsLong() - preparedAtMs);
+    return new PreparedTransaction(id, context.shard(), ageMs, isOverdue, List.copyOf(claims));
+  }
+
+  /// Starts on a request; it must be [holding][#isHolding].
+  void execute(Transport.Connection from, Execute request) {
+    connection = from;
+    heard();
+    enter(State.RESERVING);
+    List<Claim> asked = request.step().claims();
+    for (Claim claim : asked) {
+      claimBytes += claims.add(claim) ? FieldEncoder.claimBytes(claim) : 0;
+    }
+    if (asked.isEmpty()) {
+      granted(request);
+    } else if (!countWaiting(request.step().commands())) {
+      refuse(new Outcome.HeapShort());
+    } else {
+      branch.reserve(
+          asked,
+          request.watches(),
+          request.mayWait(),
+          () -> ifStill(State.RESERVING, () -> granted(request)),
+          refusal -> ifStill(State.RESERVING, () -> refuse(refusal)));
+    }
+  }
+
+  private void granted(Execute request) {
+    enter(State.EXECUTING);
+    Bytes commands = request.step().commands();
+    if (commands.isEmpty()) {
+      executed(request.ending(), Bytes.EMPTY);
+    } else {
+      branch.execute(
+          commands,
+          result -> ifStill(State.EXECUTING, () -> executed(request.ending(), result)),
+          refusal -> ifStill(State.EXECUTING, () -> refuse(refusal)));
+    }
+  }
+
+  private void executed(Ending ending, Bytes result) {
+    long draftBytes = branch.draftBytes();
+    if (Math.max(draftBytes + claimBytes, result.length()) > context.limits().bytes()) {
+      refuse(new Outcome.TooLarge());
+    } else if (ending == Ending.HOLD || (ending == Ending.PREPARE_OR_HOLD && draftBytes == 0)) {
+      enter(State.HOLDING);
+      connection.reply(new Executed(id, context.shard(), result));
+    } else if (ending == Ending.CONFIRM || draftBytes == 0) {
+      confirm(result);
+    } else {
+      prepare(result);
+    }
+  }
+
+  /// Releasing first is safe: the later confirmation shows that no other primary had served by now.
+  private void confirm(Bytes result) {
+    long readSequence = branch.readSequence();
+    branch.release();
+    enter(State.CONFIRMING);
+    var _ = countWaiting(result);
+    context.whenConfirmed(
+        readSequence,
+        () -> {
+          if (state == State.CONFIRMING) {
+            end();
+            connection.reply(new Confirmed(id, context.shard(), result));
+          }
+        });
+  }
+
+  private void prepare(Bytes result) {
+    Refusal refusal = branch.secureRoom();
+    if (refusal != null) {
+      refuse(refusal);
+      return;
+    }
+    enter(State.APPENDING);
+    preparedAtMs = Math.max(0, context.environment.wallMs().getAsLong());
+    Prepare record = new Prepare(id, preparedAtMs, List.copyOf(claims), branch.draft());
+    context.append(
+        new TransactionFrame(null, record, List.of(), List.of(LogPosition.startOf(id.home()))),
+        position -> appended(position, result));
+  }
+
+  private void appended(LogPosition position, Bytes result) {
+    enter(State.SYNCING);
+    if (isAbortPending) {
+      abort();
+      return;
+    }
+    context.whenDurable(
+        position,
+        () -> {
+          if (state == State.SYNCING) {
+            enter(State.PREPARED);
+            connection.reply(new Prepared(id, position, result));
+          }
+        });
+  }
+
+  /// Applies the draft, unless that has begun (T9).
+  void commit(LogPosition decision) {
+    if (state == State.PREPARED) {
+      enter(State.FINISHING);
+      context.append(
+          new TransactionFrame(branch, null, List.of(id), List.of(decision)),
+          _ -> {
+            end();
+            participant.acknowledge(id);
+          });
+    }
+  }
+
+  /// Tells the operator where to look for half a transaction. Keys are never logged.
+  void warnOfLostDecision() {
+    if (state == State.PREPARED) {
+      LOG.warn(
+          "aborting a prepared transaction whose coordinator may have lost its decision in a"
+              + " forced failover; other shards may have applied it. Check the keys in these slots"
+              + " transaction={} shard={} coordinator={} preparedAt={} slots={}",
+          id,
+          context.shard(),
+          id.home(),
+          Instant.ofEpochMilli(preparedAtMs),
+          writtenSlots());
+    }
+  }
+
+  private List<String> writtenSlots() {
+    return claims.stream()
+        .filter(Claim::isExclusive)
+        .map(claim -> claim instanceof Claim.Key key ? "" + Slot.of(key.key().array()) : "all")
+        .distinct()
+        .toList();
+  }
+
+  /// Discards the draft. The deletion of a record need not be durable: if the record returns, home
+  /// answers the same again.
+  void abort() {
+    switch (state) {
+      case HOLDING, RESERVING, EXECUTING, CONFIRMING -> end();
+      case APPENDING -> isAbortPending = true;
+      case SYNCING, PREPARED -> {
+        enter(State.FINISHING);
+        context.append(TransactionFrame.deleting(List.of(id), List.of()), _ -> end());
+      }
+      case FINISHING, ENDED -> {}
+    }
+  }
+
+  /// See [ShardTransactions#resolve].
+  void resolve(boolean commits, Runnable durable) {
+    if (state == State.PREPARED && isOverdue) {
+      enter(State.FINISHING);
+      context.append(
+          new TransactionFrame(commits ? branch : null, null, List.of(id), List.of()),
+          position -> {
+            end();
+            context.whenDurable(position, durable);
+          });
+    }
+  }
+
+  /// Answers only while a request is in progress, so that home notices a lost request or reply.
+  void heartbeat(Transport.Connection from) {
+    heard();
+    if (state != State.HOLDING && state != State.PREPARED && state != State.FINISHING) {
+      from.reply(new Working(id, context.shard()));
+    }
+  }
+
+  private void heard() {
+    heardNs = context.nowNs();
+    silentAtNs = heardNs + ShardContext.SILENCE_NS;
+    markOverdue(false);
+  }
+
+  void disconnected(Transport.Connection closed) {
+    if (connection.equals(closed)) {
+      homeIsSilent();
+    }
+  }
+
+  /// Checks the timeouts. Home's own branch ends only with its attempt.
+  void tick() {
+    long timeoutNs =
+        Math.max(ShardContext.SILENCE_NS, MILLISECONDS.toNanos(context.limits().timeoutMs()));
+    Refusal late = lateness(timeoutNs);
+    if (late != null) {
+      refuse(late);
+    }
+    if (!hasRecord() && connection.isTransferring()) {
+      heard();
+    }
+    if (id.home() != context.shard() && context.isDue(silentAtNs)) {
+      homeIsSilent();
+    }
+    if (hasRecord() && context.isDue(heardNs + timeoutNs)) {
+      markOverdue(true);
+    }
+  }
+
+  /// A wait for reservations has no limit of its own, because every holder has one.
+  private @Nullable Refusal lateness(long timeoutNs) {
+    long elapsedNs = context.nowNs() - stateSinceNs;
+    return switch (state) {
+      case HOLDING, RESERVING, PREPARED, FINISHING, ENDED -> null;
+      case EXECUTING ->
+          elapsedNs >= MILLISECONDS.toNanos(context.limits().executionMs())
+              ? new Outcome.TimedOut()
+              : null;
+      case CONFIRMING, APPENDING, SYNCING ->
+          elapsedNs >= timeoutNs && !isAbortPending ? new Outcome.ShardDown(context.shard()) : null;
+    };
+  }
+
+  private void homeIsSilent() {
+    if (!hasRecord()) {
+      end();
+    } else if (state != State.FINISHING) {
+      inquire();
+    }
+  }
+
+  private void inquire() {
+    silentAtNs = context.nowNs() + INQUIRY_INTERVAL_NS;
+    context.send(id.home(), new Inquiry(id));
+  }
+
+  private void markOverdue(boolean overdue) {
+    if (isOverdue != overdue) {
+      isOverdue = overdue;
+      branch.markOverdue(overdue);
+    }
+  }
+
+  /// It has not voted and now never will, so home cannot commit.
+  private void refuse(Refusal refusal) {
+    abort();
+    connection.reply(new Refused(id, refusal));
+  }
+
+  /// Releases the branch and forgets the attempt. A record stays as it is.
+  void end() {
+    if (state != State.CONFIRMING && state != State.ENDED) {
+      branch.release();
+    }
+    enter(State.ENDED);
+    participant.remove(id);
+  }
+
+  /// Counts a message until the state changes; returns whether the node has room for it.
+  private boolean countWaiting(Bytes message) {
+    if (message.length() <= RequestMemory.SMALL_BYTES) {
+      return true;
+    }
+    waitingBytes = message.length();
+    return context.environment.branches().countWaiting(waitingBytes);
+  }
+
+  private void enter(State next) {
+    if (waitingBytes != 0) {
+      var _ = context.environment.branches().countWaiting(-waitingBytes);
+      waitingBytes = 0;
+    }
+    state = next;
+    stateSinceNs = context.nowNs();
+  }
+
+  /// Handles a callback of the branch, unless the attempt has moved on.
+  private void ifStill(State expected, Runnable event) {
+    context.run(() -> {
+      if (state == expected) {
+        event.run();
+      }
+    });
+  }
+}

@@ -1,0 +1,256 @@
+package io.trivet.server.crossshard.protocol;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// A request across its attempts: decides whether and how to retry.
+///
+/// The first attempt never waits. Later ones wait in shard order for every key that an earlier
+/// attempt has used. They prepare only when all shards have granted, so retries during an outage
+/// write nothing. A request that keeps conflicting on new keys reserves all shards, which leaves
+/// nothing to conflict on.
+///
+/// An attempt never waits for heap, because it holds reservations. It is aborted, and the request
+/// queues for more [RequestMemory] than it has needed so far.
+///
+/// Threads: the shard's. Invariants: at most one attempt runs, and the request ends exactly once.
+final class RunningRequest {
+  private static final int MOST_RESTARTS = 3;
+
+  /// The pause after an unavailable shard doubles, because each attempt reserves keys on the
+  /// others.
+  private static final long FIRST_PAUSE_NS = MILLISECONDS.toNanos(20);
+
+  private static final long LONGEST_PAUSE_NS = MILLISECONDS.toNanos(160);
+
+  /// How often a shard may be short of heap before the request fails; about 2 s of pauses.
+  private static final int MOST_SHORTAGES = 16;
+
+  /// Results that have yet to arrive are of unknown size, so a retry asks for this many times more.
+  private static final int RESULT_GROWTH = 4;
+
+  private final ShardContext context;
+  private final Coordinator coordinator;
+  private final CrossShardRequest request;
+  private final Set<Claim> claims;
+  private @Nullable HomeAttempt attempt;
+  private boolean isRetrying;
+  private int restarts;
+  private int shortages;
+  private long pauseNs = FIRST_PAUSE_NS;
+
+  /// Null until a shard has been unavailable.
+  private @Nullable Long givesUpAtNs;
+
+  private boolean hasEnded;
+
+  RunningRequest(ShardContext context, Coordinator coordinator, CrossShardRequest request) {
+    this.context = context;
+    this.coordinator = coordinator;
+    this.request = request;
+    this.claims = new LinkedHashSet<>(request.claims());
+  }
+
+  /// The declared claims, and those that its steps have made so far.
+  Collection<Claim> claims() {
+    return claims;
+  }
+
+  void learn(List<Claim> used) {
+    claims.addAll(used);
+  }
+
+  List<Watch> watches() {
+    return request.watches();
+  }
+
+  boolean isRetrying() {
+    return isRetrying;
+  }
+
+  boolean runs(CrossShardRequest other) {
+    return request.equals(other);
+  }
+
+  void startAttempt() {
+    if (!hasEnded) {
+      HomeAttempt started = coordinator.newAttempt(this);
+      attempt = started;
+      request.execute(started);
+    }
+  }
+
+  /// Counts the results of the current attempt; if they do not fit, aborts it and returns false.
+  boolean holdsResults(long attemptBytes, long roundBytes) {
+    RequestMemory.Lease memory = request.resultMemory();
+    if (roundBytes > memory.maxBytes()) {
+      refused(new Outcome.TooLarge());
+      return false;
+    }
+    if (memory.tryHold(attemptBytes)) {
+      return true;
+    }
+    isRetrying = true;
+    abandonAttempt();
+    retryWithMemory(RESULT_GROWTH * attemptBytes);
+    return false;
+  }
+
+  private void retryWithMemory(long bytes) {
+    if (!hasEnded) {
+      request.resultMemory().await(bytes, () -> context.post(this::startAttempt));
+    }
+  }
+
+  /// Each shortage doubles the part of home's budget that the request takes, up to all of it, so
+  /// that fewer large requests of this node compete for the shard's heap.
+  private void retryAfterShortage() {
+    long bytes = request.resultMemory().limitBytes() >> Math.max(0, 2 - shortages++);
+    isRetrying = true;
+    abandonAttempt();
+    pause(() -> retryWithMemory(bytes));
+  }
+
+  /// Aborts the current attempt, and retries or ends.
+  void refused(Refusal refusal) {
+    if (refusal instanceof Outcome.HeapShort && shortages < MOST_SHORTAGES) {
+      retryAfterShortage();
+      return;
+    }
+    if (refusal instanceof Outcome outcome && request.retriesAfter(outcome)) {
+      restart();
+      return;
+    }
+    boolean isOnNewKey = attempt != null && attempt.isPastFirstRound();
+    boolean hasWaited = isRetrying;
+    isRetrying = true;
+    abandonAttempt();
+    switch (refusal) {
+      case Outcome outcome -> end(outcome);
+      case Refusal.Conflict _ -> retryAtOnce(isOnNewKey, hasWaited);
+      case Refusal.Unavailable _ when !request.waitsForShards() -> end(new Outcome.Cancelled());
+      case Refusal.Unavailable(int shard) -> retryLater(shard);
+    }
+  }
+
+  /// Aborts the current attempt and starts the next, although no shard stood in the way.
+  void restart() {
+    isRetrying = true;
+    abandonAttempt();
+    startAttempt();
+  }
+
+  /// A first round that has waited conflicts only if a step must change a key that it shares, as a
+  /// read that finds an expired field does. The same claims would be granted and conflict again.
+  private void retryAtOnce(boolean isOnNewKey, boolean hasWaited) {
+    boolean fallsBack = (isOnNewKey || hasWaited) && ++restarts > MOST_RESTARTS;
+    if (fallsBack) {
+      claims.clear();
+      claims.add(new Claim.Shard(true));
+    } else if (hasWaited && !isOnNewKey) {
+      claims.addAll(claims.stream().map(RunningRequest::exclusive).toList());
+    }
+    context.environment.monitor().countConflict(fallsBack);
+    startAttempt();
+  }
+
+  private static Claim exclusive(Claim claim) {
+    return switch (claim) {
+      case Claim.Key key -> new Claim.Key(key.database(), key.key(), true);
+      case Claim.Shard _ -> new Claim.Shard(true);
+    };
+  }
+
+  private void retryLater(int shard) {
+    if (givesUpAtNs == null) {
+      givesUpAtNs = context.nowNs() + MILLISECONDS.toNanos(context.limits().timeoutMs());
+    }
+    if (context.isDue(givesUpAtNs) || coordinator.outages.isDown(shard)) {
+      coordinator.outages.failed(shard);
+      end(new Outcome.ShardDown(shard));
+    } else {
+      pause(this::startAttempt);
+    }
+  }
+
+  private void pause(Runnable next) {
+    context.runAfter(pauseNs, next);
+    pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS);
+  }
+
+  void deciding() {
+    request.deciding();
+  }
+
+  void decided(long sequence) {
+    request.decided(sequence);
+  }
+
+  void completed(ShardRanges ranges) {
+    countPrefix(ranges);
+    removeAttempt();
+    end(new Outcome.Completed());
+  }
+
+  /// Scripts pass empty keys for those that they do not use.
+  private void countPrefix(ShardRanges ranges) {
+    List<Bytes> keys = new ArrayList<>();
+    for (Claim claim : claims) {
+      if (claim instanceof Claim.Key named && !named.key().isEmpty()) {
+        keys.add(named.key());
+      }
+    }
+    int first = keys.isEmpty() ? 0 : ranges.shardOf(keys.getFirst());
+    if (keys.stream().anyMatch(key -> ranges.shardOf(key) != first)) {
+      context.environment.monitor().prefixes().add(keys, context.environment.wallMs().getAsLong());
+    }
+  }
+
+  /// Ends the request without effect, unless it is decided.
+  void cancel() {
+    if (!isDecided()) {
+      abandonAttempt();
+      end(new Outcome.Cancelled());
+    }
+  }
+
+  /// Ends the request because the epoch has ended.
+  void close() {
+    Outcome outcome = isDecided() ? new Outcome.InDoubt() : new Outcome.NotPrimary();
+    abandonAttempt();
+    end(outcome);
+  }
+
+  boolean isDecided() {
+    return attempt != null && attempt.isDecided();
+  }
+
+  private void abandonAttempt() {
+    if (attempt != null) {
+      attempt.abandon();
+      removeAttempt();
+      request.abandoned();
+    }
+  }
+
+  private void removeAttempt() {
+    if (attempt != null) {
+      coordinator.remove(attempt);
+      attempt = null;
+    }
+  }
+
+  private void end(Outcome outcome) {
+    hasEnded = true;
+    coordinator.remove(this);
+    context.environment.monitor().countEnd(outcome);
+    request.ended(outcome);
+  }
+}

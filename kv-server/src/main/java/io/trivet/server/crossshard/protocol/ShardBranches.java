@@ -1,0 +1,27 @@
+package io.trivet.server.crossshard.protocol;
+
+import io.trivet.storage.value.Bytes;
+
+/// Creates the branches of this shard.
+///
+/// Threads: the shard's.
+public interface ShardBranches {
+
+  /// A branch that holds nothing yet.
+  LocalBranch open(AttemptId attempt);
+
+  /// A branch that holds the record's claims on return, and has its draft and room (T7, T10).
+  LocalBranch restore(TransactionRecord.Prepare record);
+
+  /// Counts a message that waits outside a branch against the node's heap for branches, or ends
+  /// that if the bytes are negative; from any thread.
+  ///
+  /// @return whether the total is within the limit
+  boolean countWaiting(long bytes);
+
+  /// Calls back after each change of a key from now on, in a later task. One call may stand for
+  /// several changes, or for none.
+  ///
+  /// @return ends the calls
+  Runnable listen(int database, Bytes key, Runnable changed);
+}

@@ -1,0 +1,8 @@
+package io.trivet.server.crossshard.protocol;
+
+/// The configurable limits of transactions across shards.
+///
+/// @param timeoutMs how long a shard may be unavailable before requests fail: `forward-timeout-ms`
+/// @param executionMs how long an attempt may run, not counting the wait for its reservations
+/// @param bytes the largest step, step result, or draft with its claims, per attempt and shard
+public record TransactionLimits(long timeoutMs, long executionMs, long bytes) {}

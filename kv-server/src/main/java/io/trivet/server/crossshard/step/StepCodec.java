@@ -1,0 +1,108 @@
+package io.trivet.server.crossshard.step;
+
+import io.netty.buffer.Unpooled;
+import io.trivet.server.crossshard.protocol.FieldDecoder;
+import io.trivet.server.crossshard.protocol.FieldEncoder;
+import io.trivet.server.crossshard.protocol.MalformedTransactionException;
+import io.trivet.server.resp.Request;
+import io.trivet.storage.value.Bytes;
+import java.util.List;
+
+/// Converts the commands of a step to and from bytes, in the fields of [FieldEncoder].
+///
+/// ```
+///  step:     keepsAccessClock flag | isScript flag | allowsOom flag |
+///            list of (type u8 | operation)
+///  run:      database u32 | name bytes | list of bytes, at least one
+///  1 Run           run
+///  2 Savepoint
+///  3 RollBack
+///  4 Inspect       database u32 | key bytes
+///  5 Export        database u32 | key bytes | withContent flag
+///  6 RunBorrowing  run | list of bytes
+///  7 Adopt         bytes
+///  8 DryRun        run
+/// ```
+///
+/// Persistent: never change, never reuse. A new type needs a new peer version.
+public final class StepCodec {
+  private static final int RUN = 1;
+  private static final int SAVEPOINT = 2;
+  private static final int ROLL_BACK = 3;
+  private static final int INSPECT = 4;
+  private static final int EXPORT = 5;
+  private static final int RUN_BORROWING = 6;
+  private static final int ADOPT = 7;
+  private static final int DRY_RUN = 8;
+
+  /// What [Step#commands] holds.
+  public record Content(Caller caller, List<Operation> operations) {}
+
+  private StepCodec() {}
+
+  static Bytes encode(Content content) {
+    Caller caller = content.caller();
+    return FieldEncoder.encode(out ->
+        out.flag(caller.keepsAccessClock())
+            .flag(caller.isScript())
+            .flag(caller.allowsOom())
+            .list(content.operations(), StepCodec::write));
+  }
+
+  private static void write(FieldEncoder out, Operation operation) {
+    switch (operation) {
+      case Operation.Run run -> write(out.u8(RUN), run);
+      case Operation.DryRun(Operation.Run run) -> write(out.u8(DRY_RUN), run);
+      case Operation.Savepoint _ -> out.u8(SAVEPOINT);
+      case Operation.RollBack _ -> out.u8(ROLL_BACK);
+      case Operation.Inspect(int database, Bytes key) -> out.u8(INSPECT).u32(database).bytes(key);
+      case Operation.Export(int database, Bytes key, boolean withContent) ->
+          out.u8(EXPORT).u32(database).bytes(key).flag(withContent);
+      case Operation.RunBorrowing(Operation.Run run, List<Bytes> borrowed) -> {
+        write(out.u8(RUN_BORROWING), run);
+        out.list(borrowed, FieldEncoder::bytes);
+      }
+      case Operation.Adopt(Bytes changes) -> out.u8(ADOPT).bytes(changes);
+    }
+  }
+
+  private static void write(FieldEncoder out, Operation.Run run) {
+    Request request = run.request();
+    out.u32(run.database()).bytes(ReplyCodec.latin(run.command()));
+    out.list(request.words(0, request.count()), FieldEncoder::bytes);
+  }
+
+  /// Reads [Step#commands].
+  public static Content decode(Bytes commands) throws MalformedTransactionException {
+    FieldDecoder in = new FieldDecoder(Unpooled.wrappedBuffer(commands.array()));
+    Caller caller = new Caller(in.flag(), in.flag(), in.flag());
+    Content content = new Content(caller, in.list(StepCodec::operation));
+    in.requireEnd();
+    return content;
+  }
+
+  private static Operation operation(FieldDecoder in) throws MalformedTransactionException {
+    int type = in.u8();
+    return switch (type) {
+      case RUN -> run(in);
+      case DRY_RUN -> new Operation.DryRun(run(in));
+      case SAVEPOINT -> new Operation.Savepoint();
+      case ROLL_BACK -> new Operation.RollBack();
+      case INSPECT -> new Operation.Inspect(in.u32(), in.bytes());
+      case EXPORT -> new Operation.Export(in.u32(), in.bytes(), in.flag());
+      case RUN_BORROWING -> new Operation.RunBorrowing(run(in), in.list(FieldDecoder::bytes));
+      case ADOPT -> new Operation.Adopt(in.bytes());
+      default -> throw new MalformedTransactionException("unknown operation " + type);
+    };
+  }
+
+  private static Operation.Run run(FieldDecoder in) throws MalformedTransactionException {
+    int database = in.u32();
+    String command = ReplyCodec.text(in);
+    List<Bytes> words = in.list(FieldDecoder::bytes);
+    if (words.isEmpty()) {
+      throw new MalformedTransactionException("a command without a name");
+    }
+    return new Operation.Run(database, command, Request.of(words));
+  }
+}

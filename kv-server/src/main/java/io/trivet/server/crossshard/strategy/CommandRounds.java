@@ -1,0 +1,121 @@
+package io.trivet.server.crossshard.strategy;
+
+import io.trivet.server.crossshard.protocol.Execution;
+import io.trivet.server.crossshard.step.Caller;
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.Reply;
+import io.trivet.server.reply.ReplySize;
+import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/// Runs commands with any keys within one attempt.
+///
+/// A shard executes the operations of a step in order. The last round of one command can therefore
+/// share its messages with the first round of the next, even if both use the same keys, and a run
+/// of commands that need one round each takes one round in all.
+///
+/// Threads: the shard's. One per attempt; one call at a time.
+final class CommandRounds {
+  private final Execution execution;
+  private final Caller caller;
+  private final Planner planner;
+
+  /// Commands of this caller.
+  CommandRounds(Execution execution, Caller caller, HomeShard home) {
+    this.execution = execution;
+    this.caller = caller;
+    this.planner = new Planner(home, execution.ranges());
+  }
+
+  Planner planner() {
+    return planner;
+  }
+
+  /// Runs commands in their order.
+  ///
+  /// @param endsAttempt whether no other command follows
+  /// @param torn gets the error of a command that was only partly executed; the attempt must roll
+  ///   back
+  void run(
+      List<Plan> plans, boolean endsAttempt, Consumer<List<Reply>> done, Consumer<Reply> torn) {
+    new Sequence(plans, endsAttempt, done, torn).advance();
+  }
+
+  private final class Sequence {
+    private final List<Plan> plans;
+    private final boolean endsAttempt;
+    private final Consumer<List<Reply>> done;
+    private final Consumer<Reply> torn;
+
+    /// Of the commands that have ended, with no gap.
+    private final List<Reply> replies = new ArrayList<>();
+
+    private final ReplySize size = new ReplySize();
+
+    Sequence(
+        List<Plan> plans, boolean endsAttempt, Consumer<List<Reply>> done, Consumer<Reply> torn) {
+      this.plans = new ArrayList<>(plans);
+      this.endsAttempt = endsAttempt;
+      this.done = done;
+      this.torn = torn;
+    }
+
+    void advance() {
+      while (replies.size() < plans.size()) {
+        switch (plans.get(replies.size())) {
+          case Plan.Done(Reply reply) -> {
+            size.addAnyway(reply);
+            replies.add(reply);
+          }
+          case Plan.Torn(Reply error) -> {
+            torn.accept(error);
+            return;
+          }
+          case Plan.Round _ -> {
+            sendIfRoom();
+            return;
+          }
+        }
+      }
+      done.accept(replies);
+    }
+
+    private void sendIfRoom() {
+      try {
+        size.requireRoom();
+      } catch (CommandError e) {
+        torn.accept(e.reply());
+        return;
+      }
+      send();
+    }
+
+    /// Sends the next round of each command, up to one that may need a further round.
+    private void send() {
+      Steps steps = new Steps(caller);
+      boolean isLast = true;
+      for (int i = replies.size(); i < plans.size() && isLast; i++) {
+        if (plans.get(i) instanceof Plan.Round round) {
+          int command = i;
+          steps.add(
+              round.parts(),
+              results -> plans.set(command, Planner.orError(() -> round.next().apply(results))));
+          isLast = round.isLast();
+        }
+      }
+      Consumer<Map<Integer, Bytes>> receiver =
+          results -> {
+            steps.deliver(results);
+            advance();
+          };
+      if (isLast && endsAttempt) {
+        execution.runLast(steps.build(), receiver);
+      } else {
+        execution.run(steps.build(), receiver);
+      }
+    }
+  }
+}

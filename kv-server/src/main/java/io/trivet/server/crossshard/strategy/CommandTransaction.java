@@ -1,0 +1,199 @@
+package io.trivet.server.crossshard.strategy;
+
+import io.trivet.server.command.Call;
+import io.trivet.server.command.ShardStrategy;
+import io.trivet.server.crossshard.protocol.Claim;
+import io.trivet.server.crossshard.protocol.CrossShardRequest;
+import io.trivet.server.crossshard.protocol.Execution;
+import io.trivet.server.crossshard.protocol.Outcome;
+import io.trivet.server.crossshard.protocol.RequestMemory;
+import io.trivet.server.crossshard.protocol.Watch;
+import io.trivet.server.receipt.Receipt;
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// An EXEC, or one command that does not wait, as a transaction across shards.
+///
+/// A command's error is its reply, and the other commands still commit, as in Redis.
+///
+/// Threads: the shard's.
+final class CommandTransaction implements CrossShardRequest {
+
+  /// A parsed command, or its syntax error.
+  private record Command(@Nullable Call call, Reply error) {
+    boolean isScript() {
+      return call != null && call.spec().strategy() == ShardStrategy.Plain.SCRIPT;
+    }
+  }
+
+  private final ReceivedRequest request;
+  private final HomeShard home;
+  private final HomeScripts scripts;
+  private final RequestMemory.Lease results;
+  private final Receipt receipt;
+  private final Consumer<Answer> answered;
+  private final List<Command> commands = new ArrayList<>();
+  private final boolean isExec;
+  private final boolean hasScript;
+  private Reply reply = Reply.NONE;
+
+  CommandTransaction(
+      ReceivedRequest request,
+      HomeShard home,
+      HomeScripts scripts,
+      RequestMemory.Lease results,
+      Receipt receipt,
+      Consumer<Answer> answered) {
+    this.request = request;
+    this.home = home;
+    this.scripts = scripts;
+    this.results = results;
+    this.receipt = receipt;
+    this.answered = answered;
+    this.isExec = request instanceof ReceivedRequest.Exec;
+    parse(
+        switch (request) {
+          case ReceivedRequest.Exec exec -> exec.queue();
+          case ReceivedRequest.Single single ->
+              List.of(new ReceivedRequest.Queued(single.spec(), single.request()));
+        });
+    this.hasScript = commands.stream().anyMatch(Command::isScript);
+  }
+
+  private void parse(List<ReceivedRequest.Queued> queue) {
+    int database = request.database();
+    for (ReceivedRequest.Queued queued : queue) {
+      try {
+        Call call = queued.spec().parse(queued.request(), database);
+        commands.add(new Command(call, Reply.NONE));
+        if (queued.spec().selectsDatabase()) {
+          database = UsedKey.namedDatabase(call, home.databases());
+        }
+      } catch (CommandError e) {
+        commands.add(new Command(null, e.reply()));
+      }
+    }
+  }
+
+  @Override
+  public List<Claim> claims() {
+    List<Claim> claims = new ArrayList<>();
+    for (Command command : commands) {
+      Call call = command.call();
+      if (call != null) {
+        claims.addAll(isExec ? Planner.claims(call, home) : Planner.claimsAlone(call, home));
+      }
+    }
+    return claims;
+  }
+
+  @Override
+  public List<Watch> watches() {
+    return request instanceof ReceivedRequest.Exec exec ? exec.watches() : List.of();
+  }
+
+  @Override
+  public RequestMemory.Lease resultMemory() {
+    return results;
+  }
+
+  @Override
+  public void execute(Execution execution) {
+    Attempt attempt = new Attempt(execution);
+    if (hasScript) {
+      scripts.beginAttempt(attempt::advance);
+    } else {
+      attempt.advance();
+    }
+  }
+
+  @Override
+  public boolean retriesAfter(Outcome refusal) {
+    return hasScript
+        && (refusal instanceof Outcome.TooLarge || refusal instanceof Outcome.Rejected)
+        && scripts.stopPredicting();
+  }
+
+  @Override
+  public boolean waitsForShards() {
+    return !(request instanceof ReceivedRequest.Exec exec && exec.isBatch());
+  }
+
+  @Override
+  public void abandoned() {
+    reply = Reply.NONE; // a request that waits for memory must hold none
+    if (hasScript) {
+      scripts.discard();
+    }
+  }
+
+  @Override
+  public void deciding() {
+    receipt.resume();
+  }
+
+  @Override
+  public void decided(long sequence) {
+    receipt.complete(reply, sequence);
+  }
+
+  @Override
+  public void ended(Outcome outcome) {
+    if (hasScript) {
+      scripts.end(outcome instanceof Outcome.Completed);
+    }
+    answered.accept(Outcomes.answer(outcome, reply, isExec));
+  }
+
+  /// Alternates between scripts and the runs of other commands between them.
+  private final class Attempt {
+    private final Execution execution;
+    private final CommandRounds rounds;
+    private final List<Reply> replies = new ArrayList<>();
+
+    Attempt(Execution execution) {
+      this.execution = execution;
+      this.rounds = new CommandRounds(execution, request.caller(), home);
+    }
+
+    void advance() {
+      List<Command> rest = commands.subList(replies.size(), commands.size());
+      if (rest.isEmpty()) {
+        reply = isExec ? Reply.array(replies) : replies.getFirst();
+        execution.commit();
+      } else if (rest.getFirst().isScript()) {
+        Call call = Objects.requireNonNull(rest.getFirst().call());
+        ScriptRounds ofScript =
+            new ScriptRounds(execution, request.caller(), home, rest.size() == 1);
+        scripts.start(ofScript, call, one -> add(List.of(one)), this::rollBack);
+      } else {
+        List<Plan> plans = rest.stream().takeWhile(c -> !c.isScript()).map(this::plan).toList();
+        rounds.run(plans, plans.size() == rest.size(), this::add, this::rollBack);
+      }
+    }
+
+    /// Parses again, because a plan may leave notes in its call.
+    private Plan plan(Command command) {
+      Call call = command.call();
+      return call == null
+          ? new Plan.Done(command.error())
+          : rounds.planner().plan(call.databaseIndex(), call.spec(), call.request());
+    }
+
+    private void add(List<Reply> more) {
+      replies.addAll(more);
+      advance();
+    }
+
+    private void rollBack(Reply error) {
+      abandoned();
+      reply = Outcomes.withoutEffect(error, isExec);
+      execution.rollBack();
+    }
+  }
+}

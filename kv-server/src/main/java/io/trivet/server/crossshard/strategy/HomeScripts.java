@@ -1,0 +1,35 @@
+package io.trivet.server.crossshard.strategy;
+
+import io.trivet.server.command.Call;
+import io.trivet.server.reply.Reply;
+import java.util.function.Consumer;
+
+/// Runs the scripts and functions of one request, through all its attempts (ADR 0098).
+///
+/// Threads: calls and callbacks are on the shard's thread.
+public interface HomeScripts {
+
+  /// An attempt with scripts begins, and has reserved nothing.
+  ///
+  /// @param ready runs once the request has a thread for them, possibly within this call
+  void beginAttempt(Runnable ready);
+
+  /// Starts the script of a call, whose declared keys the attempt's first round reserves. At most
+  /// one callback runs, and not within this call.
+  ///
+  /// @param done gets the reply; the script's writes are kept even if that is an error
+  /// @param failed gets the error of a script whose attempt must roll back
+  void start(ScriptRounds rounds, Call call, Consumer<Reply> done, Consumer<Reply> failed);
+
+  /// Later attempts use no predicted replies.
+  ///
+  /// @return whether this attempt has used one, and so may have sent commands that its script would
+  ///   not really call
+  boolean stopPredicting();
+
+  /// The attempt will not commit. Its script stops, no callback runs, and its messages are dropped.
+  void discard();
+
+  /// The request has ended, and gives up its thread.
+  void end(boolean isCompleted);
+}

@@ -1,0 +1,86 @@
+package io.trivet.server.crossshard.strategy;
+
+import io.trivet.server.command.Call;
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.crossshard.protocol.Claim;
+import io.trivet.server.crossshard.protocol.Execution;
+import io.trivet.server.crossshard.step.Caller;
+import io.trivet.server.reply.Reply;
+import io.trivet.server.resp.Request;
+import io.trivet.storage.value.Bytes;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/// What one script can ask of its attempt (ADR 0098). No callback runs once the attempt is
+/// abandoned.
+///
+/// Threads: the shard's. One call at a time.
+public final class ScriptRounds {
+
+  /// A command that a script has called, with an accepted number of arguments.
+  public record Command(int database, CommandSpec spec, Request request) {}
+
+  private final Execution execution;
+  private final Caller client;
+  private final HomeShard home;
+  private final boolean endsAttempt;
+
+  /// @param endsAttempt whether no command of an EXEC follows the script
+  ScriptRounds(Execution execution, Caller client, HomeShard home, boolean endsAttempt) {
+    this.execution = execution;
+    this.client = client;
+    this.home = home;
+    this.endsAttempt = endsAttempt;
+  }
+
+  /// Runs commands that use the keyspace, in their order and in as few rounds as possible.
+  ///
+  /// @param allowsOom whether they may add data to a shard whose memory is full
+  /// @param isLast whether the script sends no further commands
+  /// @param done gets one reply per command
+  /// @param torn gets the error of a command that was only partly executed; the attempt must not
+  ///   commit
+  public void run(
+      List<Command> commands,
+      boolean allowsOom,
+      boolean isLast,
+      Consumer<List<Reply>> done,
+      Consumer<Reply> torn) {
+    CommandRounds rounds = rounds(allowsOom);
+    List<Plan> plans =
+        commands.stream()
+            .map(each -> rounds.planner().plan(each.database(), each.spec(), each.request()))
+            .toList();
+    rounds.run(plans, isLast && endsAttempt, done, torn);
+  }
+
+  /// Reserves home's function libraries and loads them, so that `Functions.lastSeen` is current
+  /// until the attempt ends. The call of a function that cannot exist does both.
+  public void reserveLibraries(Call call, Runnable done, Consumer<Reply> failed) {
+    Call lookUp = Planner.parse(Request.of("fcall_ro", "", "0"), call);
+    Plan plan = Planner.only(Planner.run(home.number(), List.of(anyKeyOfHome()), lookUp));
+    rounds(false).run(List.of(plan), false, _ -> done.run(), failed);
+  }
+
+  /// A change of the libraries reserves the whole shard. No claim can name them, so a claim on any
+  /// key makes the attempt queue behind that change instead of retrying in a loop.
+  private Claim anyKeyOfHome() {
+    return IntStream.range(0, 1 << 20)
+        .mapToObj(number -> Bytes.utf8("\0libraries:" + number))
+        .filter(key -> execution.ranges().shardOf(key) == home.number())
+        .<Claim>map(key -> new Claim.Key(0, key, false))
+        .findFirst()
+        .orElse(new Claim.Shard(false));
+  }
+
+  /// Abandons the attempt and starts the next.
+  public void restart() {
+    execution.restart();
+  }
+
+  private CommandRounds rounds(boolean allowsOom) {
+    return new CommandRounds(
+        execution, new Caller(client.keepsAccessClock(), true, allowsOom), home);
+  }
+}

@@ -1,0 +1,60 @@
+package io.trivet.server.crossshard.strategy;
+
+import io.trivet.server.crossshard.protocol.Step;
+import io.trivet.server.crossshard.step.Caller;
+import io.trivet.server.crossshard.step.StepBuilder;
+import io.trivet.server.crossshard.step.StepResult;
+import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// Collects the parts of one round into a step per shard, and hands each command its results.
+///
+/// Threads: the shard's.
+final class Steps {
+
+  private record Place(int shard, int index) {}
+
+  private record Receiver(List<Place> places, Consumer<List<Plan.Result>> results) {}
+
+  private final Caller caller;
+  private final Map<Integer, StepBuilder> builders = new TreeMap<>();
+  private final List<Receiver> receivers = new ArrayList<>();
+
+  Steps(Caller caller) {
+    this.caller = caller;
+  }
+
+  void add(List<Plan.Part> parts, Consumer<List<Plan.Result>> results) {
+    List<Place> places = new ArrayList<>(parts.size());
+    for (Plan.Part part : parts) {
+      StepBuilder step = builders.computeIfAbsent(part.shard(), _ -> new StepBuilder(caller));
+      part.claims().forEach(step::claim);
+      places.add(new Place(part.shard(), part.operation().applyAsInt(step)));
+    }
+    receivers.add(new Receiver(places, results));
+  }
+
+  Map<Integer, Step> build() {
+    Map<Integer, Step> steps = new TreeMap<>();
+    builders.forEach((shard, step) -> steps.put(shard, step.build()));
+    return steps;
+  }
+
+  void deliver(Map<Integer, Bytes> encoded) {
+    Map<Integer, StepResult> decoded = new TreeMap<>();
+    encoded.forEach((shard, bytes) -> decoded.put(shard, StepResult.decode(bytes)));
+    for (Receiver receiver : receivers) {
+      List<Plan.Result> results = new ArrayList<>(receiver.places().size());
+      for (Place place : receiver.places()) {
+        results.add(
+            new Plan.Result(Objects.requireNonNull(decoded.get(place.shard())), place.index()));
+      }
+      receiver.results().accept(results);
+    }
+  }
+}

@@ -1,8 +1,0 @@
-package io.trivet.server.transaction;
-
-/// The configurable limits of transactions across shards.
-///
-/// @param timeoutMs how long a shard may be unavailable before requests fail: `forward-timeout-ms`
-/// @param executionMs how long an attempt may run, not counting the wait for its reservations
-/// @param bytes the largest step, step result, or draft with its claims, per attempt and shard
-public record TransactionLimits(long timeoutMs, long executionMs, long bytes) {}

@@ -1,0 +1,86 @@
+package io.trivet.server.crossshard.strategy;
+
+import static java.util.stream.Collectors.toSet;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.CommandTable;
+import io.trivet.server.command.ShardStrategy;
+import io.trivet.server.node.AllCommands;
+import io.trivet.server.resp.Request;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Three shards against one server, over generated commands and EXECs: replies, keyspace events and
+/// data must be the same.
+///
+/// `-Dtrivet.seeds=N` runs more, and `-Dtrivet.seed=N` starts with another.
+final class CrossShardDifferentialTest {
+  private static final int SEEDS = Integer.getInteger("trivet.seeds", 2);
+  private static final int FIRST_SEED = Integer.getInteger("trivet.seed", 1);
+  private static final int REQUESTS = 150;
+
+  static IntStream seeds() {
+    return IntStream.range(FIRST_SEED, FIRST_SEED + SEEDS);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void threeShardsBehaveAsOneServer(int seed) {
+    try (ComparedServers servers = new ComparedServers(seed)) {
+      run(servers, new SplittableRandom(seed));
+    }
+  }
+
+  private static void run(ComparedServers servers, SplittableRandom random) {
+    RandomCommands commands = new RandomCommands(random);
+    servers.exec(1, Stream.generate(commands::fill).limit(60).toList());
+    for (int i = 0; i < REQUESTS; i++) {
+      int home = random.nextInt(1, 4);
+      int dice = random.nextInt(100);
+      if (dice < 70) {
+        servers.command(home, commands.next(), commands::next);
+      } else if (dice < 90) {
+        servers.exec(
+            home, Stream.generate(() -> queued(commands, random)).limit(dice - 70).toList());
+      } else if (dice < 95) {
+        servers.watch(commands.key());
+      } else if (dice < 97) {
+        servers.compareData();
+        servers.pass(50);
+      } else {
+        servers.exec(home, Stream.generate(commands::fill).limit(40).toList());
+      }
+    }
+    servers.compareData();
+  }
+
+  private static List<String> queued(RandomCommands commands, SplittableRandom random) {
+    return random.nextInt(40) == 0 ? commands.expand("SELECT 0|0|0|1|99|x") : commands.next();
+  }
+
+  @Test
+  void everyCommandWithAStrategyIsGenerated() {
+    CommandTable table = CommandTable.of(AllCommands.declared());
+    Set<CommandSpec> generated =
+        Stream.concat(RandomCommands.ACROSS_SHARDS.stream(), RandomCommands.RARE.stream())
+            .map(template -> table.find(Request.of(template.split(" "))))
+            .collect(toSet());
+
+    assertThat(
+            IntStream.range(0, table.size())
+                .mapToObj(table::byId)
+                .filter(spec -> spec.strategy() != null && !generated.contains(spec))
+                .filter(spec -> spec.strategy() != ShardStrategy.Plain.SCRIPT)
+                .filter(spec -> spec.strategy() != ShardStrategy.Plain.UNSUPPORTED)
+                .map(CommandSpec::name))
+        .as("these have replies of their own, and are in StrategiesTest")
+        .containsExactlyInAnyOrder("scan", "randomkey", "function|restore");
+  }
+}

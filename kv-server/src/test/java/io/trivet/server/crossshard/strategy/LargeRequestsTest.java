@@ -1,0 +1,145 @@
+package io.trivet.server.crossshard.strategy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.trivet.server.crossshard.protocol.Outcome;
+import io.trivet.server.crossshard.protocol.RequestMemory;
+import io.trivet.server.crossshard.protocol.TransactionMessage;
+import io.trivet.server.crossshard.strategy.ThreeShards.Started;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Concurrent large requests stay within the heap of their home and of their shards (ADR 0094).
+final class LargeRequestsTest {
+  private static final int VALUE_BYTES = 20_000;
+  private static final String VALUE = "v".repeat(VALUE_BYTES);
+
+  private final ThreeShards cluster = new ThreeShards();
+  private final RequestMemory results = new RequestMemory(5 * VALUE_BYTES);
+
+  LargeRequestsTest() {
+    cluster.shard(1).results = results;
+    cluster.local("SET {c} " + VALUE);
+    cluster.local("SET {a} " + VALUE);
+  }
+
+  @AfterEach
+  void nothingStaysCounted() {
+    cluster.close();
+    assertThat(results.usedBytes()).isZero();
+  }
+
+  /// Leaves the shard's branches room for two and a half values.
+  private void shrinkHeap(int shard) {
+    cluster.shard(shard).heapBytes = 20 * VALUE_BYTES;
+    cluster.failOver(shard);
+  }
+
+  private RequestMemory.Lease takeAllResultMemory() {
+    RequestMemory.Lease other = results.lease();
+    assertThat(other.tryHold(Long.MAX_VALUE)).isTrue();
+    return other;
+  }
+
+  @Test
+  void manyReadersTakeTurnsAndAllGetTheirReplies() {
+    List<Started> readers = new ArrayList<>();
+    for (int i = 0; i < 12; i++) {
+      readers.add(cluster.start(1, "MGET {c} {a}"));
+    }
+    long mostBytes = 0;
+    while (cluster.deliver()) {
+      mostBytes = Math.max(mostBytes, results.usedBytes());
+    }
+    cluster.settle();
+
+    assertThat(mostBytes).isBetween(2L * VALUE_BYTES, 5L * VALUE_BYTES);
+    assertThat(readers).allMatch(each -> each.text().equals(VALUE + " " + VALUE));
+  }
+
+  /// T4.
+  @Test
+  void aWriterWaitsForMemoryWithoutReservationsAndTakesEffectOnce() {
+    RequestMemory.Lease other = takeAllResultMemory();
+
+    Started writer = cluster.exec(1, List.of(), "INCR {b}n", "INCR {c}n", "GET {a}");
+
+    assertThat(writer.answer).isNull();
+    assertThat(cluster.run(1, "MGET {b}n {c}n").text()).isEqualTo("$-1 $-1");
+    other.release();
+    cluster.settle();
+    assertThat(writer.text()).isEqualTo(":1 :1 " + VALUE);
+  }
+
+  @Test
+  void aWaitForMemoryEndsWithItsClientOrItsEpoch() {
+    RequestMemory.Lease other = takeAllResultMemory();
+    Started cancelled = cluster.run(1, "MGET {c} {a}");
+    Started rerouted = cluster.run(1, "MGET {c} {a}");
+
+    cancelled.command.cancel();
+    cluster.failOver(1);
+    other.release();
+    cluster.settle();
+
+    assertThat(cancelled.answer).isEqualTo(new Answer.Cancelled());
+    assertThat(rerouted.answer).isEqualTo(new Answer.Reroute(null));
+  }
+
+  @Test
+  void aRequestAboveTheBudgetRunsAloneUpToALimit() {
+    assertThat(cluster.run(1, "MGET" + " {c} {a}".repeat(9)).text()).startsWith(VALUE);
+    assertThat(cluster.run(1, "MGET" + " {c} {a}".repeat(11)).text()).contains("too much data");
+  }
+
+  @Test
+  void requestsAreRetriedWhileAShardIsShortOfHeap() {
+    shrinkHeap(2);
+    List<Started> writers = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      writers.add(cluster.start(1, "MSET {c}" + i + " " + VALUE + " {a}" + i + " x"));
+    }
+    for (int i = 0; i < 20; i++) {
+      writers.add(cluster.start(3, "MGET {c} {b}"));
+    }
+
+    cluster.pass(2_000);
+
+    assertThat(writers).allMatch(each -> each.text().matches("\\+OK|v+ \\$-1"));
+  }
+
+  @Test
+  void stepsThatWaitForReservationsCountOnTheirShard() {
+    shrinkHeap(2);
+    Started holder = cluster.start(3, "MSET {c} 1 {a} 1");
+    cluster.isLost = TransactionMessage.Commit.class::isInstance;
+    cluster.settle();
+    assertThat(holder.text()).isEqualTo("+OK");
+    cluster.sent.clear();
+
+    List<Started> writers = new ArrayList<>();
+    for (int i = 0; i < 12; i++) {
+      writers.add(cluster.run(1, "MSET {b}" + i + " x {c} " + VALUE));
+    }
+
+    assertThat(cluster.sent)
+        .anyMatch(each -> each instanceof TransactionMessage.Refused(_, Outcome.HeapShort _));
+    cluster.isLost = _ -> false;
+    cluster.pass(2_000);
+    assertThat(writers).allMatch(each -> each.text().equals("+OK"));
+  }
+
+  @Test
+  void aLastingShortageOfAShardEndsWithOomAndNoEffect() {
+    shrinkHeap(2);
+    cluster.shard(2).transactions.countQueued(10 * VALUE_BYTES);
+
+    Started refused = cluster.run(1, "MSET {b} 1 {c} x" + VALUE);
+    cluster.pass(3_000);
+
+    assertThat(refused.text()).startsWith("-OOM too many large transactions");
+    assertThat(cluster.run(1, "EXISTS {b} {c}").text()).isEqualTo(":1");
+  }
+}
