@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// | 1 | all that was there before nodes told their versions |
 /// | 2 | a group's configuration with a peer version, and with a lease of its own |
 /// | 3 | a handshake that authenticates and identifies peers; messages and records for unattended recovery; rosters, splits and a named successor; transactions across shards |
+/// | 4 | messages, effects and rows that let large requests run in bounded memory |
 ///
 /// Persistent and on the wire: never change, never reuse.
 public record PeerVersions(int oldest, int newest) {
@@ -28,6 +29,9 @@ public record PeerVersions(int oldest, int newest) {
   /// From this one on primaries run transactions across shards.
   public static final int WITH_TRANSACTIONS = 3;
 
+  /// From this version on, nodes may use the messages and the storage format 4 for large requests.
+  public static final int WITH_LARGE_REQUESTS = 4;
+
   /// What two nodes settle on that share no version.
   public static final int NONE = 0;
 
@@ -35,7 +39,7 @@ public record PeerVersions(int oldest, int newest) {
   public static final int LAST = 127;
 
   /// Those of this build.
-  public static final PeerVersions KNOWN = new PeerVersions(FIRST, WITH_RECOVERY);
+  public static final PeerVersions KNOWN = new PeerVersions(FIRST, WITH_LARGE_REQUESTS);
 
   /// Those of a node that tells none.
   public static final PeerVersions UNTOLD = new PeerVersions(FIRST, FIRST);

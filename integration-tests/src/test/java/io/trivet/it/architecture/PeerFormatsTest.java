@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /// Whoever adds something that one node writes and another one reads is sent to ADR-0028.
 final class PeerFormatsTest {
-  private static final int PEER_VERSION = 3;
+  private static final int PEER_VERSION = 4;
 
   /// How many alternatives each type has in that version.
   private static final Map<String, Integer> ALTERNATIVES =

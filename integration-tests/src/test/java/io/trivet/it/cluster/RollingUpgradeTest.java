@@ -90,7 +90,7 @@ final class RollingUpgradeTest {
 
     start(node, true);
     KvCommand back = check(other, WAIT);
-    assertThat(back.output()).containsPattern("n" + node + " +\\S+ +1-3 ");
+    assertThat(back.output()).containsPattern("n" + node + " +\\S+ +1-4 ");
     assertThat(back.exitCode()).as(back.output()).isZero();
     NODES.forEach(this::expectForwarding);
   }

@@ -260,6 +260,7 @@ final class PrimaryRole implements AgentListener, SessionListener {
     }
     sessions.agreedOn(config.peerVersion());
     storage.keyspace().hasOlderPeers(config.peerVersion() < PeerVersions.WITH_RECOVERY);
+    storage.keyspace().allowsFormat4(config.peerVersion() >= PeerVersions.WITH_LARGE_REQUESTS);
     view.observed(config);
     membersChanged(); // for void images too: the floor rises every few seconds while the log grows
     if (config.epoch() > 0) {

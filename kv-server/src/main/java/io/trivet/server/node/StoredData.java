@@ -103,6 +103,7 @@ final class StoredData implements NodeData {
   void beginAlone(Config config) throws IOException {
     int peerVersion = GroupOptions.peerVersions(config).newest();
     storage.keyspace().hasOlderPeers(peerVersion < PeerVersions.WITH_RECOVERY);
+    storage.keyspace().allowsFormat4(peerVersion >= PeerVersions.WITH_LARGE_REQUESTS);
     storage.beginEpoch(storage.nextEpoch());
     watermark.advance(storage.log().writtenSequence());
     progress(new LocalCommit(watermark, () -> Settings.syncPolicy(config)));

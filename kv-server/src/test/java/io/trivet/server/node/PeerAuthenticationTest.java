@@ -106,7 +106,7 @@ final class PeerAuthenticationTest {
     String lines = "user default on >first ~* +@all -acl\n" + group();
     startGroup(lines);
     awaitWrite(1, "first");
-    RunningServer.await(() -> ask(2, "first", "INFO").contains("peer_version:3"));
+    RunningServer.await(() -> ask(2, "first", "INFO").contains("peer_version:4"));
     loseDisk(2);
     start(2, lines);
     RunningServer.await(() -> ask(2, "first", "INFO").contains("master_link_status:up"));

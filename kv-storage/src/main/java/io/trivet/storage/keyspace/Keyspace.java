@@ -72,6 +72,7 @@ public final class Keyspace {
   private volatile LongSupplier excessBytes = () -> 0;
   private volatile CollectionLimit collectionLimit = CollectionLimit.NONE;
   private volatile boolean hasOlderPeers;
+  private volatile boolean allowsFormat4;
   private volatile Idempotency idempotencyDefaults = Idempotency.DEFAULT;
   private volatile long spareHeapBytes = Runtime.getRuntime().maxMemory() / 4;
   private volatile ColdKeys coldKeys = (space, slot, fromOrder, toOrder, visitor) -> {};
@@ -237,6 +238,17 @@ public final class Keyspace {
   /// count against the [CollectionLimit] too. True on any member until it knows its configuration.
   public boolean hasOlderPeers() {
     return hasOlderPeers;
+  }
+
+  /// Sets [#allowsFormat4()].
+  public void allowsFormat4(boolean isAllowed) {
+    allowsFormat4 = isAllowed;
+  }
+
+  /// Whether the effects and rows of peer version 4 may be written. False until this member knows
+  /// that its group has that version.
+  public boolean allowsFormat4() {
+    return allowsFormat4 && !hasOlderPeers;
   }
 
   /// Sets [#idempotencyDefaults()].
