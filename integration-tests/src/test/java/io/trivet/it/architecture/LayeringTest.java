@@ -95,6 +95,9 @@ final class LayeringTest {
           "server.command.*",
           "server.crossshard.strategy",
           "server.session",
+          "server.execute",
+          "server.crossshard.branch",
+          "server.crossshard.call",
           "server.dispatch",
           "server.forward",
           "server.crossshard.transport",
@@ -147,6 +150,13 @@ final class LayeringTest {
   private static final String CHUNK_BYTES = TABLE + ".StringChunks.chunkBytes(int, long)";
 
   private static final String OWNED_TXN = "io.trivet.storage.txn.OwnedTxn";
+
+  private static final String[] EXECUTION = {
+    "io.trivet.server.execute",
+    "io.trivet.server.crossshard.branch",
+    "io.trivet.server.crossshard.call",
+    "io.trivet.server.dispatch"
+  };
 
   private static final JavaClasses MAIN = SourceTree.mainClasses();
 
@@ -202,7 +212,7 @@ final class LayeringTest {
     check(
         noClasses()
             .that()
-            .resideInAPackage("io.trivet.server.dispatch")
+            .resideInAnyPackage(EXECUTION)
             .and()
             .doNotHaveSimpleName("TxnRunner")
             .should()

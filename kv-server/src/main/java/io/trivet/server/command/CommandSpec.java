@@ -681,7 +681,7 @@ public final class CommandSpec {
     }
 
     /// A command that takes something of its keys to another server.
-    public CommandSpec errandHandler(ErrandHandler handler) {
+    public CommandSpec remoteCallHandler(RemoteCallHandler handler) {
       return build(handler);
     }
 

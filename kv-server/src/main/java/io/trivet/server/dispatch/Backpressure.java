@@ -5,6 +5,9 @@ import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.ScriptHandler;
+import io.trivet.server.execute.Client;
+import io.trivet.server.execute.ExecutionServices;
+import io.trivet.server.execute.RequestState;
 import io.trivet.server.session.Session;
 import io.trivet.server.session.Transaction;
 import io.trivet.server.thread.RootTask;
@@ -22,20 +25,20 @@ final class Backpressure {
   /// After which a publisher that is ahead of its messages tries again.
   private static final int DELIVERY_MS = 1;
 
-  private final Shared shared;
+  private final ExecutionServices services;
   private final ColdWaits coldWaits;
 
   /// Bytes of requests since memory was found to have room.
   private long unseenBytes;
 
-  Backpressure(Shared shared, ColdWaits coldWaits) {
-    this.shared = shared;
+  Backpressure(ExecutionServices services, ColdWaits coldWaits) {
+    this.services = services;
     this.coldWaits = coldWaits;
   }
 
   /// Whether a request has to wait that may put so many bytes into the log.
   boolean holds(Client client, CommandSpec spec, int frameBytes) {
-    if (!shared.logRoom().isDiskShort() && !shared.logRoom().claim(frameBytes, client)) {
+    if (!services.logRoom().isDiskShort() && !services.logRoom().claim(frameBytes, client)) {
       return true;
     }
     unseenBytes += frameBytes;
@@ -67,16 +70,16 @@ final class Backpressure {
   private boolean awaitsMemory(Client client, CommandSpec spec, int frameBytes) {
     Session session = client.session();
     long bytes = session.inTransaction() ? session.transaction().queuedBytes() : frameBytes;
-    if (shared.memoryRoom().isFor(bytes, true)) {
+    if (services.memoryRoom().isFor(bytes, true)) {
       unseenBytes = 0;
       return false;
     }
     boolean isCollection = mayGrowCollections(session, spec);
-    if (!isCollection && shared.memoryRoom().isFor(bytes, false)) {
+    if (!isCollection && services.memoryRoom().isFor(bytes, false)) {
       return false;
     }
     if (session.needsMemory(spec)) {
-      shared.memoryRoom().await(bytes, isCollection, coldWaits.resumption(client));
+      services.memoryRoom().await(bytes, isCollection, coldWaits.resumption(client));
       return true;
     }
     // A script that only deletes must run when no room will come; its other writes are refused
@@ -86,7 +89,7 @@ final class Backpressure {
         || coldWaits.foundNoRoom(client)) {
       return false;
     }
-    shared.memoryRoom().await(bytes, isCollection, coldWaits.resumptionEvenWithoutRoom(client));
+    services.memoryRoom().await(bytes, isCollection, coldWaits.resumptionEvenWithoutRoom(client));
     return true;
   }
 

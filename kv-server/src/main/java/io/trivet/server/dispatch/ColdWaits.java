@@ -1,5 +1,10 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.server.execute.Client;
+import io.trivet.server.execute.ColdLoader;
+import io.trivet.server.execute.ColdReads;
+import io.trivet.server.execute.ErrorReplies;
+import io.trivet.server.execute.MemoryRoom;
 import io.trivet.server.reply.CommandError;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.ColdKey;
@@ -152,7 +157,7 @@ final class ColdWaits {
   @Nullable CommandError failure(Client client) {
     Wait wait = waits.isEmpty() ? null : waits.get(client);
     IOException failure = wait == null ? null : wait.failure;
-    return failure == null ? null : Failure.coldRead(failure);
+    return failure == null ? null : ErrorReplies.coldRead(failure);
   }
 
   /// The client's request has been answered, or the client is gone.

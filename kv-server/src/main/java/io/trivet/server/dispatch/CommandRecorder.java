@@ -3,6 +3,7 @@ package io.trivet.server.dispatch;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.CommandTable;
+import io.trivet.server.execute.CommandObserver;
 import io.trivet.server.metrics.CommandMetrics;
 import io.trivet.server.metrics.CommandStats;
 import io.trivet.server.resp.Request;

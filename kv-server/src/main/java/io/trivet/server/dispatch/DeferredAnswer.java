@@ -1,6 +1,7 @@
 package io.trivet.server.dispatch;
 
 import io.trivet.server.command.Answer;
+import io.trivet.server.execute.Client;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import java.util.concurrent.Future;

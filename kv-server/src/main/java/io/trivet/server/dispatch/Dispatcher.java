@@ -7,18 +7,36 @@ import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.ContainerHandler;
 import io.trivet.server.command.DeferredHandler;
-import io.trivet.server.command.ErrandHandler;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.KeyspaceHandler;
 import io.trivet.server.command.LongWords;
+import io.trivet.server.command.RemoteCallHandler;
 import io.trivet.server.command.ScanHandler;
 import io.trivet.server.command.ScriptHandler;
 import io.trivet.server.command.ServerHandler;
 import io.trivet.server.command.SessionHandler;
 import io.trivet.server.command.WholeKeyspaceHandler;
+import io.trivet.server.crossshard.branch.DraftMemory;
+import io.trivet.server.crossshard.branch.FrameCommits;
+import io.trivet.server.crossshard.branch.KeyspaceBranches;
+import io.trivet.server.crossshard.call.CrossShardCalls;
+import io.trivet.server.crossshard.call.CrossShardHome;
+import io.trivet.server.crossshard.call.PipelineBatch;
+import io.trivet.server.crossshard.call.PipelineBatcher;
+import io.trivet.server.crossshard.call.SplitQueue;
 import io.trivet.server.crossshard.host.FrameRunner;
 import io.trivet.server.crossshard.protocol.ShardBranches;
+import io.trivet.server.execute.Abort;
+import io.trivet.server.execute.BlockedClients;
+import io.trivet.server.execute.Client;
+import io.trivet.server.execute.CommandTraits;
+import io.trivet.server.execute.ExecutionServices;
+import io.trivet.server.execute.NativeHandler;
+import io.trivet.server.execute.QueueExecution;
+import io.trivet.server.execute.Refusals;
+import io.trivet.server.execute.RequestState;
+import io.trivet.server.execute.TxnRunner;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -51,22 +69,20 @@ import org.jspecify.annotations.Nullable;
 /// Threads: the event loop's.
 public final class Dispatcher implements AutoCloseable {
 
-  private static final int FRAME_SLACK_BYTES = 4096;
-
-  private final Shared shared;
+  private final ExecutionServices services;
   private final OwnedTxn txn;
   private final BatchClock time;
   private final Refusals refusals;
   private final Backpressure backpressure;
   private final ColdWaits coldWaits;
   private final ReservationWaits reservationWaits;
-  private final Errands errands;
-  private final Blocking blocking;
+  private final RemoteCalls remoteCalls;
+  private final BlockedClients blocking;
   private final KeyedExecution keyed;
   private final FrameCommits frames;
-  private final Retries retries;
-  private final Offload offload;
-  private final Scripting scripting;
+  private final BlockedRetries retries;
+  private final WorkerExecution offload;
+  private final ScriptExecution scripting;
   private final CrossShardCalls crossShard;
   private final Prefetcher prefetcher;
   private final KeysAhead keysAhead;
@@ -74,34 +90,35 @@ public final class Dispatcher implements AutoCloseable {
   private @Nullable Call reusedCall;
 
   /// A dispatcher with a transaction of its own.
-  public Dispatcher(Shared shared, OwnedTxn txn) {
-    this.shared = shared;
+  public Dispatcher(ExecutionServices services, CrossShardHome home, OwnedTxn txn) {
+    this.services = services;
     this.txn = txn;
     Residence residence = new Residence(txn.keyspace());
-    this.time = new BatchClock(shared.clock());
-    this.refusals = new Refusals(shared);
+    this.time = new BatchClock(services.clock());
+    this.refusals = new Refusals(services);
     this.coldWaits =
-        new ColdWaits(shared.coldLoader(), shared.memoryRoom(), residence, txn.random());
-    this.backpressure = new Backpressure(shared, coldWaits);
+        new ColdWaits(services.coldLoader(), services.memoryRoom(), residence, txn.random());
+    this.backpressure = new Backpressure(services, coldWaits);
     this.reservationWaits = new ReservationWaits(txn.keyspace().reservations());
-    this.errands = new Errands(shared);
-    this.crossShard = new CrossShardCalls(shared, refusals);
-    this.blocking = new Blocking(shared, this);
-    QueueExecution exec = new QueueExecution(shared, blocking);
+    this.remoteCalls = new RemoteCalls(services);
+    this.crossShard = new CrossShardCalls(services, home, refusals);
+    this.blocking = new BlockedClients(services, this::retry);
+    QueueExecution exec = new QueueExecution(services, blocking);
     this.prefetcher = new Prefetcher(txn.keyspace());
     this.keysAhead = new KeysAhead(prefetcher::add, prefetcher::addElement);
-    TxnRunner runner = new TxnRunner(shared, txn);
-    this.keyed = new KeyedExecution(runner, time, blocking, exec, errands);
-    this.frames = new FrameCommits(shared, runner, blocking);
-    this.retries = new Retries(shared, txn, time, blocking, keyed, residence);
-    this.offload = new Offload(shared, exec, refusals, reservationWaits, crossShard, txn.random());
-    this.scripting = new Scripting(shared, runner, exec, offload, coldWaits);
+    TxnRunner runner = new TxnRunner(services, txn);
+    this.keyed = new KeyedExecution(runner, time, blocking, exec, remoteCalls);
+    this.frames = new FrameCommits(services, runner, blocking);
+    this.retries = new BlockedRetries(services, txn, time, blocking, keyed, residence);
+    this.offload =
+        new WorkerExecution(services, exec, refusals, reservationWaits, crossShard, txn.random());
+    this.scripting = new ScriptExecution(services, runner, exec, offload, coldWaits);
     txn.impatient();
   }
 
   /// The clock that requests go by.
   public Clock clock() {
-    return shared.clock();
+    return services.clock();
   }
 
   /// Writes the frames of transactions across shards on this loop.
@@ -117,7 +134,7 @@ public final class Dispatcher implements AutoCloseable {
   /// The branches of transactions across shards for one epoch; this loop is the shard's thread.
   public ShardBranches branches(
       ServerAccess server, KeyspaceBranches.Site site, DraftMemory memory) {
-    return new KeyspaceBranches(shared, server, txn, site, memory);
+    return new KeyspaceBranches(services, server, txn, site, memory);
   }
 
   /// Begins the requests that a connection has ready: the first one's duration counts from here.
@@ -129,7 +146,7 @@ public final class Dispatcher implements AutoCloseable {
   /// that has room.
   ///
   /// @return of how many requests
-  public int noteKeys(Client client, long address, int length) {
+  public int noteKeys(RoutedClient client, long address, int length) {
     if (client.session().inTransaction()) {
       return 0; // EXEC does that
     }
@@ -143,8 +160,8 @@ public final class Dispatcher implements AutoCloseable {
   }
 
   /// Executes one request. Its words need to be valid only during the call.
-  public RequestState dispatch(Client client, Request request) {
-    if (errands.isAway(client) || reservationWaits.isQueued(client)) {
+  public RequestState dispatch(RoutedClient client, Request request) {
+    if (remoteCalls.isRunning(client) || reservationWaits.isQueued(client)) {
       return RequestState.AGAIN;
     }
     RequestState outcome = route(client, client.session().identity().admit(request));
@@ -156,19 +173,19 @@ public final class Dispatcher implements AutoCloseable {
     return outcome;
   }
 
-  private void endWaits(Client client) {
+  private void endWaits(RoutedClient client) {
     coldWaits.end(client);
     reservationWaits.end(client);
-    errands.end(client);
+    remoteCalls.end(client);
   }
 
   /// Checks that the session may run a request, and follows its route.
-  private RequestState route(Client client, Request request) {
+  private RequestState route(RoutedClient client, Request request) {
     Session session = client.session();
-    CommandSpec spec = shared.commands().find(request);
+    CommandSpec spec = services.commands().find(request);
     if (spec == null) {
       session.transaction().breakOff();
-      session.reply(shared.commands().unknown(request).reply(), 0);
+      session.reply(services.commands().unknown(request).reply(), 0);
       return RequestState.DONE;
     }
     session.began(spec);
@@ -180,7 +197,7 @@ public final class Dispatcher implements AutoCloseable {
     if (route instanceof Route.Local local) { // the common case, ahead of the slower switch
       return at(local, client).serve(client, spec, request);
     }
-    Runnable shown = shared.observer().routed(route, spec, session, request);
+    Runnable shown = services.observer().routed(route, spec, session, request);
     RequestState outcome = follow(route, client, spec, request);
     if (outcome != RequestState.AGAIN) {
       shown.run();
@@ -188,12 +205,12 @@ public final class Dispatcher implements AutoCloseable {
     return outcome;
   }
 
-  private RequestState follow(Route route, Client client, CommandSpec spec, Request request) {
+  private RequestState follow(Route route, RoutedClient client, CommandSpec spec, Request request) {
     Session session = client.session();
     return switch (route) {
       case Route.Local local -> at(local, client).serve(client, spec, request);
-      case Route.Forward forward -> elsewhere(client).forward(forward, spec, request);
-      case Route.Scatter scatter -> elsewhere(client).scatter(scatter, spec, request);
+      case Route.Forward forward -> remoteRoutes(client).forward(forward, spec, request);
+      case Route.Scatter scatter -> remoteRoutes(client).scatter(scatter, spec, request);
       case Route.Coordinate coordinate -> coordinate(coordinate, client, spec, request);
       case Route.Redirect(CommandError error) -> refuse(session, spec, error);
       case Route.Refuse.Rejected(CommandError error) -> refuse(session, spec, error);
@@ -204,7 +221,7 @@ public final class Dispatcher implements AutoCloseable {
         session.reply(reply, 0);
         yield RequestState.DONE;
       }
-      case Route.Wait.Earlier _ -> elsewhere(client).awaitEarlier();
+      case Route.Wait.Earlier _ -> remoteRoutes(client).awaitEarlier();
       case Route.Wait.Commit _ -> {
         session.outbox().whenPassed(() -> client.onLoop(client::retry));
         yield RequestState.AGAIN;
@@ -221,7 +238,7 @@ public final class Dispatcher implements AutoCloseable {
   }
 
   private RequestState coordinate(
-      Route.Coordinate route, Client client, CommandSpec spec, Request request) {
+      Route.Coordinate route, RoutedClient client, CommandSpec spec, Request request) {
     if (spec.handler() == FlowHandler.EXEC && isQueueAheadOfDelivery(client.session())) {
       return Backpressure.awaitDelivery(client);
     }
@@ -229,18 +246,18 @@ public final class Dispatcher implements AutoCloseable {
     if (local != null) {
       return at(local, client).serveAsHome(client, spec, request);
     }
-    PipelineBatch batch = crossShard.batch(client, spec, request);
+    PipelineBatch batch = crossShard.batch(batcher(client), spec, request);
     if (batch != null) {
-      return elsewhere(client).coordinate(route.home(), batch, request);
+      return remoteRoutes(client).coordinate(route.home(), batch, request);
     }
     return spec.handler() == FlowHandler.EXEC
-        ? elsewhere(client)
-            .coordinate(route.home(), new SplitQueue(shared, client.session()), request)
-        : elsewhere(client).coordinate(route.home(), spec, request);
+        ? remoteRoutes(client)
+            .coordinate(route.home(), new SplitQueue(services, client.session()), request)
+        : remoteRoutes(client).coordinate(route.home(), spec, request);
   }
 
   /// The dispatcher of the member that a route names, to which the client is bound from now on.
-  private Dispatcher at(Route.Local route, Client client) {
+  private Dispatcher at(Route.Local route, RoutedClient client) {
     if (route.shard() == client.session().member().shard()) {
       return this;
     }
@@ -248,8 +265,13 @@ public final class Dispatcher implements AutoCloseable {
     return client.moveTo(route.shard());
   }
 
-  private static Elsewhere elsewhere(Client client) {
-    return Objects.requireNonNull(client.elsewhere(), "only the node port forwards");
+  private static RemoteRoutes remoteRoutes(RoutedClient client) {
+    return Objects.requireNonNull(client.remoteRoutes(), "only the node port forwards");
+  }
+
+  private static @Nullable PipelineBatcher batcher(RoutedClient client) {
+    RemoteRoutes remoteRoutes = client.remoteRoutes();
+    return remoteRoutes == null ? null : remoteRoutes.batcher();
   }
 
   private RequestState refuse(Session session, CommandSpec spec, CommandError reason) {
@@ -258,18 +280,19 @@ public final class Dispatcher implements AutoCloseable {
   }
 
   /// Admits a request that was routed to this member.
-  private RequestState serve(Client client, CommandSpec spec, Request request) {
+  private RequestState serve(RoutedClient client, CommandSpec spec, Request request) {
     RequestState stopped = stop(client, spec, request);
     return stopped == null ? admit(client, spec, request) : stopped;
   }
 
   /// The same for a request that this member coordinates.
-  private RequestState serveAsHome(Client client, CommandSpec spec, Request request) {
+  private RequestState serveAsHome(RoutedClient client, CommandSpec spec, Request request) {
     RequestState stopped = stop(client, spec, request);
     if (stopped != null) {
       return stopped;
     }
-    CommandError tooLong = LongWords.refusal(spec, request, frameBytes(request), positions);
+    CommandError tooLong =
+        LongWords.refusal(spec, request, CommandTraits.frameBytes(request), positions);
     if (tooLong != null) {
       return refuse(client.session(), spec, tooLong);
     }
@@ -277,35 +300,35 @@ public final class Dispatcher implements AutoCloseable {
     coldWaits.seedDraws(client); // the last request may have rewound the generator
     return client.session().isAheadOfDelivery() && client.session().writes(spec)
         ? Backpressure.awaitDelivery(client)
-        : crossShard.start(client, spec, request, txn.random().nextLong());
+        : crossShard.start(client, batcher(client), spec, request, txn.random().nextLong());
   }
 
   /// Refuses or holds a request if a limit or a pause is in its way; null if none is.
-  private @Nullable RequestState stop(Client client, CommandSpec spec, Request request) {
+  private @Nullable RequestState stop(RoutedClient client, CommandSpec spec, Request request) {
     Session session = client.session();
-    Elsewhere elsewhere = client.elsewhere();
-    if (elsewhere != null
+    RemoteRoutes remoteRoutes = client.remoteRoutes();
+    if (remoteRoutes != null
         && (spec.group() == CommandGroup.SCRIPTING || spec.handler() == FlowHandler.EXEC)) {
-      elsewhere.beforeLocal(spec, request);
+      remoteRoutes.beforeLocal(spec, request);
     }
     CommandError refusal = refusals.refusalHere(session, spec);
     if (refusal != null) {
       return refuse(session, spec, refusal);
     }
-    if (shared.clientPause().holds(spec, session.transaction())
+    if (services.clientPause().holds(spec, session.transaction())
         && !session.isNodeRelay()
         && !scripting.passesPause(session, spec, request, time.nowMs())) {
       session.held();
-      shared.clientPause().hold(spec, session.transaction(), client.loop(), client::retry);
+      services.clientPause().hold(spec, session.transaction(), client.loop(), client::retry);
       return RequestState.AGAIN;
     }
     return null;
   }
 
   /// Queues or executes a request that is this member's, once log and memory have room for it.
-  private RequestState admit(Client client, CommandSpec spec, Request request) {
+  private RequestState admit(RoutedClient client, CommandSpec spec, Request request) {
     Session session = client.session();
-    int frameBytes = frameBytes(request);
+    int frameBytes = CommandTraits.frameBytes(request);
     CommandError tooLong = LongWords.refusal(spec, request, frameBytes, positions);
     if (tooLong != null) {
       refusals.refuse(session, spec, tooLong);
@@ -325,7 +348,7 @@ public final class Dispatcher implements AutoCloseable {
         : execute(client, spec, request);
   }
 
-  private RequestState execute(Client client, CommandSpec spec, Request request) {
+  private RequestState execute(RoutedClient client, CommandSpec spec, Request request) {
     Session session = client.session();
     beginReceipt(session, spec);
     coldWaits.seedDraws(client);
@@ -344,9 +367,9 @@ public final class Dispatcher implements AutoCloseable {
     if (isWaiting && spec.handler() instanceof BlockingHandler) {
       blocking.began(client, durationNs);
     } else if (outcome == RequestState.DONE || (isWaiting && !isOffloaded(spec))) {
-      shared.observer().executed(spec, session, request, durationNs, session.isErrorAnswered());
+      services.observer().executed(spec, session, request, durationNs, session.isErrorAnswered());
       if (!isWaiting) {
-        shared.observer().answered(spec, session, request);
+        services.observer().answered(spec, session, request);
       }
     }
     return outcome;
@@ -359,7 +382,8 @@ public final class Dispatcher implements AutoCloseable {
   }
 
   /// Parks the client until its request can run again, or answers it.
-  private RequestState aborted(Client client, CommandSpec spec, Request request, Abort abort) {
+  private RequestState aborted(
+      RoutedClient client, CommandSpec spec, Request request, Abort abort) {
     Session session = client.session();
     return switch (abort) {
       case Abort.Cold(ColdMissException miss) -> load(client, spec, miss);
@@ -369,13 +393,14 @@ public final class Dispatcher implements AutoCloseable {
         yield RequestState.AGAIN;
       }
       case Abort.SlotTaken _ -> awaitLongRun(client, spec);
-      case Abort.OtherShard _ -> crossShard.start(client, spec, request, txn.random().seed());
+      case Abort.OtherShard _ ->
+          crossShard.start(client, batcher(client), spec, request, txn.random().seed());
       case Abort.ReadOnly _ -> {
         refusals.refuseLate(session, spec);
         yield RequestState.DONE;
       }
       case Abort.Rejected(Reply reply) -> answer(session, reply, observedBy(spec));
-      case Abort.Failed(Reply reply) -> answer(session, reply, shared.endOfLog());
+      case Abort.Failed(Reply reply) -> answer(session, reply, services.endOfLog());
     };
   }
 
@@ -384,7 +409,7 @@ public final class Dispatcher implements AutoCloseable {
     return RequestState.DONE;
   }
 
-  private RequestState load(Client client, CommandSpec spec, ColdMissException miss) {
+  private RequestState load(RoutedClient client, CommandSpec spec, ColdMissException miss) {
     if (coldWaits.load(client, miss, mayMoveToWorker(spec))) {
       return RequestState.AGAIN;
     }
@@ -392,14 +417,14 @@ public final class Dispatcher implements AutoCloseable {
     return RequestState.DONE;
   }
 
-  private RequestState awaitRoom(Client client, NoRoomException need) {
+  private RequestState awaitRoom(RoutedClient client, NoRoomException need) {
     long bytes = coldWaits.roomToAwait(client, need);
-    shared.memoryRoom().await(bytes, need.isCollection(), coldWaits.resumption(client));
+    services.memoryRoom().await(bytes, need.isCollection(), coldWaits.resumption(client));
     return RequestState.AGAIN;
   }
 
   /// Parks a client until the long run has ended, or tells it that this has taken too long.
-  private RequestState awaitLongRun(Client client, CommandSpec spec) {
+  private RequestState awaitLongRun(RoutedClient client, CommandSpec spec) {
     LongRun turn = longRun(client.session());
     CommandError busy = turn.busy();
     if (busy != null) {
@@ -423,7 +448,8 @@ public final class Dispatcher implements AutoCloseable {
 
   /// Whether a command on keys may be executed in the turn of the long run.
   private static boolean mayMoveToWorker(CommandSpec spec) {
-    return (spec.handler() instanceof KeyspaceHandler && !(spec.handler() instanceof ErrandHandler))
+    return (spec.handler() instanceof KeyspaceHandler
+            && !(spec.handler() instanceof RemoteCallHandler))
         || spec.handler() instanceof ScriptHandler
         || spec.handler() == FlowHandler.EXEC;
   }
@@ -435,17 +461,18 @@ public final class Dispatcher implements AutoCloseable {
         || (spec.handler() instanceof DeferredHandler deferred && deferred.works());
   }
 
-  private RequestState run(Client client, CommandSpec spec, Request request) {
+  private RequestState run(RoutedClient client, CommandSpec spec, Request request) {
     if (spec.inPlaceHandler() instanceof NativeHandler handler
         && request.heap() == null
         && client.session().takesReplies()
         && client.session().tracker() == null
-        && shared.blockedCalls().isEmpty()
+        && services.blockedCalls().isEmpty()
         && keyed.inPlace(client, handler, request)) {
       return RequestState.DONE;
     }
     return switch (spec.handler()) {
-      case ErrandHandler handler -> keyed.errand(client, parse(client, spec, request), handler);
+      case RemoteCallHandler handler ->
+          keyed.remoteCall(client, parse(client, spec, request), handler);
       case KeyspaceHandler _ when coldWaits.needsWorker(client) ->
           runScripts(client, spec, request);
       case KeyspaceHandler handler -> keyed.run(client, parse(client, spec, request), handler);
@@ -463,13 +490,14 @@ public final class Dispatcher implements AutoCloseable {
       }
       case ScriptHandler _ -> runScripts(client, spec, request);
       case DeferredHandler handler -> defer(client, parse(client, spec, request), handler);
-      case SessionHandler _ when publishes(spec) && client.session().isAheadOfDelivery() ->
+      case SessionHandler _
+          when CommandTraits.publishes(spec) && client.session().isAheadOfDelivery() ->
           Backpressure.awaitDelivery(client);
       case SessionHandler handler -> {
         Session session = client.session();
         Reply reply = handler.execute(parse(client, spec, request), session);
-        if (spec.has(CommandFlag.ALL_NODES) && client.elsewhere() != null) {
-          yield elsewhere(client).onAllNodes(spec, request, reply);
+        if (spec.has(CommandFlag.ALL_NODES) && client.remoteRoutes() != null) {
+          yield remoteRoutes(client).onAllNodes(spec, request, reply);
         }
         session.reply(reply, 0);
         yield RequestState.DONE;
@@ -487,7 +515,7 @@ public final class Dispatcher implements AutoCloseable {
 
   /// What scripts write and publish is not known before: the next one waits for what it has come
   /// to.
-  private RequestState runScripts(Client client, CommandSpec spec, Request request) {
+  private RequestState runScripts(RoutedClient client, CommandSpec spec, Request request) {
     if (!spec.has(CommandFlag.READONLY) && client.session().isAheadOfDelivery()) {
       return Backpressure.awaitDelivery(client);
     }
@@ -496,13 +524,10 @@ public final class Dispatcher implements AutoCloseable {
     return outcome;
   }
 
-  static boolean publishes(CommandSpec spec) {
-    return spec.has(CommandFlag.PUBSUB) && spec.has(CommandFlag.MAY_REPLICATE);
-  }
-
   private static boolean isQueueAheadOfDelivery(Session session) {
     return session.isAheadOfDelivery()
-        && session.transaction().queued().stream().anyMatch(queued -> publishes(queued.spec()));
+        && session.transaction().queued().stream()
+            .anyMatch(queued -> CommandTraits.publishes(queued.spec()));
   }
 
   /// What an error depends on: a command without keys has seen none, whatever was seen before it.
@@ -513,7 +538,7 @@ public final class Dispatcher implements AutoCloseable {
     };
   }
 
-  private RequestState defer(Client client, Call call, DeferredHandler handler) {
+  private RequestState defer(RoutedClient client, Call call, DeferredHandler handler) {
     Consumer<Reply> told = handler.works() ? recorder(client, call) : _ -> {};
     DeferredAnswer answer = new DeferredAnswer(client, told);
     Reply reply = handler.start().execute(call, client.session(), answer);
@@ -526,22 +551,22 @@ public final class Dispatcher implements AutoCloseable {
   }
 
   /// Records, when the answer comes, that the command took all the time until then.
-  private Consumer<Reply> recorder(Client client, Call call) {
+  private Consumer<Reply> recorder(RoutedClient client, Call call) {
     CommandSpec spec = call.spec();
     Request own = call.request().copy();
     long beganNs = time.startedNs();
     return reply ->
-        shared
+        services
             .observer()
             .executed(
                 spec,
                 client.session(),
                 own,
-                shared.clock().monotonicNs() - beganNs,
+                services.clock().monotonicNs() - beganNs,
                 reply instanceof Reply.Failure);
   }
 
-  private Call parse(Client client, CommandSpec spec, Request request) {
+  private Call parse(RoutedClient client, CommandSpec spec, Request request) {
     Call call = reusedCall;
     if (call == null) {
       call = spec.parse(request);
@@ -552,8 +577,7 @@ public final class Dispatcher implements AutoCloseable {
     return call;
   }
 
-  /// Attempts a call anew that was waiting and may be ready; the wait has been ended for that.
-  void retry(Client client, BlockedCall waiting) {
+  private void retry(Client client, BlockedCall waiting) {
     retries.retry(client, waiting);
   }
 
@@ -567,12 +591,12 @@ public final class Dispatcher implements AutoCloseable {
   /// Ends the client's wait for keys without an answer.
   ///
   /// @return false if it waits for none, or is being served
-  public boolean endWait(Client client) {
+  public boolean endWait(RoutedClient client) {
     return blocking.cancel(client);
   }
 
   /// The client is gone.
-  public void disconnected(Client client) {
+  public void disconnected(RoutedClient client) {
     var _ = blocking.cancel(client);
     crossShard.disconnected(client);
     endWaits(client);
@@ -583,14 +607,14 @@ public final class Dispatcher implements AutoCloseable {
     return crossShard;
   }
 
-  private RequestState runFlow(Client client, FlowHandler flow, Call call) {
+  private RequestState runFlow(RoutedClient client, FlowHandler flow, Call call) {
     return switch (flow) {
       case WATCH -> keyed.watch(client, call);
       case EXEC -> exec(client, call);
     };
   }
 
-  private RequestState exec(Client client, Call call) {
+  private RequestState exec(RoutedClient client, Call call) {
     Session session = client.session();
     Transaction transaction = session.transaction();
     if (!transaction.isOpen()) {
@@ -621,16 +645,7 @@ public final class Dispatcher implements AutoCloseable {
   private RequestState queue(Session session, CommandSpec spec, Request request) {
     session.transaction().queue(new Transaction.Queued(spec, request.copy()));
     session.reply(Reply.simple("QUEUED"), 0);
-    shared.observer().answered(spec, session, request);
+    services.observer().answered(spec, session, request);
     return RequestState.DONE;
-  }
-
-  /// About what a request puts into the log, if it puts nothing there that was stored before.
-  static int frameBytes(Request request) {
-    long bytes = FRAME_SLACK_BYTES;
-    for (int i = 0; i < request.count(); i++) {
-      bytes += request.length(i);
-    }
-    return (int) Math.min(Integer.MAX_VALUE, bytes);
   }
 }

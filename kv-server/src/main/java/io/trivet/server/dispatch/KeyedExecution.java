@@ -3,14 +3,18 @@ package io.trivet.server.dispatch;
 import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
-import io.trivet.server.command.CommandSpec;
-import io.trivet.server.command.EntryHandler;
-import io.trivet.server.command.ErrandHandler;
-import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.KeyspaceHandler;
+import io.trivet.server.command.RemoteCallHandler;
 import io.trivet.server.command.ScanHandler;
-import io.trivet.server.command.ScriptHandler;
+import io.trivet.server.execute.BlockedClients;
+import io.trivet.server.execute.Client;
+import io.trivet.server.execute.CommandTraits;
+import io.trivet.server.execute.KeyLocks;
+import io.trivet.server.execute.NativeHandler;
+import io.trivet.server.execute.QueueExecution;
+import io.trivet.server.execute.RequestState;
+import io.trivet.server.execute.TxnRunner;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -44,9 +48,9 @@ final class KeyedExecution {
   private final TxnRunner runner;
   private final OwnedTxn txn;
   private final BatchClock time;
-  private final Blocking blocking;
+  private final BlockedClients blocking;
   private final QueueExecution exec;
-  private final Errands errands;
+  private final RemoteCalls remoteCalls;
   private final KeyPositions positions = new KeyPositions();
   private final KeyLocks locks = new KeyLocks();
 
@@ -54,13 +58,17 @@ final class KeyedExecution {
   private final BiFunction<Call, KeyspaceHandler, Reply> lockAndExecute = this::lockAndExecute;
 
   KeyedExecution(
-      TxnRunner runner, BatchClock time, Blocking blocking, QueueExecution exec, Errands errands) {
+      TxnRunner runner,
+      BatchClock time,
+      BlockedClients blocking,
+      QueueExecution exec,
+      RemoteCalls remoteCalls) {
     this.runner = runner;
     this.txn = runner.txn();
     this.time = time;
     this.blocking = blocking;
     this.exec = exec;
-    this.errands = errands;
+    this.remoteCalls = remoteCalls;
   }
 
   /// Executes a request where it lies; false if it has to go the plain way.
@@ -106,14 +114,14 @@ final class KeyedExecution {
     }
   }
 
-  /// The first step of a command with an errand, or, when the request comes again, the last.
-  RequestState errand(Client client, Call call, ErrandHandler handler) {
-    ErrandHandler.Errand back = errands.of(client);
+  /// The first step of a command with a remote call, or, when the request comes again, the last.
+  RequestState remoteCall(Client client, Call call, RemoteCallHandler handler) {
+    RemoteCallHandler.RemoteCall back = remoteCalls.of(client);
     if (back != null) {
       return run(client, call, (_, locked) -> back.end(locked));
     }
     begin(client, call);
-    errands.start(
+    remoteCalls.start(
         client,
         runner.run(() -> {
           txn.requireWritable();
@@ -189,7 +197,7 @@ final class KeyedExecution {
   private void begin(Client client, Call call) {
     call.spec().keys(call, positions);
     runner.begin(call.databaseIndex(), time.nowMs());
-    if (onlyReads(call.spec())) {
+    if (CommandTraits.onlyReads(call.spec())) {
       txn.expectOnlyReads();
     }
     long wordBytes = (long) WORD_BYTES * call.request().count();
@@ -203,14 +211,14 @@ final class KeyedExecution {
 
   private void lock(Call call) {
     Request request = call.request();
-    int frameBytes = Dispatcher.frameBytes(request);
+    int frameBytes = CommandTraits.frameBytes(request);
     txn.expect(frameBytes);
     txn.heap().growth().beginCommand(call.spec().has(CommandFlag.DENY_OOM) ? frameBytes : 0);
     if (positions.count() == 1 && request.heap() == null) {
       txn.lockKey(request.place(positions.word(0)), request.length(positions.word(0)));
     } else {
       locks.clear();
-      locks.add(request, positions, call.databaseIndex(), needsValues(call.spec()));
+      locks.add(request, positions, call.databaseIndex(), CommandTraits.needsValues(call.spec()));
       locks.lock(txn);
     }
   }
@@ -230,17 +238,5 @@ final class KeyedExecution {
     return IntStream.range(0, positions.count())
         .mapToObj(i -> call.request().word(positions.word(i)))
         .toList();
-  }
-
-  /// Whether a command changes no key. PFCOUNT does, though it counts as a read.
-  static boolean onlyReads(CommandSpec spec) {
-    return spec.has(CommandFlag.READONLY) && !spec.has(CommandFlag.MAY_REPLICATE);
-  }
-
-  /// Whether a command uses what its keys hold, or only what is known of them.
-  static boolean needsValues(CommandSpec spec) {
-    return !(spec.handler() instanceof EntryHandler)
-        && !(spec.handler() instanceof ScriptHandler)
-        && spec.handler() != FlowHandler.WATCH;
   }
 }

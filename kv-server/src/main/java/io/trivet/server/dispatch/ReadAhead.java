@@ -1,5 +1,7 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.server.execute.Client;
+import io.trivet.server.execute.MemoryRoom;
 import io.trivet.server.resp.KeysAhead;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.keyspace.ColdKey;

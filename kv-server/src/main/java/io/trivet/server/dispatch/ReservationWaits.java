@@ -1,5 +1,6 @@
 package io.trivet.server.dispatch;
 
+import io.trivet.server.execute.Client;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.storage.reservation.Claims;

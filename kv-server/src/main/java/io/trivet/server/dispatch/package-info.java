@@ -1,8 +1,8 @@
-/// From a request to a reply: look-up, checks, locks, handler, commit.
+/// Admits each request, follows its route, chooses the thread that executes it, and parks its
+/// client while it waits for cold keys, memory, a reservation or a worker. Knows sessions, not
+/// sockets.
 ///
-/// A [Dispatcher] belongs to one event loop and does everything there that needs no waiting; what
-/// has to wait (a key on disk, a walk over all keys, a blocking command) is handed on, and the
-/// connection is told to wait. Knows sessions, not sockets.
+/// Threads: each event loop has its own [Dispatcher], which never blocks.
 @NullMarked
 package io.trivet.server.dispatch;
 

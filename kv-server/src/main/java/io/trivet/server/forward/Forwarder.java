@@ -7,12 +7,12 @@ import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
 import io.trivet.server.command.CommandTable;
 import io.trivet.server.command.FlowHandler;
-import io.trivet.server.dispatch.Client;
-import io.trivet.server.dispatch.Elsewhere;
-import io.trivet.server.dispatch.PipelineBatch;
-import io.trivet.server.dispatch.PipelineBatcher;
-import io.trivet.server.dispatch.RequestState;
-import io.trivet.server.dispatch.SplitQueue;
+import io.trivet.server.crossshard.call.PipelineBatch;
+import io.trivet.server.crossshard.call.PipelineBatcher;
+import io.trivet.server.crossshard.call.SplitQueue;
+import io.trivet.server.dispatch.RemoteRoutes;
+import io.trivet.server.execute.Client;
+import io.trivet.server.execute.RequestState;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
@@ -30,7 +30,7 @@ import io.trivet.server.view.ShardFacts;
 /// Commands of one client to one shard go through one [Lane], and so take effect in their order.
 ///
 /// Threads: the client's event loop.
-final class Forwarder implements Elsewhere {
+final class Forwarder implements RemoteRoutes {
   private final Client client;
   private final LaneLoop lanes;
 

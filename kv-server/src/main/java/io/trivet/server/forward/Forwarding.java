@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.trivet.raft.peer.PeerTransport;
 import io.trivet.server.command.CommandTable;
-import io.trivet.server.dispatch.Client;
-import io.trivet.server.dispatch.Elsewhere;
+import io.trivet.server.dispatch.RemoteRoutes;
+import io.trivet.server.execute.Client;
 import io.trivet.server.session.LocalShards;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.storage.time.Clock;
@@ -57,7 +57,7 @@ public final class Forwarding {
   ///
   /// @param loop that owns the client
   /// @param members on this node, as that loop sees them
-  public Elsewhere of(Client client, EventLoop loop, LocalShards members) {
+  public RemoteRoutes of(Client client, EventLoop loop, LocalShards members) {
     LaneLoop lanes =
         loops.computeIfAbsent(
             loop, _ -> new LaneLoop(loop, transport, cluster, patienceMs, clock, allocator));

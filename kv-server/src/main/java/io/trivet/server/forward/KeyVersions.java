@@ -2,7 +2,7 @@ package io.trivet.server.forward;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.trivet.server.dispatch.RequestState;
+import io.trivet.server.execute.RequestState;
 import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.CrossShardPrefix;

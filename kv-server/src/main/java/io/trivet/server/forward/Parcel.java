@@ -5,7 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.trivet.server.acl.OnBehalf;
 import io.trivet.server.acl.User;
 import io.trivet.server.command.CommandFlag;
-import io.trivet.server.command.ErrandHandler;
+import io.trivet.server.command.RemoteCallHandler;
 import io.trivet.server.receipt.Outcome;
 import io.trivet.server.receipt.Outcomes;
 import io.trivet.server.reply.ErrorText;
@@ -264,7 +264,7 @@ final class Parcel {
     isUnrepeatable =
         onlyPublishes
             || transaction.queued().stream()
-                .anyMatch(queued -> queued.spec().handler() instanceof ErrandHandler);
+                .anyMatch(queued -> queued.spec().handler() instanceof RemoteCallHandler);
     add(exec, RequestEncoder.mostBytes(exec), isWrite);
   }
 

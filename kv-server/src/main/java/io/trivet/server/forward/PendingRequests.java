@@ -4,10 +4,10 @@ import io.netty.buffer.ByteBuf;
 import io.trivet.server.command.Call;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandTable;
-import io.trivet.server.command.ErrandHandler;
+import io.trivet.server.command.RemoteCallHandler;
 import io.trivet.server.command.TimeoutArg;
-import io.trivet.server.dispatch.Client;
-import io.trivet.server.dispatch.RequestState;
+import io.trivet.server.execute.Client;
+import io.trivet.server.execute.RequestState;
 import io.trivet.server.resp.Request;
 import io.trivet.server.resp.RequestEncoder;
 import io.trivet.server.script.Script;
@@ -285,7 +285,7 @@ final class PendingRequests implements Asker {
     boolean isWrite = call.spec().has(CommandFlag.WRITE);
     Parcel parcel = send(lane, prefix.apply(call.request()), database(), isWrite, answered);
     parcel.renewBy(() -> prefix.apply(TimeoutArg.shortened(call, leftMs)));
-    if (call.spec().handler() instanceof ErrandHandler) {
+    if (call.spec().handler() instanceof RemoteCallHandler) {
       parcel.forbidResend(); // MIGRATE
     }
     isAwaited = true;

@@ -1,7 +1,7 @@
 package io.trivet.server.forward;
 
 import io.netty.buffer.ByteBuf;
-import io.trivet.server.dispatch.PipelineBatch;
+import io.trivet.server.crossshard.call.PipelineBatch;
 import io.trivet.server.session.Transaction.Queued;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.trivet.server.forward;
 
-import io.trivet.server.dispatch.Client;
+import io.trivet.server.execute.Client;
 import io.trivet.server.resp.Request;
 import io.trivet.server.tracking.Notice;
 import io.trivet.server.tracking.Tracker;

@@ -9,10 +9,10 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.unix.UnixChannel;
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.peer.SocketText;
-import io.trivet.server.dispatch.Client;
 import io.trivet.server.dispatch.Dispatcher;
-import io.trivet.server.dispatch.Elsewhere;
-import io.trivet.server.dispatch.RequestState;
+import io.trivet.server.dispatch.RemoteRoutes;
+import io.trivet.server.dispatch.RoutedClient;
+import io.trivet.server.execute.RequestState;
 import io.trivet.server.forward.ForwardPort;
 import io.trivet.server.forward.Forwarding;
 import io.trivet.server.reply.CommandError;
@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
 /// forwarding connection are connections that share one socket, see [Multiplexer].
 ///
 /// Threads: its event loop.
-final class Connection extends ChannelInboundHandlerAdapter implements Client, Outbox.Sender {
+final class Connection extends ChannelInboundHandlerAdapter implements RoutedClient, Outbox.Sender {
 
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
@@ -81,7 +81,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   private final ClientSocket socket;
   private final RequestInput input;
   private final Session session;
-  private final @Nullable Elsewhere elsewhere;
+  private final @Nullable RemoteRoutes remoteRoutes;
   private final SocketEnds ends;
   private final @Nullable MemberBinding binding;
   private final @Nullable SlotRange assumedSlots;
@@ -129,10 +129,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     this.ends = ends;
     this.session = sessions.apply(this);
     if (forwarding == null || members == null || binding == null) {
-      this.elsewhere = null;
+      this.remoteRoutes = null;
     } else {
-      this.elsewhere = forwarding.of(this, loop.eventLoop(), members.shards());
-      session.router().forNodePort(members.shards(), elsewhere);
+      this.remoteRoutes = forwarding.of(this, loop.eventLoop(), members.shards());
+      session.router().forNodePort(members.shards(), remoteRoutes);
       outbox.noteDataReplies();
       members.add(binding);
     }
@@ -153,8 +153,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   }
 
   @Override
-  public @Nullable Elsewhere elsewhere() {
-    return elsewhere;
+  public @Nullable RemoteRoutes remoteRoutes() {
+    return remoteRoutes;
   }
 
   @Override
@@ -450,8 +450,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   void closed() {
     isClosing = true;
     member.dispatcher().disconnected(this);
-    if (elsewhere != null) {
-      elsewhere.disconnected();
+    if (remoteRoutes != null) {
+      remoteRoutes.disconnected();
     }
     if (binding != null) {
       binding.disconnected();
@@ -657,7 +657,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
   }
 
   boolean isExecutingHere() {
-    return isExecuting && (elsewhere == null || !elsewhere.isAwaited());
+    return isExecuting && (remoteRoutes == null || !remoteRoutes.isAwaited());
   }
 
   /// Has a request come again, before what waits in the input.
@@ -699,7 +699,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Client, O
     return session.blockedCall() != null
         ? member.dispatcher().endWait(this)
         : !member.dispatcher().crossShard().recall(this)
-            && (elsewhere == null || !elsewhere.recallWait());
+            && (remoteRoutes == null || !remoteRoutes.recallWait());
   }
 
   /// Another node recalls a wait for keys by whatever it sends behind it.

@@ -16,10 +16,10 @@ import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.GroupOptions;
 import io.trivet.server.config.GroupSettings;
 import io.trivet.server.config.Setting;
+import io.trivet.server.crossshard.call.CrossShardHome;
 import io.trivet.server.crossshard.host.TransactionHost;
-import io.trivet.server.dispatch.CrossShardHome;
 import io.trivet.server.dispatch.Dispatcher;
-import io.trivet.server.dispatch.Shared;
+import io.trivet.server.execute.ExecutionServices;
 import io.trivet.server.failover.CloneSource;
 import io.trivet.server.failover.CopyHealth;
 import io.trivet.server.failover.FailoverCall;
@@ -119,8 +119,8 @@ final class MemberRun {
             node.loops().next(),
             data.watermark(),
             gate::isLeading);
-    Shared shared =
-        new Shared(
+    ExecutionServices shared =
+        new ExecutionServices(
             node.commands(),
             new BlockedCalls(),
             data.workers(),
@@ -131,13 +131,13 @@ final class MemberRun {
             services.recorder(),
             data::appendedSequence,
             services::mayWrite,
-            new CrossShardHome(node.shares().drafts()),
             node.clock());
+    CrossShardHome home = new CrossShardHome(node.shares().drafts());
     this.listener =
         new Listener(
             node.transport(),
             node.loops(),
-            () -> new Dispatcher(shared, data.transaction()),
+            () -> new Dispatcher(shared, home, data.transaction()),
             data.watermark(),
             data::endBatch,
             services::openSession,

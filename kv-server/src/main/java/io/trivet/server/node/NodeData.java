@@ -2,10 +2,10 @@ package io.trivet.server.node;
 
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.config.Config;
-import io.trivet.server.dispatch.ColdLoader;
-import io.trivet.server.dispatch.LogRoom;
-import io.trivet.server.dispatch.MemoryRoom;
-import io.trivet.server.dispatch.WorkerPool;
+import io.trivet.server.execute.ColdLoader;
+import io.trivet.server.execute.LogRoom;
+import io.trivet.server.execute.MemoryRoom;
+import io.trivet.server.execute.WorkerPool;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.view.DebugControl;
 import io.trivet.server.view.SaveControl;

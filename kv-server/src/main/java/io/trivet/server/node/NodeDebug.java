@@ -1,6 +1,6 @@
 package io.trivet.server.node;
 
-import io.trivet.server.dispatch.WorkerPool;
+import io.trivet.server.execute.WorkerPool;
 import io.trivet.server.view.DebugControl;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.key.Slot;

@@ -1,6 +1,6 @@
 package io.trivet.server.node;
 
-import io.trivet.server.dispatch.LogRoom;
+import io.trivet.server.execute.LogRoom;
 import io.trivet.server.failover.CopyHealth;
 import io.trivet.server.process.FatalError;
 import io.trivet.storage.checkpoint.CheckpointReport;

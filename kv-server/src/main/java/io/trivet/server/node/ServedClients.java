@@ -1,7 +1,7 @@
 package io.trivet.server.node;
 
 import io.trivet.server.config.GroupMember;
-import io.trivet.server.dispatch.WorkerPool;
+import io.trivet.server.execute.WorkerPool;
 import io.trivet.server.failover.GroupClients;
 import io.trivet.server.net.Listener;
 import io.trivet.server.pubsub.PrimaryAnnouncement;

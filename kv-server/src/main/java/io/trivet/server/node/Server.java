@@ -16,7 +16,7 @@ import io.trivet.server.config.Option;
 import io.trivet.server.config.ProcessOptions;
 import io.trivet.server.config.SecurityOptions;
 import io.trivet.server.crossshard.host.RunningShards;
-import io.trivet.server.dispatch.NativeCommands;
+import io.trivet.server.execute.NativeCommands;
 import io.trivet.server.metrics.Health;
 import io.trivet.server.metrics.HttpEndpoint;
 import io.trivet.server.metrics.MetricSpecs;

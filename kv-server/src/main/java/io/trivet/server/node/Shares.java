@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
 import io.trivet.server.config.Option;
-import io.trivet.server.dispatch.DraftMemory;
+import io.trivet.server.crossshard.branch.DraftMemory;
 import io.trivet.server.net.DescriptorPool;
 import io.trivet.server.process.DescriptorLimit;
 import io.trivet.server.process.Machine;

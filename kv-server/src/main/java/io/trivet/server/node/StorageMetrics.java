@@ -3,7 +3,7 @@ package io.trivet.server.node;
 import io.trivet.server.commit.CommitWatermark;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.DurabilityOptions;
-import io.trivet.server.dispatch.LogRoom;
+import io.trivet.server.execute.LogRoom;
 import io.trivet.server.metrics.MetricSpec;
 import io.trivet.server.metrics.MetricSpecs;
 import io.trivet.server.metrics.Metrics;

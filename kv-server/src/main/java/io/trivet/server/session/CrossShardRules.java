@@ -3,10 +3,10 @@ package io.trivet.server.session;
 import io.trivet.raft.SlotRange;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandSpec;
-import io.trivet.server.command.ErrandHandler;
 import io.trivet.server.command.FlowHandler;
 import io.trivet.server.command.KeyPositions;
 import io.trivet.server.command.KeyspaceHandler;
+import io.trivet.server.command.RemoteCallHandler;
 import io.trivet.server.command.ScanHandler;
 import io.trivet.server.command.ShardStrategy;
 import io.trivet.server.crossshard.host.RunningShard;
@@ -61,7 +61,7 @@ public final class CrossShardRules {
   /// does nothing but read or write them, and behaves the same within MULTI.
   public static boolean mayBeBatched(CommandSpec spec, Request request) {
     return spec.handler() instanceof KeyspaceHandler
-        && !(spec.handler() instanceof ErrandHandler)
+        && !(spec.handler() instanceof RemoteCallHandler)
         && spec.hasKeys()
         && (spec.has(CommandFlag.READONLY) || spec.has(CommandFlag.WRITE))
         && !spec.has(CommandFlag.NO_MULTI)

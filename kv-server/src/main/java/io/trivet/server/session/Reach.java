@@ -4,8 +4,8 @@ import io.trivet.server.command.BlockingHandler;
 import io.trivet.server.command.CommandFlag;
 import io.trivet.server.command.CommandGroup;
 import io.trivet.server.command.CommandSpec;
-import io.trivet.server.command.ErrandHandler;
 import io.trivet.server.command.FlowHandler;
+import io.trivet.server.command.RemoteCallHandler;
 import io.trivet.server.command.ScriptHandler;
 
 /// How far a command of a client reaches that knows nothing of shards. It follows from the
@@ -74,7 +74,7 @@ enum Reach {
     if (isForProxies) {
       return PARTS;
     }
-    return spec.handler() instanceof BlockingHandler || spec.handler() instanceof ErrandHandler
+    return spec.handler() instanceof BlockingHandler || spec.handler() instanceof RemoteCallHandler
         ? SHARD_IN_TIME
         : SHARD;
   }

@@ -4,6 +4,7 @@ import static io.trivet.storage.reservation.LockMode.EXCLUSIVE;
 import static io.trivet.storage.reservation.LockMode.SHARED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.trivet.server.execute.NativeCommands;
 import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;

@@ -3,8 +3,8 @@ package io.trivet.server.forward;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.trivet.server.command.CommandSpec;
-import io.trivet.server.command.ErrandHandler;
 import io.trivet.server.command.KeyspaceHandler;
+import io.trivet.server.command.RemoteCallHandler;
 import io.trivet.server.command.WholeKeyspaceHandler;
 import io.trivet.server.node.AllCommands;
 import io.trivet.server.redis.RedisTalk;
@@ -51,7 +51,8 @@ final class AnyWordsTest {
             .filter(spec ->
                 spec.handler() instanceof KeyspaceHandler
                     || spec.handler() instanceof WholeKeyspaceHandler)
-            .filter(spec -> !(spec.handler() instanceof ErrandHandler)) // it would call any host
+            .filter(
+                spec -> !(spec.handler() instanceof RemoteCallHandler)) // it would call any host
             .toList();
     try (LiveMembers members = new LiveMembers();
         RedisTalk client = members.talk()) {

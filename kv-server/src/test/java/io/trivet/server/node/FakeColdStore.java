@@ -1,8 +1,8 @@
 package io.trivet.server.node;
 
 import io.trivet.server.command.SimPages;
-import io.trivet.server.dispatch.ColdLoadQueue;
-import io.trivet.server.dispatch.ColdLoader;
+import io.trivet.server.execute.ColdLoadQueue;
+import io.trivet.server.execute.ColdLoader;
 import io.trivet.storage.cold.ColdEntry;
 import io.trivet.storage.cold.Residence;
 import io.trivet.storage.key.RecordKind;

@@ -1,9 +1,9 @@
 package io.trivet.server.node;
 
 import io.netty.buffer.ByteBuf;
-import io.trivet.server.dispatch.Client;
-import io.trivet.server.dispatch.Elsewhere;
-import io.trivet.server.dispatch.RequestState;
+import io.trivet.server.dispatch.RemoteRoutes;
+import io.trivet.server.dispatch.RoutedClient;
+import io.trivet.server.execute.RequestState;
 import io.trivet.server.reply.CommandError;
 import io.trivet.server.resp.Request;
 import io.trivet.server.session.Entrance;
@@ -19,7 +19,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /// A client of a [NodeFixture]: what a connection does, without a socket. It can stop reading.
-public final class NodeClient implements Client, LocalLink, Outbox.Sender {
+public final class NodeClient implements RoutedClient, LocalLink, Outbox.Sender {
   private final NodeFixture node;
   private final int port;
   private final Entrance entrance;
@@ -117,7 +117,7 @@ public final class NodeClient implements Client, LocalLink, Outbox.Sender {
   }
 
   @Override
-  public @Nullable Elsewhere elsewhere() {
+  public @Nullable RemoteRoutes remoteRoutes() {
     return null;
   }
 

@@ -16,20 +16,20 @@ import io.trivet.server.config.Config;
 import io.trivet.server.config.ConfigException;
 import io.trivet.server.config.ConfigLoader;
 import io.trivet.server.config.ObservabilityOptions;
+import io.trivet.server.crossshard.branch.DraftMemory;
+import io.trivet.server.crossshard.branch.KeyspaceBranches;
+import io.trivet.server.crossshard.call.CrossShardHome;
 import io.trivet.server.crossshard.host.FrameRunner;
 import io.trivet.server.crossshard.protocol.ShardBranches;
-import io.trivet.server.dispatch.ColdLoadQueue;
-import io.trivet.server.dispatch.ColdLoader;
 import io.trivet.server.dispatch.CommandRecorder;
-import io.trivet.server.dispatch.CrossShardHome;
 import io.trivet.server.dispatch.Dispatcher;
-import io.trivet.server.dispatch.DraftMemory;
-import io.trivet.server.dispatch.KeyspaceBranches;
-import io.trivet.server.dispatch.LogRoom;
-import io.trivet.server.dispatch.MemoryRoom;
-import io.trivet.server.dispatch.Shared;
 import io.trivet.server.dispatch.UsageRecorder;
-import io.trivet.server.dispatch.WorkerPool;
+import io.trivet.server.execute.ColdLoadQueue;
+import io.trivet.server.execute.ColdLoader;
+import io.trivet.server.execute.ExecutionServices;
+import io.trivet.server.execute.LogRoom;
+import io.trivet.server.execute.MemoryRoom;
+import io.trivet.server.execute.WorkerPool;
 import io.trivet.server.metrics.ErrorMetrics;
 import io.trivet.server.metrics.Metrics;
 import io.trivet.server.metrics.StatisticsReset;
@@ -105,7 +105,8 @@ public final class NodeFixture implements AutoCloseable {
   private final ReplyGate gate;
   private final ClientRegistry clients;
   private final WorkerPool workers;
-  private final Shared shared;
+  private final ExecutionServices shared;
+  private final CrossShardHome home = new CrossShardHome(new DraftMemory(1 << 30));
   private final Dispatcher dispatcher;
   private final ServerAccess access;
   private final KeyListeners keyListeners;
@@ -221,13 +222,14 @@ public final class NodeFixture implements AutoCloseable {
             cluster,
             new FakeDebug(clock));
     shared = shared(table, pause, recorder);
-    dispatcher = new Dispatcher(shared, new OwnedTxn(keyspace, log.appender()));
+    dispatcher = new Dispatcher(shared, home, new OwnedTxn(keyspace, log.appender()));
     keyListeners = new KeyListeners(access.channels(), cluster, loop, watermark, () -> mayWrite);
     keyListeners.attach(keyspace, clients.tracking(), config);
   }
 
-  private Shared shared(CommandTable table, ClientPause pause, CommandRecorder recorder) {
-    return new Shared(
+  private ExecutionServices shared(
+      CommandTable table, ClientPause pause, CommandRecorder recorder) {
+    return new ExecutionServices(
         table,
         new BlockedCalls(),
         workers,
@@ -238,7 +240,6 @@ public final class NodeFixture implements AutoCloseable {
         recorder,
         log::appendedSequence,
         () -> mayWrite,
-        new CrossShardHome(new DraftMemory(1 << 30)),
         clock);
   }
 
@@ -330,7 +331,7 @@ public final class NodeFixture implements AutoCloseable {
     return new Listener(
         transport,
         loops,
-        () -> new Dispatcher(shared, new OwnedTxn(keyspace, log.appender())),
+        () -> new Dispatcher(shared, home, new OwnedTxn(keyspace, log.appender())),
         watermark,
         this::writeLog,
         (outbox, client) -> lastAccepted = clients.open(access, outbox, client),

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.trivet.server.dispatch.WorkerPool;
+import io.trivet.server.execute.WorkerPool;
 import io.trivet.storage.keyspace.Keyspace;
 import io.trivet.storage.txn.OwnedTxn;
 import java.util.concurrent.BlockingQueue;

@@ -70,7 +70,7 @@ final class Migrate {
           .arguments(HOST, PORT, KEY, DATABASE, TIMEOUT, COPY, REPLACE, AUTH, AUTH2, KEYS)
           .secrets(Migrate::isSecret)
           .acrossShards(UNSUPPORTED)
-          .errandHandler(Migrate::begin);
+          .remoteCallHandler(Migrate::begin);
 
   private Migrate() {}
 

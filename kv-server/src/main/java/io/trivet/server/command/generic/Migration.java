@@ -1,6 +1,6 @@
 package io.trivet.server.command.generic;
 
-import io.trivet.server.command.ErrandHandler;
+import io.trivet.server.command.RemoteCallHandler;
 import io.trivet.server.reply.ErrorText;
 import io.trivet.server.reply.Reply;
 import io.trivet.storage.event.KeyEvent;
@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// A key is deleted here only if the target has said OK to it, and it is still what was sent. So
 /// whatever fails, no key and no change is lost; a key may be at both servers then.
 ///
-/// Threads: one after the other, see [ErrandHandler.Errand].
-final class Migration implements ErrandHandler.Errand {
+/// Threads: one after the other, see [RemoteCallHandler.RemoteCall].
+final class Migration implements RemoteCallHandler.RemoteCall {
   private static final String ACCEPTED = "+OK";
 
   /// What the words of a request take on the heap while they are queued, beside their bytes.

@@ -2,6 +2,7 @@ package io.trivet.server.crossshard.strategy;
 
 import io.trivet.raft.SlotRange;
 import io.trivet.raft.agent.AgentScheduler;
+import io.trivet.server.crossshard.branch.DraftMemory;
 import io.trivet.server.crossshard.host.DraftBranch;
 import io.trivet.server.crossshard.protocol.AttemptId;
 import io.trivet.server.crossshard.protocol.MalformedTransactionException;
@@ -14,7 +15,6 @@ import io.trivet.server.crossshard.protocol.TransactionFrame;
 import io.trivet.server.crossshard.protocol.TransactionLimits;
 import io.trivet.server.crossshard.protocol.TransactionMonitor;
 import io.trivet.server.crossshard.protocol.Transport;
-import io.trivet.server.dispatch.DraftMemory;
 import io.trivet.server.node.AllCommands;
 import io.trivet.server.node.NodeClient;
 import io.trivet.server.node.NodeFixture;

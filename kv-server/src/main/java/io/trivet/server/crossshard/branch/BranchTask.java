@@ -1,0 +1,244 @@
+package io.trivet.server.crossshard.branch;
+
+import io.trivet.server.crossshard.protocol.Outcome;
+import io.trivet.server.crossshard.protocol.Refusal;
+import io.trivet.server.execute.Abort;
+import io.trivet.server.execute.ColdReads;
+import io.trivet.server.execute.ErrorReplies;
+import io.trivet.server.execute.RollbackException;
+import io.trivet.server.execute.Scratch;
+import io.trivet.server.execute.TxnRunner;
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.reply.Reply;
+import io.trivet.server.script.LongRun;
+import io.trivet.storage.frame.FrameTooLargeException;
+import io.trivet.storage.keyspace.ColdMissException;
+import io.trivet.storage.keyspace.NoRoomException;
+import io.trivet.storage.reservation.Claims;
+import io.trivet.storage.txn.ColdPages;
+import io.trivet.storage.txn.OwnedTxn;
+import java.io.IOException;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the transactions of a branch's [Work], and waits between them for whatever they lack: cold
+/// keys, memory, or the slots of a long script. So neither the event loop nor a worker waits.
+///
+/// Work starts on the event loop. It moves to a worker if it asks for one, and becomes the lasting
+/// transaction there if it misses many pages.
+///
+/// Threads: the shard's; `runAll` also on a worker, while the shard's only calls [#cancel].
+final class BranchTask {
+  private static final int MOST_ROOM_WAITS = 3;
+
+  /// A sequence of transactions. One that throws has had no effect, and is repeated.
+  interface Work {
+    /// Whether no transaction is left.
+    boolean isDone();
+
+    /// Whether the next one may take too long for an event loop.
+    boolean needsWorker();
+
+    /// Begins the next one.
+    void begin(TxnRunner runner, long nowMs);
+
+    /// Locks its slots and runs it.
+    void run(TxnRunner runner, Scratch scratch);
+  }
+
+  private final KeyspaceBranches branches;
+  private final Work work;
+  private final long nowMs;
+  private final LongConsumer done;
+  private final Consumer<Refusal> refused;
+  private final ColdReads reads;
+  private final LongRun turn;
+  private long seed;
+  private long observedSequence;
+  private int roomWaits;
+  private int longAttempts;
+  private boolean isLasting;
+  private boolean isOnWorker;
+  private @Nullable Claims conflict;
+  private volatile @Nullable Runnable afterCancel;
+
+  /// @param done gets the sequence on which the results depend
+  BranchTask(
+      KeyspaceBranches branches,
+      Work work,
+      long nowMs,
+      LongConsumer done,
+      Consumer<Refusal> refused) {
+    this.branches = branches;
+    this.work = work;
+    this.nowMs = nowMs;
+    this.done = done;
+    this.refused = refused;
+    this.reads = new ColdReads(branches.residence);
+    this.turn = branches.server.scripts().longRun();
+    this.seed = branches.runner.txn().random().nextLong();
+  }
+
+  /// Runs the work, or what is left of it. One of the callbacks follows, within the call or later.
+  void start() {
+    if (afterCancel != null) {
+      return;
+    }
+    if (work.isDone()) {
+      reads.end();
+      done.accept(observedSequence);
+    } else if (!isLasting && !work.needsWorker()) {
+      long startedNs = branches.services.clock().monotonicNs();
+      RuntimeException failure = runAll(branches.runner, branches.scratch, false);
+      branches.heldLoopSince(startedNs);
+      ended(failure);
+    } else if (isLasting ? turn.tryBegin() : !turn.isTaken()) {
+      isOnWorker = true;
+      branches.services.workers().submit(this::runOnWorker);
+    } else {
+      awaitLongRun();
+    }
+  }
+
+  private void runOnWorker(OwnedTxn txn) {
+    RuntimeException failure = runAll(new TxnRunner(branches.services, txn), new Scratch(), true);
+    if (isLasting) {
+      turn.end();
+    }
+    branches.onLoop(() -> {
+      isOnWorker = false;
+      Runnable cancelled = afterCancel;
+      if (cancelled == null) {
+        ended(failure);
+      } else {
+        cancel(cancelled);
+      }
+    });
+  }
+
+  /// Runs transactions while this thread may; returns what ended one early, or null.
+  private @Nullable RuntimeException runAll(TxnRunner runner, Scratch scratch, boolean isWorker) {
+    try {
+      while (!work.isDone() && afterCancel == null && (isWorker || !work.needsWorker())) {
+        work.begin(runner, nowMs);
+        runner.txn().random().seed(seed); // a repetition draws the same, or it would miss anew
+        runner.run(() -> runOne(runner, scratch));
+        observedSequence = Math.max(observedSequence, runner.txn().observedSequence());
+        seed++;
+      }
+      return null;
+    } catch (RuntimeException e) {
+      return e;
+    }
+  }
+
+  private boolean runOne(TxnRunner runner, Scratch scratch) {
+    if (isLasting) {
+      runner.txn().lasting();
+      ColdPages.checkBeforeReads(runner.txn(), this::requireWanted);
+    }
+    work.run(runner, scratch);
+    return true;
+  }
+
+  private void requireWanted() {
+    if (afterCancel != null || branches.services.workers().isAwaited()) {
+      throw RollbackException.withError(ErrorText.LONG_READ_IN_THE_WAY);
+    }
+  }
+
+  private void ended(@Nullable RuntimeException failure) {
+    if (failure == null) {
+      start();
+    } else if (failure instanceof FrameTooLargeException) {
+      refuse(new Outcome.TooLarge());
+    } else if (failure instanceof DraftMemory.ExceededException) {
+      refuse(new Outcome.HeapShort());
+    } else {
+      aborted(Abort.of(failure, "step"));
+    }
+  }
+
+  private void aborted(Abort abort) {
+    switch (abort) {
+      case Abort.Cold(ColdMissException miss) -> load(miss);
+      case Abort.NoRoom(NoRoomException need) -> awaitRoom(need);
+      case Abort.SlotTaken _ -> awaitLongRun();
+      case Abort.Reserved(Claims claims) -> {
+        conflict = claims;
+        refuse(new Refusal.Conflict());
+      }
+      case Abort.ReadOnly _ -> refuse(new Refusal.Unavailable(branches.site.shard()));
+      case Abort.OtherShard _ -> throw new IllegalStateException("a step runs no script");
+      case Abort.Rejected(Reply reply) -> refuse(KeyspaceBranches.rejected(reply));
+      case Abort.Failed(Reply reply) -> refuse(KeyspaceBranches.rejected(reply));
+    }
+  }
+
+  private void load(ColdMissException miss) {
+    longAttempts = isLasting && !miss.beginsStep() ? longAttempts + 1 : 0;
+    if (longAttempts == ColdReads.MOST_LONG_ATTEMPTS) {
+      refuse(KeyspaceBranches.rejected(ErrorText.OUT_OF_MEMORY));
+    } else if (!reads.add(miss)) {
+      refuse(KeyspaceBranches.rejected(ErrorText.COLD_KEYS_DO_NOT_STAY));
+    } else if (!isLasting && reads.isLong(1)) {
+      isLasting = true;
+      reads.end();
+      start();
+    } else {
+      branches.services.coldLoader().load(miss.keys(), this::waited);
+    }
+  }
+
+  /// What a transaction needs is known only as far as it has come, so each wait is for more.
+  private void awaitRoom(NoRoomException need) {
+    if (roomWaits == MOST_ROOM_WAITS) {
+      refuse(KeyspaceBranches.rejected(ErrorReplies.reason(need)));
+    } else {
+      long bytes = need.bytes() + roomWaits++ * need.bytes() / 2;
+      branches.services.memoryRoom().await(bytes, need.isCollection(), this::waited);
+    }
+  }
+
+  private void waited(@Nullable IOException failure) {
+    branches.onLoop(() -> {
+      if (failure == null) {
+        start();
+      } else if (afterCancel == null) {
+        refuse(KeyspaceBranches.rejected(ErrorReplies.coldRead(failure).reply()));
+      }
+    });
+  }
+
+  private void awaitLongRun() {
+    CommandError busy = turn.busy();
+    if (busy == null) {
+      turn.await(branches.site.loop(), () -> waited(null));
+    } else {
+      refuse(KeyspaceBranches.rejected(busy.reply()));
+    }
+  }
+
+  private void refuse(Refusal refusal) {
+    reads.end();
+    refused.accept(refusal);
+  }
+
+  /// What another branch holds, if that is why the work was refused; else null.
+  @Nullable Claims conflict() {
+    return conflict;
+  }
+
+  /// Calls no callback any more.
+  ///
+  /// @param next runs once no transaction of the work is running
+  void cancel(Runnable next) {
+    afterCancel = next;
+    if (!isOnWorker) {
+      reads.end();
+      next.run();
+    }
+  }
+}

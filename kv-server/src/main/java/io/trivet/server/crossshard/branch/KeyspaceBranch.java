@@ -1,0 +1,353 @@
+package io.trivet.server.crossshard.branch;
+
+import io.trivet.server.crossshard.host.DraftBranch;
+import io.trivet.server.crossshard.protocol.AttemptId;
+import io.trivet.server.crossshard.protocol.Claim;
+import io.trivet.server.crossshard.protocol.MalformedTransactionException;
+import io.trivet.server.crossshard.protocol.Outcome;
+import io.trivet.server.crossshard.protocol.Refusal;
+import io.trivet.server.crossshard.protocol.RequestMemory;
+import io.trivet.server.crossshard.protocol.Watch;
+import io.trivet.server.crossshard.step.StepCodec;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.thread.RootTask;
+import io.trivet.storage.draft.Draft;
+import io.trivet.storage.reservation.Claims;
+import io.trivet.storage.reservation.DatabaseKey;
+import io.trivet.storage.reservation.LockMode;
+import io.trivet.storage.reservation.Reservation;
+import io.trivet.storage.txn.OwnedTxn;
+import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The reservation and the draft of one attempt on this primary (ADR 0094).
+///
+/// Threads: the shard's. While a [BranchTask] is on a worker, that has the draft and its count.
+/// Invariants: the reservation lasts until that task has returned.
+final class KeyspaceBranch implements DraftBranch {
+  private static final long PAUSE_POLL_MS = 10;
+
+  /// One call of [#reserve].
+  private record Wanted(
+      Claims claims,
+      List<Watch> watches,
+      boolean mayWait,
+      Runnable granted,
+      Consumer<Refusal> refused) {}
+
+  private final KeyspaceBranches branches;
+  private final AttemptId attempt;
+  private final Draft draft;
+  private @Nullable Reservation reservation;
+  private @Nullable BranchTask task;
+  private boolean hasClock;
+  private long nowMs;
+  private long readSequence;
+  private int savepoint;
+  private long countedBytes;
+  private long largestMessageBytes;
+  private long checkedDraftBytes;
+  private long diskBytes;
+  private boolean isReleased;
+
+  KeyspaceBranch(KeyspaceBranches branches, AttemptId attempt, Draft draft) {
+    this.branches = branches;
+    this.attempt = attempt;
+    this.draft = draft;
+  }
+
+  /// Holds the claims of its record again, and what its steps have extended those by.
+  void restore(List<Claim> claims) {
+    reservation = branches.reservations.restore(toClaims(claims).addAll(draft.changedClaims()));
+    var _ = count(0);
+    var _ = setDiskAside(draft.bytes());
+  }
+
+  @Override
+  public void reserve(
+      List<Claim> claims,
+      List<Watch> watches,
+      boolean mayWait,
+      Runnable granted,
+      Consumer<Refusal> refused) {
+    Wanted wanted = new Wanted(toClaims(claims), watches, mayWait, granted, refused);
+    int databases = branches.server.storage().databases();
+    boolean writes = false;
+    for (Claim claim : claims) {
+      if (claim instanceof Claim.Key key && key.database() >= databases) {
+        refused.accept(KeyspaceBranches.rejected(ErrorText.DB_INDEX));
+        return;
+      }
+      writes |= claim.isExclusive();
+    }
+    request(wanted, writes);
+  }
+
+  private static Claims toClaims(List<Claim> claims) {
+    Claims all = new Claims();
+    for (Claim claim : claims) {
+      LockMode mode = claim.isExclusive() ? LockMode.EXCLUSIVE : LockMode.SHARED;
+      switch (claim) {
+        case Claim.Key key -> all.add(new DatabaseKey(key.database(), key.key()), mode);
+        case Claim.Shard _ -> all.addAll(Claims.ofShard(mode));
+      }
+    }
+    return all;
+  }
+
+  /// CLIENT PAUSE is awaited before the grant, because a reservation would hold reads too.
+  private void request(Wanted wanted, boolean writes) {
+    if (isReleased) {
+      return;
+    }
+    boolean isPaused = branches.services.clientPause().isPausedByOperator(writes);
+    if (!isPaused && tryGrant(wanted.claims)) {
+      check(wanted);
+    } else if (!wanted.mayWait) {
+      wanted.refused.accept(new Refusal.Conflict());
+    } else if (isPaused) {
+      Runnable again = RootTask.of(() -> request(wanted, writes));
+      var _ = branches.site.loop().schedule(again, PAUSE_POLL_MS, TimeUnit.MILLISECONDS);
+    } else {
+      reservation =
+          branches.reservations.reserve(
+              wanted.claims, ended -> branches.onLoop(() -> waited(ended, wanted)));
+    }
+  }
+
+  private boolean tryGrant(Claims claims) {
+    if (reservation != null) {
+      return reservation.tryExtend(claims);
+    }
+    reservation = branches.reservations.tryReserve(claims);
+    return reservation != null;
+  }
+
+  private void waited(Reservation ended, Wanted wanted) {
+    if (isReleased) {
+      return;
+    }
+    int shard = ended.unavailableShard();
+    if (shard == Reservation.NO_SHARD) {
+      check(wanted);
+    } else {
+      wanted.refused.accept(new Outcome.ShardDown(shard));
+    }
+  }
+
+  /// Deletes the keys that are due, and checks the watches. A key that the draft changes must stay
+  /// as the draft found it.
+  private void check(Wanted wanted) {
+    List<DatabaseKey> keys = new ArrayList<>(wanted.claims.keys().keySet());
+    if (draft.hasEffects()) {
+      keys.removeIf(draft::changes);
+    }
+    GrantCheck check = new GrantCheck(holder(), keys, wanted.watches);
+    start(
+        check,
+        () -> {
+          if (check.hasDeleted()) {
+            branches.site.endBatch().run();
+          }
+          if (check.isWatchFailed()) {
+            wanted.refused.accept(new Outcome.WatchFailed());
+          } else {
+            wanted.granted.run();
+          }
+        },
+        refusal -> {
+          branches.site.endBatch().run();
+          checkFailed(wanted, refusal);
+        });
+  }
+
+  /// A conflict means that a key is due here, and alive for another reader, whose clock froze
+  /// earlier. Waiting for that reader while holding other keys would break T4.
+  private void checkFailed(Wanted wanted, Refusal refusal) {
+    Claims due = Objects.requireNonNull(task).conflict();
+    if (due == null || !wanted.mayWait) {
+      wanted.refused.accept(refusal);
+      return;
+    }
+    holder().release();
+    reservation = null;
+    hasClock = false;
+    wanted.claims.addAll(due);
+    request(wanted, true);
+  }
+
+  @Override
+  public void execute(Bytes commands, Consumer<Bytes> result, Consumer<Refusal> refused) {
+    if (commands.length() > branches.memory.attemptLimitBytes()) {
+      refused.accept(new Outcome.TooLarge());
+      return;
+    }
+    if (!count(commands.length())) {
+      refused.accept(new Outcome.HeapShort());
+      return;
+    }
+    StepCodec.Content content;
+    try {
+      content = StepCodec.decode(commands);
+    } catch (MalformedTransactionException e) {
+      refused.accept(new Outcome.Rejected("ERR malformed step: " + e.getMessage()));
+      return;
+    }
+    StepExecution step =
+        new StepExecution(
+            branches, draft, holder(), content, commands.length(), savepoint, this::count);
+    start(
+        step,
+        () -> {
+          savepoint = step.savepoint();
+          if (count(step.resultBytes())) {
+            awaitRoom(step, () -> result.accept(step.result()), refused);
+          } else {
+            refused.accept(new Outcome.HeapShort());
+          }
+        },
+        refused);
+  }
+
+  private void start(BranchTask.Work work, Runnable done, Consumer<Refusal> refused) {
+    if (!hasClock) {
+      hasClock = true;
+      nowMs = branches.services.clock().wallMs();
+    }
+    task =
+        new BranchTask(
+            branches,
+            work,
+            nowMs,
+            sequence -> {
+              readSequence = Math.max(readSequence, sequence);
+              done.run();
+            },
+            refused);
+    task.start();
+  }
+
+  /// Lets eviction make room for what the draft has grown by, as for a large request.
+  private void awaitRoom(StepExecution step, Runnable done, Consumer<Refusal> refused) {
+    long grownBytes = draft.bytes() - checkedDraftBytes;
+    checkedDraftBytes = draft.bytes();
+    if (grownBytes <= 0 || !waitsForRoom(step) || branches.hasRoom(grownBytes, draft.bytes())) {
+      done.run();
+    } else {
+      branches
+          .services
+          .memoryRoom()
+          .await(
+              2 * draft.bytes(),
+              false,
+              failure ->
+                  branches.onLoop(
+                      () -> roomAwaited(failure == null || step.allowsOom(), done, refused)));
+    }
+  }
+
+  /// As on one shard, a script that may exceed the limit does not wait once memory is full. Nor
+  /// does a branch that holds the whole shard, of which a cache could evict nothing.
+  private boolean waitsForRoom(StepExecution step) {
+    return step.addsData()
+        && !holder().holds(Claims.ofShard(LockMode.SHARED))
+        && !(step.allowsOom() && branches.server.storage().isMemoryFull());
+  }
+
+  private void roomAwaited(boolean mayGoOn, Runnable done, Consumer<Refusal> refused) {
+    if (isReleased) {
+      return;
+    }
+    if (mayGoOn) {
+      done.run();
+    } else {
+      refused.accept(KeyspaceBranches.rejected(ErrorText.OUT_OF_MEMORY));
+    }
+  }
+
+  /// Counts its draft or half of its largest message until the release, whichever is larger: a
+  /// message is not copied into records and frames. Returns false if that has grown beyond what the
+  /// node has left. Small branches always pass.
+  private boolean count(long messageBytes) {
+    largestMessageBytes = Math.max(largestMessageBytes, messageBytes);
+    long grownBytes = Math.max(draft.bytes(), largestMessageBytes / 2) - countedBytes;
+    countedBytes += grownBytes;
+    return branches.memory.add(grownBytes)
+        || grownBytes <= 0
+        || countedBytes <= RequestMemory.SMALL_BYTES;
+  }
+
+  /// Home's branch may have no claims, and then holds an empty reservation.
+  private Reservation holder() {
+    if (reservation == null) {
+      reservation = branches.reservations.restore(new Claims());
+    }
+    return reservation;
+  }
+
+  @Override
+  public long draftBytes() {
+    return draft.bytes();
+  }
+
+  @Override
+  public Bytes draft() {
+    return draft.encode();
+  }
+
+  @Override
+  public long readSequence() {
+    return readSequence;
+  }
+
+  /// The steps have already waited for memory. Neither that nor a full WAL can refuse the finish.
+  @Override
+  public @Nullable Refusal secureRoom() {
+    Refusal refusal = branches.writeRefusal();
+    if (refusal == null && !setDiskAside(2 * draft.bytes())) { // the record and the finish
+      return KeyspaceBranches.rejected(ErrorText.DISK_RESERVE);
+    }
+    return refusal;
+  }
+
+  private boolean setDiskAside(long bytes) {
+    long addedBytes = bytes - diskBytes;
+    diskBytes = bytes;
+    return addedBytes == 0 || branches.services.logRoom().setAside(addedBytes);
+  }
+
+  @Override
+  public void markOverdue(boolean isOverdue) {
+    holder().markOverdue(isOverdue ? attempt.home() : Reservation.NO_SHARD);
+  }
+
+  @Override
+  public void apply(OwnedTxn txn, int alsoLocked) {
+    draft.apply(txn, holder(), alsoLocked);
+  }
+
+  @Override
+  public void release() {
+    isReleased = true;
+    if (task == null) {
+      free();
+    } else {
+      task.cancel(this::free);
+    }
+  }
+
+  private void free() {
+    var _ = branches.memory.add(-countedBytes);
+    countedBytes = 0;
+    draft.close();
+    var _ = setDiskAside(0);
+    if (reservation != null) {
+      reservation.release();
+    }
+  }
+}

@@ -1,0 +1,148 @@
+package io.trivet.server.crossshard.branch;
+
+import io.trivet.raft.SlotRange;
+import io.trivet.server.crossshard.protocol.AttemptId;
+import io.trivet.server.crossshard.protocol.LocalBranch;
+import io.trivet.server.crossshard.protocol.Outcome;
+import io.trivet.server.crossshard.protocol.Refusal;
+import io.trivet.server.crossshard.protocol.ShardBranches;
+import io.trivet.server.crossshard.protocol.TransactionRecord;
+import io.trivet.server.execute.ExecutionServices;
+import io.trivet.server.execute.Scratch;
+import io.trivet.server.execute.TxnRunner;
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.reply.Reply;
+import io.trivet.server.thread.RootTask;
+import io.trivet.server.view.ServerAccess;
+import io.trivet.server.view.ServingState;
+import io.trivet.storage.cold.Residence;
+import io.trivet.storage.draft.Draft;
+import io.trivet.storage.reservation.Reservations;
+import io.trivet.storage.txn.OwnedTxn;
+import io.trivet.storage.value.Bytes;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Creates the branches of transactions across shards on one primary, and has what they share (ADR
+/// 0094).
+///
+/// Threads: the shard's event loop. Its final fields are also read by workers.
+public final class KeyspaceBranches implements ShardBranches {
+  /// Memory is checked once per so many bytes of drafts, as it is for requests.
+  private static final int UNCHECKED_BYTES = 256 << 10;
+
+  /// An event loop that is held for so long sends and answers heartbeats too late.
+  private static final long STALL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private static final long AFTER_STALL_NS = TimeUnit.SECONDS.toNanos(30);
+
+  /// The shard, and the thread that runs its commit protocol.
+  ///
+  /// @param endBatch has the WAL write what this thread has appended
+  public record Site(
+      int shard, SlotRange slots, ScheduledExecutorService loop, Runnable endBatch) {}
+
+  final ExecutionServices services;
+  final ServerAccess server;
+  final Site site;
+  final DraftMemory memory;
+  final TxnRunner runner;
+  final Scratch scratch = new Scratch();
+  final Reservations reservations;
+  final Residence residence;
+  private long uncheckedBytes;
+  private long avoidsLoopUntilNs;
+
+  public KeyspaceBranches(
+      ExecutionServices services,
+      ServerAccess server,
+      OwnedTxn txn,
+      Site site,
+      DraftMemory memory) {
+    this.services = services;
+    this.server = server;
+    this.site = site;
+    this.memory = memory;
+    this.runner = new TxnRunner(services, txn);
+    this.reservations = txn.keyspace().reservations();
+    this.residence = new Residence(txn.keyspace());
+    this.avoidsLoopUntilNs = services.clock().monotonicNs();
+  }
+
+  @Override
+  public LocalBranch open(AttemptId attempt) {
+
+    return new KeyspaceBranch(this, attempt, new Draft(memory.attemptLimitBytes()));
+  }
+
+  @Override
+  public LocalBranch restore(TransactionRecord.Prepare record) {
+    KeyspaceBranch branch =
+        new KeyspaceBranch(this, record.attempt(), Draft.decode(record.draft()));
+    branch.restore(record.claims());
+    return branch;
+  }
+
+  @Override
+  public boolean countWaiting(long bytes) {
+    return memory.addWaiting(bytes);
+  }
+
+  @Override
+  public Runnable listen(int database, Bytes key, Runnable changed) {
+    return services.blockedCalls().listen(database, key, this::onLoop, changed);
+  }
+
+  /// Runs a task on the shard's thread, unless that has stopped; from any thread.
+  void onLoop(Runnable task) {
+    try {
+      site.loop().execute(RootTask.of(task));
+    } catch (RejectedExecutionException _) {
+      // The node is stopping, and no branch outlives it.
+    }
+  }
+
+  /// A branch has used the event loop until now.
+  void heldLoopSince(long startedNs) {
+    long nowNs = services.clock().monotonicNs();
+    if (nowNs - startedNs >= STALL_NS) {
+      avoidsLoopUntilNs = nowNs + AFTER_STALL_NS;
+    }
+  }
+
+  /// Whether steps go to a worker because one has stalled the loop. That may have cost it its
+  /// attempt, and the next one would end in the same way.
+  boolean avoidsLoop() {
+    return services.clock().monotonicNs() - avoidsLoopUntilNs < 0;
+  }
+
+  /// Whether memory has room for a draft that has grown to this size, and for its record.
+  boolean hasRoom(long grownBytes, long draftBytes) {
+    uncheckedBytes += grownBytes;
+    if (uncheckedBytes >= UNCHECKED_BYTES && services.memoryRoom().isFor(2 * draftBytes, false)) {
+      uncheckedBytes = 0;
+    }
+    return uncheckedBytes < UNCHECKED_BYTES;
+  }
+
+  /// Why the shard takes no writes now, or null.
+  @Nullable Refusal writeRefusal() {
+    if (!services.mayWrite().getAsBoolean()) {
+      return server.group().serving() instanceof ServingState.TooFewCopies
+          ? rejected(ErrorText.SHARD_WITHOUT_COPIES, site.shard())
+          : new Refusal.Unavailable(site.shard());
+    }
+    return services.logRoom().isDiskShort() ? rejected(ErrorText.DISK_RESERVE) : null;
+  }
+
+  static Refusal rejected(ErrorText text, Object... values) {
+    return rejected(new CommandError(text, values).reply());
+  }
+
+  static Refusal rejected(Reply error) {
+    return new Outcome.Rejected(((Reply.Failure) error).text());
+  }
+}

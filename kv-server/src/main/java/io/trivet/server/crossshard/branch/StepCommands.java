@@ -1,0 +1,259 @@
+package io.trivet.server.crossshard.branch;
+
+import io.trivet.server.command.BlockingHandler;
+import io.trivet.server.command.Call;
+import io.trivet.server.command.CommandFlag;
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.command.ContainerHandler;
+import io.trivet.server.command.DeferredHandler;
+import io.trivet.server.command.FlowHandler;
+import io.trivet.server.command.KeyspaceHandler;
+import io.trivet.server.command.ScriptHandler;
+import io.trivet.server.command.ScriptScope;
+import io.trivet.server.command.ServerHandler;
+import io.trivet.server.command.SessionHandler;
+import io.trivet.server.command.ShardStrategy;
+import io.trivet.server.command.WholeKeyspaceHandler;
+import io.trivet.server.crossshard.step.Caller;
+import io.trivet.server.crossshard.step.Operation.Run;
+import io.trivet.server.crossshard.step.StepResult.Item;
+import io.trivet.server.execute.Attempt;
+import io.trivet.server.execute.CommandTraits;
+import io.trivet.server.execute.KeyLocks;
+import io.trivet.server.execute.LibraryLoader;
+import io.trivet.server.execute.QueuedKeys;
+import io.trivet.server.execute.Scratch;
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.reply.Reply;
+import io.trivet.server.reply.ReplySize;
+import io.trivet.server.resp.Request;
+import io.trivet.server.script.Catalog;
+import io.trivet.server.script.Library;
+import io.trivet.server.script.Script;
+import io.trivet.server.session.Transaction;
+import io.trivet.server.view.ServerAccess;
+import io.trivet.storage.reservation.Claims;
+import io.trivet.storage.reservation.DatabaseKey;
+import io.trivet.storage.reservation.LockMode;
+import io.trivet.storage.reservation.Reservation;
+import io.trivet.storage.reservation.ReservedException;
+import io.trivet.storage.txn.DraftPart;
+import io.trivet.storage.txn.OwnedTxn;
+import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Calls the handlers of a step's commands. They need no session: home has checked the ACL, and
+/// records the client's command.
+///
+/// Threads: that of the step's [BranchTask].
+final class StepCommands {
+  private final KeyspaceBranches branches;
+  private final Reservation holder;
+  private final Caller caller;
+  private boolean addsData;
+
+  StepCommands(KeyspaceBranches branches, Reservation holder, Caller caller) {
+    this.branches = branches;
+    this.holder = holder;
+    this.caller = caller;
+  }
+
+  /// Whether any of the commands may walk the keyspace or run Lua.
+  boolean needWorker(List<Run> runs) {
+    for (Run run : runs) {
+      CommandSpec spec = branches.services.commands().findDeclared(run.command());
+      if (spec != null
+          && (spec.handler() instanceof WholeKeyspaceHandler
+              || spec.handler() instanceof ScriptHandler)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// All that the commands may look at on this shard. The libraries are reserved as needed.
+  ///
+  /// @throws ReservedException if another branch holds those
+  Claims scope(List<Run> runs) {
+    int databases = branches.server.storage().databases();
+
+    Claims scope = new Claims();
+    for (Run run : runs) {
+      CommandSpec spec = spec(run);
+      if (run.database() >= databases) {
+        throw new CommandError(ErrorText.DB_INDEX);
+      }
+      if (usesUnnamedKeys(spec, run.request())) {
+        scope.addAll(Claims.ofShard(LockMode.SHARED));
+      } else if (spec.handler() instanceof ScriptHandler) {
+        scope.addAll(reserveLibraries());
+      }
+    }
+    keysOf(runs).addTo(scope, branches.site.slots()::contains);
+    return requireHeld(scope);
+  }
+
+  private KeyLocks keysOf(List<Run> runs) {
+    int databases = branches.server.storage().databases();
+    KeyLocks keys = new KeyLocks();
+    for (Run run : runs) {
+      new QueuedKeys(keys, databases, run.database())
+          .add(new Transaction.Queued(spec(run), run.request()));
+    }
+    return keys;
+  }
+
+  private CommandSpec spec(Run run) {
+    CommandSpec spec = branches.services.commands().findDeclared(run.command());
+    if (spec == null) {
+      throw branches.services.commands().unknown(run.request());
+    }
+    if (!spec.acceptsCount(run.request().count())) {
+      throw new CommandError(ErrorText.WRONG_ARITY, spec.name());
+    }
+    return spec;
+  }
+
+  private static boolean usesUnnamedKeys(CommandSpec spec, Request request) {
+    return spec.handler() instanceof WholeKeyspaceHandler
+        && (!spec.hasKeys() || ShardStrategy.usesAllShards(spec, request));
+  }
+
+  private Claims reserveLibraries() {
+    Claims libraries = Claims.of(DraftPart.LIBRARIES, LockMode.SHARED);
+    if (!holder.holds(libraries) && !holder.tryExtend(libraries)) {
+      throw new ReservedException(libraries);
+    }
+    return libraries;
+  }
+
+  /// Returns the key. A step that home has planned wrongly must fail, and not stop this node.
+  DatabaseKey requireHeld(DatabaseKey key) {
+    requireHeld(Claims.of(key, LockMode.SHARED));
+    return key;
+  }
+
+  private Claims requireHeld(Claims scope) {
+    if (!holder.holds(scope)) {
+      throw new IllegalStateException("a step uses keys that it has not claimed");
+    }
+    return scope;
+  }
+
+  /// Whether the caller may not add data now.
+  boolean isMemoryFull() {
+    return !caller.allowsOom() && branches.server.storage().isMemoryFull();
+  }
+
+  /// Whether an executed command may have added data.
+  boolean addsData() {
+    return addsData;
+  }
+
+  /// Executes commands within a step of the draft.
+  ///
+  /// @throws CommandError if memory is full and one needs some; a script gets that as its reply
+  List<Item> execute(OwnedTxn txn, Scratch scratch, List<Run> runs) {
+    if (runs.size() > 1) {
+      keysOf(runs)
+          .requireResident(txn); // each miss repeats all commands, so one must name all keys
+    }
+    List<Item> results = new ArrayList<>(runs.size());
+    ReplySize size = new ReplySize();
+    for (Run run : runs) {
+      CommandSpec spec = spec(run);
+      if (!spec.has(CommandFlag.DENY_OOM) || !isMemoryFull()) {
+        Item result = execute(txn, scratch, spec, run);
+        size.add(result.reply());
+        results.add(result);
+        addsData |= spec.has(CommandFlag.DENY_OOM);
+      } else if (caller.isScript()) {
+        results.add(Item.of(Reply.error(ErrorText.OUT_OF_MEMORY)));
+      } else {
+        throw new CommandError(ErrorText.OUT_OF_MEMORY);
+      }
+    }
+    return results;
+  }
+
+  private Item execute(OwnedTxn txn, Scratch scratch, CommandSpec spec, Run run) {
+    Call call;
+    try {
+      call = spec.parse(run.request(), run.database());
+    } catch (CommandError e) {
+      return Item.of(e.reply());
+    }
+    if (caller.isScript()) {
+      call.script(() -> TimeUnit.MILLISECONDS.toMicros(txn.nowMs()));
+    }
+    Reply reply = Attempt.errorAsReply(txn, spec, () -> execute(txn, scratch, call));
+    return new Item(reply, detail(call.remembered()));
+  }
+
+  private Reply execute(OwnedTxn txn, Scratch scratch, Call call) {
+    CommandSpec spec = call.spec();
+    txn.useDatabase(call.databaseIndex());
+    txn.raiseMisses(spec.readsKeys());
+    txn.heap()
+        .growth()
+        .beginCommand(
+            spec.has(CommandFlag.DENY_OOM) ? CommandTraits.frameBytes(call.request()) : 0);
+    KeyLocks keys = scratch.keys(call, txn);
+    if (keys.keyCount() > 1) {
+      keys.requireResident(txn);
+    }
+    return switch (spec.handler()) {
+      case KeyspaceHandler handler -> handler.execute(call, txn);
+      case WholeKeyspaceHandler handler -> handler.execute(call, txn);
+      case BlockingHandler handler -> handler.executeAtOnce(call, txn);
+      case ScriptHandler handler -> handler.execute(call, new LibraryScope(branches.server, txn));
+      case SessionHandler _,
+          ServerHandler _,
+          DeferredHandler _,
+          FlowHandler _,
+          ContainerHandler _ ->
+          throw new IllegalStateException("a step has a command that uses no data");
+    };
+  }
+
+  /// See [StepResult#resolved] and [StepResult#retryAtMs].
+  private static Reply detail(@Nullable Object remembered) {
+    return switch (remembered) {
+      case Request request ->
+          Reply.array(request.words(0, request.count()).stream().map(Reply::bulk).toList());
+      case BlockingHandler.RetryAt(long atMs) -> Reply.integer(atMs);
+      case null, default -> Reply.NONE;
+    };
+  }
+
+  /// The libraries for the FUNCTION commands. Scripts run at home, never in a step.
+  private record LibraryScope(ServerAccess server, OwnedTxn txn) implements ScriptScope {
+    @Override
+    public Catalog catalog() {
+      return loader().catalog(txn.libraries());
+    }
+
+    @Override
+    public void store(Catalog catalog) {
+      server.scripts().functions().store(txn.libraries(), catalog);
+    }
+
+    @Override
+    public Library load(Bytes text) {
+      return loader().load(text);
+    }
+
+    private LibraryLoader loader() {
+      return new LibraryLoader(server, server.clock()::monotonicNs, Runnable::run);
+    }
+
+    @Override
+    public Reply run(Script script, List<Bytes> keys, List<Bytes> arguments) {
+      throw new CommandError(ErrorText.SCRIPT_COMMAND_DENIED);
+    }
+  }
+}

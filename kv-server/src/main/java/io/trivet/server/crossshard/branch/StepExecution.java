@@ -1,0 +1,250 @@
+package io.trivet.server.crossshard.branch;
+
+import io.trivet.server.crossshard.protocol.RequestMemory;
+import io.trivet.server.crossshard.step.Caller;
+import io.trivet.server.crossshard.step.KeyInfo;
+import io.trivet.server.crossshard.step.Operation;
+import io.trivet.server.crossshard.step.Operation.Run;
+import io.trivet.server.crossshard.step.StepCodec;
+import io.trivet.server.crossshard.step.StepResult;
+import io.trivet.server.crossshard.step.StepResult.Item;
+import io.trivet.server.execute.Scratch;
+import io.trivet.server.execute.TxnRunner;
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.reply.Reply;
+import io.trivet.server.reply.ReplySize;
+import io.trivet.storage.draft.Borrowing;
+import io.trivet.storage.draft.Draft;
+import io.trivet.storage.frame.FrameTooLargeException;
+import io.trivet.storage.reservation.Claims;
+import io.trivet.storage.reservation.DatabaseKey;
+import io.trivet.storage.reservation.LockMode;
+import io.trivet.storage.reservation.Reservation;
+import io.trivet.storage.txn.KeyExport;
+import io.trivet.storage.txn.OwnedTxn;
+import io.trivet.storage.value.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongPredicate;
+
+/// Executes the operations of one step on a branch's draft (ADR 0094).
+///
+/// Consecutive commands share one step of the draft, so an EXEC with many commands on one key takes
+/// linear time. Every other operation is a transaction of its own.
+///
+/// Threads: that of its [BranchTask].
+final class StepExecution implements BranchTask.Work {
+  /// An event loop runs no step whose commands, draft and results are larger, and no more
+  /// transactions.
+  private static final long LOOP_BYTES = 256 << 10;
+
+  private static final int LOOP_TRANSACTIONS = 256;
+
+  private final Draft draft;
+  private final Reservation holder;
+  private final Caller caller;
+  private final List<Operation> operations;
+  private final long commandBytes;
+  private final int maxBytes;
+  private final boolean avoidsLoop;
+  private final StepCommands commands;
+  private final Borrowing borrowing;
+  private final LongPredicate countsResults;
+  private final List<Item> results = new ArrayList<>();
+  private int savepoint;
+  private int transactions;
+  private long resultBytes;
+  private boolean adoptsData;
+
+  /// What the last operation has done with borrowed keys, until this shard has adopted its part.
+  private Bytes unadopted = Bytes.EMPTY;
+
+  /// @param countsResults whether the node has room for results of this size in all
+  StepExecution(
+      KeyspaceBranches branches,
+      Draft draft,
+      Reservation holder,
+      StepCodec.Content content,
+      long commandBytes,
+      int savepoint,
+      LongPredicate countsResults) {
+    this.countsResults = countsResults;
+    this.draft = draft;
+    this.holder = holder;
+    this.caller = content.caller();
+    this.operations = content.operations();
+    this.commandBytes = commandBytes;
+    this.maxBytes = Math.toIntExact(branches.memory.attemptLimitBytes());
+    this.savepoint = savepoint;
+    this.avoidsLoop = branches.avoidsLoop();
+    this.commands = new StepCommands(branches, holder, caller);
+    this.borrowing = new Borrowing(draft, holder, branches.site.slots()::contains);
+  }
+
+  @Override
+  public boolean isDone() {
+    return results.size() == operations.size() && unadopted.isEmpty();
+  }
+
+  @Override
+  public boolean needsWorker() {
+    return avoidsLoop
+        || commandBytes + draft.bytes() + resultBytes > LOOP_BYTES
+        || transactions >= LOOP_TRANSACTIONS
+        || draft.changesDatabases()
+        || (unadopted.isEmpty() && commands.needWorker(nextRuns()));
+  }
+
+  /// The commands of the next transaction.
+  private List<Run> nextRuns() {
+    return switch (operations.get(results.size())) {
+      case Operation.DryRun(Run run) -> List.of(run);
+      case Operation.RunBorrowing(Run run, _) -> List.of(run);
+      default -> consecutiveRuns();
+    };
+  }
+
+  private List<Run> consecutiveRuns() {
+    List<Run> runs = new ArrayList<>();
+    for (int i = results.size();
+        i < operations.size() && operations.get(i) instanceof Run run;
+        i++) {
+      runs.add(run);
+    }
+    return runs;
+  }
+
+  @Override
+  public void begin(TxnRunner runner, long nowMs) {
+    runner.beginWritable(nowMs); // a step is rolled back, so it needs no lease
+    if (caller.keepsAccessClock()) {
+      runner.txn().keepAccessClock();
+    }
+  }
+
+  @Override
+  public void run(TxnRunner runner, Scratch scratch) {
+    OwnedTxn txn = runner.txn();
+    if (unadopted.isEmpty()) {
+      runNext(txn, scratch).forEach(this::add);
+    } else {
+      adopt(txn, unadopted);
+      unadopted = Bytes.EMPTY;
+    }
+    transactions++;
+  }
+
+  private void add(Item result) {
+    resultBytes += ReplySize.bytes(result.reply()) + ReplySize.bytes(result.detail());
+    if (resultBytes > maxBytes) {
+      throw new FrameTooLargeException(resultBytes, maxBytes);
+    }
+    // Counted here, because a worker can produce results faster than the event loop takes them.
+    if (resultBytes > RequestMemory.SMALL_BYTES && !countsResults.test(resultBytes)) {
+      throw new DraftMemory.ExceededException();
+    }
+    results.add(result);
+  }
+
+  private List<Item> runNext(OwnedTxn txn, Scratch scratch) {
+    return switch (operations.get(results.size())) {
+      case Run _ -> {
+        List<Run> runs = nextRuns();
+        yield draft.step(
+            txn, holder, commands.scope(runs), () -> commands.execute(txn, scratch, runs));
+      }
+      case Operation.DryRun(Run run) -> {
+        txn.keepAccessClock();
+        yield draft.dryRun(
+            txn,
+            holder,
+            commands.scope(List.of(run)),
+            () -> commands.execute(txn, scratch, List.of(run)));
+      }
+      case Operation.Savepoint _ -> {
+        savepoint = draft.savepoint();
+        yield List.of(Item.NONE);
+      }
+      case Operation.RollBack _ -> {
+        draft.rollBackTo(savepoint);
+        yield List.of(Item.NONE);
+      }
+      case Operation.Inspect(int database, Bytes key) ->
+          List.of(Item.of(inspect(txn, new DatabaseKey(database, key))));
+      case Operation.Export(int database, Bytes key, boolean withContent) -> {
+        DatabaseKey held = commands.requireHeld(new DatabaseKey(database, key));
+        Bytes copy = borrowing.export(txn, held, withContent, (int) (maxBytes - resultBytes));
+        yield List.of(new Item(Reply.NONE, Reply.bulk(copy)));
+      }
+      case Operation.RunBorrowing(Run run, List<Bytes> borrowed) ->
+          List.of(runBorrowing(txn, scratch, run, borrowed));
+      case Operation.Adopt(Bytes changes) -> {
+        adopt(txn, changes);
+        yield List.of(Item.NONE);
+      }
+    };
+  }
+
+  private KeyInfo inspect(OwnedTxn txn, DatabaseKey key) {
+    return draft.dryRun(
+        txn,
+        holder,
+        Claims.of(commands.requireHeld(key), LockMode.SHARED),
+        () -> {
+          txn.useDatabase(key.database());
+          return new KeyInfo(txn.type(key.key()), KeyExport.contentBytes(txn, key.key()));
+        });
+  }
+
+  private Item runBorrowing(OwnedTxn txn, Scratch scratch, Run run, List<Bytes> borrowed) {
+    List<Run> runs = List.of(run);
+    Borrowing.Result<Item> result =
+        borrowing.step(
+            txn,
+            commands.scope(runs),
+            borrowed,
+            () -> commands.execute(txn, scratch, runs).getFirst());
+    unadopted = result.changes();
+    return unadopted.isEmpty()
+        ? result.value()
+        : new Item(result.value().reply(), Reply.bulk(unadopted));
+  }
+
+  private void adopt(OwnedTxn txn, Bytes changes) {
+    if (changes.isEmpty()) {
+      return;
+    }
+    boolean addsData = borrowing.addsData(changes);
+    if (addsData && commands.isMemoryFull()) {
+      throw new CommandError(ErrorText.OUT_OF_MEMORY);
+    }
+    borrowing.adopt(txn, changes);
+    adoptsData |= addsData;
+  }
+
+  /// False for a step that has only read or removed data, which must work when memory is full.
+  boolean addsData() {
+    return adoptsData || commands.addsData();
+  }
+
+  /// Whether the step goes on even if no memory can be freed for it.
+  boolean allowsOom() {
+    return caller.allowsOom();
+  }
+
+  /// The mark for the branch's next step.
+  int savepoint() {
+    return savepoint;
+  }
+
+  /// About the size of [#result].
+  long resultBytes() {
+    return resultBytes;
+  }
+
+  /// The encoded results, once it is done.
+  Bytes result() {
+    return new StepResult(results).encode();
+  }
+}

@@ -1,0 +1,70 @@
+package io.trivet.server.execute;
+
+import io.trivet.server.reply.CommandError;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.reply.Reply;
+import io.trivet.storage.frame.FrameTooLargeException;
+import io.trivet.storage.keyspace.NoRoomException;
+import io.trivet.storage.keyspace.SlotDroppedException;
+import io.trivet.storage.memory.MemoryFullException;
+import io.trivet.storage.txn.StringTooLargeException;
+import io.trivet.storage.txn.WrongTypeException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What to answer when a handler threw.
+public final class ErrorReplies {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ErrorReplies.class);
+
+  private ErrorReplies() {}
+
+  /// The error reply. A bug is logged; the client learns that it was one.
+  public static Reply reply(RuntimeException e, String command) {
+    return switch (e) {
+      case CommandError error -> error.reply();
+      case WrongTypeException _ -> Reply.error(ErrorText.WRONG_TYPE);
+      case SlotDroppedException _ -> Reply.error(ErrorText.SLOT_NOT_SERVED);
+      case NoRoomException need -> Reply.error(reason(need));
+      case StringTooLargeException _ -> Reply.error(ErrorText.REPLY_TOO_LARGE);
+      case FrameTooLargeException _ -> Reply.error(ErrorText.CHANGE_TOO_LARGE);
+      case RollbackException given when given.answer() != null ->
+          Objects.requireNonNull(given.answer()).reply();
+      case UncheckedIOException failed -> coldRead(failed).reply();
+      default -> {
+        LOG.error("command failed command={}", command, e);
+        yield Reply.error("ERR internal error");
+      }
+    };
+  }
+
+  /// The error for a command that has no room.
+  public static ErrorText reason(NoRoomException need) {
+    if (need.isDiskShort()) {
+      return ErrorText.NO_DISK_SPACE_FOR_COPY;
+    }
+    return need.isCollectionFull() ? ErrorText.COLLECTION_FULL : ErrorText.OUT_OF_MEMORY;
+  }
+
+  /// What a command answers that cannot have its keys from disk (I35), or memory for them.
+  public static CommandError coldRead(IOException e) {
+    if ((e instanceof MemoryFullException ? e : e.getCause()) instanceof MemoryFullException full) {
+      return new CommandError(
+          full.isRequestTooLarge() ? ErrorText.TOO_MANY_PAGES : ErrorText.OUT_OF_MEMORY);
+    }
+    return coldRead(String.valueOf(e.getMessage()));
+  }
+
+  private static CommandError coldRead(UncheckedIOException e) {
+    return coldRead(
+        e.getCause() == null ? e.toString() : String.valueOf(e.getCause().getMessage()));
+  }
+
+  private static CommandError coldRead(String reason) {
+    LOG.error("cold read failed reason={}", reason);
+    return new CommandError(ErrorText.COLD_READ_FAILED, reason);
+  }
+}

@@ -1,0 +1,28 @@
+package io.trivet.server.execute;
+
+import io.trivet.server.command.CommandTable;
+import io.trivet.server.session.BlockedCalls;
+import io.trivet.server.session.ClientPause;
+import io.trivet.storage.time.Clock;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/// The services of a member that commands need, on all event loops and workers.
+public record ExecutionServices(
+    CommandTable commands,
+    BlockedCalls blockedCalls,
+    WorkerPool workers,
+    ColdLoader coldLoader,
+    LogRoom logRoom,
+    MemoryRoom memoryRoom,
+    ClientPause clientPause,
+    CommandObserver observer,
+    LongSupplier appendedSequence,
+    BooleanSupplier mayWrite,
+    Clock clock) {
+
+  /// The sequence that an answer needs which may depend on anything.
+  public long endOfLog() {
+    return appendedSequence.getAsLong();
+  }
+}

@@ -1,0 +1,102 @@
+package io.trivet.server.execute;
+
+import io.trivet.server.command.CommandFlag;
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.reply.ErrorText;
+import io.trivet.server.resp.Request;
+import io.trivet.server.session.Session;
+import io.trivet.server.view.ServingState;
+import io.trivet.storage.txn.ColdPages;
+import io.trivet.storage.txn.OwnedTxn;
+import java.util.concurrent.TimeUnit;
+
+/// For how long the scripts of one attempt may run, and how much they may have it keep.
+///
+/// Threads: the attempt's.
+public final class ScriptLimits {
+
+  /// For which an event loop is lent to them. What takes longer is done twice.
+  private static final long BRIEF_NS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  /// The same in looks, which are counted also where time stands still.
+  private static final int BRIEF_LOOKS = 5_000;
+
+  /// For which they may hold up a standby's replay, a change of role, or the end of the server.
+  private static final long GRACE_NS = TimeUnit.SECONDS.toNanos(1);
+
+  /// What a transaction keeps on the heap for a key that it has met, about.
+  private static final int KEY_BYTES = 128;
+
+  /// The same for a word of a write, to undo it.
+  private static final int WORD_BYTES = 64;
+
+  public static final long MOST_BYTES = Runtime.getRuntime().maxMemory() / 4;
+
+  private final ExecutionServices services;
+  private final Session session;
+  private final OwnedTxn txn;
+  private final boolean isBrief;
+  private long startedNs;
+  private long looks;
+  private long keptBytes;
+
+  public ScriptLimits(ExecutionServices services, Session session, OwnedTxn txn, boolean isBrief) {
+    this.services = services;
+    this.session = session;
+    this.txn = txn;
+    this.isBrief = isBrief;
+  }
+
+  /// Looks at the time, which counts from the first look.
+  ///
+  /// @return now, on the monotonic clock
+  /// @throws RollbackException if it is up
+  long checkTime() {
+    long nowNs = services.clock().monotonicNs();
+    if (looks++ == 0) {
+      startedNs = nowNs;
+    }
+    if (isBrief && (nowNs - startedNs > BRIEF_NS || looks > BRIEF_LOOKS)) {
+      throw RollbackException.forWorker();
+    }
+    if (nowNs - startedNs > GRACE_NS && isInTheWay()) {
+      throw RollbackException.withError(ErrorText.SCRIPT_IN_THE_WAY);
+    }
+    return nowNs;
+  }
+
+  /// Makes the transaction lasting. It gives up between two reads of pages when it is in the way.
+  public void beginLasting() {
+    long beganNs = services.clock().monotonicNs();
+    txn.lasting();
+    ColdPages.checkBeforeReads(
+        txn,
+        () -> {
+          if (services.clock().monotonicNs() - beganNs > GRACE_NS && isInTheWay()) {
+            throw RollbackException.withError(ErrorText.LONG_READ_IN_THE_WAY);
+          }
+        });
+  }
+
+  private boolean isInTheWay() {
+    ServingState state = session.server().group().serving();
+    return services.workers().isAwaited()
+        || !(state instanceof ServingState.Serving || state instanceof ServingState.TooFewCopies);
+  }
+
+  /// Counts a command that is about to be executed: until the commit its keys are kept, and all its
+  /// words if it writes or publishes.
+  ///
+  /// @throws RollbackException if it is one too many (I36)
+  void count(CommandSpec spec, Request request) {
+    boolean writes = spec.has(CommandFlag.WRITE) || spec.has(CommandFlag.MAY_REPLICATE);
+    if (writes || spec.hasKeys()) {
+      for (int word = 1; word < request.count(); word++) {
+        keptBytes += request.length(word) + (writes ? WORD_BYTES : 0);
+      }
+    }
+    if (keptBytes + (long) KEY_BYTES * txn.keyCount() > MOST_BYTES) {
+      throw RollbackException.withError(ErrorText.SCRIPT_TOO_LARGE);
+    }
+  }
+}

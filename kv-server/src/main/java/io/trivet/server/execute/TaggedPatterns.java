@@ -1,0 +1,53 @@
+package io.trivet.server.execute;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.trivet.server.command.CommandSpec;
+import io.trivet.server.resp.Request;
+import io.trivet.storage.key.Slot;
+import io.trivet.storage.value.Bytes;
+import java.util.function.IntPredicate;
+
+/// Recognizes a KEYS or SCAN that can match keys of one slot only, because its pattern has a whole
+/// hash tag before the first special character, as `app:{42}:*` has.
+final class TaggedPatterns {
+  private static final byte[] MATCH = "MATCH".getBytes(US_ASCII);
+  private static final String SPECIAL = "*?[\\";
+
+  private TaggedPatterns() {}
+
+  /// Whether a request is such a one, and its slot is among the given ones.
+  static boolean staysIn(CommandSpec spec, Request request, IntPredicate slots) {
+    return switch (spec.name()) {
+      case "keys" -> staysIn(request.word(1), slots);
+      case "scan" -> scanStaysIn(request, slots);
+      default -> false;
+    };
+  }
+
+  /// Each option behind the cursor has one value, and may be repeated.
+  private static boolean scanStaysIn(Request request, IntPredicate slots) {
+    boolean hasPattern = false;
+    for (int word = 2; word + 1 < request.count(); word += 2) {
+      if (request.isWord(word, MATCH)) {
+        if (!staysIn(request.word(word + 1), slots)) {
+          return false;
+        }
+        hasPattern = true;
+      }
+    }
+    return hasPattern;
+  }
+
+  private static boolean staysIn(Bytes pattern, IntPredicate slots) {
+    int open = -1;
+    for (int i = 0; i < pattern.length() && SPECIAL.indexOf(pattern.at(i)) < 0; i++) {
+      if (open < 0 && pattern.at(i) == '{') {
+        open = i;
+      } else if (open >= 0 && pattern.at(i) == '}') {
+        return i > open + 1 && slots.test(Slot.of(pattern.array(), 0, i + 1));
+      }
+    }
+    return false;
+  }
+}

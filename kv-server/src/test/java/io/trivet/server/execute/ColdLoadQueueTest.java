@@ -1,0 +1,36 @@
+package io.trivet.server.execute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+final class ColdLoadQueueTest {
+  private final List<ColdLoader.Completion> begun = new ArrayList<>();
+  private boolean isClosed;
+
+  /// Its reader takes one load, and once it is closed fails each at once.
+  private final ColdLoadQueue queue =
+      new ColdLoadQueue((_, completion) -> {
+        if (isClosed) {
+          completion.done(new IOException("closed"));
+          return true;
+        }
+        return begun.isEmpty() && begun.add(completion);
+      });
+
+  @Test
+  void allWhoWaitHearThatTheReaderHasClosedHoweverManyTheyAre() {
+    AtomicInteger heard = new AtomicInteger();
+    for (int i = 0; i < 100_000; i++) {
+      queue.load(List.of(), _ -> heard.incrementAndGet());
+    }
+    assertThat(heard).hasValue(0);
+    isClosed = true;
+    begun.getFirst().done(null);
+    assertThat(heard).hasValue(100_000);
+  }
+}
