@@ -1,45 +1,21 @@
 package io.trivet.server.session;
 
+import static io.trivet.server.session.RouterFixture.COMMANDS;
+import static io.trivet.server.session.RouterFixture.route;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.trivet.raft.NodeAddress;
-import io.trivet.raft.NodeId;
 import io.trivet.raft.SlotRange;
-import io.trivet.server.cluster.ClusterTable;
-import io.trivet.server.cluster.FakeMaps;
 import io.trivet.server.cluster.Maps;
-import io.trivet.server.cluster.Served;
-import io.trivet.server.cluster.Tenure;
 import io.trivet.server.command.CommandSpec;
-import io.trivet.server.command.CommandTable;
-import io.trivet.server.commit.StandbyCopies;
 import io.trivet.server.config.Config;
 import io.trivet.server.config.ConfigAccess;
 import io.trivet.server.config.ConfigSetException;
 import io.trivet.server.config.Setting;
-import io.trivet.server.crossshard.host.RunningShards;
-import io.trivet.server.node.AllCommands;
-import io.trivet.server.node.SteppedLoop;
-import io.trivet.server.reply.CommandError;
-import io.trivet.server.reply.Reply;
 import io.trivet.server.resp.Request;
-import io.trivet.server.view.ClusterAccess;
-import io.trivet.server.view.ClusterFacts;
-import io.trivet.server.view.FailoverControl;
-import io.trivet.server.view.ForceControl;
-import io.trivet.server.view.GroupAccess;
-import io.trivet.server.view.GroupFacts;
-import io.trivet.server.view.PolicyControl;
-import io.trivet.server.view.ServingState;
-import io.trivet.server.view.ShardFacts;
-import io.trivet.server.view.SingleNode;
-import io.trivet.storage.time.SettableClock;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,23 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// The router's decisions on node n1, without sockets or data. `bar` and `hello` are in shard 1,
 /// `c` in shard 2 and `foo` in shard 3. The node has members of shards 1 and 3.
 final class RouterTest {
-  private static final CommandTable COMMANDS = CommandTable.of(AllCommands.declared());
-
-  private final SettableClock clock = new SettableClock();
-  private final SteppedLoop loop = new SteppedLoop(clock);
-  private final ClusterTable table = new ClusterTable(new NodeId("n1"), clock);
-  private final Role first = new Role();
-  private final Role third = new Role();
-  private final Outstanding inFlight = new Outstanding();
-
-  @BeforeEach
-  void serveAll() {
-    table.adopt(Maps.of(3, 3));
-    for (int shard = 1; shard <= 3; shard++) {
-      table.heard(new NodeId("n" + shard), new Served(List.of(new Tenure(shard, 1)), List.of()));
-    }
-    third.become("standby");
-  }
+  private final RouterFixture node = new RouterFixture(3);
 
   @ParameterizedTest
   @CsvSource(
@@ -82,9 +42,9 @@ final class RouterTest {
           changing  | PING          | local 0
           """)
   void routesByRoleWithoutACluster(String role, String lines, String expected) {
-    first.become(role);
+    node.first.become(role);
 
-    assertThat(route(new Signpost(first, null, clock, loop, Entrance.MEMBER), lines))
+    assertThat(route(new Signpost(node.first, null, node.clock, node.loop, Entrance.MEMBER), lines))
         .isEqualTo(expected);
   }
 
@@ -108,9 +68,9 @@ final class RouterTest {
           PEER   | unsettled | GET bar        | refuse CLUSTERDOWN
           """)
   void routesBySlotAtAMember(Entrance entrance, String role, String lines, String expected) {
-    first.become(role);
+    node.first.become(role);
 
-    assertThat(route(port(1, first, entrance), lines)).isEqualTo(expected);
+    assertThat(route(node.port(1, node.first, entrance), lines)).isEqualTo(expected);
   }
 
   @ParameterizedTest
@@ -146,10 +106,10 @@ final class RouterTest {
           primary | primary | WATCH foo; MULTI; GET bar; EXEC  | unroutable CROSSSLOT
           """)
   void routesToAnyShardFromTheNodePort(String one, String three, String lines, String expected) {
-    first.become(one);
-    third.become(three);
+    node.first.become(one);
+    node.third.become(three);
 
-    assertThat(route(nodePort(), lines)).isEqualTo(expected);
+    assertThat(route(node.nodePort(), lines)).isEqualTo(expected);
   }
 
   @ParameterizedTest
@@ -167,9 +127,9 @@ final class RouterTest {
           2 | PING               | local 1
           """)
   void neverOvertakesForwardedRequests(int shard, String lines, String expected) {
-    inFlight.shard = shard;
+    node.inFlight.shard = shard;
 
-    assertThat(route(nodePort(), lines)).isEqualTo(expected);
+    assertThat(route(node.nodePort(), lines)).isEqualTo(expected);
   }
 
   @ParameterizedTest
@@ -212,10 +172,10 @@ final class RouterTest {
           2 | EVAL x 1 c; GET foo               | wait Earlier
           """)
   void coordinatesOnceEveryShardIsUpgraded(int busyShard, String lines, String expected) {
-    Maps.allowCrossShard(table);
-    inFlight.shard = busyShard;
+    Maps.allowCrossShard(node.table);
+    node.inFlight.shard = busyShard;
 
-    assertThat(route(nodePort(), lines)).isEqualTo(expected);
+    assertThat(route(node.nodePort(), lines)).isEqualTo(expected);
   }
 
   @ParameterizedTest
@@ -229,8 +189,8 @@ final class RouterTest {
           SWAPDB 0 1       | coordinate 1 remote
           """)
   void splitsWhatItCanIfAtomicityIsOff(String line, String expected) throws ConfigSetException {
-    Maps.allowCrossShard(table);
-    Signpost client = nodePort();
+    Maps.allowCrossShard(node.table);
+    Signpost client = node.nodePort();
     Config shared = client.session().server().config();
     shared.set(List.of(new Setting("atomic-multi-key-commands", "no")), ConfigAccess.LOCAL);
     try {
@@ -242,10 +202,12 @@ final class RouterTest {
 
   @Test
   void shardPortsKeepTheRulesOfRedisCluster() {
-    Maps.allowCrossShard(table);
+    Maps.allowCrossShard(node.table);
 
-    assertThat(route(port(1, first, Entrance.MEMBER), "MGET bar c")).isEqualTo("refuse CROSSSLOT");
-    assertThat(route(port(1, first, Entrance.MEMBER), "MULTI; SWAPDB 0 1")).isEqualTo("refuse ERR");
+    assertThat(route(node.port(1, node.first, Entrance.MEMBER), "MGET bar c"))
+        .isEqualTo("refuse CROSSSLOT");
+    assertThat(route(node.port(1, node.first, Entrance.MEMBER), "MULTI; SWAPDB 0 1"))
+        .isEqualTo("refuse ERR");
   }
 
   /// Shard 1 has given slots from 5000 on, among them that of `bar`, to a shard that is not known
@@ -262,32 +224,36 @@ final class RouterTest {
           NODE   | GET bar        | forward COMMAND 1
           """)
   void memberServesByItsCommittedRange(Entrance entrance, String lines, String expected) {
-    first.range = new SlotRange(0, 4_999);
+    node.first.range = new SlotRange(0, 4_999);
 
-    assertThat(route(entrance == Entrance.NODE ? nodePort() : port(1, first, entrance), lines))
+    assertThat(
+            route(
+                entrance == Entrance.NODE ? node.nodePort() : node.port(1, node.first, entrance),
+                lines))
         .isEqualTo(expected);
   }
 
   @Test
   void waitForAPrimaryCountsFromItsBeginning() {
-    first.become("unsettled");
-    Signpost client = port(1, first, Entrance.MEMBER);
+    node.first.become("unsettled");
+    Signpost client = node.port(1, node.first, Entrance.MEMBER);
 
     assertThat(route(client, "GET bar")).isEqualTo("wait Primary");
-    clock.advanceMs(Router.WAIT_MS - 1);
+    node.clock.advanceMs(Router.WAIT_MS - 1);
     assertThat(route(client, "GET bar")).isEqualTo("wait Primary");
-    clock.advanceMs(1);
+    node.clock.advanceMs(1);
     assertThat(route(client, "GET bar")).isEqualTo("refuse CLUSTERDOWN");
   }
 
   @Test
   void localRouteAllocatesNothing() {
-    first.range = Objects.requireNonNull(table.facts().shard(1)).range();
+    node.first.range = Objects.requireNonNull(node.table.facts().shard(1)).range();
     Request request = Request.of("SET", "bar", "1");
     CommandSpec spec = Objects.requireNonNull(COMMANDS.find(request));
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    Signpost alone = new Signpost(first, null, clock, loop, Entrance.MEMBER);
-    for (Signpost client : List.of(alone, port(1, first, Entrance.MEMBER), nodePort())) {
+    Signpost alone = new Signpost(node.first, null, node.clock, node.loop, Entrance.MEMBER);
+    for (Signpost client :
+        List.of(alone, node.port(1, node.first, Entrance.MEMBER), node.nodePort())) {
       Route local = client.route(spec, request);
       assertThat(local).isInstanceOf(Route.Local.class);
       long before = threads.getCurrentThreadAllocatedBytes();
@@ -297,155 +263,6 @@ final class RouterTest {
       }
 
       assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(routes);
-    }
-  }
-
-  private Signpost port(int shard, GroupAccess group, Entrance entrance) {
-    ClusterAccess cluster = table.seenFrom(shard, List::of, new FakeMaps(), new RunningShards());
-    return new Signpost(group, cluster, clock, loop, entrance);
-  }
-
-  private Signpost nodePort() {
-    Signpost client = port(0, new SingleNode(), Entrance.NODE);
-    LocalShards members = new LocalShards(client.session().member());
-    members.add(port(1, first, Entrance.MEMBER).session().member());
-    members.add(port(3, third, Entrance.MEMBER).session().member());
-    members.prefer(1);
-    client.session().router().forNodePort(members, inFlight);
-    return client;
-  }
-
-  /// Routes requests, does to the transaction what they would, and describes the last route.
-  private static String route(Signpost client, String lines) {
-    Transaction transaction = client.session().transaction();
-    String last = "";
-    for (String line : lines.split("; ", -1)) {
-      Request request = Request.of(line.split(" ", -1));
-      CommandSpec spec = Objects.requireNonNull(COMMANDS.find(request));
-      Route route = client.route(spec, request);
-      if (line.equals("MULTI")) {
-        transaction.open();
-      } else if (transaction.isOpen()) {
-        transaction.queue(new Transaction.Queued(spec, request));
-      } else if (line.startsWith("WATCH") && route instanceof Route.Local(int shard)) {
-        transaction.watch(new Transaction.Watched(0, request.word(1), 0, 1, 1, 1), shard);
-      }
-      last = describe(route);
-    }
-    return last;
-  }
-
-  private static String describe(Route route) {
-    return switch (route) {
-      case Route.Local(int shard) -> "local " + shard;
-      case Route.Forward forward -> "forward " + forward.kind() + " " + forward.shard().number();
-      case Route.Scatter scatter ->
-          "scatter "
-              + scatter.kind()
-              + " "
-              + scatter.shards().stream().map(ShardFacts::number).toList();
-      case Route.Coordinate to ->
-          "coordinate " + to.home().number() + (to.local() == null ? " remote" : " local");
-      case Route.Redirect(CommandError error) -> "redirect " + error.text();
-      case Route.Wait wait -> "wait " + wait.getClass().getSimpleName();
-      case Route.Refuse.Rejected(CommandError error) -> "refuse " + code(error.text());
-      case Route.Refuse.Unroutable(Reply reply) ->
-          "unroutable " + (reply instanceof Reply.Failure(String text) ? code(text) : "nil");
-    };
-  }
-
-  private static String code(String error) {
-    return error.substring(0, error.indexOf(' '));
-  }
-
-  /// A member of which only its role is known.
-  private static final class Role implements GroupAccess {
-    private static final NodeAddress PRIMARY = new NodeAddress("127.0.0.1", 7101);
-
-    private ServingState serving = ServingState.SERVING;
-    private long unsettledMs = Long.MAX_VALUE;
-    private @Nullable SlotRange range;
-
-    void become(String role) {
-      unsettledMs = role.equals("changing") ? 0 : Long.MAX_VALUE;
-      serving =
-          switch (role) {
-            case "primary" -> ServingState.SERVING;
-            case "too few" -> new ServingState.TooFewCopies();
-            case "standby" -> new ServingState.Standby(PRIMARY, () -> 0);
-            case "voter" -> new ServingState.Voter(PRIMARY);
-            default -> new ServingState.Unsettled();
-          };
-    }
-
-    @Override
-    public ServingState serving() {
-      return serving;
-    }
-
-    @Override
-    public @Nullable SlotRange range() {
-      return range;
-    }
-
-    @Override
-    public long unsettledMs() {
-      return unsettledMs;
-    }
-
-    @Override
-    public @Nullable GroupFacts facts() {
-      return null;
-    }
-
-    @Override
-    public StandbyCopies copies() {
-      return new StandbyCopies();
-    }
-
-    @Override
-    public FailoverControl failovers() {
-      return new SingleNode().failovers();
-    }
-
-    @Override
-    public @Nullable ForceControl forces() {
-      return null;
-    }
-
-    @Override
-    public @Nullable PolicyControl policies() {
-      return null;
-    }
-  }
-
-  /// Requests to at most one shard.
-  private static final class Outstanding implements InFlight {
-    private int shard;
-
-    @Override
-    public boolean isIdle() {
-      return shard == 0;
-    }
-
-    @Override
-    public boolean includes(int other) {
-      return shard == other;
-    }
-
-    @Override
-    public boolean includesOtherThan(int other) {
-      return shard != 0 && shard != other;
-    }
-
-    @Override
-    public boolean mayBeOvertaken(ClusterFacts facts) {
-      return false;
-    }
-
-    @Override
-    public int watchedShard() {
-      return 0;
     }
   }
 }

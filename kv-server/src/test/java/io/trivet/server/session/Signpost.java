@@ -18,10 +18,13 @@ import io.trivet.server.resp.RespEncoder;
 import io.trivet.server.script.Scripts;
 import io.trivet.server.view.ClusterAccess;
 import io.trivet.server.view.GroupAccess;
+import io.trivet.server.view.StorageFacts;
 import io.trivet.storage.time.Clock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +59,7 @@ public final class Signpost {
             CONFIG,
             clock,
             unasked(),
-            unasked(),
+            healthyStorage(),
             traffic,
             unasked(),
             USERS,
@@ -92,6 +95,16 @@ public final class Signpost {
   /// What the rules of a cluster ask nothing of.
   private static <T> T unasked() {
     return null;
+  }
+
+  /// Routing asks only whether a member can take writes.
+  private static StorageFacts healthyStorage() {
+    Map<String, Boolean> answers = Map.of("isLogWorking", true, "isMemoryFull", false);
+    return (StorageFacts)
+        Proxy.newProxyInstance(
+            StorageFacts.class.getClassLoader(),
+            new Class<?>[] {StorageFacts.class},
+            (_, method, _) -> answers.get(method.getName()));
   }
 
   private static AccessControl users() {
